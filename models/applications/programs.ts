@@ -239,11 +239,6 @@ function ask<Context>(
     case "now":
       return clock(out);
     case "measured":
-      return answerAtOnce(
-        { ...request, sinceNanos: beforeStep(request.sinceNanos, out) },
-        host.place(context),
-        out,
-      );
     case "place":
     case "choose":
     case "sample":
@@ -257,10 +252,6 @@ function ask<Context>(
 
 /** What a program reads that looks at its clock now. */
 const clock = (out: Effects): Nanos => out.now + out.spentNanos;
-
-/** Operations end with the beginning of a step. One that has begun in the same step is moved back by what it took, or it would end before that. */
-const beforeStep = (since: Nanos, out: Effects): Nanos =>
-  since <= out.now ? since : out.now - (clock(out) - since);
 
 function found<Value>(
   known: Readonly<Record<string, Value>>,
