@@ -17,6 +17,7 @@ import {
 import { showable } from "./characters.ts";
 import { valueAt } from "./findings.ts";
 import { type Problem, shown } from "./problems.ts";
+import { offsetOfValue } from "./value-count.ts";
 
 export type Path = readonly (string | number)[];
 
@@ -45,6 +46,7 @@ export interface Source {
 
 /** Aliases multiply values: a file of a few lines could stand for billions of them. */
 const VALUES_MAX = 100_000;
+const TOO_MANY = `more than ${VALUES_MAX} values, aliases counted; a scenario is far smaller`;
 const DEPTH_MAX = 50;
 
 export function keyOf(path: Path): string {
@@ -90,13 +92,20 @@ function targetsOf(document: Document): ReadonlyMap<Alias, Node> {
 function parseSource(given: string, file: string): ReadSource {
   const text = given.replaceAll(OTHER_SPACES, " ");
   const lines = new LineCounter();
-  // The library compares each key with all others of its mapping, which takes minutes where there are 100,000: see `isTwice`.
-  const options = { lineCounter: lines, prettyErrors: false, strict: true, uniqueKeys: false };
-  const document = parseDocument(text, options);
   const places = new Map<string, Place>();
   const problems: Problem[] = [];
   const empty: Path[] = [];
   const source = { file, text, lines, value: {} as Record<string, unknown>, places, empty };
+  const excess = offsetOfValue(text, VALUES_MAX);
+  if (excess !== undefined) {
+    lines.addNewLine(0);
+    for (let end = text.indexOf("\n"); end >= 0 && end < excess; end = text.indexOf("\n", end + 1))
+      lines.addNewLine(end + 1);
+    return { source, problems: [problemAt(source, { start: excess, end: excess + 1 }, "", TOO_MANY)] };
+  }
+  // The library compares each key with all others of its mapping, which takes minutes where there are 100,000: see `isTwice`.
+  const options = { lineCounter: lines, prettyErrors: false, strict: true, uniqueKeys: false };
+  const document = parseDocument(text, options);
   const isOurs = ({ code }: YAMLError): boolean => Object.hasOwn(SYNTAX_MESSAGES, code);
   const errors = [...document.errors, ...document.warnings].sort((a, b) => a.pos[0] - b.pos[0]);
   // After a slip in the syntax the parser finds more that follow from it.
@@ -145,10 +154,7 @@ function parseSource(given: string, file: string): ReadSource {
 
   /** Counts a value, or a mapping that is taken over. Of too many nothing is looked at any more. */
   function isTooMuch(at: Span): boolean {
-    if (++values === VALUES_MAX) {
-      const message = `more than ${VALUES_MAX} values, aliases counted; a scenario is far smaller`;
-      problems.push(problemAt(source, at, "", message));
-    }
+    if (++values === VALUES_MAX) problems.push(problemAt(source, at, "", TOO_MANY));
     return values >= VALUES_MAX;
   }
 
