@@ -106,8 +106,9 @@ async function writeBeside(path: string, content: Content): Promise<Place> {
   const { file, mode, isReplaced } = await targetOf(path);
   if (!isReplaced) {
     return () =>
-      writeFile(file, content).catch((error: unknown) => {
-        throw withPath(error, path);
+      writeFile(file, content).catch((error: NodeJS.ErrnoException) => {
+        // The reader of a pipe has seen enough, which is no error.
+        if (error.code !== "EPIPE") throw withPath(error, path);
       });
   }
   // A name of its own: with more behind it the file's may be too long.

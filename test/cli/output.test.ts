@@ -297,3 +297,8 @@ describe("a file is written whole or not at all:", () => {
     expect(existsSync("/dev/null")).toBe(true);
   });
 });
+
+test("a history that nobody reads to its end leaves the status as it is", async () => {
+  const { status, err } = await shell("$bokisim run fails.yaml --quiet --json --history /dev/stdout | true");
+  expect({ status, err }).toEqual({ status: 1, err: "" });
+});
