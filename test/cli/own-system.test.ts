@@ -4,7 +4,7 @@ import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, test, vi } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { builtCommand } from "../package/built.ts";
 
 const PROGRAM = builtCommand();
@@ -61,19 +61,21 @@ describe("a system of one's own", () => {
     expect(without.err).toContain("--load takes the file of one of your own");
   });
 
-  test("is swept anew where something has changed that its program reads", async () => {
+  test("is swept anew where something has changed that its program reads unnoticed", async () => {
     writeFileSync(
       join(directory, "reads.ts"),
       `import { register } from "${SYSTEM}";
-const copies = Number(process.env[["REGISTER", "COPIES"].join("_")]);
+import { homedir } from "node:os";
+const copies = Number(homedir().at(-1));
 export default { ...register, build: (deployment) => register.build({ ...deployment, settings: { ...deployment.settings, servers: copies } }) };
 `,
     );
     const over = ["--over", "settings.patience=5ms,9ms", "--seeds", "1", "--metric", "read.p50", "--quiet"];
     const swept = (servers: number, ...more: string[]) => {
-      vi.stubEnv("REGISTER_COPIES", String(servers));
+      vi.stubEnv("HOME", join(directory, `home-${servers}`));
       return bokisim("sweep", "users.yaml", ...over, "--load", "reads.ts", ...more);
     };
+    onTestFinished(() => void vi.unstubAllEnvs());
     expect((await swept(1)).status).toBe(0);
     expect((await swept(1)).status).toBe(0);
     const { status, err } = await swept(2);

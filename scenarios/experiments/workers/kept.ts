@@ -6,7 +6,7 @@
 import { readdir, readFile, rm, rmdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { makeDirectory, writeWhole } from "../../format/whole-file.ts";
-import { isAsRead, type Reads, readsSoFar } from "../../systems/defined/program-reads.ts";
+import { mayBeTaken, type Reads, readsSoFar } from "../../systems/defined/program-reads.ts";
 import { changedData } from "../../systems/defined/programs.ts";
 import { idOf, ownCode, pack, queueName, unpack } from "./queue/parcel.ts";
 import { threads } from "./threads.ts";
@@ -82,13 +82,13 @@ export function keptWork(
       // Variants that are the same, for instance, ask for a run twice.
       const isAskedAgain = used.has(file);
       used.add(file);
-      // What a disk has damaged cannot be unpacked.
+      // What a disk has damaged cannot be unpacked: gzip has a checksum.
       const { result: before, reads } = await readFile(file, "utf8")
         .then((text) => unpack(text) as Partial<Kept>)
         .catch((): Partial<Kept> => ({}));
       if (
         before !== undefined &&
-        isAsRead(reads) &&
+        mayBeTaken(reads) &&
         (await holds(before, () => own.perform(work, task, asked)))
       ) {
         if (!hasFound && !isAskedAgain) {

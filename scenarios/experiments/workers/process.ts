@@ -1,8 +1,8 @@
 /** What a process does that works for another one (processes.ts). */
 
 import type { MessagePort } from "node:worker_threads";
-import { watchReads } from "../../systems/defined/program-reads.ts";
 import { watchPrograms } from "../../systems/defined/program-slips.ts";
+import { watchReads } from "../../systems/defined/program-watch.ts";
 import type { Handed, Made } from "./on-thread.ts";
 import type { Answer, Order } from "./processes.ts";
 import { pack } from "./queue/parcel.ts";

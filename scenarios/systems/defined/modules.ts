@@ -5,7 +5,8 @@
 
 import { readFileSync } from "node:fs";
 import nodeModule, { type LoadHookContext, type ResolveHookContext } from "node:module";
-import { fileURLToPath } from "node:url";
+import { basename, join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
 
 const BOKISIM = /^bokisim(\/|$)/;
@@ -20,7 +21,15 @@ export function prepareModules(): void {
   // Not by name: Node 20 has no such hooks, and an import of what is not there fails.
   if (process.features.typescript && nodeModule.registerHooks !== undefined) {
     nodeModule.registerHooks({
-      resolve: (specifier, context, next) => next(specifier, importerOf(specifier, context)),
+      resolve(specifier, context, next) {
+        if (nodeModule.isBuiltin(specifier)) sought.add(specifier);
+        try {
+          return next(specifier, importerOf(specifier, context));
+        } catch (error) {
+          for (const url of placesOf(specifier, context.parentURL)) sought.add(url);
+          throw error;
+        }
+      },
       load: (url, context, next) => next(url, withFormat(url, context)),
     });
   } else {
@@ -36,12 +45,29 @@ export function prepareModules(): void {
 /** Where hooks have a thread of their own, and tell of what they load there. */
 let elsewhere: MessagePort | undefined;
 
-/** Modules that were loaded since this was last asked for, as far as this thread has not read them itself. */
-export function* loadedElsewhere(): Generator<URL> {
+const sought = new Set<string>();
+
+/** Addresses of the modules that were loaded or looked for since this was last asked for, as far as this thread has not read them itself. */
+export function* soughtModules(): Generator<string> {
+  yield* sought;
+  sought.clear();
   if (elsewhere === undefined) return;
   for (let next = receiveMessageOnPort(elsewhere); next; next = receiveMessageOnPort(elsewhere))
-    yield new URL(next.message as string);
+    yield next.message as string;
 }
+
+/** Where a module would be found, with what `require` adds to names: a program may do without one that is not there. */
+export function placesOf(specifier: string, parentURL = ""): readonly string[] {
+  if (!isOfUser(parentURL) || BOKISIM.test(specifier)) return [];
+  if (/^(\.{0,2}\/|file:)/.test(specifier))
+    return ENDINGS.map((ending) => new URL(specifier + ending, parentURL).href);
+  const directories = nodeModule.createRequire(parentURL).resolve.paths(specifier) ?? [];
+  return directories
+    .filter((each) => basename(each) === "node_modules")
+    .map((each) => pathToFileURL(join(each, specifier)).href);
+}
+
+const ENDINGS = ["", ".js", ".json", ".node", "/package.json", "/index.js", "/index.json"];
 
 /** Who runs an installed command has no bokisim beside the program, or another one. */
 export function importerOf<Context extends ResolveHookContext>(specifier: string, context: Context): Context {
@@ -60,4 +86,4 @@ export function withFormat(url: string, context: LoadHookContext): LoadHookConte
 
 export const isTypeScript = (url: string): boolean => isOfUser(url) && /\.m?ts$/.test(url);
 
-const isOfUser = (url = ""): boolean => url.startsWith("file:") && !url.includes("/node_modules/");
+export const isOfUser = (url = ""): boolean => url.startsWith("file:") && !url.includes("/node_modules/");

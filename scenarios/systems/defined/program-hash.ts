@@ -1,6 +1,6 @@
 /**
  * What programs of users depend on, as a hash: all that they say, with the files, packages and variables of the environment that they name. Names are found in
- * the text, because nobody knows what a program will read; one that is put together while it runs is missed.
+ * the text, because nobody knows what a program will read; one that is put together while it runs is noted then (program-reads.ts).
  */
 
 import { createHash, type Hash } from "node:crypto";

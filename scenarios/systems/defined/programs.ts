@@ -15,8 +15,10 @@ import { type AnySystem, useSystem } from "./known.ts";
 import { prepareModules } from "./modules.ts";
 import { notLoaded, type Program, ProgramError } from "./program-error.ts";
 import { hashOf } from "./program-hash.ts";
-import { countReadsFrom, forgetOldReads, mixedReads, watchReads } from "./program-reads.ts";
+import { forgetOldReads, mixedReads, unwatched } from "./program-reads.ts";
 import { watchPrograms } from "./program-slips.ts";
+import { watchReads } from "./program-watch.ts";
+import { countReadsFrom } from "./questions.ts";
 
 const programs: Program[] = [];
 /** By what it describes, such as `system my-log`. */
@@ -72,7 +74,7 @@ async function loadProgram(program: Program): Promise<void> {
 /** What a program of a user gives; `forms`: what that shall be, for the message when there is nothing. */
 export async function defaultExport(path: string, forms: string): Promise<unknown> {
   const file = resolve(path);
-  const found = statSync(file, { throwIfNoEntry: false });
+  const found = unwatched(() => statSync(file, { throwIfNoEntry: false }));
   if (found === undefined) throw new ProgramError(`${path}: no such file`);
   if (!found.isFile() || !/\.m?[jt]s$/.test(file))
     throw new ProgramError(`${path} is no program; the name of one ends in .ts, .mts, .js or .mjs`);
@@ -192,7 +194,9 @@ function hashOnce(programs: readonly string[], counted: "code" | "all"): string 
   const name = [counted, ...programs].join("\0");
   const known = hashes.get(name);
   if (known !== undefined) return known;
-  const hash = hashOf(programs, counted, (file) => data.set(file, data.get(file) ?? stampOf(file)));
+  const hash = unwatched(() =>
+    hashOf(programs, counted, (file) => data.set(file, data.get(file) ?? stampOf(file))),
+  );
   hashes.set(name, hash);
   return hash;
 }

@@ -1,18 +1,25 @@
 /** TypeScript on a Node that cannot read it, as 20 and the first of 22: types become blanks, and lines stay where they were. */
 
 import { readFile } from "node:fs/promises";
-import type { LoadHook, ResolveHook } from "node:module";
+import { isBuiltin, type LoadHook, type ResolveHook } from "node:module";
 import { fileURLToPath } from "node:url";
 import type { MessagePort } from "node:worker_threads";
-import { importerOf, isTypeScript, withFormat } from "./modules.ts";
+import { importerOf, isTypeScript, placesOf, withFormat } from "./modules.ts";
 
 let loaded: MessagePort;
 export const initialize = (port: MessagePort): void => {
   loaded = port;
 };
 
-export const resolve: ResolveHook = (specifier, context, next) =>
-  next(specifier, importerOf(specifier, context));
+export const resolve: ResolveHook = async (specifier, context, next) => {
+  if (isBuiltin(specifier)) loaded.postMessage(specifier);
+  try {
+    return await next(specifier, importerOf(specifier, context));
+  } catch (error) {
+    for (const url of placesOf(specifier, context.parentURL)) loaded.postMessage(url);
+    throw error;
+  }
+};
 
 export const load: LoadHook = async (url, context, next) => {
   if (url.startsWith("file:")) loaded.postMessage(url);

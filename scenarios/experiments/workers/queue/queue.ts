@@ -9,7 +9,7 @@ import { randomUUID } from "node:crypto";
 import type { Job } from "bullmq";
 import { QUEUED } from "../../../format/defaults.ts";
 import { InputError } from "../../../format/input-error.ts";
-import { changedOf, learnReads } from "../../../systems/defined/program-reads.ts";
+import { changedOf, learnReads, mayBeTaken } from "../../../systems/defined/program-reads.ts";
 import { trialOnce } from "../trial.ts";
 import type { Asked, Work, Workers } from "../workers.ts";
 import { WorkLost } from "../workers.ts";
@@ -105,10 +105,11 @@ export async function openQueue(
       const { reads } = job.data;
       const changed = changedOf(reads);
       const result = unpack(job.data.result);
-      const isOld = isNew && (changed !== undefined || !(await holds(result, () => again(wanted))));
+      const isDoubted = isNew && !mayBeTaken(reads);
+      const isOld = isDoubted || (isNew && !(await holds(result, () => again(wanted))));
       wanted.isNew = false;
       if (isOld) {
-        if (changed !== undefined) await job.remove();
+        if (isDoubted) await job.remove();
         return look(id);
       }
       learnReads(reads);
