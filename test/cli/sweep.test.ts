@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { codeVersion } from "../../scenarios/experiments/code-version.ts";
 import { builtCommand } from "../package/built.ts";
+import { withoutChecksums } from "../scenarios/experiments/sweep/edited-journal.ts";
 
 const PROGRAM = builtCommand();
 const directory = mkdtempSync(join(tmpdir(), "bokisim-sweep-"));
@@ -25,7 +26,7 @@ const sweep = (...args: string[]): Promise<{ status: number; out: string; err: s
 const inOut = (name: string): string => join(directory, "out/sweep-tiny", name);
 
 function editJournal(edit: (text: string) => string): void {
-  writeFileSync(inOut("journal.jsonl"), edit(readFileSync(inOut("journal.jsonl"), "utf8")));
+  writeFileSync(inOut("journal.jsonl"), edit(withoutChecksums(readFileSync(inOut("journal.jsonl"), "utf8"))));
 }
 
 writeFileSync(

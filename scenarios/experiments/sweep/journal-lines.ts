@@ -1,5 +1,6 @@
-/** The lines of a journal as they are read: first what all runs have in common, then a run on each. */
+/** The lines of a journal as they are written and read: first what all runs have in common, then a run on each. */
 
+import { createHash } from "node:crypto";
 import { z } from "zod";
 import { type Stored, storedAs } from "../../format/stored.ts";
 import type { Reads } from "../../systems/defined/program-reads.ts";
@@ -87,21 +88,41 @@ export function readHead(line: string): Stored<JournalHead> {
   return found === undefined ? { ok: false, mistake: "there is no JSON" } : storedAs(head, found);
 }
 
-/** With its key; undefined: it is no line of a journal, as disks and editors leave them. */
-export function readLine(
-  line: string,
-  { bokisimVersion }: JournalHead,
-): readonly [key: string, finished: FinishedRun] | undefined {
-  const found = parsed(line);
-  const finished = finishedRun.safeParse(found);
-  if (finished.success) return [keyOf(finished.data), finished.data];
+export const headLine = (content: JournalHead): string => `${JSON.stringify(content)}\n`;
+
+/** With a checksum: a digit that has changed leaves JSON, and a run that looks like any other. */
+export const runLine = (finished: FinishedRun): string =>
+  `${JSON.stringify({ ...finished, checksum: checksumOf(finished) })}\n`;
+
+/** Of what a line says, whatever spaces a tool has put between. */
+const checksumOf = (content: object): string =>
+  createHash("sha256").update(JSON.stringify(content)).digest("hex").slice(0, 16);
+
+export interface RunLine {
+  readonly key: string;
+  readonly finished: FinishedRun;
+  /** "none": it was lost, or its version wrote none. "never": lines of this form have none. */
+  readonly checksum: "right" | "none" | "never";
+}
+
+/** Undefined: it is no line of a journal, as disks and editors leave them. */
+export function readLine(line: string, { bokisimVersion }: JournalHead): RunLine | undefined {
+  const { checksum, ...found } = (parsed(line) ?? {}) as Record<string, unknown>;
+  if (checksum !== undefined && checksum !== checksumOf(found)) return undefined;
+  const { data: finished } = finishedRun.safeParse(found);
+  if (finished !== undefined)
+    return { key: keyOf(finished), finished, checksum: checksum === undefined ? "none" : "right" };
   const keyed = keyedRun.safeParse(found);
   if (!keyed.success) return undefined;
   const { key, run: made } = keyed.data;
   const [, swept = "", seed] = /^(.*) seed (\d+)$/s.exec(key) ?? [];
   // Values may have spaces in them, paths have none.
   const settings = swept.split(/ (?=[^\s=<>]+=)/).filter((each) => each !== "");
-  return [key, { settings, seed: Number(seed), run: { bokisimVersion, ...made } }];
+  return {
+    key,
+    finished: { settings, seed: Number(seed), run: { bokisimVersion, ...made } },
+    checksum: "never",
+  };
 }
 
 function parsed(line: string): unknown {

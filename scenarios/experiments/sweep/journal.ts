@@ -12,14 +12,17 @@ import { dirname, join, parse } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { InputError } from "../../format/input-error.ts";
 import { makeDirectory, withPath, writeWhole } from "../../format/whole-file.ts";
-import { isAsRead } from "../../systems/defined/program-reads.ts";
+import { type Answers, mayBeTaken } from "../../systems/defined/program-reads.ts";
 import {
   type FinishedRun,
+  headLine,
   type JournalHead,
   keyOf,
+  type RunLine,
   type RunOf,
   readHead,
   readLine,
+  runLine,
 } from "./journal-lines.ts";
 import { wholeLines } from "./journal-text.ts";
 
@@ -42,7 +45,7 @@ export interface Finished {
   readonly repeated: RepeatedRun[];
   /** What each version wrote, in the order in which they came. */
   readonly byVersion: ReadonlyMap<string, ReadonlyMap<string, FinishedRun>>;
-  /** Lines that cannot be read, by their numbers. Their runs count as not made. */
+  /** Lines that cannot be read, or are not as they were written, by their numbers. Their runs count as not made. */
   readonly damaged: readonly number[];
 }
 
@@ -74,7 +77,11 @@ export async function readJournal(file: string): Promise<Finished | undefined> {
   let head: JournalHead | undefined;
   /** What the lines are read by: where people join journals of one sweep, each has a head. */
   let latest: JournalHead | undefined;
-  const byVersion = new Map<string, Map<string, FinishedRun>>();
+  let heads = 0;
+  const found: FoundLine[] = [];
+  /** Writers that have checksums. */
+  const checking = new Set<string>();
+  const answers: Answers = new Map();
   const damaged: number[] = [];
   let number = 0;
   for await (const lines of wholeLines(file)) {
@@ -89,18 +96,39 @@ export async function readJournal(file: string): Promise<Finished | undefined> {
         // The journal before it may end within a line.
         const begin = Math.max(0, line.indexOf(HEAD_BEGIN));
         const joined = readHead(line.slice(begin));
-        if (joined.ok) latest = checkJoined(joined.content, head, `${file}:${number}`);
+        if (joined.ok) {
+          latest = checkJoined(joined.content, head, `${file}:${number}`);
+          heads++;
+        }
         if (!joined.ok || begin > 0) damaged.push(number);
         continue;
       }
-      const [key, finished] = read;
-      // What programs read then says something else now. If it is as it was again, the run counts again.
-      if (!isAsRead(finished.reads)) continue;
+      const { key, finished, checksum } = read;
+      const writer = `${heads} ${finished.run.bokisimVersion}`;
+      if (checksum === "right") checking.add(writer);
+      // What programs read then may say something else now. If it is as it was again, the run counts again.
+      const isTaken = mayBeTaken(finished.reads, answers);
+      found.push({ number, writer, key, checksum, finished: isTaken ? finished : undefined });
+    }
+  }
+  const byVersion = new Map<string, Map<string, FinishedRun>>();
+  for (const { number, writer, key, checksum, finished } of found) {
+    if (checksum === "none" && checking.has(writer)) damaged.push(number);
+    else if (finished !== undefined) {
       const { bokisimVersion } = finished.run;
       byVersion.set(bokisimVersion, (byVersion.get(bokisimVersion) ?? new Map()).set(key, finished));
     }
   }
-  return head && { head, byVersion, damaged, ...together(byVersion) };
+  return head && { head, byVersion, damaged: damaged.sort((a, b) => a - b), ...together(byVersion) };
+}
+
+/** A line with a run, while it is not known whether it should have a checksum. */
+interface FoundLine extends Omit<RunLine, "finished"> {
+  readonly number: number;
+  /** A version, in one of the journals that were joined: it gave a checksum to all of its lines, or to none. */
+  readonly writer: string;
+  /** Undefined: it does not count now. */
+  readonly finished: FinishedRun | undefined;
 }
 
 function headOf(line: string, file: string): JournalHead {
@@ -175,7 +203,7 @@ export async function openJournal(file: string, before: Finished): Promise<Journ
   const { damaged, head } = before;
   let bytes = 0;
   if (existsSync(file)) for await (const text of plainText(file, damaged)) bytes += Buffer.byteLength(text);
-  if (bytes === 0) await writeWhole(file, lineOf(head));
+  if (bytes === 0) await writeWhole(file, headLine(head));
   // Also if somebody has saved it in another encoding: what is added is in UTF-8.
   else if (bytes !== (await stat(file)).size) await writeWhole(file, plainText(file, damaged));
   let handle = await open(file, "a");
@@ -183,7 +211,7 @@ export async function openJournal(file: string, before: Finished): Promise<Journ
   const add = async (finished: FinishedRun): Promise<void> => {
     added.push(finished);
     if ((await handle.stat()).nlink > 0) {
-      await handle.appendFile(lineOf(finished));
+      await handle.appendFile(runLine(finished));
       await handle.datasync();
       return;
     }
@@ -214,9 +242,9 @@ export async function openJournal(file: string, before: Finished): Promise<Journ
 }
 
 function* linesOf({ head, byVersion }: Finished, added: readonly FinishedRun[]): Generator<string> {
-  yield lineOf(head);
-  for (const runs of byVersion.values()) for (const each of runs.values()) yield lineOf(each);
-  for (const each of added) yield lineOf(each);
+  yield headLine(head);
+  for (const runs of byVersion.values()) for (const each of runs.values()) yield runLine(each);
+  for (const each of added) yield runLine(each);
 }
 
 /** What the journal has without what is damaged, in parts. */
@@ -245,7 +273,7 @@ export async function renewJournal(
   const kept = new Map(isOther ? [] : before.byVersion.get(version));
   // It stays until the other is there: who is killed in between begins again with all runs of this version.
   await copyFile(file, nameAside(file, before.head.bokisimVersion));
-  await writeWhole(file, [head, ...kept.values()].map(lineOf));
+  await writeWhole(file, [headLine(head), ...[...kept.values()].map(runLine)]);
   return { ...nothingFinished(head), runs: kept, byVersion: new Map([[version, kept]]) };
 }
 
@@ -261,5 +289,3 @@ function nameAside(file: string, version: string): string {
     if (!existsSync(aside)) return aside;
   }
 }
-
-const lineOf = (content: JournalHead | FinishedRun): string => `${JSON.stringify(content)}\n`;

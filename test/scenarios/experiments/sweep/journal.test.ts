@@ -8,6 +8,8 @@ import {
   openJournal,
   readJournal,
 } from "../../../../scenarios/experiments/sweep/journal.ts";
+import { headLine, runLine } from "../../../../scenarios/experiments/sweep/journal-lines.ts";
+import { withoutChecksums } from "./edited-journal.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "bokisim-journal-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -61,4 +63,20 @@ test("journals that were joined are one where they are of one scenario, and refu
   };
   await expect(cut("name: b")).rejects.toThrow("joined.jsonl:2: here begin runs of another scenario");
   expect(await cut(head.text)).toMatchObject({ damaged: [2] });
+});
+
+test("a line that is not as it was written is damaged, and so is one without the checksum that others of its version have", async () => {
+  const file = join(directory, "checked.jsonl");
+  const head = headLine({ format: "bokisim-sweep-journal-1", bokisimVersion: "0.3.0", text: "", set: [] });
+  const line = (seed: number, bokisimVersion = "0.5.0") =>
+    runLine({ settings: [], seed, run: { bokisimVersion, digest: "1234", operations: [] } });
+  const damagedOf = async (...lines: readonly string[]) => {
+    writeFileSync(file, [head, ...lines].join(""));
+    return (await readJournal(file))!.damaged;
+  };
+  expect(await damagedOf(line(1), line(2).replace("1234", "1235"), line(3).replaceAll(",", ", "))).toEqual([
+    3,
+  ]);
+  expect(await damagedOf(withoutChecksums(line(1)), line(2))).toEqual([2]);
+  expect(await damagedOf(withoutChecksums(line(1, "0.3.0") + line(2, "0.3.0")), line(1))).toEqual([]);
 });

@@ -14,6 +14,7 @@ import {
   type SweepResult,
 } from "../../../../scenarios/experiments/sweep/sweep.ts";
 import { BOKISIM_VERSION } from "../../../../scenarios/version.ts";
+import { withoutChecksums } from "./edited-journal.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "bokisim-stale-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -104,7 +105,10 @@ describe("a finished sweep", () => {
     await sweep(journal, version);
     const same = await sweep(journal, "1.0.0+bbbb");
     expect(same).toMatchObject({ resumed: 2, repeated: [{ repeatedBy: "1.0.0+bbbb", same: true }] });
-    writeFileSync(journal, readFileSync(journal, "utf8").replaceAll('"digest":"', '"digest":"x'));
+    writeFileSync(
+      journal,
+      withoutChecksums(readFileSync(journal, "utf8")).replaceAll('"digest":"', '"digest":"x'),
+    );
     const other = await sweep(journal, "1.0.0+cccc");
     expect(other).toMatchObject({ notContinued: "model", resumed: 2 });
   });

@@ -18,6 +18,7 @@ import {
   type SweepOptions,
   type SweepResult,
 } from "../../../../scenarios/experiments/sweep/sweep.ts";
+import { withoutChecksums } from "./edited-journal.ts";
 
 const TEXT = `
 name: tiny
@@ -73,7 +74,10 @@ function asReleased(journal: string): void {
 
 /** As if the version had simulated otherwise. */
 function changeDigests(journal: string): void {
-  writeFileSync(journal, readFileSync(journal, "utf8").replaceAll(/"digest":"(\w)/g, '"digest":"x$1'));
+  writeFileSync(
+    journal,
+    withoutChecksums(readFileSync(journal, "utf8")).replaceAll(/"digest":"(\w)/g, '"digest":"x$1'),
+  );
 }
 
 /** Two runs, in the words of version 0.1.0. */
