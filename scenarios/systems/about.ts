@@ -31,9 +31,13 @@ export const hasInvariants = (scenario: AnyScenario): boolean =>
 export const constantsOf = (scenario: AnyScenario): readonly Constant[] =>
   about(scenario).constantsOf(scenario);
 
+/** Undefined: only a run can tell. */
+export const knownOperations = (scenario: AnyScenario): readonly string[] | undefined =>
+  about(scenario).operationsOf(scenario);
+
 /** What is wrong with the name of an operation, in words; undefined: nothing that can be known before anything has run. */
 export function operationMissing(scenarios: readonly AnyScenario[], operation: string): string | undefined {
-  const known = scenarios.map((each) => about(each).operationsOf(each));
+  const known = scenarios.map(knownOperations);
   if (known.some((each) => each === undefined || each.includes(operation))) return undefined;
   const names = [...new Set(known.flatMap((each) => each ?? []))];
   return `there is no operation "${operation}"${suggestion(operation, names, "there are")}`;

@@ -1,5 +1,6 @@
 /** The points of a sweep: what runs at each, and what people are told of it. What is wrong with a value is said before anything runs. */
 
+import { setImmediate } from "node:timers/promises";
 import { ScenarioError } from "../../format/problems.ts";
 import { formatQuantity, RATE } from "../../format/quantity.ts";
 import type { AnyScenario } from "../../format/scenario.ts";
@@ -8,13 +9,15 @@ import type { RunOf } from "./journal-lines.ts";
 import { loadPoints } from "./load-points.ts";
 import type { Swept } from "./over.ts";
 import { applicationsHash, type Subject } from "./subject.ts";
-import type { SweepPoint } from "./sweep.ts";
+import type { SweepOptions, SweepPoint } from "./sweep.ts";
 import { SweepError } from "./sweep-error.ts";
 
 /** Combinations of values: more are a mistake. */
 const POINTS_MAX = 100_000;
 /** Of all points together, with their seeds. */
 const RUNS_MAX = 1_000_000;
+/** Checked without a pause: each takes from half a millisecond to some tens. */
+const POINTS_AT_A_TIME = 20;
 
 /** A combination of values, and what runs there. */
 export interface Point extends Omit<RunOf, "seed">, Pick<SweepPoint, "values" | "load"> {
@@ -34,7 +37,11 @@ export const runOf = ({ variant, settings, applications }: Point, seed: number):
 });
 
 /** Every combination of the values. */
-export function gridPlan(subject: Subject, over: readonly Swept[], seeds: number): Plan {
+export async function gridPlan(
+  subject: Subject,
+  over: readonly Swept[],
+  { seeds, signal, onChecked }: Pick<SweepOptions, "seeds" | "signal" | "onChecked">,
+): Promise<Plan> {
   const repeated = over.find(({ path }, i) => over.findIndex((each) => each.path === path) !== i);
   if (repeated !== undefined) throw new SweepError(`--over ${repeated.path} is there twice`);
   const combinations = over.reduce((product, { values }) => product * values.length, 1);
@@ -42,11 +49,19 @@ export function gridPlan(subject: Subject, over: readonly Swept[], seeds: number
     throw new SweepError(`${combinations} combinations are more than ${POINTS_MAX}`);
   if (combinations * seeds > RUNS_MAX)
     throw new SweepError(`${combinations} combinations with ${seeds} seeds are more than ${RUNS_MAX} runs`);
-  const points = grid(over).map((values): Point => {
+  const points: Point[] = [];
+  const usual = applicationsHash(subject.scenario);
+  for (const values of grid(over)) {
+    if (points.length % POINTS_AT_A_TIME === POINTS_AT_A_TIME - 1 && signal?.aborted !== true) {
+      onChecked?.(points.length, combinations);
+      // Signals are heard only between two turns.
+      await setImmediate();
+    }
     const settings = over.map(({ path }, i) => `${path}=${values[i]}`);
-    const applications = applicationsHash(loadPoint(subject, settings));
-    return { values, settings, applications, told: settings.join(" ") };
-  });
+    // Nothing runs any more. What was finished is still found, unless the point has applications of its own.
+    const applications = signal?.aborted === true ? usual : applicationsHash(loadPoint(subject, settings));
+    points.push({ values, settings, applications, told: settings.join(" ") });
+  }
   return { over, points };
 }
 

@@ -10,7 +10,7 @@ import { shownMetric, withPlainMetric } from "../../format/metric-names.ts";
 import { ScenarioError, suggestion } from "../../format/problems.ts";
 import { settingsAlone, whichVariant } from "../../format/variants.ts";
 import { makeDirectory } from "../../format/whole-file.ts";
-import { operationMissing } from "../../systems/about.ts";
+import { knownOperations, operationMissing } from "../../systems/about.ts";
 import { readsSoFar } from "../../systems/defined/program-reads.ts";
 import { changedData, loadedPrograms } from "../../systems/defined/programs.ts";
 import { loadAny } from "../../systems/load.ts";
@@ -83,6 +83,8 @@ export interface SweepOptions {
   readonly signal?: AbortSignal | undefined;
   /** Told of lines of the journal that cannot be read. What they held counts as not run. */
   readonly onDamaged?: ((lines: readonly number[]) => void) | undefined;
+  /** Told again and again how many combinations of values were checked, before anything runs. */
+  readonly onChecked?: ((checked: number, combinations: number) => void) | undefined;
   readonly onRun?: ((run: SweepProgress) => void) | undefined;
 }
 
@@ -153,6 +155,8 @@ export interface SweepResult {
   readonly points: readonly SweepPoint[];
   /** Only in a sweep over constants: the first point has the usual values, every other one less or more of one constant. */
   readonly constants?: SweptConstants;
+  /** Only where no run is finished: the operations that the scenario is known to have. */
+  readonly operations?: readonly string[];
   /** Runs that had been finished before. */
   readonly resumed: number;
   /** Not all runs were made. */
@@ -184,7 +188,9 @@ export async function runSweep(
     const alone: Sweep = (planOf, changed = {}) =>
       sweepAlone(text, file, version, { ...options, words, signal, ...changed }, planOf);
     if (constantsBy !== undefined) return sweepConstants(alone, constantsBy, options);
-    return alone((subject) => (over === undefined ? loadPlan(subject) : gridPlan(subject, over, seeds)));
+    return alone((subject) =>
+      over === undefined ? loadPlan(subject) : gridPlan(subject, over, { ...options, signal }),
+    );
   });
 }
 
@@ -196,8 +202,10 @@ function expectConstants({ constantsBy, over, seeds }: SweepOptions): void {
   if (seeds < 2) throw new SweepError("--seeds 1: with fewer than two nobody knows which effects are chance");
 }
 
+type PlanOf = (subject: Subject) => Plan | Promise<Plan>;
+
 /** One sweep of a journal, which may hold several. */
-type Sweep = (planOf: (subject: Subject) => Plan, changed?: Partial<OneOptions>) => Promise<SweepResult>;
+type Sweep = (planOf: PlanOf, changed?: Partial<OneOptions>) => Promise<SweepResult>;
 
 interface OneOptions extends SweepOptions {
   /** What tells one question about a scenario from another, all its sweeps together. */
@@ -235,7 +243,7 @@ async function sweepAlone(
   file: string,
   version: string,
   options: OneOptions,
-  planOf: (subject: Subject) => Plan,
+  planOf: PlanOf,
 ): Promise<SweepResult> {
   const { jobs, onRun, renew = false } = options;
   const asked = subjectOf(text, file, options);
@@ -248,7 +256,7 @@ async function sweepAlone(
   const isOther = before !== undefined && !isJournalOf(before.head, asked);
   const subject = isOther && !renew ? subjectBefore(before, asked, version, options) : asked;
   expectMetric(subject, options);
-  const { over, points } = planOf(subject);
+  const { over, points } = await planOf(subject);
   const seeds = Array.from({ length: options.seeds }, (_, i) => (options.seed ?? subject.scenario.seed) + i);
   const hasPrograms = loadedPrograms().files.length > 0;
   const renewedFor = renew && hasPrograms ? options.words : undefined;
@@ -289,7 +297,10 @@ async function sweepAlone(
   };
   let notContinued: SweepResult["notContinued"] = subject === asked ? undefined : "scenario";
   if (notContinued === undefined && hasPrograms) {
-    const isStale = await behavesOtherwise(finished, version, wanted, make);
+    const isStale = await behavesOtherwise(finished, version, wanted, make).catch((error: unknown) => {
+      if (options.signal?.aborted !== true) throw error;
+      return false;
+    });
     if (isStale && !renew) throw new SweepError(staleText(options.journal));
     if (isStale) finished = await renewJournal(options.journal, finished, head, true);
   }
@@ -328,6 +339,7 @@ async function sweepAlone(
       if (options.signal?.aborted !== true) throw error;
     }
   }
+  const operations = wanted.every(isMissing) ? knownOperations(subject.scenario) : undefined;
   return {
     format: "bokisim-sweep-1",
     bokisimVersion: version,
@@ -338,6 +350,7 @@ async function sweepAlone(
       runs: seeds.map((seed) => findRun(finished.runs, runOf(point, seed))?.run),
       ...(point.load && { load: point.load }),
     })),
+    ...(operations !== undefined && { operations }),
     stopped: wanted.some(isMissing),
     ...(finished.repeated.length > 0 && { repeated: finished.repeated }),
     ...(notContinued !== undefined && { notContinued }),
@@ -416,7 +429,10 @@ export interface SweepQuestion {
 const USUAL = ["request", "append"] as const;
 
 /** `append.p99`; undefined: the p99 of all requests, of appends, or of the first operation. */
-export function questionOf({ points, constants }: SweepResult, text: string | undefined): SweepQuestion {
+export function questionOf(
+  { points, constants, operations = [] }: SweepResult,
+  text: string | undefined,
+): SweepQuestion {
   const names = [
     ...new Set(
       points.flatMap(({ runs }) =>
@@ -425,7 +441,8 @@ export function questionOf({ points, constants }: SweepResult, text: string | un
     ),
   ];
   if (text === undefined) {
-    const usual = constants?.operation ?? USUAL.find((each) => names.includes(each)) ?? names[0] ?? USUAL[0];
+    const known = [...names, ...operations];
+    const usual = constants?.operation ?? USUAL.find((each) => known.includes(each)) ?? known[0] ?? USUAL[0];
     return { operation: usual, metric: "p99" };
   }
   const question = readQuestion(text);
