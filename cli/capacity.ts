@@ -12,7 +12,7 @@ import { withInterrupt } from "./interrupt.ts";
 import { invariantStatus } from "./invariants.ts";
 import { keptRuns, writeBeside } from "./kept-runs.ts";
 import { hasAllRuns, staysText } from "./opened.ts";
-import { isColoured, prepareDirectory, print } from "./output.ts";
+import { prepareDirectory, print, printJson, printReport } from "./output.ts";
 import { runLines } from "./run-lines.ts";
 import { scenarioFile } from "./scenario-file.ts";
 import type { Services } from "./services.ts";
@@ -103,10 +103,10 @@ async function capacity(services: Services, name: string, options: Options): Pro
   if (result === "interrupted") return EXIT_INTERRUPTED;
   // Printed first: a full disk costs the files, and not what was found.
   if (options.json) {
-    await print(`${JSON.stringify(result, undefined, 2)}\n`);
+    await printJson(`${JSON.stringify(result, undefined, 2)}\n`);
   } else {
     const { renderCapacity } = await loadReports();
-    await print(renderCapacity(result, isColoured(process.stdout)));
+    await printReport((colour) => renderCapacity(result, colour));
   }
   if (options.out !== undefined) {
     const { out } = options;

@@ -4,7 +4,6 @@ import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-
 import { parseJson } from "../histories/format/json.ts";
 import type { Meaning } from "../histories/format/meaning.ts";
 import { ALIASES, isChecker, JUDGES, type Judge } from "../histories/recognise.ts";
-import { showable } from "../scenarios/format/characters.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { type Checked, type CheckSettings, checkFile, isJudged } from "./check-file.ts";
 import { checkJson } from "./check-json.ts";
@@ -12,7 +11,7 @@ import { checkerOptions, settingsOf } from "./check-options.ts";
 import { checkText, summaryLine } from "./check-text.ts";
 import { EXIT_FAILED, EXIT_HELD, EXIT_INPUT_WRONG, EXIT_UNDECIDED, EXIT_UNTESTED } from "./exit-codes.ts";
 import { loadModels } from "./load-models.ts";
-import { checkPictures, prepareDirectory, print } from "./output.ts";
+import { checkPictures, prepareDirectory, print, printAside, printJson } from "./output.ts";
 import type { Services } from "./services.ts";
 import { parseDirectory } from "./values.ts";
 
@@ -120,7 +119,7 @@ async function checkFiles(files: readonly string[], options: Options): Promise<n
   checkPictures(options);
   if (options.out !== undefined) await prepareDirectory(options.out, ["check.json"], files);
   const checked = await checkFile(file!, settings, true);
-  await print(options.json ? checkJson(checked) : showable(checkText(checked)));
+  await (options.json ? printJson(checkJson(checked)) : print(checkText(checked)));
   if (options.out !== undefined) {
     const { writeCheck } = await import("./check-page.ts");
     const page = await writeCheck(checked, options.out, { png: options.png });
@@ -141,10 +140,10 @@ async function checkMany(
     try {
       const checked = await checkFile(file, settings, false);
       status = statusOf(checked);
-      await print(json ? checkJson(checked, true) : `${showable(summaryLine(checked))}\n`);
+      await (json ? printJson(checkJson(checked, true)) : print(`${summaryLine(checked)}\n`));
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
-      process.stderr.write(`${showable(error.message)}\n`);
+      printAside(`${error.message}\n`);
     }
     counts.set(status, (counts.get(status) ?? 0) + 1);
   }

@@ -11,7 +11,14 @@ import { withInterrupt } from "./interrupt.ts";
 import { invariantStatus } from "./invariants.ts";
 import { keptRuns, writeBeside } from "./kept-runs.ts";
 import { hasAllRuns, staysText, tellOfNamesake } from "./opened.ts";
-import { checkPictures, defaultDirectory, isColoured, prepareDirectory, print } from "./output.ts";
+import {
+  checkPictures,
+  defaultDirectory,
+  prepareDirectory,
+  print,
+  printJson,
+  printReport,
+} from "./output.ts";
 import { runLines } from "./run-lines.ts";
 import { scenarioFile } from "./scenario-file.ts";
 import type { Services } from "./services.ts";
@@ -139,12 +146,12 @@ async function compare(services: Services, names: readonly string[], options: Op
   const write = (directory: string) => writeBeside(kept, () => writePage(result, directory, options));
   // Printed first: a full disk costs the files, and not what was found.
   if (options.json) {
-    await print(`${JSON.stringify(result, undefined, 2)}\n`);
+    await printJson(`${JSON.stringify(result, undefined, 2)}\n`);
     if (options.out !== undefined) await write(options.out);
     return finish();
   }
   const { renderComparison } = await loadReports();
-  await print(renderComparison(result, isColoured(process.stdout)));
+  await printReport((colour) => renderComparison(result, colour));
   await print(await write(directoryOf(result.scenario)));
   return finish();
 }

@@ -6,7 +6,7 @@ import { ahead } from "./ahead.ts";
 import { EXIT_HELD, EXIT_INTERRUPTED, SHOWING_EXIT_CODES_HELP } from "./exit-codes.ts";
 import { withInterrupt } from "./interrupt.ts";
 import { openRun, tellOfReportBeside, tellOfVersion } from "./opened.ts";
-import { checkPictures, isColoured, prepareDirectory, print } from "./output.ts";
+import { checkPictures, prepareDirectory, print, printJson, printReport } from "./output.ts";
 import { progressDisplay, progressStyle } from "./progress.ts";
 import type { Services } from "./services.ts";
 import { collectSetting, parseDirectory, parseWhole } from "./values.ts";
@@ -100,14 +100,14 @@ async function explain(services: Services, name: string, options: Options): Prom
   tellOfVersion(name, opened, explanation);
   const { renderExplanation, explanationJson, writeExplanation } = await loadReports();
   if (!options.json) {
-    await print(
+    await printReport((colour) =>
       renderExplanation(explanation, {
-        colour: isColoured(process.stdout),
+        colour,
         details: options.details === true,
       }),
     );
   }
-  if (options.json) await print(explanationJson(explanation));
+  if (options.json) await printJson(explanationJson(explanation));
   if (options.json && options.out === undefined) return EXIT_HELD;
   const { html } = await writeExplanation(explanation, options.out ?? directory, { png: options.png });
   if (!options.json) await print(`\nPage: ${html}\n`);

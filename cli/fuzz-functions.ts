@@ -14,7 +14,7 @@ import { commandOf, type FuzzOptions, loadWords } from "./fuzz-options.ts";
 import { campaignDisplay } from "./fuzz-progress.ts";
 import { interruptSignal } from "./interrupt.ts";
 import { keptRuns } from "./kept-runs.ts";
-import { defaultDirectory, isColoured, prepareDirectory, print } from "./output.ts";
+import { defaultDirectory, prepareDirectory, printJson, printReport } from "./output.ts";
 import { progressStyle } from "./progress.ts";
 import { withWorkers } from "./workers.ts";
 
@@ -72,13 +72,13 @@ export async function fuzzFunctions(
   const kinds = result.findings.map(({ sought, kind }) => `${sought.variant} ${kind}`);
   for (const { file, kind } of unwritten.length === 0 ? drawn : [])
     if (file !== undefined && kinds.includes(kind) && !files.includes(file)) await found.remove(file);
-  if (options.json) await print(`${JSON.stringify(resultJson(result, files), undefined, 2)}\n`);
+  if (options.json) await printJson(`${JSON.stringify(resultJson(result, files), undefined, 2)}\n`);
   else {
     const { renderFaultSearch } = await loadWriters();
     const commands = files.map(
       (file) => file && ["bokisim run", shellWord(file), ...loadWords(options)].join(" "),
     );
-    await print(renderFaultSearch(result, commands, isColoured(process.stdout)));
+    await printReport((colour) => renderFaultSearch(result, commands, colour));
   }
   if (unwritten.length > 0) throw unwritten[0];
   if (!signal.aborted) await kept?.remove();

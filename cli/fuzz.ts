@@ -16,7 +16,7 @@ import { commandOf, type FuzzOptions, loadWords } from "./fuzz-options.ts";
 import { campaignDisplay } from "./fuzz-progress.ts";
 import { interruptSignal } from "./interrupt.ts";
 import { keptRuns } from "./kept-runs.ts";
-import { isColoured, prepareDirectory, print } from "./output.ts";
+import { prepareDirectory, printJson, printReport } from "./output.ts";
 import { progressStyle } from "./progress.ts";
 import { scenarioFile } from "./scenario-file.ts";
 import type { Services } from "./services.ts";
@@ -167,11 +167,11 @@ async function fuzz(services: Services, scenario: string | undefined, given: Fuz
   }
   if (options.json) {
     const json = await resultJson(result, files, options.profile === "published");
-    await print(`${JSON.stringify(json, undefined, 2)}\n`);
+    await printJson(`${JSON.stringify(json, undefined, 2)}\n`);
   } else {
     const { renderCampaign } = await loadReports();
     const replayed = files.map((file) => file && [shellWord(file), ...loadWords(options)].join(" "));
-    await print(renderCampaign(result, replayed, isColoured(process.stdout)));
+    await printReport((colour) => renderCampaign(result, replayed, colour));
   }
   // Seeds and numbers of runs are known now, from which every case can be made again.
   if (unwritten.length > 0) throw unwritten[0];

@@ -5,6 +5,7 @@
 
 import tty from "node:tty";
 import { EXIT_INTERRUPTED } from "./exit-codes.ts";
+import { printAside } from "./output.ts";
 
 const PATIENCE_MILLIS = 2_000;
 /** npm passes Ctrl-C on, and `timeout -s INT` tells the process and its group: what comes so soon is the same signal once more. */
@@ -60,11 +61,11 @@ export async function withInterrupt<T>(
     signal.removeEventListener("abort", hurry);
     clearTimeout(patience);
   }
-  process.stderr.write("bokisim: interrupted; there was nothing yet that could be kept\n");
+  printAside("bokisim: interrupted; there was nothing yet that could be kept\n");
   return "interrupted";
 }
 
 function end(): never {
-  process.stderr.write("bokisim: interrupted\n");
+  printAside("bokisim: interrupted\n");
   process.exit(EXIT_INTERRUPTED);
 }

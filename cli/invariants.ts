@@ -2,12 +2,13 @@
 
 import type { Violated } from "../scenarios/experiments/violated.ts";
 import { EXIT_FAILED, EXIT_HELD } from "./exit-codes.ts";
+import { printAside } from "./output.ts";
 
 /** The exit status; names what did not hold. */
 export function invariantStatus(runs: readonly (Violated | undefined)[]): number {
   const names = [...new Set(runs.flatMap((each) => each?.violated ?? []))].sort();
   if (names.length === 0) return EXIT_HELD;
   const what = names.length === 1 ? "invariant" : "invariants";
-  process.stderr.write(`${what} violated: ${names.join(", ")}; "bokisim run" says where\n`);
+  printAside(`${what} violated: ${names.join(", ")}; "bokisim run" says where\n`);
   return EXIT_FAILED;
 }

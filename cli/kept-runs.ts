@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import type { KeptWork } from "../scenarios/experiments/workers/kept.ts";
-import { showable } from "../scenarios/format/characters.ts";
-import { tell, type WorkersChoice } from "./workers.ts";
+import { tell } from "./output.ts";
+import type { WorkersChoice } from "./workers.ts";
 
 /** `report`: its directory, as soon as that is known; undefined where none is written. Undefined is returned where the server of a queue keeps the runs. */
 export async function keptRuns(
@@ -18,8 +18,7 @@ export async function keptRuns(
       return directory && join(directory, "finished-runs");
     },
     (place) => {
-      if (quiet !== true)
-        tell(`Runs that were finished before are in ${showable(place)}, and not made again.`);
+      if (quiet !== true) tell(`Runs that were finished before are in ${place}, and not made again.`);
     },
   );
 }

@@ -1,7 +1,7 @@
 /** `bokisim list`: the scenarios that come with bokisim. */
 
 import type { Command } from "@commander-js/extra-typings";
-import { print } from "./output.ts";
+import { print, printJson } from "./output.ts";
 import type { Services } from "./services.ts";
 
 const HELP = `
@@ -18,7 +18,7 @@ export function addList(program: Command, services: Services): void {
     .addHelpText("after", HELP)
     .action(async ({ json }) => {
       const entries = await services.catalogue();
-      if (json) return print(`${JSON.stringify(entries, null, 2)}\n`);
+      if (json) return printJson(`${JSON.stringify(entries, null, 2)}\n`);
       const width = Math.max(0, ...entries.map((entry) => entry.name.length));
       await print(entries.map((entry) => `${entry.name.padEnd(width)}  ${entry.summary}\n`).join(""));
     });

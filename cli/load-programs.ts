@@ -3,10 +3,9 @@
 import { relative } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
 import { wordsOf } from "../scenarios/cases/describe-error.ts";
-import { showable } from "../scenarios/format/characters.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { placeInProgram, watchPrograms } from "../scenarios/systems/defined/program-slips.ts";
-import { tell } from "./workers.ts";
+import { tell } from "./output.ts";
 
 /** `check` loads models instead, which no other command has (load-models.ts). */
 const MODELS_COMMAND = "check";
@@ -44,6 +43,8 @@ export function takePrograms(program: Command): void {
     watchPrograms();
     if (command.name() === MODELS_COMMAND) return;
     const { loadSystems } = await import("../scenarios/systems/defined/programs.ts");
+    const { onDoubt } = await import("../scenarios/systems/defined/program-reads.ts");
+    onDoubt(tell);
     await loadSystems(load);
   });
   program.hook("postAction", async () => {
@@ -52,7 +53,7 @@ export function takePrograms(program: Command): void {
     const files = changedData().map((file) => relative(process.cwd(), file));
     if (files.length > 0)
       tell(
-        `${showable(files.join(" and "))} changed while this ran: if a program reads it, runs before and after may differ. Give the command again`,
+        `${files.join(" and ")} changed while this ran: if a program reads it, runs before and after may differ. Give the command again`,
       );
   });
 }

@@ -2,7 +2,6 @@
 
 import { Command, CommanderError } from "@commander-js/extra-typings";
 import { SLIP } from "../models/systems/slip.ts";
-import { showable } from "../scenarios/format/characters.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { placeInProgram } from "../scenarios/systems/defined/program-slips.ts";
 import { BOKISIM_VERSION } from "../scenarios/version.ts";
@@ -10,7 +9,7 @@ import { COMMANDS } from "./commands.ts";
 import { EXIT_BUG, EXIT_CODES_HELP, EXIT_HELD, EXIT_INPUT_WRONG } from "./exit-codes.ts";
 import { outliveTerminal } from "./interrupt.ts";
 import { endlessWait, slipInProgram, takePrograms } from "./load-programs.ts";
-import { print, removeEmptyDirectories, tolerateFullOutput } from "./output.ts";
+import { print, printAside, removeEmptyDirectories, tolerateFullOutput } from "./output.ts";
 import type { Services } from "./services.ts";
 
 const HELP = `
@@ -33,9 +32,7 @@ ${EXIT_CODES_HELP}`;
 export async function main(argv: readonly string[], services: Services): Promise<number> {
   const isOutputLost = tolerateFullOutput();
   if (!hasPlace()) {
-    process.stderr.write(
-      "bokisim: the folder that this was started in has been removed; change to another\n",
-    );
+    printAside("bokisim: the folder that this was started in has been removed; change to another\n");
     return EXIT_INPUT_WRONG;
   }
   let status = EXIT_HELD;
@@ -51,7 +48,7 @@ export async function main(argv: readonly string[], services: Services): Promise
     .configureHelp({ showGlobalOptions: false })
     .showHelpAfterError("(add --help for what is possible)")
     .exitOverride()
-    .configureOutput({ writeErr: (text) => void process.stderr.write(withoutPasswords(text)) })
+    .configureOutput({ writeErr: (text) => printAside(withoutPasswords(text)) })
     .addHelpText("after", HELP);
   for (const add of COMMANDS) add(program, services, finish);
   takePrograms(program);
@@ -99,38 +96,37 @@ export async function runProcess(argv: readonly string[], services: Services): P
 function statusOf(error: unknown, argv: readonly string[]): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_HELD : EXIT_INPUT_WRONG;
   if (error instanceof InputError) {
-    // Names of files may have anything in them.
-    process.stderr.write(`${withoutPasswords(showable(error.message))}\n`);
+    printAside(`${withoutPasswords(error.message)}\n`);
     return EXIT_INPUT_WRONG;
   }
   if (isRefusal(error)) {
-    process.stderr.write(`bokisim: ${showable(error.message)}\n`);
+    printAside(`bokisim: ${error.message}\n`);
     return EXIT_INPUT_WRONG;
   }
   if (error instanceof Error && "code" in error && error.code === "ERR_WORKER_OUT_OF_MEMORY") {
-    process.stderr.write(
+    printAside(
       "bokisim: this run needs more memory than Node gives a thread; take fewer machines, workers or requests, or raise it with NODE_OPTIONS=--max-old-space-size=16000\n",
     );
     return EXIT_INPUT_WRONG;
   }
   if (error instanceof Error && error.message.startsWith(SLIP)) {
     const place = placeInProgram(error);
-    process.stderr.write(`${showable(error.message)}${place === undefined ? "" : ` (${place})`}\n`);
+    printAside(`${error.message}${place === undefined ? "" : ` (${place})`}\n`);
     return EXIT_INPUT_WRONG;
   }
   const slip = slipInProgram(error);
   if (slip !== undefined) {
-    process.stderr.write(`bokisim: ${showable(slip)}\n`);
+    printAside(`bokisim: ${slip}\n`);
     return EXIT_INPUT_WRONG;
   }
   if (error instanceof Error && "code" in error && error.code === "ERR_MODULE_NOT_FOUND") {
-    process.stderr.write(
+    printAside(
       `bokisim: a part of bokisim is gone, as where it is updated or removed while a command runs: give the command again. ${error.message}\n`,
     );
     return EXIT_INPUT_WRONG;
   }
   const stack = error instanceof Error ? (error.stack ?? String(error)) : String(error);
-  process.stderr.write(
+  printAside(
     `bokisim: this is a defect of bokisim, not of your input. The command was: bokisim ${withoutPasswords(argv.join(" "))}\n${withoutPasswords(stack)}\n`,
   );
   return EXIT_BUG;

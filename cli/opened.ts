@@ -3,12 +3,11 @@
 import { dirname, join, resolve } from "node:path";
 import { codeVersion } from "../scenarios/experiments/code-version.ts";
 import type { StoredResult } from "../scenarios/experiments/stored-result.ts";
-import { showable } from "../scenarios/format/characters.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import type { AnyScenario } from "../scenarios/format/scenario.ts";
 import { findNamed } from "../scenarios/format/variants.ts";
 import { BOKISIM_VERSION } from "../scenarios/version.ts";
-import { defaultDirectory } from "./output.ts";
+import { defaultDirectory, printAside } from "./output.ts";
 import { isFile, scenarioFile } from "./scenario-file.ts";
 import type { Services } from "./services.ts";
 import { readInput } from "./text.ts";
@@ -88,7 +87,7 @@ export function tellOfVersion(
   if (digest !== undefined && digests[seeds.indexOf(seed)] === digest) return;
   const [before, now] = isNumberSame ? [source.code, codeVersion()] : [bokisimVersion, BOKISIM_VERSION];
   const simulates = digest === undefined ? "may simulate" : "simulates";
-  process.stderr.write(
+  printAside(
     `${name} was made by bokisim ${before}. Version ${now} ${simulates} it differently; what follows is its run.\n`,
   );
 }
@@ -107,8 +106,8 @@ export async function tellOfPrograms(
   const { programs, code = codeVersion() } = result.source;
   const isOfVersion = result.bokisimVersion === BOKISIM_VERSION && code === codeVersion();
   if (programs === programsHash() && (!isOfVersion || (await isStillSo(result)))) return;
-  process.stderr.write(
-    `The program of ${showable(name)}, or what it reads, has changed since; what follows is of the program as it is now\n`,
+  printAside(
+    `The program of ${name}, or what it reads, has changed since; what follows is of the program as it is now\n`,
   );
 }
 
@@ -133,8 +132,8 @@ export async function tellOfReportBeside(
   if (of !== undefined && of.bokisimVersion !== BOKISIM_VERSION) return;
   const beside = await resultIn(directory);
   if (beside === undefined || beside.variants.some(({ digests }) => digests.includes(digest))) return;
-  process.stderr.write(
-    `The report in ${showable(directory)} is of another run: with another seed, or of the scenario as it was\n`,
+  printAside(
+    `The report in ${directory} is of another run: with another seed, or of the scenario as it was\n`,
   );
 }
 
@@ -147,8 +146,8 @@ export async function tellOfNamesake(
   const known = files.map((file) => resolve(file));
   const other = (await filesIn(join(directory, data))).find((file) => !known.includes(resolve(file)));
   if (other === undefined) return;
-  process.stderr.write(
-    `The report takes the place of that of ${showable(other)}, which has the same name; --out names another directory\n`,
+  printAside(
+    `The report takes the place of that of ${other}, which has the same name; --out names another directory\n`,
   );
 }
 

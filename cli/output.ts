@@ -1,9 +1,10 @@
-/** Writing to standard output. */
+/** What a command writes, and where. All words for the terminal pass through here: names in them may have characters that it would obey. */
 
 import { createHash, randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { access, constants, realpath, rm, rmdir, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
+import { showable, showableJson } from "../scenarios/format/characters.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { makeDirectory, removeLeftovers, type Target, targetOf } from "../scenarios/format/whole-file.ts";
 
@@ -15,8 +16,28 @@ export function isColoured(stream: NodeJS.WriteStream, environment = process.env
 }
 
 /** Writes text and waits until it is out, so that the end of the process cuts nothing off. */
-export function print(text: string): Promise<void> {
-  return new Promise((resolve) => process.stdout.write(text, () => resolve()));
+export const print = (text: string): Promise<void> => write(showable(text));
+
+/** The same of JSON, or a part of it, which has to say what it said. */
+export const printJson = (json: string): Promise<void> => write(showableJson(json));
+
+/** The same with colours, where they may be. Those of a report cannot be told from what a name in it has, so one with such a name goes without. */
+export function printReport(render: (colour: boolean) => string): Promise<void> {
+  const plain = render(false);
+  return isColoured(process.stdout) && showable(plain) === plain ? write(render(true)) : print(plain);
+}
+
+const write = (text: string): Promise<void> =>
+  new Promise((resolve) => process.stdout.write(text, () => resolve()));
+
+/** To standard error. */
+export function printAside(text: string): void {
+  process.stderr.write(showable(text));
+}
+
+/** The same as a line of its own, also where a bar is. */
+export function tell(news: string): void {
+  process.stderr.write(`${process.stderr.isTTY ? "\r\x1b[K" : ""}${showable(news)}\n`);
 }
 
 /**
@@ -29,7 +50,7 @@ export function tolerateFullOutput(): () => boolean {
     stream.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code === "EPIPE" || isLost) return;
       isLost = true;
-      if (stream === process.stdout) process.stderr.write(`bokisim: standard output: ${error.message}\n`);
+      if (stream === process.stdout) printAside(`bokisim: standard output: ${error.message}\n`);
     });
   }
   return () => isLost;

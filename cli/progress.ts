@@ -3,6 +3,7 @@
 import { SingleBar } from "cli-progress";
 import { formatDuration, formatPerSecond } from "../reports/format.ts";
 import type { Progress } from "../scenarios/experiments/replications.ts";
+import { showable } from "../scenarios/format/characters.ts";
 
 const LINE_INTERVAL_MILLIS = 3_000;
 /** Before that a run is mostly its beginning, and what is left would come out ten times too long. */
@@ -43,7 +44,7 @@ export function heardOf(
   if (programs.length === 0) return display;
   const silence = setTimeout(() => {
     stream.write(
-      `\nNothing was simulated for ${SILENCE_MILLIS / 1_000} s. Does ${programs.join(" or ")} have a loop that asks for nothing, and so never ends?\n`,
+      `\nNothing was simulated for ${SILENCE_MILLIS / 1_000} s. Does ${showable(programs.join(" or "))} have a loop that asks for nothing, and so never ends?\n`,
     );
   }, SILENCE_MILLIS).unref();
   return {

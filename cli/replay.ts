@@ -7,7 +7,7 @@ import { InputError } from "../scenarios/format/input-error.ts";
 import type { TraceRequest } from "../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../scenarios/version.ts";
 import { EXIT_FAILED, EXIT_HELD } from "./exit-codes.ts";
-import { defaultDirectory, print } from "./output.ts";
+import { defaultDirectory, print, printAside, printJson } from "./output.ts";
 import { type TraceFormat, writeTrace } from "./trace-options.ts";
 
 /** Failures of one name that are shown. */
@@ -37,9 +37,7 @@ export async function replay(text: string, file: string, options: ReplayOptions)
   ]);
   const { system, case: subject, expected } = openCase(text, file);
   if (expected?.program !== undefined && expected.program !== system.program?.())
-    process.stderr.write(
-      `The program that describes ${subject.system} has changed since ${file} was written.\n`,
-    );
+    printAside(`The program that describes ${subject.system} has changed since ${file} was written.\n`);
   const tracing = request && traceCase(system, subject, nameOf(file), request);
   const { verdict, timeline } = tellCase(system, subject, tracing ?? {});
   if (request?.window !== undefined && request.window.fromNanos >= verdict.simulatedNanos) {
@@ -50,7 +48,7 @@ export async function replay(text: string, file: string, options: ReplayOptions)
   const reproduced =
     expected && verdict.digest === expected.digest && names.join() === [...expected.failures].sort().join();
   if (json) {
-    await print(
+    await printJson(
       `${JSON.stringify({ file, reproduced: reproduced ?? null, ...verdict, timeline }, undefined, 2)}\n`,
     );
   } else {

@@ -1,5 +1,7 @@
 /** Tells how far a command is that makes many runs: beforehand, if it will take minutes, and then a line for each run. */
 
+import { printAside } from "./output.ts";
+
 const ANNOUNCED_SECONDS_MIN = 60;
 
 export interface RunCount {
@@ -12,7 +14,7 @@ export interface RunCount {
 /** `jobs`: runs at a time. The first of them say how long the others will take. */
 export function runLines(
   jobs: () => number,
-  write: (line: string) => void = (line) => process.stderr.write(line),
+  write: (line: string) => void = (line) => printAside(line),
   nowMillis: () => number = () => performance.now(),
 ): (what: string, count: RunCount) => void {
   const startedMillis = nowMillis();

@@ -14,7 +14,15 @@ import { withInterrupt } from "./interrupt.ts";
 import { keptRuns, writeBeside } from "./kept-runs.ts";
 import { programFiles } from "./load-programs.ts";
 import { hasAllRuns, staysText, tellOfNamesake } from "./opened.ts";
-import { checkPictures, defaultDirectory, isColoured, prepareDirectory, print } from "./output.ts";
+import {
+  checkPictures,
+  defaultDirectory,
+  prepareDirectory,
+  print,
+  printAside,
+  printJson,
+  printReport,
+} from "./output.ts";
 import { heardOf, progressDisplay, progressStyle } from "./progress.ts";
 import { scenarioFile } from "./scenario-file.ts";
 import type { Services } from "./services.ts";
@@ -181,14 +189,10 @@ async function run(services: Services, name: string, options: Options): Promise<
   if (result === "interrupted") return EXIT_INTERRUPTED;
   // Printed first: a full disk costs the files, and not what was found.
   if (options.json) {
-    for (const part of resultJson(result)) await print(part);
+    for (const part of resultJson(result)) await printJson(part);
   } else {
     const { renderTable } = await loadReports();
-    const table = renderTable(result, {
-      colour: isColoured(process.stdout),
-      details: options.details === true,
-    });
-    await print(table);
+    await printReport((colour) => renderTable(result, { colour, details: options.details === true }));
   }
   try {
     if (!options.json || options.out !== undefined)
@@ -198,9 +202,7 @@ async function run(services: Services, name: string, options: Options): Promise<
   }
   // Who checks it would otherwise take the verdict for that of all.
   if (history !== undefined && scenario.runs > 1)
-    process.stderr.write(
-      `The history is of the first of ${scenario.runs} runs; --variant and --seed choose another\n`,
-    );
+    printAside(`The history is of the first of ${scenario.runs} runs; --variant and --seed choose another\n`);
   if (result.stopped !== undefined) return EXIT_INTERRUPTED;
   await kept?.remove();
   return result.held ? EXIT_HELD : EXIT_FAILED;

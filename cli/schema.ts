@@ -1,7 +1,7 @@
 /** `bokisim schema`: the JSON Schemas of the files that people write, for editors, and of those that commands write, for programs. */
 
 import { Argument, type Command } from "@commander-js/extra-typings";
-import { print } from "./output.ts";
+import { printJson } from "./output.ts";
 import { SCHEMAS, type Services } from "./services.ts";
 
 const HELP = `
@@ -22,5 +22,5 @@ export function addSchema(program: Command, services: Services): void {
     .addArgument(new Argument("[kind]", "of which files").choices(SCHEMAS).default("scenario" as const))
     .option("--json", "changes nothing: a schema is JSON")
     .addHelpText("after", HELP)
-    .action(async (kind) => print(`${JSON.stringify(await services.schema(kind), null, 2)}\n`));
+    .action(async (kind) => printJson(`${JSON.stringify(await services.schema(kind), null, 2)}\n`));
 }

@@ -7,7 +7,7 @@ import { EXIT_HELD, EXIT_INTERRUPTED, SHOWING_EXIT_CODES_HELP } from "./exit-cod
 import { percent } from "./explain.ts";
 import { withInterrupt } from "./interrupt.ts";
 import { openRun, tellOfReportBeside, tellOfVersion } from "./opened.ts";
-import { checkPictures, prepareDirectory, print } from "./output.ts";
+import { checkPictures, prepareDirectory, print, printJson } from "./output.ts";
 import { progressDisplay, progressStyle } from "./progress.ts";
 import type { Services } from "./services.ts";
 import { type TraceWindow, traceWindow } from "./trace-options.ts";
@@ -115,7 +115,7 @@ async function spaceTime(services: Services, name: string, options: Options): Pr
   if (diagram === "interrupted") return EXIT_INTERRUPTED;
   tellOfVersion(name, opened, diagram);
   const { spaceTimeJson, spaceTimeSentence, writeSpaceTime } = await loadReports();
-  if (options.json) await print(spaceTimeJson(diagram));
+  if (options.json) await printJson(spaceTimeJson(diagram));
   if (options.json && options.out === undefined) return EXIT_HELD;
   const page = await writeSpaceTime(diagram, options.out ?? directory, { png: options.png });
   if (!options.json) await print(`${spaceTimeSentence(diagram)}\n\nPage: ${page}\n`);

@@ -9,7 +9,7 @@ import { parseQuantity, TIME } from "../scenarios/format/quantity.ts";
 import { EXIT_HELD, EXIT_INTERRUPTED, SHOWING_EXIT_CODES_HELP } from "./exit-codes.ts";
 import { withInterrupt } from "./interrupt.ts";
 import { openRun, tellOfPrograms, tellOfVersion } from "./opened.ts";
-import { isColoured, print } from "./output.ts";
+import { print, printJson, printReport } from "./output.ts";
 import { progressDisplay, progressStyle } from "./progress.ts";
 import type { Services } from "./services.ts";
 import { collectSetting, parseWhole } from "./values.ts";
@@ -95,7 +95,7 @@ async function replayStates(services: Services, name: string, options: Options):
   if (states === "interrupted") return EXIT_INTERRUPTED;
   tellOfVersion(name, opened, states);
   if (options.json) {
-    await print(`${JSON.stringify(states, undefined, 2)}\n`);
+    await printJson(`${JSON.stringify(states, undefined, 2)}\n`);
     return EXIT_HELD;
   }
   if (options.step && process.stdin.isTTY && process.stdout.isTTY) {
@@ -103,7 +103,7 @@ async function replayStates(services: Services, name: string, options: Options):
     return EXIT_HELD;
   }
   const { renderStates } = await import("../reports/states.ts");
-  await print(renderStates(states, isColoured(process.stdout)));
+  await printReport((colour) => renderStates(states, colour));
   return EXIT_HELD;
 }
 
@@ -111,14 +111,14 @@ async function replayStates(services: Services, name: string, options: Options):
 async function goThrough(states: States): Promise<void> {
   const { changeLines, renderStates } = await import("../reports/states.ts");
   const { changes } = states;
-  const { stdin, stdout } = process;
-  await print(renderStates({ ...states, untilNanos: null }, isColoured(stdout)));
+  const { stdin } = process;
+  await printReport((colour) => renderStates({ ...states, untilNanos: null }, colour));
   let at = -1;
   const show = (): void => {
     const lines = at < 0 ? ["before the first step"] : changeLines(changes[at]!);
-    stdout.write(`\n[${at + 1} of ${changes.length}] ${lines.join("\n")}\n`);
+    void print(`\n[${at + 1} of ${changes.length}] ${lines.join("\n")}\n`);
   };
-  stdout.write("n or → next step, p or ← previous step, q quit\n");
+  await print("n or → next step, p or ← previous step, q quit\n");
   show();
   emitKeypressEvents(stdin);
   stdin.setRawMode(true);

@@ -12,7 +12,7 @@ import { ahead } from "./ahead.ts";
 import { EXIT_INTERRUPTED, NUMBERS_EXIT_CODES_HELP } from "./exit-codes.ts";
 import { interruptSignal } from "./interrupt.ts";
 import { invariantStatus } from "./invariants.ts";
-import { defaultDirectory, isColoured, prepareDirectory, print } from "./output.ts";
+import { defaultDirectory, prepareDirectory, print, printAside, printJson, printReport } from "./output.ts";
 import { runLines } from "./run-lines.ts";
 import { scenarioFile } from "./scenario-file.ts";
 import type { Services } from "./services.ts";
@@ -140,9 +140,10 @@ async function sweep(services: Services, name: string, options: Options): Promis
       renew: options.renew,
       signal: interruptSignal(),
       onDamaged: (lines) =>
-        process.stderr.write(
+        printAside(
           `${journal}: ${lines.length === 1 ? "line" : "lines"} ${lines.join(", ")} cannot be read; what was there counts as not run\n`,
         ),
+      onChecked: options.quiet === true ? undefined : tellChecks(),
       onRun: options.quiet === true ? undefined : tellRuns(atATime),
     });
     void loadReports();
@@ -151,10 +152,10 @@ async function sweep(services: Services, name: string, options: Options): Promis
   const question = questionOf(result, options.metric);
   // Printed first: a full disk costs the files, and not what was found.
   if (options.json) {
-    for (const part of resultJson(result)) await print(part);
+    for (const part of resultJson(result)) await printJson(part);
   } else {
     const { renderSweep } = await loadReports();
-    await print(renderSweep(result, question, isColoured(process.stdout)));
+    await printReport((colour) => renderSweep(result, question, colour));
   }
   const { writeSweep } = await loadReports();
   const page = await writeSweep(result, question, directory, { png: options.png });
@@ -180,12 +181,25 @@ const WHY_NOT = {
   scenario: "the scenario has changed since",
 } as const satisfies Record<NonNullable<SweepResult["notContinued"]>, string>;
 
+const CHECKS_FIRST_MILLIS = 1_000;
+const CHECKS_INTERVAL_MILLIS = 3_000;
+
+/** Thousands of combinations take seconds, in which nothing else is said. */
+function tellChecks(): (checked: number, combinations: number) => void {
+  let nextMillis = performance.now() + CHECKS_FIRST_MILLIS;
+  return (checked, combinations) => {
+    if (performance.now() < nextMillis) return;
+    nextMillis = performance.now() + CHECKS_INTERVAL_MILLIS;
+    printAside(`${checked} of ${combinations} combinations checked\n`);
+  };
+}
+
 function tellRuns(jobs: () => number): (run: SweepProgress) => void {
   let tell = runLines(jobs);
   return ({ point, seed, runsDone, runs, repeats, isProbe }) => {
     // They take a moment each, and say nothing of how long the others will take.
     if (isProbe) {
-      if (runsDone === 1) process.stderr.write(`Finding out which of ${runs - 1} constants matter at all.\n`);
+      if (runsDone === 1) printAside(`Finding out which of ${runs - 1} constants matter at all.\n`);
       tell = runLines(jobs);
       return;
     }

@@ -2,12 +2,11 @@
 
 import type { Command } from "@commander-js/extra-typings";
 import { isCaseText } from "../scenarios/cases/case-text.ts";
-import { showable } from "../scenarios/format/characters.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import type { Problem } from "../scenarios/format/problems.ts";
 import { isApplicationText } from "../scenarios/systems/runtime/applications/application-text.ts";
 import { EXIT_HELD, EXIT_INPUT_WRONG } from "./exit-codes.ts";
-import { print } from "./output.ts";
+import { print, printAside, printJson } from "./output.ts";
 import { scenarioFile } from "./scenario-file.ts";
 import type { Services } from "./services.ts";
 import { readInput } from "./text.ts";
@@ -70,16 +69,16 @@ async function validate(services: Services, files: readonly string[], json: bool
       found.push({ file, right: true, problems: [], ...(warnings.length === 0 ? {} : { warnings }) });
       if (!json && warnings.length > 0) {
         const { formatProblems } = await import("../scenarios/format/problems.ts");
-        await print(showable(`${formatProblems(warnings, "warning: ")}\n`));
+        await print(`${formatProblems(warnings, "warning: ")}\n`);
       }
-      if (!json) await print(showable(`${file}: valid\n`));
+      if (!json) await print(`${file}: valid\n`);
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
       const { message, problems } = error;
       found.push({ file, right: false, message, problems });
-      if (!json) process.stderr.write(showable(`${message}\n`));
+      if (!json) printAside(`${message}\n`);
     }
   }
-  if (json) await print(`${JSON.stringify(found, undefined, 2)}\n`);
+  if (json) await printJson(`${JSON.stringify(found, undefined, 2)}\n`);
   return found.every(({ right }) => right) ? EXIT_HELD : EXIT_INPUT_WRONG;
 }

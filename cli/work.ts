@@ -2,9 +2,10 @@
 
 import type { Command } from "@commander-js/extra-typings";
 import { interruptSignal } from "./interrupt.ts";
+import { tell } from "./output.ts";
 import type { Services } from "./services.ts";
 import { parseWhole } from "./values.ts";
-import { queueAddress, tell, threadsFor } from "./workers.ts";
+import { queueAddress, threadsFor } from "./workers.ts";
 
 const HELP = `
 Takes runs from the queue on a Redis server, and works until it is told to end (Ctrl-C, SIGTERM). What it has not finished then is made by

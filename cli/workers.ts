@@ -5,6 +5,7 @@ import { threadsMost } from "../scenarios/experiments/workers/at-a-time.ts";
 import type { Hands } from "../scenarios/experiments/workers/queue/queue.ts";
 import { QUEUED } from "../scenarios/format/defaults.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
+import { tell } from "./output.ts";
 
 /** Where the address of a queue is if the command line has none: there others can read it. */
 const VARIABLE = "BOKISIM_QUEUE";
@@ -39,10 +40,4 @@ export function queueAddress(given: string | true | undefined, before: string): 
   throw new InputError(
     `there is no address of a queue: give one, as in ${before} redis://queue.lab:6379, or set ${VARIABLE}`,
   );
-}
-
-/** A line of its own, also where a bar is. */
-export function tell(news: string): void {
-  const { stderr } = process;
-  stderr.write(`${stderr.isTTY ? "\r\x1b[K" : ""}${news}\n`);
 }

@@ -10,6 +10,10 @@ const PICTURES = 0x2400;
 const PICTURES_MAX = 0x20;
 const UNKNOWN = "\ufffd";
 
+/** JSON that says the same, and has none of those characters: `JSON.stringify` leaves most of them as they are. */
+export const showableJson = (json: string): string =>
+  json.replaceAll(UNSHOWN, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, "0")}`);
+
 /** The text with a picture in the place of each character that cannot be shown: files that have one must open all the same. */
 export function showable(text: string): string {
   return text.replaceAll(UNSHOWN, (found) => {
