@@ -87,6 +87,8 @@ export const COSTS = {
   clientMemcached: 1_000,
   /** the MongoDB driver: take a client and a session, choose a server, BSON both ways, one more system call; */
   clientMongodb: 10_000,
+  /** what the drivers of other languages than C++ take beyond that, with their layers of operations, sessions and codecs; */
+  mongodbDriver: 22_000,
   /** an AMQP library: frames, properties; */
   clientRabbitmq: 10_000,
   clientMysql: 20_000,
@@ -116,7 +118,7 @@ export const COSTS = {
   /** A load generator in Go, each way: write or parse HTTP, and hand it over between the goroutines of a connection and a client. */
   clientHttp: 15_000,
   /** Web server, a client's request: parse, route, start a coroutine, decode the configuration and the arguments. */
-  webRequest: 25_000,
+  webRequest: 50_000,
   /** Ask a runtime: a connection from the pool, encode the arguments, write headers and body. */
   webCall: 12_000,
   /** Take in its answer: headers, four bytes at a time, and body; wake the coroutine. */
@@ -238,7 +240,7 @@ export function applicationNanos(costs: Costs, runner: Runner): (kind: string, a
       case "client.memcached":
         return (costs.clientMemcached + costs.clientPerCommand * Math.max(0, amount - 1)) * factor;
       case "client.mongodb":
-        return costs.clientMongodb * factor;
+        return costs.clientMongodb * factor + (runner === "cpp" ? 0 : costs.mongodbDriver);
       case "client.rabbitmq":
         return costs.clientRabbitmq * factor;
       case "client.mysql":

@@ -44,14 +44,14 @@ export const COSTS = {
   gatewayRequest: 5_000,
   /** Gateway, a reply: the books, format a date and headers. With receive and send 17 us. */
   gatewayReply: 2_000,
-  /** A payload's file on tmpfs, created and filled: open, truncate, map, zero, copy, */
-  fileCreate: 7_000,
-  filePerByteWritten: 0.8,
-  /** opened and mapped by who reads it: open, stat, map, page faults, */
-  fileRead: 4_000,
+  /** A payload's file on tmpfs, created and filled: open, truncate, map, page faults, zero, copy, unmap, */
+  fileCreate: 12_000,
+  filePerByteWritten: 2,
+  /** opened and mapped by who reads it: open, stat, map, page faults, unmap, */
+  fileRead: 12_000,
   filePerByteRead: 0.4,
-  /** and unmapped and removed. */
-  fileRemove: 1_000,
+  /** and removed, with its pages. */
+  fileRemove: 7_000,
   /** Create the two pipes of a worker and open them. */
   channelCreate: 20_000,
   /** The first call of a worker, C++: lazy binding, page faults, a connection to each store and what is said before the first request; */
