@@ -314,9 +314,10 @@ export class Executor {
     // A thread that comes from its last job, or from waiting for a core, is awake.
     const sleeps = freeAt !== FOREVER && idleNanos > leaveNanos;
     const starts = sleeps && wakeSampler !== undefined ? now + toNanos(wakeSampler.draw(process.cpu)) : now;
-    const { siblingSlowdown, coldCachesNanos } = process.host;
+    const { siblingSlowdown, coldCachesNanos, neighbours } = process.host;
     const others = siblingSlowdown === undefined && coldCachesNanos === 0 ? 0 : cores.busyServers(now);
     let factor = cpuFactor(process);
+    if (neighbours !== undefined) factor *= neighbours.factorAt(now);
     if (siblingSlowdown !== undefined) {
       if (!cores.queueEach) factor *= sharedCoreFactor(cores.servers, others, siblingSlowdown);
       else if (cores.freeAtNanos(siblingOf(core, cores.servers)) > now) factor *= siblingSlowdown;

@@ -7,6 +7,7 @@ import type { Clock } from "./faults/clock.ts";
 import { type BoundMachine, bind, type Mode } from "./interpreter.ts";
 import type { WaitingJob } from "./job-queue.ts";
 import type { Address, CostModel, IdleCosts, Machine, Programs, TimerName } from "./machine.ts";
+import { Neighbours } from "./neighbours.ts";
 import { createLink, type Endpoint, type Link, type LinkProfile } from "./network.ts";
 import { createNic, type Nic } from "./nic.ts";
 import { Generators } from "./program.ts";
@@ -32,10 +33,15 @@ export interface HostOptions {
    */
   readonly runQueues?: boolean;
   /**
-   * CPU time that a thread takes more at most when it works again, as others have used the caches meanwhile: the time since it last worked, times the
-   * share of cores that are busy now. Default: none.
+   * CPU time that a thread takes more when it goes on with another core, where each has a queue of its own. On the same core it takes an eighth of the
+   * time since it last worked, times the share of cores that are busy now, and this at most. Default: none.
    */
   readonly coldCachesNanos?: Nanos;
+  /**
+   * Other virtual machines make all steps of the host slower or faster, for 20 ms at a time on average: the sigma of a log-normal factor on CPU time,
+   * whose mean is 1. Default: 0.
+   */
+  readonly neighbourNoise?: number;
   /** Line rate of the network interface, each way; 0: unlimited. */
   readonly bitsPerSecond?: number;
   readonly disk?: DiskProfile;
@@ -107,6 +113,8 @@ export interface Host {
   readonly siblingSlowdown: number | undefined;
   /** @internal */
   readonly coldCachesNanos: Nanos;
+  /** Undefined: the host is always as fast. @internal */
+  readonly neighbours: Neighbours | undefined;
   /** @internal */
   readonly nic: Nic;
   readonly disk: Disk | undefined;
@@ -181,9 +189,12 @@ export interface HeldInput {
 
 /** @internal */
 export function createHost(options: HostOptions, index: number, seed: string): Host {
-  const { siblingSlowdown = 1 } = options;
+  const { siblingSlowdown = 1, neighbourNoise = 0 } = options;
   if (!(siblingSlowdown >= 1)) {
     throw new RangeError(`host ${options.name} cannot have a sibling slowdown of ${siblingSlowdown}`);
+  }
+  if (!(neighbourNoise >= 0 && neighbourNoise < Infinity)) {
+    throw new RangeError(`host ${options.name} cannot have a neighbour noise of ${neighbourNoise}`);
   }
   return {
     name: options.name,
@@ -192,6 +203,10 @@ export function createHost(options: HostOptions, index: number, seed: string): H
     // The other hyperthread of a single processor is somebody else's.
     siblingSlowdown: siblingSlowdown === 1 || options.cores === 1 ? undefined : siblingSlowdown,
     coldCachesNanos: options.coldCachesNanos ?? 0,
+    neighbours:
+      neighbourNoise === 0
+        ? undefined
+        : new Neighbours(neighbourNoise, streamFor(seed, `neighbours ${options.name}`)),
     nic: createNic(options.bitsPerSecond ?? 0),
     disk:
       options.disk &&

@@ -51,7 +51,7 @@ interface Content {
   own: object;
   events: { timeNanos: Nanos; target: number; source: number; meta: number; payload: unknown }[];
   processes: SavedProcess[];
-  hosts: { cores: object; lines: object[]; disk: object | undefined }[];
+  hosts: { cores: object; lines: object[]; disk: object | undefined; neighbours: object | undefined }[];
   network: object;
   recorder: object;
   digest: { a: number; b: number };
@@ -77,10 +77,11 @@ export function saveSimulation(simulation: Simulation): Snapshot {
     own: simulation.saveOwn(),
     events,
     processes: simulation.processes.map(saveProcess),
-    hosts: simulation.hosts.map(({ cores, nic, disk }) => ({
+    hosts: simulation.hosts.map(({ cores, nic, disk, neighbours }) => ({
       cores: cores.save(),
       lines: [nic.out.save(), nic.in.save()],
       disk: disk?.save(),
+      neighbours: neighbours?.save(),
     })),
     network: simulation.network.save(simulation.processes),
     recorder: simulation.recorder.save(),
@@ -113,12 +114,13 @@ export function restoreSimulation(simulation: Simulation, snapshot: Snapshot): v
     const slot = queue.push(timeNanos, target, source, meta, payload);
     if (typeOf(meta) === TIMER) (payload as TimerEntry).ticket = queue.ticket(slot);
   }
-  content.hosts.forEach(({ cores, lines, disk }, index) => {
+  content.hosts.forEach(({ cores, lines, disk, neighbours }, index) => {
     const host = hosts[index]!;
     host.cores.restore(cores);
     host.nic.out.restore(lines[0]!);
     host.nic.in.restore(lines[1]!);
     if (disk !== undefined) host.disk?.restore(disk);
+    if (neighbours !== undefined) host.neighbours?.restore(neighbours);
   });
   simulation.network.restore(content.network, processes);
   simulation.recorder.restore(content.recorder);

@@ -1,18 +1,16 @@
 /** What building a deployment is made of: machines by name, and processes with what the deployment gives all of them. */
 
 import type { Address } from "../../sim/machine.ts";
-import type { HostOptions, ProcessOptions } from "../../sim/process.ts";
+import type { ProcessOptions } from "../../sim/process.ts";
 import { type Host, Simulation } from "../../sim/simulation.ts";
 import type { SimulationOptions } from "../../sim/simulation-options.ts";
+import { type Processors, processorsOf } from "../systems/machines.ts";
 import type { DeploymentConfig } from "./deployment.ts";
 import type { NetworkConfig, Place, Routing } from "./network.ts";
 
-/** What the cores of a machine are like; default: each is one of its own, and what waits goes to any. */
-type Processors = Pick<HostOptions, "siblingSlowdown" | "runQueues" | "coldCachesNanos">;
-
 export interface Builder {
   readonly simulation: Simulation;
-  /** The machine of this name; it is made when it is first asked for. */
+  /** The machine of this name; it is made when it is first asked for. Without `processors` each core is one of its own, and what waits goes to any. */
   machine(name: string, cores: number, processors?: Processors): Host;
   /** `keeps`: the connections that the process keeps to servers, and which of its kind it is; default: none. */
   add(
@@ -41,11 +39,11 @@ export function createBuilder(
   const { bitsPerSecond, wakeLatency, cpuJitter } = network;
   return {
     simulation,
-    machine(name, cores, { siblingSlowdown = 1, runQueues = false, coldCachesNanos = 0 } = {}) {
+    machine(name, cores, processors) {
       let host = hosts.get(name);
       if (host === undefined) {
         host = simulation.addHost({
-          ...{ name, cores, siblingSlowdown, runQueues, coldCachesNanos },
+          ...{ name, cores, ...(processors && processorsOf(processors)) },
           bitsPerSecond: free ? 0 : bitsPerSecond,
         });
         hosts.set(name, host);

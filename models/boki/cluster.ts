@@ -9,6 +9,7 @@ import type { Address, Observed } from "../../sim/machine.ts";
 import { type Host, Simulation } from "../../sim/simulation.ts";
 import { SharedLists } from "../../sim/structures/int-list.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
+import { processorsOf } from "../systems/machines.ts";
 import { client } from "../workloads/client.ts";
 import type { WorkloadConfig } from "../workloads/config.ts";
 import { createPrograms, PROGRAM_LOOP, PROGRAM_ONCE } from "../workloads/programs.ts";
@@ -142,9 +143,7 @@ export function createDeployments(config: DeploymentConfig, prefixes: readonly s
     simulation.addHost({
       name: `${prefix}${name}`,
       cores: cluster.coresPerHost,
-      siblingSlowdown: cluster.siblingSlowdown,
-      runQueues: cluster.runQueues,
-      coldCachesNanos: cluster.coldCachesNanos,
+      ...processorsOf(cluster),
       bitsPerSecond: network.bitsPerSecond,
       ...(disk ? { disk: config.disk } : {}),
     });

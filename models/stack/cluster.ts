@@ -32,6 +32,7 @@ import {
 import type { EngineConfig as RuntimeEngineConfig } from "../nightcore/engine-state.ts";
 import type { GatewayConfig } from "../nightcore/gateway.ts";
 import type { WorkerConfig } from "../nightcore/worker-state.ts";
+import { processorsOf } from "../systems/machines.ts";
 import { joinedCosts, workerCosts } from "./costs.ts";
 import { type StackEngineConfig, stackEngine } from "./engine.ts";
 import { type StackGatewayConfig, stackGateway } from "./gateway.ts";
@@ -116,9 +117,7 @@ export function createStack(config: StackDeploymentConfig): StackDeployment {
           simulation.addHost({
             name,
             cores: logCluster.coresPerHost,
-            siblingSlowdown: config.cluster.siblingSlowdown,
-            runQueues: config.cluster.runQueues,
-            coldCachesNanos: config.cluster.coldCachesNanos,
+            ...processorsOf(config.cluster),
             bitsPerSecond: config.free === true ? 0 : network.bitsPerSecond,
             ...(disk ? { disk: config.disk } : {}),
           }),

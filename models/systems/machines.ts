@@ -4,7 +4,7 @@
  */
 
 import { MICROSECOND } from "../../sim/units.ts";
-import { bitRate, factor, factors, onOff, time, times } from "./settings.ts";
+import { bitRate, factor, factors, onOff, time, times, type ValuesOf } from "./settings.ts";
 
 const SOURCE = "docs/calibration.md";
 
@@ -34,11 +34,24 @@ export const PROCESSORS = {
     "CPU time that a thread takes more on another core than before, and at most on the same, where others have used the caches meanwhile.",
     { source: SOURCE },
   ),
+  neighbourNoise: factor(
+    0.12,
+    "Other virtual machines make all steps of a machine slower or faster, for 20 ms at a time: the sigma of a log-normal factor on CPU time. 0: they do not.",
+    { least: 0, most: 2, source: SOURCE },
+  ),
   runQueues: onOff(
     true,
     "Each processor has a queue of its own, as in Linux: a thread that finds none idle waits for the one it last ran on.",
   ),
 };
+
+export type Processors = ValuesOf<typeof PROCESSORS>;
+
+/** Of all that is known of a cluster, what a host is told of its processors. */
+export function processorsOf(cluster: Processors): Processors {
+  const { siblingSlowdown, coldCachesNanos, neighbourNoise, runQueues } = cluster;
+  return { siblingSlowdown, coldCachesNanos, neighbourNoise, runQueues };
+}
 
 /** What connects machines and wakes their threads. */
 export const MACHINES = {

@@ -71,6 +71,7 @@ describe("docs/calibration.md", () => {
     expect(rowOf("wake-up")).toBe(written(wakeLatency.parts[0]!));
     expect(rowOf("1 of 100,000 wake-ups")).toBe(written(wakeLatency.parts[1]!));
     expect(rowOf("`cluster.coldCaches`")).toBe(quantity(PROCESSORS.coldCachesNanos.byDefault));
+    expect(rowOf("`cluster.neighbourNoise`")).toBe(String(PROCESSORS.neighbourNoise.byDefault));
     expect(rowOf("jitter")).toBe(written(cpuJitter));
     expect(rowOf("pipe")).toContain(written(pipeLatency));
     expect(rowOf("ZooKeeper")).toBe(written(zookeeperDelay));

@@ -77,7 +77,7 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
     "engines: 4",
     "<<: { engines: 4,000 }",
     [
-      "5:20  cluster.000: unknown field; allowed here: engines, storages, sequencers, spareEngines, spareStorages, spareSequencers, workersPerEngine, coresPerHost, siblingSlowdown, coldCaches, runQueues",
+      "5:20  cluster.000: unknown field; allowed here: engines, storages, sequencers, spareEngines, spareStorages, spareSequencers, workersPerEngine, coresPerHost, siblingSlowdown, coldCaches, neighbourNoise, runQueues",
     ],
   ],
   [

@@ -174,7 +174,7 @@ describe("the path of an append", () => {
           mode: "fast",
           cluster: {
             ...{ engines: 3, storages: 3, sequencers: 3, workersPerEngine: 8, coresPerHost: 4 },
-            ...{ siblingSlowdown: 1.6, coldCachesNanos: 0, runQueues: true },
+            ...{ siblingSlowdown: 1.6, coldCachesNanos: 0, neighbourNoise: 0.12, runQueues: true },
             ...{ spareEngines: 0, spareStorages: 0, spareSequencers: 0 },
           },
           boki: {

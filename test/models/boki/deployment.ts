@@ -74,6 +74,7 @@ const SMALL_CLUSTER: ClusterConfig = {
   coresPerHost: 4,
   siblingSlowdown: 1,
   coldCachesNanos: 0,
+  neighbourNoise: 0,
   runQueues: false,
 };
 

@@ -13,6 +13,7 @@ import {
 import type { DefectId } from "../../../../models/boki/defects.ts";
 import type { Reconfiguration } from "../../../../models/boki/operator.ts";
 import { processNames } from "../../../../models/boki/parts.ts";
+import type { Processors } from "../../../../models/systems/machines.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../../sim/units.ts";
 import { type Case, EMPTY, LATENCY } from "../../../cases/case.ts";
 
@@ -68,10 +69,7 @@ export interface LogCase extends Case {
 }
 
 /** Processors are those of any deployment; there are as many function workers as calls can need. */
-export type CaseCluster = Omit<
-  ClusterConfig,
-  "coresPerHost" | "siblingSlowdown" | "runQueues" | "coldCachesNanos" | "workersPerEngine"
->;
+export type CaseCluster = Omit<ClusterConfig, "coresPerHost" | keyof Processors | "workersPerEngine">;
 
 /** @internal */
 export const CASE_CLUSTER: CaseCluster = {
