@@ -8,6 +8,7 @@ import type { Plugin } from "rolldown";
 const WORKER = /new URL\("\.\/([\w-]+)\.ts", import\.meta\.url\)/g;
 const LIBRARY_FILE = /new URL\("(?:\.\.\/)+node_modules\/([^"]+)", import\.meta\.url\)/g;
 const PISCINA_WORKER = "(0, node_path_1.resolve)(__dirname, 'worker.js')";
+const PISCINA_REQUIRES = /handler = await Promise\.resolve\(`\$\{filename\}`\)\.then\(.*\);/;
 
 /** `plain`: for tests, because compressing the drawing library takes most of the time of a build. */
 export function placed(assets: "compressed" | "plain" = "compressed"): Plugin {
@@ -15,6 +16,11 @@ export function placed(assets: "compressed" | "plain" = "compressed"): Plugin {
     name: "placed",
     transform(code, id) {
       if (id.includes("node_modules")) {
+        if (/piscina\/dist\/worker\.js$/.test(id)) {
+          if (!PISCINA_REQUIRES.test(code)) this.error("piscina loads modules in another way than it did");
+          // It then imports the module. Node 20 aborts the process where that ends while a thread has `require` load an ES module.
+          return code.replace(PISCINA_REQUIRES, "throw new Error();");
+        }
         if (!/piscina\/dist\/index\.js$/.test(id)) return undefined;
         if (!code.includes(PISCINA_WORKER))
           this.error("piscina starts its threads in another way than it did");
