@@ -28,8 +28,10 @@ export function hashOf(
     const text = readFileSync(file, "utf8");
     if (isCode) all.update(text).update("\0");
     if (isCode && counted === "all") all.update(environmentOf(text));
+    const mayBeRead = new Set((isCode ? withoutWriting(text) : text).match(QUOTED));
     for (const name of new Set(text.match(QUOTED)))
-      for (const named of filesOf(name, dirname(file))) files.add(named);
+      for (const named of filesOf(name, dirname(file)))
+        if (mayBeRead.has(name) || CODE.test(named)) files.add(named);
   }
   return all.digest("hex").slice(0, 16);
 }
@@ -39,6 +41,23 @@ export const INSTALLED = `${sep}node_modules${sep}`;
 /** Also what stands between two texts: it names no file. */
 const QUOTED = /(?<=["'`])[^"'`\n]{1,250}(?=["'`])/g;
 const PACKAGE = /^(?:@[\w.-]+\/)?[\w-][\w.-]*(?=\/|$)/;
+
+const WRITES = /\b(?:appendFile|writeFile|createWriteStream|openSync\(.*["'][aw]["'])/;
+const READS = /\b(?:read|exists|require|import(?!\.meta))/;
+
+/**
+ * Code without the lines that only write files, and without constants that only these use. A log is another after every run, and no result depends on it.
+ * What is read of such files after all is noted when that happens.
+ */
+function withoutWriting(code: string): string {
+  if (!WRITES.test(code)) return code;
+  const lines = code.split("\n").filter((line) => !WRITES.test(line) || READS.test(line));
+  const uses = new Map<string, number>();
+  for (const word of lines.join("\n").match(/[\w$]+/g) ?? []) uses.set(word, (uses.get(word) ?? 0) + 1);
+  const isUnused = (line: string): boolean =>
+    !READS.test(line) && uses.get(/^\s*const ([\w$]+) =/.exec(line)?.[1] ?? "") === 1;
+  return lines.filter((line) => !isUnused(line)).join("\n");
+}
 
 /** The files that a text names: from where it stands, from the working directory, or as a module. */
 function filesOf(name: string, directory: string): readonly string[] {

@@ -36,6 +36,21 @@ describe("a program is another one where there has changed", () => {
   });
 
   test.each([
+    ["appends to", 'fs.appendFileSync("./trips.log", line);', false],
+    [
+      "writes by a constant",
+      'const LOG = new URL("trips.log", import.meta.url);\nwriteFileSync(LOG, line);',
+      false,
+    ],
+    ["opens to write", 'const log = openSync("./trips.log", "a");', false],
+    ["reads as well", 'const LOG = "./trips.log";\nappendFileSync(LOG, line);\nload(LOG);', true],
+    ["copies", 'writeFileSync(other, readFileSync("./trips.log"));', true],
+  ])("a file that it %s: %s, %s", (_, program, counts) => {
+    write("trips.log", "1");
+    expect(changed(program, () => write("trips.log", "2"))).toBe(counts);
+  });
+
+  test.each([
     ["what CommonJS asks for without its ending", "lib/wind.cjs", 'require("./tide");', "lib/tide.js"],
     ["a folder of modules", "lib/wind.cjs", 'require("./tides");', "lib/tides/index.js"],
   ])("%s", (_, asking, text, name) => {
