@@ -116,7 +116,7 @@ function explanationText(what: string, explanation: Explanation, clock: Clock): 
     `  operation ${operation.index}: ${callText(operation)}`,
     `  process ${operation.process}, from ${timeOf(operation.invoked)} to ${timeOf(operation.returned)}`,
     "",
-    ...whyText(operation, states),
+    ...whyText(operation, states, part.length === 1),
     "",
     part.length === 1
       ? "This operation alone proves it."
@@ -130,8 +130,18 @@ function explanationText(what: string, explanation: Explanation, clock: Clock): 
 }
 
 /** What the operation returned and what it could have returned. */
-function whyText(operation: Operation, states: readonly PossibleState[] | undefined): string[] {
-  if (states === undefined) return ["It could have seen too many states to list."];
+function whyText(
+  operation: Operation,
+  states: readonly PossibleState[] | undefined,
+  isAlone: boolean,
+): string[] {
+  const returned = tells(operation) ? `It returned ${canonical(operation.output)}. ` : "";
+  if (states === undefined)
+    return [
+      isAlone
+        ? `${returned}Nothing that the other operations did accounts for that.`
+        : "It could have seen too many states to list.",
+    ];
   if (states.length === 0) {
     return [
       "It has no valid place in any order: other operations would have to come both before and after it.",
@@ -141,7 +151,6 @@ function whyText(operation: Operation, states: readonly PossibleState[] | undefi
     if (possible) return `  ${state}: possible, but then the other operations have no valid order`;
     return `  ${state}${expected === undefined ? "" : `: it should return ${expected}`}`;
   });
-  const returned = tells(operation) ? `It returned ${canonical(operation.output)}. ` : "";
   return [
     `${returned}In any valid order of the others, it sees one of these states:`,
     ...lines.slice(0, LINES_MAX),

@@ -23,7 +23,10 @@ export interface Explanation {
   readonly part: readonly Operation[];
   /** The search for a smaller part was given up, because the history is hard to decide. */
   readonly isPartLarge?: boolean;
-  /** The states of `part` in which the operation could take effect; undefined when there are too many. */
+  /**
+   * The states of `part` in which the operation could take effect, or where it is all of the part those of the history; undefined when there are
+   * too many.
+   */
   readonly states: readonly PossibleState[] | undefined;
 }
 
@@ -95,7 +98,8 @@ export function explain<State>(
     returnedBefore: fits,
     linearization: [...checkObject(before, model, options).order].map((number) => before.operations[number]!),
     part: part.map(({ index }) => operations.find((each) => each.index === index)!),
-    states: possibleStates(part, operation, model, options),
+    // Alone it would see nothing but the initial state, whatever others had written.
+    states: possibleStates(part.length === 1 ? beginning : part, operation, model, options),
   };
 }
 

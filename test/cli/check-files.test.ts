@@ -251,3 +251,16 @@ test.each([
   expect({ status, out }).toEqual({ status: 2, out: "" });
   expect(err).toContain(message);
 });
+
+test.each([
+  [1, "1: it should return 1"],
+  [40, "It returned 99. Nothing that the other operations did accounts for that."],
+])(
+  "a read of what nobody has written, after %i writes, is not told to return nothing",
+  async (count, words) => {
+    const writes = Array.from({ length: count }, (_, i) => ["write", `${i + 1}`, `${i + 1}`] as const);
+    const { out } = await check(put("invented.edn", edn(...writes, ["read", "nil", "99"])));
+    expect(out).toContain(words);
+    expect(out).not.toContain("should return null");
+  },
+);
