@@ -18,8 +18,8 @@ import { writeWhole } from "../scenarios/format/whole-file.ts";
 import { MILLISECOND } from "../sim/units.ts";
 
 const CATALOGUE = new URL("../scenarios", import.meta.url).pathname;
-/** The measurements of `queues-compared` once more, without functions. */
-const REPEATED = "published-queue.yaml";
+/** The measurements of `queues-compared` once more, without functions; and those of other papers (docs/logs.md). */
+const LEFT_OUT = ["published-queue.yaml", "logs-published.yaml"];
 
 const { values, positionals } = parseArgs({
   options: { out: { type: "string" }, tables: { type: "boolean", default: false } },
@@ -31,7 +31,7 @@ if (positionals.length === 0) {
   const files = readdirSync(CATALOGUE).filter(
     (name) =>
       name.endsWith(".yaml") &&
-      name !== REPEATED &&
+      !LEFT_OUT.includes(name) &&
       /\bmeasured:/.test(readFileSync(join(CATALOGUE, name), "utf8")),
   );
   for (const file of files) {
