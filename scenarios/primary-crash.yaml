@@ -4,7 +4,7 @@
 #
 # From that moment no cut is made and no append completes. ZooKeeper grants sessions of 4 s and ends them at the next tick of its clock, every 2 s,
 # so it gives the primary up 2.7 to 6 s after the crash, as ping and tick fall. The controller then freezes the view, seals its log
-# with what the two backups hold, and publishes the next one, which takes some 25 ms. Appends that waited complete or are tried again in
+# with what the two backups hold, and publishes the next one, which takes some 20 ms. Appends that waited complete or are tried again in
 # the new view; none fails. Reads of what is indexed go on all the time.
 
 name: primary-crash

@@ -3,7 +3,7 @@
 # A storage node dies under load, for good, and a spare takes its place.
 #
 # A cut orders only what all three replicas of a record hold, so no append completes until the controller has replaced the node: the outage is
-# that of the primary's crash, seconds of detection and some 25 ms of seal and next view. Records of the view that ended
+# that of the primary's crash, seconds of detection and some 20 ms of seal and next view. Records of the view that ended
 # are still read from the two nodes that are left, one read in three only after the 50 ms that a read waits for the dead one.
 
 name: storage-crash
