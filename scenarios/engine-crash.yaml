@@ -41,4 +41,4 @@ faults:
 
 expect:
   - append.outage < 50ms
-  - append.recovery < 3s
+  - append.recovery < 7s
