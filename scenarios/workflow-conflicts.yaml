@@ -2,7 +2,7 @@
 #
 # What do locks cost when many want the same? A booking locks a hotel and a flight, and gives up if another one has either.
 #
-# Of 100 hotels each, nearly all bookings succeed: 55 a second on BokiFlow, 51 on Beldi. If all want the same hotel, 17 a second do on BokiFlow and 6 on Beldi,
+# Of 100 hotels each, nearly all bookings succeed: 55 a second on BokiFlow, 52 on Beldi. If all want the same hotel, 17 a second do on BokiFlow and 6 on Beldi,
 # because a lock is held as long as a transaction takes, and Beldi's take three times as long. `--details` shows them as `booking`.
 name: workflow-conflicts
 summary: Bookings of trips when travellers want any of 100 hotels, or all the same
