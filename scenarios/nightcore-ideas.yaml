@@ -6,10 +6,9 @@
 # processors are short, they start hundreds of processes. Without the internal fast path functions call each other through the gateway. Without
 # low-latency channels workers are connected by sockets, with an RPC framework's cost for each message.
 #
-# Expect a 99th percentile of hundreds of milliseconds with none of them, and below ten with all. In between it depends on how the pools happen
-# to grow in the first seconds: with one seed in six it may be ten times what it is with the others, hence the replications. In a steady state
-# managed concurrency gives little here: what waits for a processor without it waits for its turn with it, and caches that many threads spoil are
-# not modelled.
+# Expect a 99th percentile of about 110 ms with none of them, then 40, 14, and 7 with all. The first two differ several times over from seed to
+# seed, hence the replications. A longer warm-up does not replace managed concurrency: with `--set warmup=8s --set duration=3s`, three seeds
+# of six have over 400 ms without it and the others 14 to 18; with it all have 13 to 14.
 #
 # `bokisim capacity nightcore-ideas --slo "p99<20ms"` says how much load each carries.
 name: nightcore-ideas

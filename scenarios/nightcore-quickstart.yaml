@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=./scenario.schema.json
 # A guestbook on one Nightcore node: 5,000 readers and writers a second, most of them answered by one function from a cache.
 #
-# Expect a median of 1.3 ms for a read and 1.6 ms for a write, which uses two stores and calls a second function on the same node:
+# Expect a median of 1.3 ms for a read and 1.5 ms for a write, which uses two stores and calls a second function on the same node:
 # 0.8 ms of both is the load generator, whose timers are as coarse as those of the one that it stands for.
-# Nothing is near its limit. `Feed` asks for workers during the warm-up; from then on the pools stay as they are.
+# Nothing is near its limit. `Feed` asks for a few more workers, and `Notes` keeps its four.
 name: nightcore-quickstart
 summary: A small application on one Nightcore node, from its clients to its stores
 system: nightcore
