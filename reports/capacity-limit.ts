@@ -20,9 +20,9 @@ export function changeText({ lifted }: CapacityLimit): string {
   return found === undefined ? "–" : `${found.path}=${found.to}`;
 }
 
-/** What stops it, how that shows, and what was tried against it. */
-export function limitSentences(limit: CapacityLimit): string[] {
-  const broken = `At ${formatPerSecond(limit.perSecond)}, ${limit.broken.map(conditionText).join(" and ")}.`;
+/** What stops it, how that shows, and what was tried against it. The limit is that of one of the searches, and may lie below their mean. */
+export function limitSentences(limit: CapacityLimit, searches = 1): string[] {
+  const broken = `${searches === 1 ? "At" : "With one seed, at"} ${formatPerSecond(limit.perSecond)}, ${limit.broken.map(conditionText).join(" and ")}.`;
   return [stopSentence(limit), broken, ...liftedSentences(limit)];
 }
 

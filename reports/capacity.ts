@@ -45,9 +45,9 @@ export const capacityTitle = ({ slo }: Pick<CapacityResult, "slo">): string =>
 
 /** What limits each variant, and what was tried against it; with its name where there are several. */
 export const capacitySentences = ({ variants }: CapacityResult): string[] =>
-  variants.flatMap(({ variant, limit }) => {
+  variants.flatMap(({ variant, limit, searches }) => {
     if (limit === undefined) return [];
-    const text = limitSentences(limit).join(" ");
+    const text = limitSentences(limit, searches.length).join(" ");
     return [variants.length === 1 ? text : `${variant}: ${text}`];
   });
 

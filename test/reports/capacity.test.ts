@@ -69,6 +69,10 @@ describe("what a capacity search found", () => {
     expect(limitSentences(found).join(" ")).toContain(words);
   });
 
+  test("says that the load at which it fails is that of one seed, where there are several", () => {
+    expect(limitSentences(limit, 3).join(" ")).toContain("With one seed, at 2.100 k/s, only");
+  });
+
   test("says what was measured where even the lowest load fails", () => {
     const probes = [{ perSecond: 10, held: false, measured: [{ expression: "p99<2ms", value: 3e6 }] }];
     const never = {
