@@ -20,9 +20,14 @@ export type ObjectsRecord =
 export type WritingRecord = Extract<ObjectsRecord, { store: "write" | "commit" }>;
 
 /** The objects that a record changes, each once. */
-export const objectsOf = ({ writes }: WritingRecord): readonly string[] => [
-  ...new Set(writes.map(({ object }) => object)),
-];
+export function objectsOf({ writes }: WritingRecord): readonly string[] {
+  const objects = writes.map(({ object }) => object);
+  if (objects.length > WRITES_FEW) return [...new Set(objects)];
+  return objects.filter((object, i) => objects.indexOf(object) === i);
+}
+
+/** To look through so many is quicker than to make a set. */
+const WRITES_FEW = 32;
 
 /** What is worked out of a record and kept beside it: whether its transaction has committed, and what objects are right behind it. */
 export interface Attached {
@@ -110,14 +115,36 @@ const MESSAGE_BYTES_MAX = 2_496;
 export const textBytes = (storedBytes: number): number =>
   storedBytes + Math.round(Math.max(0, storedBytes - FIRST_WORDS) * (1 / COMPRESSED - 1));
 
-const compressed = ({ length }: string): number =>
+const compressed = (length: number): number =>
   Math.ceil(length - Math.max(0, length - FIRST_WORDS) * (1 - COMPRESSED));
+
+/** Documents never change, and each is attached again with every other view of its record. */
+const LENGTHS = new WeakMap<Document, number>();
+
+function lengthOf(document: Document): number {
+  let length = LENGTHS.get(document);
+  if (length === undefined) {
+    length = JSON.stringify(document).length;
+    LENGTHS.set(document, length);
+  }
+  return length;
+}
+
+/** Of `{ committed, ...views }` as JSON. */
+function attachedLength({ committed, views }: Attached): number {
+  const hasOutcome = committed !== undefined && !Object.hasOwn(views, "committed");
+  // A field has its comma or the closing brace behind it.
+  let fields = hasOutcome ? `"committed":${committed},`.length : 0;
+  for (const [object, view] of Object.entries(views))
+    fields += JSON.stringify(object).length + 1 + lengthOf(view) + 1;
+  return 1 + Math.max(1, fields);
+}
 
 /** Payload of a record: of each change its words and values, without the names that this file has for them. */
 export function storedBytes(record: ObjectsRecord): number {
-  if (!("writes" in record)) return compressed(JSON.stringify(record));
+  if (!("writes" in record)) return compressed(JSON.stringify(record).length);
   return compressed(
-    JSON.stringify(record.writes.map(({ object, change }) => [object, ...Object.values(change)])),
+    JSON.stringify(record.writes.map(({ object, change }) => [object, ...Object.values(change)])).length,
   );
 }
 
@@ -133,9 +160,9 @@ export function auxOf(
   const { committed, views } = attached;
   const least = object === undefined ? {} : { [object]: views[object]! };
   for (const each of [views, least]) {
-    const sizeBytes = compressed(JSON.stringify({ committed, ...each }));
-    if (!unbounded && recordBytes + sizeBytes > MESSAGE_BYTES_MAX) continue;
     const kept: Attached = { committed, views: each };
+    const sizeBytes = compressed(attachedLength(kept));
+    if (!unbounded && recordBytes + sizeBytes > MESSAGE_BYTES_MAX) continue;
     const included = objectsOf(record).map((name) => Object.hasOwn(each, name));
     // Which outcome and views there are says what they are: they follow from the log up to their record.
     const data = included.reduce((sum, has, i) => sum + (has ? 2 ** (i + 2) : 0), committed ? 1 : 0);
