@@ -315,11 +315,11 @@ export class Executor {
     const sleeps = freeAt !== FOREVER && idleNanos > leaveNanos;
     const starts = sleeps && wakeSampler !== undefined ? now + toNanos(wakeSampler.draw(process.cpu)) : now;
     const { siblingSlowdown, coldCachesNanos, neighbours } = process.host;
-    const others = siblingSlowdown === undefined && coldCachesNanos === 0 ? 0 : cores.busyServers(now);
     let factor = cpuFactor(process);
     if (neighbours !== undefined) factor *= neighbours.factorAt(now);
     if (siblingSlowdown !== undefined) {
-      if (!cores.queueEach) factor *= sharedCoreFactor(cores.servers, others, siblingSlowdown);
+      if (!cores.queueEach)
+        factor *= sharedCoreFactor(cores.servers, cores.busyServers(now), siblingSlowdown);
       else if (cores.freeAtNanos(siblingOf(core, cores.servers)) > now) factor *= siblingSlowdown;
     }
     tracer?.begins(traceOfJob(job), thread, server, now, starts);
@@ -329,7 +329,7 @@ export class Executor {
       const moves = cores.queueEach && core !== station.lastCore(server);
       returning += moves
         ? coldCachesNanos
-        : Math.min(coldCachesNanos, (REFILL * idleNanos * others) / cores.servers);
+        : Math.min(coldCachesNanos, (REFILL * idleNanos * cores.busyServers(now)) / cores.servers);
     }
     const works = starts + toNanos(returning * factor);
     let ends: Nanos;

@@ -149,7 +149,7 @@ function storageOf(state: EngineState, { seqnum, engine }: FoundRecord): Address
   const shard = view.enginePositions.get(engine);
   if (shard === undefined) return undefined;
   const set = view.storageSets[shard]!;
-  const name = `storage ${view.viewId}.${engine}`;
+  const name = join(view.viewId, shard);
   for (let attempt = 0; attempt < TRIES; attempt++) {
     const address = directoryOf(state)?.storage[set[takeTurn(state, name, set.length)]!];
     if (address !== undefined) return address;

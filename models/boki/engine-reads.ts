@@ -8,6 +8,7 @@
  */
 
 import type { Address } from "../../sim/machine.ts";
+import { add, find, has, numbersOf } from "../../sim/structures/in-flight.ts";
 import { contextOf } from "./engine-calls.ts";
 import { askIndex, remoteIndex } from "./engine-index.ts";
 import { finishRead, type ReadResult, withoutRecord } from "./engine-results.ts";
@@ -39,7 +40,7 @@ export function startRead(
   if (context === undefined) return;
   const { logBook, progress } = context;
   const op = state.nextOp++;
-  state.reads.set(op, {
+  add(state.reads, op, {
     worker,
     client,
     call,
@@ -65,12 +66,12 @@ export function startRead(
     progress,
   } satisfies Observation);
   putRead(state, op, out);
-  if (!state.repairArmed && state.reads.has(op)) armRepair(state, out);
+  if (!state.repairArmed && has(state.reads, op)) armRepair(state, out);
 }
 
 /** Puts a registered read to an index; it is held as long as its caller has seen a later view than this node. */
 export function putRead(state: EngineState, op: number, out: EngineEffects): void {
-  const read = state.reads.get(op)!;
+  const read = find(state.reads, op)!;
   const { direction, logBook, tag, seqnum, progress } = read;
   const { view, config } = state;
   read.askedNanos = out.now;
@@ -116,7 +117,7 @@ export function releaseHeldReads(state: EngineState, out: EngineEffects): void {
   const held = state.heldReads;
   state.heldReads = [];
   for (const op of held) {
-    const read = state.reads.get(op);
+    const read = find(state.reads, op);
     if (read === undefined) continue;
     if (viewOfJoined(read.progress) > viewId) {
       state.heldReads.push(op);
@@ -125,7 +126,7 @@ export function releaseHeldReads(state: EngineState, out: EngineEffects): void {
     // The release registers the read once more, under the same number.
     if (state.config.defects.heldReadRegisteredTwice) {
       out.count("engine.readRegisteredTwice");
-      state.reads.set(op, { ...read });
+      add(state.reads, op, { ...read });
     }
     putRead(state, op, out);
   }
@@ -133,7 +134,7 @@ export function releaseHeldReads(state: EngineState, out: EngineEffects): void {
 
 /** A result from another node. One that cannot know sends the read to the next. */
 export function takeReadResult(state: EngineState, result: ReadResult, out: EngineEffects): void {
-  const read = state.reads.get(result.op);
+  const read = find(state.reads, result.op);
   const asksOn =
     result.outcome === "notHere" &&
     !state.config.defects.noRetransmission &&
@@ -152,7 +153,9 @@ export function takeReadResult(state: EngineState, result: ReadResult, out: Engi
 /** Looks after the reads that have been open for long. Returns whether any is open. */
 export function repairReads(state: EngineState, out: EngineEffects): boolean {
   const { config, heldReads } = state;
-  for (const [op, read] of [...state.reads]) {
+  for (const op of numbersOf(state.reads)) {
+    const read = find(state.reads, op);
+    if (read === undefined) continue;
     if (!config.defects.noTimeouts && out.now - read.begunNanos >= config.operationTimeoutNanos) {
       // Its worker has ceased to wait.
       finishRead(state, { ...withoutRecord(op, "empty"), outcome: "timedOut" }, out);
@@ -162,7 +165,7 @@ export function repairReads(state: EngineState, out: EngineEffects): boolean {
       putRead(state, op, out);
     }
   }
-  return state.reads.size > 0;
+  return state.reads.count > 0;
 }
 
 /** How long an answer may take: a blocking read's its limit in addition. */

@@ -1,5 +1,6 @@
 /** Results of reads, on their way from an index or a storage node to the worker that asked. */
 
+import { find, remove } from "../../sim/structures/in-flight.ts";
 import { lruPut } from "../../sim/structures/lru.ts";
 import { raiseProgress } from "./engine-calls.ts";
 import { cacheKey, cacheRecord, type EngineEffects, type EngineState } from "./engine-state.ts";
@@ -41,7 +42,7 @@ export function finishRead(
 ): void {
   const { op, seqnum, record, aux, progress } = result;
   let { outcome } = result;
-  const read = state.reads.get(op);
+  const read = find(state.reads, op);
   if (read === undefined) {
     out.count("engine.unknownRead");
     return;
@@ -50,7 +51,7 @@ export function finishRead(
     if (!state.config.defects.noRetransmission) return;
     outcome = "dataLost";
   }
-  state.reads.delete(op);
+  remove(state.reads, op);
   out.observe?.({
     kind: "readDone",
     engine: state.config.id,

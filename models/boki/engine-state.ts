@@ -1,10 +1,12 @@
 /** The state of an engine node, and what its parts share (docs/models/boki.md, "The engine"). */
 
 import type { Address, Effects } from "../../sim/machine.ts";
+import type { InFlight } from "../../sim/structures/in-flight.ts";
 import type { SharedLists } from "../../sim/structures/int-list.ts";
 import { type Lru, lruPut } from "../../sim/structures/lru.ts";
 import type { Bytes, Nanos } from "../../sim/units.ts";
 import {
+  keyOf,
   type LogBookId,
   type LogspaceId,
   type MetalogProgress,
@@ -63,13 +65,13 @@ export interface EngineState extends ViewGate {
   contexts: Map<CallId, CallContext>;
   idleWorkers: Address[];
   queuedCalls: QueuedCall[];
-  reads: Map<number, ReadOperation>;
+  reads: InFlight<ReadOperation>;
   trims: Map<number, TrimOperation>;
   nextOp: number;
   /** Records by seqnum and aux data by its negative; undefined when the cache is off. */
   cache: Lru<number, LogRecord | AuxData> | undefined;
-  /** Where the round-robin over storage sets and index sets stands. */
-  turns: Map<string, number>;
+  /** Where the round-robin over storage sets and index sets stands: by a name, or for reads of a shard's records by `join` of view and shard. */
+  turns: Map<string | number, number>;
   /** Reads that came before the first view, or from a view ahead of this node's. */
   heldReads: number[];
   /** The repair tick is set; see engine-repair.ts. */
@@ -159,7 +161,7 @@ export function indexSetOf(view: View, logspace: LogspaceId): readonly NodeId[] 
 }
 
 /** The next of `count` in a round-robin of this process. */
-export function takeTurn(state: EngineState, name: string, count: number): number {
+export function takeTurn(state: EngineState, name: string | number, count: number): number {
   const turn = state.turns.get(name) ?? 0;
   state.turns.set(name, (turn + 1) % count);
   return turn % count;
@@ -175,7 +177,7 @@ const RECORD_HEADER_BYTES: Bytes = 64;
 
 /** The key of a record in the cache; aux data has its negative. Keys count from 1, as 0 has no negative. */
 export function cacheKey(state: EngineState, seqnum: Seqnum): number {
-  return (state.config.mutation === Mutation.cacheKeyedByPosition ? positionOf(seqnum) : seqnum) + 1;
+  return (state.config.mutation === Mutation.cacheKeyedByPosition ? positionOf(seqnum) : keyOf(seqnum)) + 1;
 }
 
 /** The engine's timer for what is overdue. */

@@ -9,6 +9,7 @@
  */
 
 import type { Machine } from "../../sim/machine.ts";
+import { nothingInFlight } from "../../sim/structures/in-flight.ts";
 import { lru } from "../../sim/structures/lru.ts";
 import { doneAppends, endAppends, lacksEntries, startAppend } from "./engine-appends.ts";
 import { setAux } from "./engine-aux.ts";
@@ -54,7 +55,7 @@ export const engine: Machine<EngineConfig, EngineState, BokiMessage> = {
       contexts: new Map(),
       idleWorkers: [...config.workers],
       queuedCalls: [],
-      reads: new Map(),
+      reads: nothingInFlight(),
       trims: new Map(),
       // No two lives count from the same: what comes late for an earlier one belongs to nothing here.
       nextOp: out.now,

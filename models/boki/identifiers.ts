@@ -57,7 +57,23 @@ export function highOf(joined: number): number {
 }
 
 export function positionOf(joined: number): number {
-  return joined % LOW;
+  // Not `%`: with numbers beyond 32 bits that is a call of a library.
+  return joined - Math.trunc(joined / LOW) * LOW;
+}
+
+/** Seqnums of the first so many logspaces, and of so many positions in each, have small keys. */
+const LOGSPACES_SMALL = 8;
+const POSITIONS_SMALL = 2 ** 27;
+
+/**
+ * A number for a seqnum that no other record has, and that mostly fits 31 bits: as the key of a map a larger one lies in a box of its own, and is hashed
+ * outside compiled code.
+ */
+export function keyOf(seqnum: Seqnum): number {
+  const logspace = highOf(seqnum);
+  const position = seqnum - logspace * LOW;
+  const isSmall = logspace < LOGSPACES_SMALL && position < POSITIONS_SMALL;
+  return isSmall ? logspace * POSITIONS_SMALL + position : seqnum;
 }
 
 /** The view a seqnum or a progress value belongs to. */

@@ -5,7 +5,7 @@
 
 import type { Address, Effects, Outcome } from "../../sim/machine.ts";
 import { type Bytes, MILLISECOND, type Nanos } from "../../sim/units.ts";
-import { type LogBookId, SEQNUM_MAX, TAG_ALL, TAG_INVALID } from "./identifiers.ts";
+import { type LogBookId, SEQNUM_MAX, TAG_ALL, TAG_INVALID, type Tag } from "./identifiers.ts";
 import type { LogRequest } from "./log-api.ts";
 import type { CallId, OperationOutcome, WorkerToEngine } from "./messages.ts";
 
@@ -34,8 +34,7 @@ export function askOf(request: LogOperation, call: CallId, client: number, data:
   switch (request.op) {
     case "append": {
       // Tags are a set; the library drops duplicates before anything is sent.
-      const tags =
-        new Set(request.tags).size === request.tags.length ? request.tags : [...new Set(request.tags)];
+      const tags = distinct(request.tags);
       const { dataBytes, value } = request;
       const common = { kind: "append", call, client, tags, dataBytes, data } as const;
       return value === undefined ? common : { ...common, value };
@@ -56,6 +55,13 @@ export function askOf(request: LogOperation, call: CallId, client: number, data:
   }
 }
 
+/** Each tag once; the list itself where that is so already. Nearly all have one or two, for which a set costs too much. */
+function distinct(tags: readonly Tag[]): readonly Tag[] {
+  if (tags.length < 2 || (tags.length === 2 && tags[0] !== tags[1])) return tags;
+  const each = new Set(tags);
+  return each.size === tags.length ? tags : [...each];
+}
+
 /** How an operation ended, for the history: a trim that failed may have taken place all the same. */
 export function outcomeOf(outcome: OperationOutcome): Outcome {
   if (outcome === "ok" || outcome === "empty") return "ok";
@@ -65,9 +71,9 @@ export function outcomeOf(outcome: OperationOutcome): Outcome {
 /** What the library refuses before it reaches the engine. */
 export function isRefused(request: LogRequest, appendBytesMax: Bytes, auxBytesMax: Bytes): boolean {
   if (request.op === "append") {
-    const tags = new Set(request.tags);
-    if (tags.has(TAG_ALL) || tags.has(TAG_INVALID)) return true;
-    return request.dataBytes < 1 || request.dataBytes + 8 * tags.size > appendBytesMax;
+    const tags = distinct(request.tags);
+    if (tags.includes(TAG_ALL) || tags.includes(TAG_INVALID)) return true;
+    return request.dataBytes < 1 || request.dataBytes + 8 * tags.length > appendBytesMax;
   }
   return request.op === "setAuxData" && (request.aux.sizeBytes < 1 || request.aux.sizeBytes > auxBytesMax);
 }

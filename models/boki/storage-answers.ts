@@ -1,7 +1,7 @@
 /** What a storage node tells engines: what was ordered here, to those with the index, and records, to who reads them. */
 
 import { lruGet } from "../../sim/structures/lru.ts";
-import { highOf, join, type LogspaceId, positionOf, sequencerOf, viewOf } from "./identifiers.ts";
+import { highOf, join, keyOf, type LogspaceId, positionOf, sequencerOf, viewOf } from "./identifiers.ts";
 import { recordAt, rowAt, tableOf } from "./log-database.ts";
 import type { CollectedRecord, Ordered, ParkedRead } from "./log-storage.ts";
 import { noteDamage, type ReadOutcome, readAt } from "./log-storage-reads.ts";
@@ -120,7 +120,7 @@ export function answer(
     return;
   }
   const { record } = outcome;
-  const kept = lruGet(state.aux, seqnum);
+  const kept = lruGet(state.aux, keyOf(seqnum));
   out.count(kept === undefined ? "storageAuxCache.miss" : "storageAuxCache.hit");
   const fits = kept !== undefined && recordBytes(record) + kept.sizeBytes <= state.config.resultBytesMax;
   const aux = fits ? kept : undefined;

@@ -51,7 +51,8 @@ export interface StorageState extends ViewGate {
   repairArmed: boolean;
   /** Where the turns over whom to ask for missing entries stand. */
   turn: number;
-  aux: Lru<Seqnum, AuxData>;
+  /** By `keyOf` its record. */
+  aux: Lru<number, AuxData>;
 }
 
 /** Entries before `next` have been gone through. */

@@ -13,7 +13,7 @@ import type { Machine } from "../../sim/machine.ts";
 import { removeAll } from "../../sim/structures/in-flight.ts";
 import { lru, lruPut } from "../../sim/structures/lru.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
-import { type LogspaceId, logspaceId, sequencerOf, viewOf, viewOfJoined } from "./identifiers.ts";
+import { keyOf, type LogspaceId, logspaceId, sequencerOf, viewOf, viewOfJoined } from "./identifiers.ts";
 import { evict } from "./log-database.ts";
 import {
   holdRecord,
@@ -122,7 +122,7 @@ export const storage: Machine<StorageConfig, StorageState, BokiMessage> = {
 
       case "storeAux":
         // An attachment is a hint: the latest to arrive replaces what was there.
-        lruPut(state.aux, message.seqnum, message.aux, message.aux.sizeBytes);
+        lruPut(state.aux, keyOf(message.seqnum), message.aux, message.aux.sizeBytes);
         return;
 
       default:

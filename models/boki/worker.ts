@@ -221,7 +221,8 @@ export function createWorker(
     out: WorkerEffects,
   ): void {
     const { slot, measured } = open;
-    out.complete(measured, outcomeOf(result.outcome), { ...result, progress });
+    const { outcome, seqnum, record, aux } = result;
+    out.complete(measured, outcomeOf(outcome), { outcome, seqnum, record, aux, progress });
     observeReturned(open, result, out);
     remove(state.open, client);
     finish(state, slot, result, out);

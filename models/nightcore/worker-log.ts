@@ -241,11 +241,11 @@ function end(
   out: WorkerEffects,
 ): LogEnd {
   const { request, measured, task, refused } = operation;
-  const { outcome, seqnum } = result;
+  const { outcome, seqnum, record, aux } = result;
   const ok = outcome === "ok" || outcome === "empty";
   const client = clientOf(id);
   remove(state.operations, id);
-  out.complete(measured, outcomeOf(outcome), { ...result, progress });
+  out.complete(measured, outcomeOf(outcome), { outcome, seqnum, record, aux, progress });
   if (!refused) observeReturned(operation, result, out);
   // A slot is stopped only while it is idle.
   const run = state.slots.get(client)!.run!.log!;

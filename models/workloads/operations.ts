@@ -57,13 +57,13 @@ export interface Knowledge {
   /** Its number among the clients of its workload. */
   readonly index?: number;
   /** The newest record it knows of. */
-  readonly newest?: Seqnum;
+  readonly newest?: Seqnum | undefined;
   /** The record it read last, when it follows the log. */
-  readonly cursor?: Seqnum;
+  readonly cursor?: Seqnum | undefined;
   /** What it knows of the shard that it consumes. */
-  readonly queue?: QueueView;
+  readonly queue?: QueueView | undefined;
   /** Which shard it pushes to next. */
-  readonly turn?: ShardTurn;
+  readonly turn?: ShardTurn | undefined;
 }
 
 /** Settings with distributions as objects that stay the same, so that their samplers are found again. */
@@ -83,7 +83,7 @@ export interface Operation {
   /** What it is, in a sentence. */
   readonly says: string;
   readonly uses?: readonly OperationField[];
-  /** Carries it out, and returns what the client knows afterwards. */
+  /** Carries it out, and returns what the client has learned: what that leaves out stays as it was. */
   readonly steps: (plan: OperationPlan, known: Knowledge) => Steps<Knowledge>;
 }
 
@@ -91,9 +91,9 @@ export const OPERATIONS = {
   append: {
     says: "Append a record.",
     uses: ["recordSize", "tagsPerRecord"],
-    *steps(plan, known) {
+    *steps(plan) {
       const tags = yield* drawTags(plan);
-      return { ...known, newest: yield* append(tags, wholeBytes(yield* sample(plan.config.recordBytes))) };
+      return { newest: yield* append(tags, wholeBytes(yield* sample(plan.config.recordBytes))) };
     },
   },
   readNext: {
@@ -157,7 +157,7 @@ export const OPERATIONS = {
       const shard = turn === undefined ? yield* sample(tag) : shardOf(turn, count);
       const sizeBytes = wholeBytes(yield* sample(config.recordBytes));
       const newest = yield* pushMessage(shard, sizeBytes);
-      return { ...known, newest, ...(turn && { turn: nextTurn(turn) }) };
+      return { newest, turn: turn && nextTurn(turn) };
     },
   },
   pop: {
@@ -166,7 +166,7 @@ export const OPERATIONS = {
     *steps({ config, tag }, known) {
       // A looping client consumes one shard.
       const shard = known.index === undefined ? yield* sample(tag) : known.index % config.tags.count;
-      return { ...known, queue: (yield* popMessage(shard, known.queue)).view };
+      return { queue: (yield* popMessage(shard, known.queue)).view };
     },
   },
 } as const satisfies Readonly<Record<string, Operation>>;

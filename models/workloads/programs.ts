@@ -41,7 +41,7 @@ export interface ClientArgs extends Knowledge {
   /** Of all paced loops of the workload: from this follows when each begins its rounds (pace.ts). */
   readonly phases: number;
   /** When the current round was due, for a paced loop. */
-  readonly dueNanos?: Nanos;
+  readonly dueNanos?: Nanos | undefined;
 }
 
 export interface OnceArgs {
@@ -69,6 +69,7 @@ interface Plan extends OperationPlan {
   /** Parallel to `operations`: shares added up, the last is 1. */
   readonly cumulative: readonly number[];
   readonly unit: Distribution;
+  readonly onlyReads: boolean;
 }
 
 export function createPrograms(
@@ -111,18 +112,19 @@ function planOf(config: WorkloadConfig): Plan {
     tag: { kind: "zipf", count: config.tags.count, exponent: config.tags.zipfExponent },
     unit: { kind: "uniform", low: 0, high: 1 },
     single: new Map(),
+    onlyReads: WRITES.every((name) => (config.mix[name] ?? 0) === 0),
   };
 }
 
 /** One round of a looping client: wait until it is time, operate, remember. */
 function* round(plan: Plan, args: ClientArgs): Steps<ProgramEnd> {
-  const { arrival, mix } = plan.config;
-  const { rounds, stopNanos } = args;
+  const { arrival } = plan.config;
+  const { workload, index, phases, rounds, stopNanos } = args;
   let next: Nanos | undefined;
   if (arrival.kind === "paced") {
     const start = yield* now();
-    const who = arrival.together ? yield* place() : args.index;
-    const pace: Pace = { intervalNanos: arrival.intervalNanos, phases: args.phases, who };
+    const who = arrival.together ? yield* place() : index;
+    const pace: Pace = { intervalNanos: arrival.intervalNanos, phases, who };
     const due = args.dueNanos ?? firstDueNanos(start, pace);
     if (due > start) yield* sleep(due - start);
     // A round that took longer than the interval is followed at once, and the pace counts from there.
@@ -133,11 +135,22 @@ function* round(plan: Plan, args: ClientArgs): Steps<ProgramEnd> {
   }
   const begun = yield* now();
   if (begun >= stopNanos) return { output: null };
-  const onlyReads = WRITES.every((name) => (mix[name] ?? 0) === 0);
-  const asksTail = onlyReads && rounds % ROUNDS_BETWEEN_TAILS === 0;
+  const asksTail = plan.onlyReads && rounds % ROUNDS_BETWEEN_TAILS === 0;
   const known = yield* operateInLoop(plan, args, asksTail);
-  const again: ClientArgs = { ...args, ...known, rounds: rounds + 1 };
-  return { again: next === undefined ? again : { ...again, dueNanos: next } };
+  // Field by field: to spread one object over another took a twentieth of a run.
+  const again: Required<ClientArgs> = {
+    workload,
+    stopNanos,
+    index,
+    phases,
+    rounds: rounds + 1,
+    dueNanos: next,
+    newest: known.newest ?? args.newest,
+    cursor: known.cursor ?? args.cursor,
+    queue: known.queue ?? args.queue,
+    turn: known.turn ?? args.turn,
+  };
+  return { again };
 }
 
 /** The operation of a round; one that fails costs a pause, and leaves the client knowing what it knew. */

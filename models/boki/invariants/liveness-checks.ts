@@ -9,7 +9,7 @@
  */
 
 import type { Address, OperationId } from "../../../sim/machine.ts";
-import { oldestFirst } from "../../../sim/structures/in-flight.ts";
+import { has, oldestFirst } from "../../../sim/structures/in-flight.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import type { EngineState } from "../engine-state.ts";
 import {
@@ -120,7 +120,7 @@ export function createLivenessChecks(
   function isKnown({ started }: OpenRead): boolean {
     const { simulation, engines } = inspected();
     const engine = simulation.stateOf(engines[started.engine - 1]!) as EngineState | undefined;
-    return engine?.reads.has(started.op) ?? false;
+    return engine !== undefined && has(engine.reads, started.op);
   }
 
   return {

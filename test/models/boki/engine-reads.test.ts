@@ -201,7 +201,7 @@ describe("a read", () => {
     node.install(node.view);
     node.metalog(entry);
     expect(node.state.heldReads).toEqual([]);
-    expect(node.state.reads.size).toBe(0);
+    expect(node.state.reads.count).toBe(0);
   });
 
   test("carries what its call had seen when the read began", () => {

@@ -5,6 +5,7 @@ import {
   hashLogBook,
   highOf,
   join,
+  keyOf,
   logspaceId,
   positionOf,
   SEQNUM_MAX,
@@ -88,5 +89,27 @@ describe("the hash of a LogBook", () => {
     for (let logBook = 0; logBook < 4_000; logBook++) counts[hashLogBook(logBook, 7) % 4]!++;
     // 1,000 each, with a standard deviation of 27.
     for (const count of counts) expect(Math.abs(count - 1_000)).toBeLessThan(120);
+  });
+});
+
+describe("the key of a seqnum", () => {
+  /** Around the bounds of those that are small. Sequencers count from 1. */
+  const near = fc.tuple(
+    fc.constantFrom(0, 1),
+    fc.integer({ min: 1, max: 9 }),
+    fc.constantFrom(0, 1, 2 ** 27 - 1, 2 ** 27, 2 ** 28, 2 ** 32 - 1),
+  );
+
+  test("is that of no other record", () => {
+    fc.assert(
+      fc.property(fc.array(fc.oneof(near, near, parts), { minLength: 50 }), (all) => {
+        const seqnums = all.filter(([, its]) => its > 0).map(seqnumOf);
+        expect(new Set(seqnums.map(keyOf)).size).toBe(new Set(seqnums).size);
+      }),
+    );
+  });
+
+  test("fits 31 bits for a hundred million records of the first logs", () => {
+    expect(keyOf(seqnumOf([0, 7, 1e8]))).toBeLessThan(2 ** 30);
   });
 });
