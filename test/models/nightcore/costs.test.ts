@@ -43,13 +43,13 @@ describe("a payload above 960 bytes", () => {
   const worker = workerCosts(COSTS, PIPES, "cpp", nothing);
   const costOf = (bytes: number) => worker.sendNanos(invoke(bytes)) + worker.receiveNanos(dispatch(bytes));
 
-  test("costs both sides a file, about 12 us and 1.2 us for a KiB", () => {
+  test("costs both sides a file, about 31 us and 2.5 us for a KiB", () => {
     const inline = costOf(INLINE_BYTES_MAX);
     expect(costOf(0)).toBe(inline);
     const beyond = costOf(INLINE_BYTES_MAX + 1) + worker.workNanos("removeFile", 1) - inline;
-    expect(beyond).toBeGreaterThan(12_000);
-    expect(beyond).toBeLessThan(12_000 + 1_300);
-    expect(costOf(11_240) - costOf(1_000)).toBeCloseTo(10 * 1_228.8, 3);
+    expect(beyond).toBeGreaterThan(31_000);
+    expect(beyond).toBeLessThan(31_000 + 2_500);
+    expect(costOf(11_240) - costOf(1_000)).toBeCloseTo(10 * 2_457.6, 3);
   });
 });
 

@@ -5,6 +5,7 @@ import { type NightcoreDeployment, START_UP_NANOS } from "../../../models/nightc
 import { type NightcoreConfig, RELEASED } from "../../../models/nightcore/config.ts";
 import type { GatewayState } from "../../../models/nightcore/gateway.ts";
 import { playersOf } from "../../../models/nightcore/parts.ts";
+import type { WorkerState } from "../../../models/nightcore/worker-state.ts";
 import type { Address } from "../../../sim/machine.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import { busyApplication, deploy } from "./noop.ts";
@@ -17,7 +18,12 @@ const DOWN: Nanos = 500 * MILLISECOND;
  * A client that asks all the time, of a function that works for two milliseconds and calls another that does as well. A second
  * after its beginning whoever plays the part ends, and boots again.
  */
-function disturbed(part: string, settings: Partial<NightcoreConfig> = {}, nodes = 2): NightcoreDeployment {
+function disturbed(
+  part: string,
+  settings: Partial<NightcoreConfig> = {},
+  nodes = 2,
+  isDue = (_state: unknown, _nowNanos: Nanos) => true,
+): NightcoreDeployment {
   const application = busyApplication();
   const deployment = deploy(
     application,
@@ -40,7 +46,9 @@ function disturbed(part: string, settings: Partial<NightcoreConfig> = {}, nodes 
       part,
       deployment,
       application.functions.map(({ name }) => name),
-    ).slice(0, 1);
+    )
+      .filter((address) => isDue(simulation.stateOf(address), at))
+      .slice(0, 1);
   }
   expect(struck).toHaveLength(1);
   simulation.crash(struck[0]!);
@@ -116,7 +124,12 @@ test("as designed a node that comes back after a loss of power gets calls again,
 
 describe("as released", () => {
   test("a worker that ends while it waits for a call takes its engine along when that call ends", () => {
-    const deployment = disturbed("running worker of caller", RELEASED);
+    // Early in its call: later the result may be on its way already.
+    const deployment = disturbed("running worker of caller", RELEASED, 2, (state, nowNanos) =>
+      [...(state as WorkerState).slots.values()].some(
+        ({ run }) => run && nowNanos - run.startedNanos < MILLISECOND,
+      ),
+    );
     const crashes = deployment.simulation.recorder.counts().get("engine.crash.callerGone");
     expect(crashes).toBe(1);
     expect(outcomes(deployment).open).toBeGreaterThan(0);

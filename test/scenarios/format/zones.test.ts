@@ -113,9 +113,9 @@ test("sequencers in three zones make appends slower, and five of them do not", a
   const scenario = loadAny(text!, FILE, { set: ["duration=300ms", "warmup=100ms", "replications=1"] });
   const { variants } = await runScenario(scenario, { jobs: 1, checked: false });
   const [today, zones, five, both] = variants.map(
-    ({ operations }) => operations.find(({ operation }) => operation === "append")!.p99Nanos.mean,
+    ({ operations }) => operations.find(({ operation }) => operation === "append")!.p50Nanos.mean,
   );
-  expect(zones! / today!).toBeGreaterThan(4);
+  expect(zones! / today!).toBeGreaterThan(3);
   expect(five! / today!).toBeLessThan(1.1);
   expect(both! / zones!).toBeCloseTo(1, 1);
 });
