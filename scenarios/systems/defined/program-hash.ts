@@ -5,7 +5,7 @@
 
 import { createHash, type Hash } from "node:crypto";
 import { closeSync, existsSync, openSync, readFileSync, readSync, realpathSync, statSync } from "node:fs";
-import { dirname, join, resolve, sep } from "node:path";
+import { basename, dirname, join, resolve, sep } from "node:path";
 
 /** `code`: of the programs and the code that they name, and nothing else. `onData`: told of each other file. */
 export function hashOf(
@@ -14,49 +14,53 @@ export function hashOf(
   onData: (file: string) => void = () => {},
 ): string {
   const all = createHash("sha256");
-  // Code finds what it names from where it is, and not from a link to it.
-  const files = new Set(programs.map((each) => realpathSync(each)));
-  // What is added while a set is gone through is gone through as well.
-  for (const file of files) {
-    const isCode = CODE.test(file);
-    if (!isCode && counted === "all") {
+  const files = namedBy(programs);
+  const writes = [...files.values()].some((code) => code !== undefined && WRITES.test(code));
+  for (const [file, code] of files) {
+    if (code !== undefined) all.update(code).update("\0");
+    if (counted === "code") continue;
+    if (code !== undefined) all.update(environmentOf(code));
+    // What it writes is another after every run, and its text does not tell which files these are. Those that it reads are noted when it does.
+    else if (isManifest(file) || !(writes || file.endsWith(".log"))) {
       onData(file);
       addBytes(all, file);
     }
-    // Data names nothing, but for what says where the code of a package is. Of those that are installed the version stands for it.
-    if (!isCode && (!file.endsWith(".json") || file.includes(INSTALLED))) continue;
-    const text = readFileSync(file, "utf8");
-    if (isCode) all.update(text).update("\0");
-    if (isCode && counted === "all") all.update(environmentOf(text));
-    const mayBeRead = new Set((isCode ? withoutWriting(text) : text).match(QUOTED));
-    for (const name of new Set(text.match(QUOTED)))
-      for (const named of filesOf(name, dirname(file)))
-        if (mayBeRead.has(name) || CODE.test(named)) files.add(named);
   }
   return all.digest("hex").slice(0, 16);
 }
 
+/** The programs and all files that they name, each with its text if it is code. */
+function namedBy(programs: readonly string[]): ReadonlyMap<string, string | undefined> {
+  // Code finds what it names from where it is, and not from a link to it.
+  const files = new Map<string, string | undefined>(programs.map((each) => [realpathSync(each), undefined]));
+  // What is added while a map is gone through is gone through as well.
+  for (const file of files.keys()) {
+    const isCode = CODE.test(file);
+    // Data names nothing, but for what says where the code of a package is. Of those that are installed the version stands for it.
+    if (!isCode && (!isManifest(file) || file.includes(INSTALLED))) continue;
+    const text = readFileSync(file, "utf8");
+    if (isCode) files.set(file, text);
+    for (const named of namesIn(text).flatMap((name) => filesOf(name, dirname(file))))
+      if (!files.has(named)) files.set(named, undefined);
+  }
+  return files;
+}
+
 export const CODE = /\.[cm]?[jt]s$/;
 export const INSTALLED = `${sep}node_modules${sep}`;
-/** Also what stands between two texts: it names no file. */
-const QUOTED = /(?<=["'`])[^"'`\n]{1,250}(?=["'`])/g;
+const isManifest = (file: string): boolean => basename(file) === "package.json";
+const WRITES = /\b(?:appendFile|writeFile|createWriteStream|writeSync)/;
 const PACKAGE = /^(?:@[\w.-]+\/)?[\w-][\w.-]*(?=\/|$)/;
 
-const WRITES = /\b(?:appendFile|writeFile|createWriteStream|openSync\(.*["'][aw]["'])/;
-const READS = /\b(?:read|exists|require|import(?!\.meta))/;
+/** Also what stands between two texts: it names no file. */
+const QUOTED = /(?<=["'`])[^"'`\n]{1,250}(?=["'`])/g;
+const IMPORTED = /(?<=\b(?:from|import|require) ?\(?["'`])[^"'`\n]{1,250}(?=["'`])/g;
+/** Code with more is a table of data, and each name costs some calls of the system. */
+const NAMES_MAX = 10_000;
 
-/**
- * Code without the lines that only write files, and without constants that only these use. A log is another after every run, and no result depends on it.
- * What is read of such files after all is noted when that happens.
- */
-function withoutWriting(code: string): string {
-  if (!WRITES.test(code)) return code;
-  const lines = code.split("\n").filter((line) => !WRITES.test(line) || READS.test(line));
-  const uses = new Map<string, number>();
-  for (const word of lines.join("\n").match(/[\w$]+/g) ?? []) uses.set(word, (uses.get(word) ?? 0) + 1);
-  const isUnused = (line: string): boolean =>
-    !READS.test(line) && uses.get(/^\s*const ([\w$]+) =/.exec(line)?.[1] ?? "") === 1;
-  return lines.filter((line) => !isUnused(line)).join("\n");
+function namesIn(text: string): readonly string[] {
+  const names = new Set(text.match(QUOTED));
+  return [...(names.size <= NAMES_MAX ? names : new Set(text.match(IMPORTED)))];
 }
 
 /** The files that a text names: from where it stands, from the working directory, or as a module. */

@@ -36,18 +36,30 @@ describe("a program is another one where there has changed", () => {
   });
 
   test.each([
-    ["appends to", 'fs.appendFileSync("./trips.log", line);', false],
     [
-      "writes by a constant",
-      'const LOG = new URL("trips.log", import.meta.url);\nwriteFileSync(LOG, line);',
-      false,
+      "appends",
+      'if (!existsSync("./trips.csv")) begin();\nfs.appendFileSync(\n"./trips.csv",\nline);',
+      "trips.csv",
     ],
-    ["opens to write", 'const log = openSync("./trips.log", "a");', false],
-    ["reads as well", 'const LOG = "./trips.log";\nappendFileSync(LOG, line);\nload(LOG);', true],
-    ["copies", 'writeFileSync(other, readFileSync("./trips.log"));', true],
-  ])("a file that it %s: %s, %s", (_, program, counts) => {
-    write("trips.log", "1");
-    expect(changed(program, () => write("trips.log", "2"))).toBe(counts);
+    ["has another module write", 'import { keep } from "./keep.mts";\nkeep("./trips.csv");', "trips.csv"],
+    ["has a library keep a log", 'logger({ destination: "./trips.log" });', "trips.log"],
+  ])("but not a file that it names where it %s", (_, program, name) => {
+    write("keep.mts", "export const keep = (file) => writeFileSync(file, all);");
+    write(name, "1");
+    expect(changed(program, () => write(name, "2"))).toBe(false);
+    expect(changed(`${program}\nimport "./lib/fares.mts";`, () => write("lib/fares.mts", program))).toBe(
+      true,
+    );
+  });
+
+  test("but not a file whose name is one of its data, in JSON or in a large table of code", () => {
+    const names = JSON.stringify(["trips.csv", ...Array.from({ length: 10_000 }, (_, i) => `trip ${i}`)]);
+    write("trips.csv", "1");
+    write("trace.json", '["trips.csv"]');
+    expect(changed('open("trace.json")', () => write("trips.csv", "2"))).toBe(false);
+    const table = `import "./lib/fares.mts";\nexport default ${names};`;
+    expect(changed(table, () => write("trips.csv", "3"))).toBe(false);
+    expect(changed(table, () => write("lib/fares.mts", "4"))).toBe(true);
   });
 
   test.each([
