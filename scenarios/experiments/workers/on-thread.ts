@@ -1,5 +1,6 @@
 /** What a module is that threads load: its default export does one piece of work. */
 
+import { setTimeout } from "node:timers/promises";
 import type { MessagePort } from "node:worker_threads";
 import { type Reads, readsSoFar } from "../../systems/defined/program-reads.ts";
 import { type LoadedPrograms, loadGivenPrograms } from "../../systems/defined/programs.ts";
@@ -34,11 +35,23 @@ export function onThread<Task, Result, Progress = never>(
       if (code !== builtVersion()) throw new Error(UPDATED);
       await loadGivenPrograms(programs);
       const result = await perform(task, port === undefined ? () => {} : throttled(port));
+      if (programs.files.length > 0) await filesWritten();
       return { result, reads: readsSoFar() };
     } finally {
       port?.close();
     }
   };
+}
+
+/** A program may have something to do with files all the time. */
+const WRITING_MILLIS_MAX = 5_000;
+
+/** What programs have given to streams is written only while the thread waits, and a thread without work is asleep or ended. */
+async function filesWritten(): Promise<void> {
+  const until = performance.now() + WRITING_MILLIS_MAX;
+  const isWriting = () => process.getActiveResourcesInfo().some((each) => each.startsWith("FSReq"));
+  do await setTimeout(1);
+  while (isWriting() && performance.now() < until);
 }
 
 /** Wall time between two messages, in milliseconds; it draws no more often. */

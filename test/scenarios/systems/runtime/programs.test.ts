@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { soughtIn } from "../../../../scenarios/experiments/fault-search/sought.ts";
 import { type FailedTrial, runStretch } from "../../../../scenarios/experiments/fault-search/stretch.ts";
-import { load, sweep } from "../../../../scenarios/experiments/programs.ts";
+import { load, simulate, sweep } from "../../../../scenarios/experiments/programs.ts";
 import { runReplication } from "../../../../scenarios/experiments/replication.ts";
 import { threads } from "../../../../scenarios/experiments/workers/threads.ts";
 import type { RuntimeScenario } from "../../../../scenarios/format/scenario.ts";
@@ -52,7 +52,7 @@ function textWith(program: string): string {
   const app = `name: one\nfunctions: { F: { language: go, methods: { Run: { ${steps} } } } }\nrequests: { run: { call: F.Run } }\n`;
   writeFileSync(join(folder, "one.yaml"), app);
   const load = "workload: [{ name: all, arrival: { constantRate: { rate: 100/s } } }]";
-  return `name: one\nsystem: nightcore\napplication: one.yaml\nwarmup: 0s\nduration: 100ms\n${load}\n`;
+  return `name: one\nsystem: nightcore\napplication: one.yaml\nwarmup: 0s\nduration: 100ms\ncluster: { neighbourNoise: 0 }\n${load}\n`;
 }
 
 const scenarioWith = (program: string) => loadAny(textWith(program), join(folder, "scenario.yaml"));
@@ -130,4 +130,22 @@ test("runs are made anew where a program has read something else, whatever its n
   expect(high.digest).not.toBe(low.digest);
   // Whoever asks for it knows of a change that nothing shows.
   expect(await made("900000", true)).toEqual(high);
+});
+
+test("what a program has given to a stream is in its file when the run is over", async () => {
+  writeFileSync(
+    join(folder, "tells.mts"),
+    `import { createWriteStream } from "node:fs";
+import { cpu, defineFunctions } from "bokisim/functions";
+let log;
+export default defineFunctions({ tells: { says: "It is run.", *run() {
+  (log ??= createWriteStream(new URL("./told.log", import.meta.url))).write("called\\n");
+  yield* cpu(1_000);
+} } });`,
+  );
+  await loadSystems([join(folder, "tells.mts")]);
+  const { variants } = await simulate({ text: textWith("tells"), file: join(folder, "scenario.yaml") });
+  const { count } = variants[0]!.operations.find(({ operation }) => operation === "request")!;
+  expect(count).toBeGreaterThan(5);
+  expect(readFileSync(join(folder, "told.log"), "utf8")).toContain("called\n".repeat(count));
 });
