@@ -37,11 +37,11 @@ const isPlain = ({ name, type, values }: Column): boolean =>
 
 /**
  * A spreadsheet takes text that begins like a formula for one, and runs it: an apostrophe before it says that it is text. Some take the wide signs of
- * East Asian keyboards as well.
+ * East Asian keyboards as well, and some trim spaces first.
  */
 function quoted(value: string | number): string {
   const text =
-    typeof value === "string" && /^[=+\-@\t\r\n\uff1d\uff0b\uff0d\uff20]/.test(value)
+    typeof value === "string" && /^[\t\r\n]|^\s*[=+\-@\uff1d\uff0b\uff0d\uff20]/.test(value)
       ? `'${value}`
       : String(value);
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;

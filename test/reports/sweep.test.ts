@@ -168,14 +168,15 @@ describe("what a sweep found", () => {
 
   test("text that begins like a formula stays text in a spreadsheet", () => {
     const csv = csvOf([
-      { name: "variant", type: "STRING", values: ['=HYPERLINK("x")', "-10 %", "a=b", "\uff1d1"] },
-      { name: "value", type: "DOUBLE", values: [-1, 2, null, 3] },
+      { name: "variant", type: "STRING", values: ['=HYPERLINK("x")', "-10 %", "a=b", "\uff1d1", " =1"] },
+      { name: "value", type: "DOUBLE", values: [-1, 2, null, 3, 4] },
     ]);
-    expect(csv.split("\r\n").slice(1, 5)).toEqual([
+    expect(csv.split("\r\n").slice(1, 6)).toEqual([
       `"'=HYPERLINK(""x"")",-1`,
       "'-10 %,2",
       "a=b,",
       "'\uff1d1,3",
+      "' =1,4",
     ]);
   });
 
