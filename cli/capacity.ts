@@ -12,7 +12,7 @@ import { withInterrupt } from "./interrupt.ts";
 import { invariantStatus } from "./invariants.ts";
 import { keptRuns, writeBeside } from "./kept-runs.ts";
 import { hasAllRuns, staysText } from "./opened.ts";
-import { prepareDirectory, print, printJson, printReport } from "./output.ts";
+import { prepareReport, print, printJson, printReport } from "./output.ts";
 import { runLines } from "./run-lines.ts";
 import { scenarioFile } from "./scenario-file.ts";
 import type { Services } from "./services.ts";
@@ -81,7 +81,7 @@ async function capacity(services: Services, name: string, options: Options): Pro
   const file = await scenarioFile(services, name);
   const text = await readInput(file);
   const { findCapacity } = await import("../scenarios/experiments/capacity/capacity.ts");
-  if (options.out !== undefined) await prepareDirectory(options.out, ["capacity.json"], [file]);
+  if (options.out !== undefined) await prepareReport(options.out, "capacity.json", [file]);
   const kept = await keptRuns(options, () => options.out);
   const result = await withInterrupt((signal) =>
     withWorkers(options, ({ jobs, workers, atATime }) => {

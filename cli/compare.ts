@@ -11,14 +11,7 @@ import { withInterrupt } from "./interrupt.ts";
 import { invariantStatus } from "./invariants.ts";
 import { keptRuns, writeBeside } from "./kept-runs.ts";
 import { hasAllRuns, staysText, tellOfNamesake } from "./opened.ts";
-import {
-  checkPictures,
-  defaultDirectory,
-  prepareDirectory,
-  print,
-  printJson,
-  printReport,
-} from "./output.ts";
+import { checkPictures, defaultDirectory, prepareReport, print, printJson, printReport } from "./output.ts";
 import { runLines } from "./run-lines.ts";
 import { scenarioFile } from "./scenario-file.ts";
 import type { Services } from "./services.ts";
@@ -129,7 +122,7 @@ async function compare(services: Services, names: readonly string[], options: Op
           if (options.json && options.out === undefined) return;
           const directory = directoryOf(scenario);
           const files = texts.map(({ file }) => file);
-          await prepareDirectory(directory, ["comparison.json"], files);
+          await prepareReport(directory, "comparison.json", files);
           report = directory;
           if (options.out === undefined) await tellOfNamesake(directory, "comparison.json", files);
         },

@@ -4,9 +4,9 @@
  */
 
 import { existsSync } from "node:fs";
-import { open, readFile, rm } from "node:fs/promises";
+import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { makeDirectory, writeWhole } from "../scenarios/format/whole-file.ts";
+import { makeDirectory, writeNew, writeWhole } from "../scenarios/format/whole-file.ts";
 
 export interface FoundFiles {
   /** Returns where it is. What this campaign has written under the name before is replaced. */
@@ -32,26 +32,20 @@ export function foundFiles(directory: string): FoundFiles {
     async write(name, text) {
       await makeDirectory(directory);
       const before = own.get(name);
-      const { file, isThere } = await placeOf(join(directory, name), text, before?.file);
+      const { file, isThere } = await writeAt(join(directory, name), text, before?.file);
       if (isThere) {
         if (before !== undefined && before.file !== file) await remove(before.file);
         if (before?.file !== file) own.set(name, { file, isNew: false });
         return file;
       }
       own.set(name, before ?? { file, isNew: true });
-      try {
-        await writeWhole(file, text);
-      } catch (error) {
-        if (before === undefined) await remove(file);
-        throw error;
-      }
       return file;
     },
   };
 }
 
-/** The file that has the text already, or else the one that is this campaign's, or else a new one. */
-async function placeOf(
+/** Finds the file that has the text already, or else writes the one that is this campaign's, or else a new one. */
+async function writeAt(
   path: string,
   text: string,
   own: string | undefined,
@@ -63,13 +57,10 @@ async function placeOf(
       if (found === text) return { file, isThere: true };
       continue;
     }
-    if (own !== undefined) return { file: own, isThere: false };
-    try {
-      // Made at once, so that of two campaigns only one takes it.
-      await (await open(file, "wx")).close();
-      return { file, isThere: false };
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
+    if (own !== undefined) {
+      await writeWhole(own, text);
+      return { file: own, isThere: false };
     }
+    if (await writeNew(file, text)) return { file, isThere: false };
   }
 }

@@ -4,7 +4,7 @@ import { open, realpath } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { targetOf, writeWhole } from "../scenarios/format/whole-file.ts";
-import { isAmong } from "./output.ts";
+import { isAmong, tryWriting } from "./output.ts";
 
 export interface HistoryFile {
   readonly take: (lines: readonly string[]) => void;
@@ -49,6 +49,7 @@ export async function openHistory(
   if (report !== undefined && target.isReplaced && (await isOfReport(target.file, report)))
     refuseOther("a file of the report");
   if (target.isReplaced && (await isOtherData(target.file))) refuseOther("what another command has written");
+  if (target.isReplaced) await tryWriting(dirname(target.file)).catch(refuse);
   let taken: readonly string[] | undefined;
   return {
     take(lines) {

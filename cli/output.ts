@@ -1,7 +1,7 @@
 /** What a command writes, and where. All words for the terminal pass through here: names in them may have characters that it would obey. */
 
 import { createHash, randomBytes } from "node:crypto";
-import { existsSync } from "node:fs";
+import { existsSync, lstatSync } from "node:fs";
 import { access, constants, realpath, rm, rmdir, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { showable, showableJson } from "../scenarios/format/characters.ts";
@@ -84,12 +84,11 @@ export async function prepareDirectory(
   data: readonly string[] = [],
   reads: readonly string[] = [],
 ): Promise<void> {
-  const trial = join(directory, `.bokisim-${process.pid}`);
   try {
     const first = await makeDirectory(directory);
     if (first !== undefined) made.push({ first: resolve(first), last: resolve(directory) });
     for (const each of [directory, join(directory, "charts")]) await removeLeftovers(each);
-    await writeFile(trial, randomBytes(TRIAL_BYTES)).finally(() => rm(trial, { force: true }));
+    await tryWriting(directory);
   } catch (error) {
     const { code, message } = await whyNoDirectory(error as NodeJS.ErrnoException, directory);
     const reason =
@@ -107,6 +106,23 @@ export async function prepareDirectory(
     });
     if (await isAmong(reads, target)) throw cannotWrite(file, "the command reads this file");
   }
+}
+
+/** The same for a report with charts, which have a directory of their own in it. */
+export async function prepareReport(
+  directory: string,
+  data: string,
+  reads: readonly string[],
+): Promise<void> {
+  await prepareDirectory(directory, [data], reads);
+  const charts = join(directory, "charts");
+  if (lstatSync(charts, { throwIfNoEntry: false }) !== undefined) await prepareDirectory(charts);
+}
+
+/** Throws where the disk is full. */
+export async function tryWriting(directory: string): Promise<void> {
+  const trial = join(directory, `.bokisim-${process.pid}`);
+  await writeFile(trial, randomBytes(TRIAL_BYTES)).finally(() => rm(trial, { force: true }));
 }
 
 /** Of a file system that is read-only, Node says that the directory to be made does not exist. */

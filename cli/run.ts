@@ -17,7 +17,7 @@ import { hasAllRuns, staysText, tellOfNamesake } from "./opened.ts";
 import {
   checkPictures,
   defaultDirectory,
-  prepareDirectory,
+  prepareReport,
   print,
   printAside,
   printJson,
@@ -153,7 +153,7 @@ async function run(services: Services, name: string, options: Options): Promise<
   const reads = [...(scenario.reads ?? []), ...programFiles()];
   const report = options.json ? options.out : (options.out ?? defaultDirectory(scenario.name));
   if (report !== undefined) {
-    await prepareDirectory(report, ["result.json"], [file, ...reads]);
+    await prepareReport(report, "result.json", [file, ...reads]);
     if (options.out === undefined) await tellOfNamesake(report, "result.json", [file]);
   }
   let traced: Trace | undefined;

@@ -1,5 +1,6 @@
 /** `bokisim sweep`: a scenario at every combination of some fields' values. */
 
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import { resultJson } from "../reports/result-json.ts";
@@ -12,7 +13,7 @@ import { ahead } from "./ahead.ts";
 import { EXIT_INTERRUPTED, NUMBERS_EXIT_CODES_HELP } from "./exit-codes.ts";
 import { interruptSignal } from "./interrupt.ts";
 import { invariantStatus } from "./invariants.ts";
-import { defaultDirectory, prepareDirectory, print, printAside, printJson, printReport } from "./output.ts";
+import { defaultDirectory, prepareReport, print, printAside, printJson, printReport } from "./output.ts";
 import { runLines } from "./run-lines.ts";
 import { scenarioFile } from "./scenario-file.ts";
 import type { Services } from "./services.ts";
@@ -121,7 +122,7 @@ async function sweep(services: Services, name: string, options: Options): Promis
   const kind = sensitivity !== undefined ? "-sensitivity" : over === undefined ? "-load" : "";
   const directory = options.out ?? defaultDirectory(`sweep-${what}${kind}`);
   const journal = join(directory, "journal.jsonl");
-  await prepareDirectory(directory, ["sweep.json"], [file]);
+  await prepareReport(directory, "sweep.json", [file]);
   const result = await withWorkers(options, ({ jobs, workers, atATime }) => {
     const sweeping = runSweep(text, file, codeVersion(), {
       over,
@@ -157,6 +158,10 @@ async function sweep(services: Services, name: string, options: Options): Promis
     const { renderSweep } = await loadReports();
     await printReport((colour) => renderSweep(result, question, colour));
   }
+  // The report of another sweep of the journal is worth more than one without a run.
+  const isEmpty = result.points.every(({ runs }) => runs.every((run) => run === undefined));
+  if (isEmpty && result.notContinued === undefined && existsSync(join(directory, "sweep.json")))
+    return EXIT_INTERRUPTED;
   const { writeSweep } = await loadReports();
   const page = await writeSweep(result, question, directory, { png: options.png });
   if (!options.json) await print(`Report: ${page}\n`);

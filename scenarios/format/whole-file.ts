@@ -4,7 +4,7 @@
  */
 
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, renameSync, rmSync, statSync } from "node:fs";
+import { closeSync, existsSync, linkSync, mkdirSync, openSync, renameSync, rmSync, statSync } from "node:fs";
 import {
   access,
   constants,
@@ -59,6 +59,27 @@ export async function writeWhole(path: string, content: Content): Promise<void> 
   await place();
 }
 
+/** The same where nothing has the name yet. False: something has, and stays; of two who try at the same time one is told so. */
+export async function writeNew(path: string, content: Content): Promise<boolean> {
+  returnToPlace();
+  const beside = await writePart(path, MODE_DEFAULT, content, path);
+  try {
+    try {
+      linkSync(beside, path);
+    } catch {
+      // Some file systems have no hard links. There the file is empty between these two calls.
+      closeSync(openSync(path, "wx"));
+      renameSync(beside, path);
+    }
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EEXIST") return false;
+    throw withPath(error, path);
+  } finally {
+    rmSync(beside, { force: true });
+  }
+}
+
 /**
  * Files that belong together are put in place together, when the last is made: of two runs that end at the same time, one has all of them. What can be
  * made and written is, also where others cannot.
@@ -111,6 +132,19 @@ async function writeBeside(path: string, content: Content): Promise<Place> {
         if (error.code !== "EPIPE") throw withPath(error, path);
       });
   }
+  const beside = await writePart(file, mode, content, path);
+  return () => {
+    try {
+      renameSync(beside, file);
+    } catch (error) {
+      rmSync(beside, { force: true });
+      throw withPath(error, path);
+    }
+  };
+}
+
+/** Returns where it is, beside `file`. `path`: as the user knows the file. */
+async function writePart(file: string, mode: number, content: Content, path: string): Promise<string> {
   // A name of its own: with more behind it the file's may be too long.
   const beside = join(dirname(file), `.bokisim-${OWN}-${written++}.part`);
   try {
@@ -125,14 +159,7 @@ async function writeBeside(path: string, content: Content): Promise<Place> {
     await rm(beside, { force: true });
     throw withPath(error, path);
   }
-  return () => {
-    try {
-      renameSync(beside, file);
-    } catch (error) {
-      rmSync(beside, { force: true });
-      throw withPath(error, path);
-    }
-  };
+  return beside;
 }
 
 /** Node names the file that cannot be opened, and not the one that a full disk takes no more of. */

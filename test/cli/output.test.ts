@@ -16,7 +16,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { defaultDirectory } from "../../cli/output.ts";
-import { removeLeftovers, writeWhole } from "../../scenarios/format/whole-file.ts";
+import { removeLeftovers, writeNew, writeWhole } from "../../scenarios/format/whole-file.ts";
 import { builtCommand } from "../package/built.ts";
 import { command } from "./command.ts";
 
@@ -100,7 +100,9 @@ describe("bokisim run", () => {
     writeFileSync(join(directory, "taken"), "");
     symlinkSync("/nowhere/at/all", join(directory, "dangling"));
     mkdirSync(join(directory, "kept/result.json"), { recursive: true });
-    for (const out of ["taken", "taken/below", "dangling", "kept"]) {
+    mkdirSync(join(directory, "drawn"));
+    writeFileSync(join(directory, "drawn/charts"), "");
+    for (const out of ["taken", "taken/below", "dangling", "kept", "drawn"]) {
       const { status, err } = await shell(`$bokisim run fails.yaml --set duration=1000s --out ${out}`);
       expect(status).toBe(2);
       expect(err).toContain(out);
@@ -167,9 +169,12 @@ describe("where files cannot be written", () => {
     });
   }
 
-  test("a history of which the disk takes a part only is none", async () => {
+  test.each([
+    ["a history of which the disk takes a part only is none", 130, "1s"],
+    ["a disk without room for a history is found before anything is simulated", 1, "1000s"],
+  ])("%s", async (_, blocks, duration) => {
     // Such a limit stands for a full disk too: both take the first bytes of what is written.
-    const limited = "ulimit -f 1; $bokisim run fails.yaml --quiet --json --history seen.jsonl >/dev/null";
+    const limited = `ulimit -f ${blocks}; $bokisim run fails.yaml --set duration=${duration} --quiet --json --history seen.jsonl >/dev/null`;
     const { status, err } = await shell(`echo earlier > seen.jsonl; ${limited}`);
     expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(/^--history: .*EFBIG/) });
     expect(readFileSync(join(directory, "seen.jsonl"), "utf8")).toBe("earlier\n");
@@ -232,6 +237,17 @@ describe("a report that has more stays where the same work is stopped:", () => {
       expect(readFileSync(file, "utf8")).toBe(whole);
     });
   }
+
+  test("a sweep over other values, before its first run", async () => {
+    const sweep = "$bokisim sweep fails.yaml --seeds 1 --out whole-sweep --over duration=";
+    await shell(`${sweep}20ms`);
+    const file = join(directory, "whole-sweep/sweep.csv");
+    const whole = readFileSync(file, "utf8");
+    const untilBegun =
+      "until [ -e whole-sweep/journal.jsonl.lock ]; do sleep 0.05; done; sleep 0.3; kill -TERM $!; wait $!";
+    expect((await shell(`${sweep}1000s & ${untilBegun}`)).status).toBe(130);
+    expect(readFileSync(file, "utf8")).toBe(whole);
+  });
 });
 
 test("names of files reach the terminal without what would change it", async () => {
@@ -266,6 +282,17 @@ describe("a file is written whole or not at all:", () => {
     expect(readFileSync(file, "utf8")).toBe("old");
     await writeWhole(file, "new");
     expect(readFileSync(file, "utf8")).toBe("new");
+  });
+
+  test("a new one has its name only when it is complete, and takes the place of none", async () => {
+    const fresh = join(directory, "fresh.yaml");
+    const slowly = async function* () {
+      yield "there: ";
+      yield String(existsSync(fresh));
+    };
+    expect(await writeNew(fresh, slowly())).toBe(true);
+    expect(await writeNew(fresh, "another")).toBe(false);
+    expect(readFileSync(fresh, "utf8")).toBe("there: false");
   });
 
   test.skipIf(!existsSync("/dev/full"))(
