@@ -5,7 +5,7 @@
 
 import { readFileSync } from "node:fs";
 import nodeModule, { type LoadHookContext, type ResolveHookContext } from "node:module";
-import { basename, join } from "node:path";
+import { basename, extname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { MessageChannel, type MessagePort, receiveMessageOnPort } from "node:worker_threads";
 
@@ -24,7 +24,9 @@ export function prepareModules(): void {
       resolve(specifier, context, next) {
         if (nodeModule.isBuiltin(specifier)) sought.add(specifier);
         try {
-          return next(specifier, importerOf(specifier, context));
+          const found = next(specifier, importerOf(specifier, context));
+          for (const url of linksTo(found.url, specifier, context.parentURL)) sought.add(url);
+          return found;
         } catch (error) {
           for (const url of placesOf(specifier, context.parentURL)) sought.add(url);
           throw error;
@@ -59,14 +61,21 @@ export function* soughtModules(): Generator<string> {
 /** Where a module would be found, with what `require` adds to names: a program may do without one that is not there. */
 export function placesOf(specifier: string, parentURL = ""): readonly string[] {
   if (!isOfUser(parentURL) || BOKISIM.test(specifier)) return [];
-  if (/^(\.{0,2}\/|file:)/.test(specifier))
-    return ENDINGS.map((ending) => new URL(specifier + ending, parentURL).href);
+  if (PATH.test(specifier)) return ENDINGS.map((ending) => new URL(specifier + ending, parentURL).href);
   const directories = nodeModule.createRequire(parentURL).resolve.paths(specifier) ?? [];
   return directories
     .filter((each) => basename(each) === "node_modules")
     .map((each) => pathToFileURL(join(each, specifier)).href);
 }
 
+/** The name by which a module was asked for, if links lead from there to `url`: Node loads it from where it really is, and links may lead elsewhere later. */
+export function linksTo(url: string, specifier: string, parentURL = ""): readonly string[] {
+  if (!isOfUser(parentURL) || !PATH.test(specifier)) return [];
+  const asked = new URL(specifier, parentURL).href;
+  return asked !== url && extname(asked) !== "" ? [asked] : [];
+}
+
+const PATH = /^(\.{0,2}\/|file:)/;
 const ENDINGS = ["", ".js", ".json", ".node", "/package.json", "/index.js", "/index.json"];
 
 /** Who runs an installed command has no bokisim beside the program, or another one. */

@@ -4,7 +4,7 @@ import { readFile } from "node:fs/promises";
 import { isBuiltin, type LoadHook, type ResolveHook } from "node:module";
 import { fileURLToPath } from "node:url";
 import type { MessagePort } from "node:worker_threads";
-import { importerOf, isTypeScript, placesOf, withFormat } from "./modules.ts";
+import { importerOf, isTypeScript, linksTo, placesOf, withFormat } from "./modules.ts";
 
 let loaded: MessagePort;
 export const initialize = (port: MessagePort): void => {
@@ -14,7 +14,9 @@ export const initialize = (port: MessagePort): void => {
 export const resolve: ResolveHook = async (specifier, context, next) => {
   if (isBuiltin(specifier)) loaded.postMessage(specifier);
   try {
-    return await next(specifier, importerOf(specifier, context));
+    const found = await next(specifier, importerOf(specifier, context));
+    for (const url of linksTo(found.url, specifier, context.parentURL)) loaded.postMessage(url);
+    return found;
   } catch (error) {
     for (const url of placesOf(specifier, context.parentURL)) loaded.postMessage(url);
     throw error;

@@ -11,6 +11,7 @@ import { load, simulate, sweep } from "../../../../scenarios/experiments/program
 import { runReplication } from "../../../../scenarios/experiments/replication.ts";
 import { threads } from "../../../../scenarios/experiments/workers/threads.ts";
 import type { RuntimeScenario } from "../../../../scenarios/format/scenario.ts";
+import { changedOf } from "../../../../scenarios/systems/defined/program-reads.ts";
 import { loadSystems } from "../../../../scenarios/systems/defined/programs.ts";
 import { loadAny } from "../../../../scenarios/systems/load.ts";
 
@@ -148,4 +149,32 @@ export default defineFunctions({ tells: { says: "It is run.", *run() {
   const { count } = variants[0]!.operations.find(({ operation }) => operation === "request")!;
   expect(count).toBeGreaterThan(5);
   expect(readFileSync(join(folder, "told.log"), "utf8")).toContain("called\n".repeat(count));
+});
+
+test("runs are made anew where a program imports through a link that leads elsewhere now", async () => {
+  for (const fare of [1, 2]) {
+    mkdirSync(join(folder, `fares-${fare}`));
+    writeFileSync(join(folder, `fares-${fare}/fare.mjs`), `export const fare = ${fare};`);
+  }
+  const linkTo = (name: string): void => {
+    rmSync(join(folder, "fares"), { force: true });
+    symlinkSync(name, join(folder, "fares"));
+  };
+  linkTo("fares-1");
+  writeFileSync(
+    join(folder, "pays.mts"),
+    `import { cpu, defineFunctions } from "bokisim/functions";
+import { isMainThread } from "node:worker_threads";
+// On the main thread it is the tests that load modules.
+const { fare } = isMainThread ? {} : await import(["./fares", "fare.mjs"].join("/"));
+export default defineFunctions({ pays: { says: "It is run.", *run() { yield* cpu(fare); } } });`,
+  );
+  await loadSystems([join(folder, "pays.mts")]);
+  const journal = join(folder, "fares.jsonl");
+  const source = { text: textWith("pays"), file: join(folder, "scenario.yaml") };
+  await sweep(source, { journal, over: ["cluster.nodes=1"], seeds: 1 });
+  const { reads } = JSON.parse(readFileSync(journal, "utf8").split("\n")[1]!);
+  expect(changedOf(reads)).toBe(undefined);
+  linkTo("fares-2");
+  expect(changedOf(reads)).toBe("fares/fare.mjs");
 });
