@@ -81,7 +81,7 @@ async function capacity(services: Services, name: string, options: Options): Pro
   const file = await scenarioFile(services, name);
   const text = await readInput(file);
   const { findCapacity } = await import("../scenarios/experiments/capacity/capacity.ts");
-  if (options.out !== undefined) await prepareReport(options.out, "capacity.json", [file]);
+  if (options.out !== undefined) await prepareReport(options.out, ["capacity.json", "capacity.html"], [file]);
   const kept = await keptRuns(options, () => options.out);
   const result = await withInterrupt((signal) =>
     withWorkers(options, ({ jobs, workers, atATime }) => {

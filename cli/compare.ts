@@ -122,7 +122,7 @@ async function compare(services: Services, names: readonly string[], options: Op
           if (options.json && options.out === undefined) return;
           const directory = directoryOf(scenario);
           const files = texts.map(({ file }) => file);
-          await prepareReport(directory, "comparison.json", files);
+          await prepareReport(directory, ["comparison.json", "comparison.html"], files);
           report = directory;
           if (options.out === undefined) await tellOfNamesake(directory, "comparison.json", files);
         },

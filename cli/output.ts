@@ -76,8 +76,8 @@ const NAME_LENGTH_MAX = 60;
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 8);
 
 /**
- * Makes a directory and tries to write there, so that nobody finds out after an hour that it cannot be done. `data`: the files without which the work would
- * be lost. `reads`: the files that the command reads, which none of those may replace.
+ * Makes a directory and tries to write there, so that nobody finds out after an hour that it cannot be done. `data`: the files that will be
+ * written there. `reads`: the files that the command reads, which none of those may replace.
  */
 export async function prepareDirectory(
   directory: string,
@@ -111,10 +111,10 @@ export async function prepareDirectory(
 /** The same for a report with charts, which have a directory of their own in it. */
 export async function prepareReport(
   directory: string,
-  data: string,
+  data: readonly string[],
   reads: readonly string[],
 ): Promise<void> {
-  await prepareDirectory(directory, [data], reads);
+  await prepareDirectory(directory, data, reads);
   const charts = join(directory, "charts");
   if (lstatSync(charts, { throwIfNoEntry: false }) !== undefined) await prepareDirectory(charts);
 }

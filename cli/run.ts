@@ -153,7 +153,12 @@ async function run(services: Services, name: string, options: Options): Promise<
   const reads = [...(scenario.reads ?? []), ...programFiles()];
   const report = options.json ? options.out : (options.out ?? defaultDirectory(scenario.name));
   if (report !== undefined) {
-    await prepareReport(report, "result.json", [file, ...reads]);
+    const traces = options.trace === undefined ? [] : [`trace.${options.trace}.json`];
+    await prepareReport(
+      report,
+      ["result.json", "report.html", "operations.csv", "operations.parquet", ...traces],
+      [file, ...reads],
+    );
     if (options.out === undefined) await tellOfNamesake(report, "result.json", [file]);
   }
   let traced: Trace | undefined;

@@ -122,7 +122,7 @@ async function sweep(services: Services, name: string, options: Options): Promis
   const kind = sensitivity !== undefined ? "-sensitivity" : over === undefined ? "-load" : "";
   const directory = options.out ?? defaultDirectory(`sweep-${what}${kind}`);
   const journal = join(directory, "journal.jsonl");
-  await prepareReport(directory, "sweep.json", [file]);
+  await prepareReport(directory, ["sweep.json", "sweep.html", "sweep.csv", "sweep.parquet"], [file]);
   const result = await withWorkers(options, ({ jobs, workers, atATime }) => {
     const sweeping = runSweep(text, file, codeVersion(), {
       over,

@@ -100,9 +100,11 @@ describe("bokisim run", () => {
     writeFileSync(join(directory, "taken"), "");
     symlinkSync("/nowhere/at/all", join(directory, "dangling"));
     mkdirSync(join(directory, "kept/result.json"), { recursive: true });
+    mkdirSync(join(directory, "linked"));
+    symlinkSync("/nowhere/at/all", join(directory, "linked/report.html"));
     mkdirSync(join(directory, "drawn"));
     writeFileSync(join(directory, "drawn/charts"), "");
-    for (const out of ["taken", "taken/below", "dangling", "kept", "drawn"]) {
+    for (const out of ["taken", "taken/below", "dangling", "kept", "drawn", "linked"]) {
       const { status, err } = await shell(`$bokisim run fails.yaml --set duration=1000s --out ${out}`);
       expect(status).toBe(2);
       expect(err).toContain(out);
@@ -148,7 +150,8 @@ describe("bokisim run", () => {
 });
 
 describe("where files cannot be written", () => {
-  // A directory of that name stands for a full disk: both are found out when the file is written.
+  // A link to this device stands for a disk that fills up meanwhile: both are found out when the file is written.
+  const FULL = "/dev/full";
   const commands = {
     "report.html": "run fails.yaml --json --set replications=2",
     "comparison.html": `compare fails.yaml --json --set "${VARIANTS}" --min-replications 2 --max-replications 2`,
@@ -157,16 +160,20 @@ describe("where files cannot be written", () => {
   };
 
   for (const [file, command] of Object.entries(commands)) {
-    test(`what "bokisim ${command.split(" ")[0]}" found is printed all the same, and it is no defect`, async () => {
-      mkdirSync(join(directory, "blocked", file), { recursive: true });
-      const { status, out, err } = await shell(`$bokisim ${command} --quiet --out blocked`);
-      expect(JSON.parse(out)).toHaveProperty("format");
-      expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(/^bokisim: EISDIR.*\n$/) });
-      // Whoever tries again need not wait for the runs.
-      const kept = file === "sweep.html" ? "journal.jsonl" : "finished-runs";
-      expect(existsSync(join(directory, "blocked", kept))).toBe(true);
-      rmSync(join(directory, "blocked"), { recursive: true });
-    });
+    test.skipIf(!existsSync(FULL))(
+      `what "bokisim ${command.split(" ")[0]}" found is printed all the same, and it is no defect`,
+      async () => {
+        mkdirSync(join(directory, "blocked"));
+        symlinkSync(FULL, join(directory, "blocked", file));
+        const { status, out, err } = await shell(`$bokisim ${command} --quiet --out blocked`);
+        expect(JSON.parse(out)).toHaveProperty("format");
+        expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(/^bokisim: ENOSPC.*\n$/) });
+        // Whoever tries again need not wait for the runs.
+        const kept = file === "sweep.html" ? "journal.jsonl" : "finished-runs";
+        expect(existsSync(join(directory, "blocked", kept))).toBe(true);
+        rmSync(join(directory, "blocked"), { recursive: true });
+      },
+    );
   }
 
   test.each([
