@@ -4,7 +4,7 @@
  * learns of it, and what is kept of the work is taken again only while the answers are the same (questions.ts).
  */
 
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { CODE, INSTALLED } from "./program-hash.ts";
 import {
@@ -125,7 +125,12 @@ export function note(aspect: Aspect, subject?: string): void {
 
 export function noteFile(aspect: FileAspect, path: string): void {
   const telling = tellingOf(path);
-  if (telling !== undefined) note(telling === path ? aspect : "content", nameOf(telling));
+  if (telling === undefined) return;
+  note(telling === path ? aspect : "content", nameOf(telling));
+  if (!telling.includes(INSTALLED) || basename(telling) !== "package.json") return;
+  // Packages of one's own are packed anew under the same version, and those of others patched. One answer for all its files keeps journals short.
+  const whole = nameOf(dirname(telling));
+  if (!isNoted("copy", whole)) note("copy", whole);
 }
 
 export function noteWritten(path: string): void {
@@ -137,7 +142,7 @@ export const BOKISIM = fileURLToPath(new URL("../../..", import.meta.url));
 
 const PACKAGE = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?([^\\/.][^\\/]*)/;
 
-/** Of what is installed the version stands for it. Undefined: code of bokisim, whose own version is known. */
+/** Of what is installed its manifest. Undefined: code of bokisim, whose own version is known. */
 function tellingOf(path: string): string | undefined {
   if (path.startsWith(BOKISIM) && (CODE.test(path) || path.includes(INSTALLED))) return undefined;
   const [place, name] = PACKAGE.exec(path) ?? [];

@@ -1,6 +1,14 @@
 /** Programs of users in a run: what they measure, and where their slips are. */
 
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -124,8 +132,11 @@ test("runs are made anew where a program has read something else, whatever its n
   };
   const low = await made("200000");
   const { reads } = JSON.parse(readFileSync(join(folder, "tides.jsonl"), "utf8").split("\n")[1]!);
-  // Of what is installed the version stands for it.
   expect(Object.keys(reads)).toContain("node_modules/quays/package.json");
+  // Also where a package has kept its version.
+  const harbours = join(folder, "node_modules/quays/quays.js");
+  appendFileSync(harbours, "// patched");
+  expect(changedOf(reads)).toBe("node_modules/quays");
   const high = await made("900000");
   expect([low.resumed, high.resumed]).toEqual([0, 0]);
   expect(high.digest).not.toBe(low.digest);
