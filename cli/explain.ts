@@ -80,7 +80,11 @@ async function explain(services: Services, name: string, options: Options): Prom
     import("../scenarios/tracing/explanation.ts"),
   ]);
   if (!options.json || options.out !== undefined)
-    await prepareDirectory(options.out ?? directory, ["explanation.json", "explanation.html"], [opened.file]);
+    await prepareDirectory(
+      options.out ?? directory,
+      ["explanation.json", "explanation.html", "explanation.svg"],
+      [opened.file],
+    );
   const display = progressDisplay(progressStyle(options.quiet === true, process.stderr), process.stderr);
   const { op: operation, percentile, against: usualPercentile, variant, replication } = options;
   const request = { operation, percentile, usualPercentile, variant, replication };

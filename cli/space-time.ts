@@ -90,7 +90,11 @@ async function spaceTime(services: Services, name: string, options: Options): Pr
     import("../scenarios/tracing/explanation.ts"),
   ]);
   if (!options.json || options.out !== undefined)
-    await prepareDirectory(options.out ?? directory, ["space-time.json", "space-time.html"], [opened.file]);
+    await prepareDirectory(
+      options.out ?? directory,
+      ["space-time.json", "space-time.html", "space-time.svg"],
+      [opened.file],
+    );
   const display = progressDisplay(progressStyle(options.quiet === true, process.stderr), process.stderr);
   const request = {
     of: op === undefined ? window! : { operation: op, percentile },
