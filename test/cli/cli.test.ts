@@ -178,7 +178,7 @@ describe("run", () => {
     writeFileSync(join(directory, "occupied", "charts"), "a file where a folder has to be");
     const { status, err } = await ended(["run", "held.yaml", "--quiet", "--out", "occupied"]);
     expect(status).toBe(2);
-    expect(err).toMatch(/^bokisim: E\w+: .*charts'\n$/);
+    expect(err).toMatch(/^cannot write to occupied\/charts: .* no directory/);
   });
 
   test.each([

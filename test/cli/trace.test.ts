@@ -63,10 +63,10 @@ describe("bokisim run --trace", () => {
 
   test("otlp writes a sample of operations, and nothing to standard output but the result", async () => {
     const args = ["--trace", "otlp", "--trace-sample", "5", "--json", "--out", "here"];
-    // The page has no place, which costs nothing else.
-    mkdirSync(join(directory, "here/report.html"), { recursive: true });
+    // A chart has no place, which costs nothing else.
+    mkdirSync(join(directory, "here/charts/latency-cdf.svg"), { recursive: true });
     const { status, out, err } = await bokisim(...args);
-    expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("here/report.html") });
+    expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("latency-cdf.svg") });
     expect(JSON.parse(out).format).toBe("bokisim-result-1");
     const ids = new Set(
       written("here/trace.otlp.json").resourceSpans.flatMap((each: { scopeSpans: { spans: object[] }[] }) =>
