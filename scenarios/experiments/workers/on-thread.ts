@@ -35,7 +35,7 @@ export function onThread<Task, Result, Progress = never>(
       if (code !== builtVersion()) throw new Error(UPDATED);
       await loadGivenPrograms(programs);
       const result = await perform(task, port === undefined ? () => {} : throttled(port));
-      if (programs.files.length > 0) await filesWritten();
+      if (programs.files.length > 0 && isWaitedFor) await allWritten();
       return { result, reads: readsSoFar() };
     } finally {
       port?.close();
@@ -45,13 +45,18 @@ export function onThread<Task, Result, Progress = never>(
 
 /** A program may have something to do with files all the time. */
 const WRITING_MILLIS_MAX = 5_000;
+/** Or nobody reads what it prints: to wait in vain once is enough. */
+let isWaitedFor = true;
 
-/** What programs have given to streams is written only while the thread waits, and a thread without work is asleep or ended. */
-async function filesWritten(): Promise<void> {
+/** What programs have printed or given to streams is written only while the thread waits, and a thread without work is asleep or ended. */
+async function allWritten(): Promise<void> {
   const until = performance.now() + WRITING_MILLIS_MAX;
-  const isWriting = () => process.getActiveResourcesInfo().some((each) => each.startsWith("FSReq"));
+  const isWriting = () =>
+    process.stdout.writableLength + process.stderr.writableLength > 0 ||
+    process.getActiveResourcesInfo().some((each) => each.startsWith("FSReq"));
   do await setTimeout(1);
   while (isWriting() && performance.now() < until);
+  isWaitedFor = performance.now() < until;
 }
 
 /** Wall time between two messages, in milliseconds; it draws no more often. */
