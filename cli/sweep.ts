@@ -160,8 +160,10 @@ async function sweep(services: Services, name: string, options: Options): Promis
   }
   // The report of another sweep of the journal is worth more than one without a run.
   const isEmpty = result.points.every(({ runs }) => runs.every((run) => run === undefined));
-  if (isEmpty && result.notContinued === undefined && existsSync(join(directory, "sweep.json")))
+  if (isEmpty && result.notContinued === undefined && existsSync(join(directory, "sweep.json"))) {
+    if (!options.json) await print(`\nNo run was finished: the report in ${directory} stays.\n`);
     return EXIT_INTERRUPTED;
+  }
   const { writeSweep } = await loadReports();
   const page = await writeSweep(result, question, directory, { png: options.png });
   if (!options.json) await print(`Report: ${page}\n`);
