@@ -1,6 +1,6 @@
 /**
- * What functions cost that nobody calls: fifty busy ones alone, and among a thousand. Each may have up to 64 workers on the node, and each of
- * these has a place of its own from the beginning.
+ * What functions cost that nobody calls: fifty busy ones alone, and among a thousand. Each starts a launcher and four workers on the node, and
+ * may have up to 64.
  */
 
 import { runReplication } from "../scenarios/experiments/replication.ts";
@@ -8,31 +8,36 @@ import { loadAny } from "../scenarios/systems/load.ts";
 import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
 
 const BUSY = 50;
+const SHORT_SECONDS = 1;
+const LONG_SECONDS = 9;
 
 export async function run(options: Options): Promise<Row[]> {
   const counts = [BUSY, 1_000];
-  const seconds = counts.map((): number[] => []);
+  const spent = counts.map(() => ({ once: [] as number[], eachSecond: [] as number[] }));
   // After a round that warms up.
   for (let round = -1; round < roundsOf(options); round++) {
     for (const [i, functions] of counts.entries()) {
-      const scenario = scenarioWith(functions);
-      const spent = cpuSecondsOf(() => {
-        runReplication({ scenario, seed: 1, replication: 0, mode: "fast" });
-      });
-      if (round >= 0) seconds[i]!.push(spent);
+      const [short, long] = [SHORT_SECONDS, LONG_SECONDS].map((seconds) => {
+        const scenario = scenarioWith(functions, seconds);
+        return cpuSecondsOf(() => runReplication({ scenario, seed: 1, replication: 0, mode: "fast" }));
+      }) as [number, number];
+      const eachSecond = (long - short) / (LONG_SECONDS - SHORT_SECONDS);
+      if (round < 0) continue;
+      spent[i]!.eachSecond.push(eachSecond);
+      spent[i]!.once.push(short - SHORT_SECONDS * eachSecond);
     }
   }
-  return counts.map((functions, i) => ({
-    measure: `${BUSY} busy functions of ${functions}`,
+  return spent.map(({ once, eachSecond }, i) => ({
+    measure: `${BUSY} busy functions of ${counts[i]}`,
     program: "bokisim",
-    perSecond: 1 / median(seconds[i]!),
-    unit: "runs",
-    compared: `${median(seconds[i]!).toFixed(2)} s of CPU time`,
+    perSecond: 1 / median(eachSecond),
+    unit: "simulated s",
+    compared: `${median(once).toFixed(2)} s once, ${median(eachSecond).toFixed(2)} s for each simulated second`,
     check: "",
   }));
 }
 
-function scenarioWith(functions: number) {
+function scenarioWith(functions: number, seconds: number) {
   const numbers = Array.from({ length: functions }, (_, i) => i);
   const busy = numbers.slice(0, BUSY);
   const application = JSON.stringify({
@@ -50,7 +55,7 @@ function scenarioWith(functions: number) {
     name: "many",
     system: "nightcore",
     application: "many.app.yaml",
-    duration: "2s",
+    duration: `${seconds}s`,
     cluster: { nodes: 1 },
     workload: [{ name: "v", arrival: { poisson: { rate: "20k/s" } }, mix: "all" }],
   });

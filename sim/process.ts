@@ -288,30 +288,6 @@ function withReading(costs: CostModel | undefined): CostModel | undefined {
   return { ...costs, receiveNanos: (message) => costs.receiveNanos(message) + costs.readNanos!(message) };
 }
 
-/**
- * A process that starts late, `alike` being one that never will and was made of the same options but for the name. What a sleeper has of its
- * own has room in the object itself.
- * @internal
- */
-export function createSleeper(name: string, address: Address, alike: Process): Process {
-  const sleeper: Partial<Mutable<Process>> = Object.create(alike);
-  sleeper.address = address;
-  sleeper.name = name;
-  sleeper.up = false;
-  sleeper.boots = 0;
-  return sleeper as Process;
-}
-type Mutable<T> = { -readonly [K in keyof T]: T[K] };
-
-/** The process that a sleeper becomes, with all that has happened to it in its sleep. @internal */
-export function awaken(sleeper: Process, seed: string, mode: Mode): Process {
-  const { options, name, address, host, up, boots, speed, clock } = sleeper;
-  const process = createProcess({ ...options, name }, address, host, seed, mode);
-  Object.assign(process, { up, boots, speed, clock });
-  for (const [i, thread] of process.threads.entries()) thread.countWith(sleeper.threads[i]!);
-  return process;
-}
-
 /** Where the stations of each pool are among a process's threads. Processes with alike pools share one, and so its memory. */
 function layoutOf(
   pools: readonly Pool[],

@@ -6,7 +6,7 @@
  * algorithms it is the only one that is not linear over bits: xor128 and xorshift7 fail rank and linear complexity tests,
  * and as they also mix their seed linearly, streams with similar names would be correlated.
  *
- * Hot code: 7 ns a draw. Creating a stream costs 3 µs and 80 bytes, so create those of rarely used links on first use.
+ * Hot code: 7 ns a draw. Seeding costs 3 µs and is left to the first draw: most streams of a large deployment, and of a short run, never have one.
  */
 
 import alea from "seedrandom/lib/alea.js";
@@ -38,13 +38,19 @@ export class RandomStream {
   // other bit for bit.
   private readonly words: Float64Array;
   private readonly at: number;
+  /** Until the stream is seeded. */
+  private seed: string | undefined;
 
   /** Use `streamFor`, which keeps the seeds of different streams apart. */
   constructor(seed: string) {
     const { words, at } = allot(WORDS, WORDS);
     this.words = words;
     this.at = at;
-    this.restore(alea(seed, { state: true }).state());
+    this.seed = seed;
+  }
+
+  private begin(): void {
+    this.restore(alea(this.seed!, { state: true }).state());
     // The first draws after seeding are correlated between similar seeds (measured: chi-squared 6 sigma off for the
     // first draws of "link 1", "link 2", ...; none left after 8 draws, over a million names).
     for (let i = 0; i < DRAWS_DISCARDED; i++) this.uniform();
@@ -66,6 +72,7 @@ export class RandomStream {
    */
   uniform(): number {
     const { words, at } = this;
+    if (this.seed !== undefined) this.begin();
     const t = 2_091_639 * words[at]! + words[at | 3]! * TWO_POW_MINUS_32;
     const carry = t | 0;
     words[at] = words[at | 1]!;
@@ -90,6 +97,7 @@ export class RandomStream {
   }
 
   save(): RandomState {
+    if (this.seed !== undefined) this.begin();
     const { words, at } = this;
     return { s0: words[at]!, s1: words[at + 1]!, s2: words[at + 2]!, c: words[at + 3]! };
   }
@@ -97,6 +105,7 @@ export class RandomStream {
   /** Continues exactly where the stream stood when `saved` was taken. */
   restore({ s0, s1, s2, c }: RandomState): void {
     const { words, at } = this;
+    this.seed = undefined;
     words[at] = s0;
     words[at + 1] = s1;
     words[at + 2] = s2;

@@ -29,6 +29,7 @@ import type { Mode } from "./interpreter.ts";
 import { type CrashOptions, Lives } from "./lives.ts";
 import { LookAhead, PROCESSES_MIN } from "./look-ahead.ts";
 import type { Address, Tagged, TimerName } from "./machine.ts";
+import { Names } from "./names.ts";
 import { Network } from "./network.ts";
 import {
   createHost,
@@ -41,7 +42,7 @@ import {
 import { type RandomState, streamFor } from "./random.ts";
 import { Recorder } from "./recorder.ts";
 import type { SimulationOptions } from "./simulation-options.ts";
-import { Sleepers } from "./sleepers.ts";
+import { Sleepers, standInFor } from "./sleepers.ts";
 import { type SeriesOfStation, StationReport, type StationRow } from "./station-report.ts";
 import { settled } from "./structures/settled.ts";
 import { TieShuffler } from "./ties.ts";
@@ -133,6 +134,8 @@ export class Simulation {
   private readonly sleepers: Sleepers;
   private readonly shuffler: TieShuffler | undefined;
   private readonly eventsMax: number;
+  private readonly names = new Names();
+  private readonly hostNames = new Set<string>();
   private readonly keepers = new Map<string, Keeper>();
   /** @internal */
   readonly stationReport: StationReport = new StationReport(this.processes);
@@ -219,8 +222,8 @@ export class Simulation {
    */
   addProcess<Config>(options: ProcessOptions<Config>): Address {
     const { name } = options;
-    if (this.byName.has(name)) throw new Error(`two processes are named ${name}`);
     const address = this.processes.length;
+    this.names.add(name, address);
     const host = options.host ?? this.addHost({ name, cores: 1 });
     this.processes.push(
       options.startsLate === true
@@ -228,8 +231,18 @@ export class Simulation {
         : createProcess(options, address, host, this.seed, this.mode),
     );
     this.incarnations.push(DOWN);
-    this.byName.set(name, address);
     return address;
+  }
+
+  /** Adds so many processes that start late, whose names are that of the options followed by 1, 2, …. Returns the first. @internal */
+  addSleepers(options: ProcessOptions & { readonly host: Host }, count: number): Address {
+    const first = this.processes.length;
+    this.names.addRow(options.name, count, first);
+    for (let i = 0; i < count; i++) {
+      this.processes.push(this.sleepers.create(options, first + i, options.host, i + 1));
+      this.incarnations.push(DOWN);
+    }
+    return first;
   }
 
   /** What happens to a process that starts late happens to it awake: it starts, if it would be up. @internal */
@@ -248,11 +261,9 @@ export class Simulation {
     this.processes[process.address] = process;
     return process;
   }
-  private readonly byName = new Map<string, Address>();
-  private readonly hostNames = new Set<string>();
 
   addressOf(name: string): Address {
-    const address = this.byName.get(name);
+    const address = this.names.addressOf(name);
     if (address === undefined) throw new Error(`no process is named ${name}`);
     return address;
   }
@@ -496,12 +507,12 @@ export class Simulation {
 
   /** Every station with what it did since the end of the warm-up. Pools are summed over their threads. */
   stations(): StationRow[] {
-    return [...this.stationReport.rows(this.nowNanos)];
+    return Array.from(this.stationReport.rows(this.nowNanos), ([row]) => row);
   }
 
   /** How busy each station was, interval by interval. */
   get stationSeries(): readonly SeriesOfStation[] {
-    return [...this.stationReport.series()];
+    return Array.from(this.stationReport.series(), ([series]) => series);
   }
 
   /** The state of a process; in fast mode the live object, to be read only. */
@@ -512,8 +523,11 @@ export class Simulation {
   private resetCounts(): void {
     const now = this.nowNanos;
     this.stationReport.beforeReset(now);
-    for (const process of this.processes) {
-      for (const thread of process.threads) thread.resetCounts(now);
+    let before: Process | undefined;
+    for (const each of this.processes) {
+      const process = standInFor(each);
+      if (process !== before) for (const thread of process.threads) thread.resetCounts(now);
+      before = process;
     }
     for (const { cores, nic, disk } of this.hosts) {
       cores.resetCounts(now);

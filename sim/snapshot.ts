@@ -148,11 +148,12 @@ function saveProcess(process: Process): SavedProcess {
 
 function restoreProcess(process: Process, saved: SavedProcess): void {
   const { up, boots, speed, timerTurn, clock } = saved;
-  Object.assign(process, { up, boots, speed, timerTurn, clock });
+  Object.assign(process, { up, boots, speed, clock });
   saved.threads.forEach((thread, at) => {
     process.threads[at]!.restore(thread);
   });
   if (saved.asleep) return;
+  process.timerTurn = timerTurn;
   process.held.splice(0, process.held.length, ...saved.held);
   process.suspended.splice(0, process.suspended.length, ...saved.suspended);
   process.cell[0] = saved.state;

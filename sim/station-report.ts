@@ -3,7 +3,9 @@
  */
 
 import { THREADS_MAX } from "./events.ts";
+import type { Address } from "./machine.ts";
 import type { Host, Process } from "./process.ts";
+import { standInFor } from "./sleepers.ts";
 import type { Station, StationCounts } from "./station.ts";
 import { type Nanos, SECOND } from "./units.ts";
 
@@ -45,6 +47,9 @@ interface Servers {
   /** Undefined: they have done nothing yet. */
   followed: Followed | undefined;
 }
+
+/** Whether the reader adds a station up with those of the same pool of its process's likes. @internal */
+export type IsPooled = (station: string, role: string) => boolean;
 
 /** Behind those of all processes. */
 const FIRST_HOST = 2 ** 52;
@@ -114,6 +119,8 @@ export class StationReport {
   private readonly processes: readonly Process[];
   /** Those of processes that have started, in the order in which that was noticed. */
   private servers: Servers[] = [];
+  /** Those of them that may have done something in this interval. */
+  private readonly active = new Set<Servers>();
   private readonly known = new Set<Host>();
   /** Up to this address all processes have been looked at. */
   private looked = 0;
@@ -147,6 +154,7 @@ export class StationReport {
   private add(servers: Servers): void {
     servers.followed = this.kept.get(servers.place);
     this.servers.push(servers);
+    this.active.add(servers);
   }
 
   /** A process has got its own threads and is about to start; it is still asleep where all are. */
@@ -160,45 +168,70 @@ export class StationReport {
     }
   }
 
-  /** All that there are, busy or not: processes by address, then hosts. */
-  private *all(): Generator<Servers> {
+  /**
+   * All that there are, busy or not: processes by address, then hosts. Each with how many it stands for, which is more than itself only where it is
+   * pooled and those that follow sleep as it does.
+   */
+  private *all(isPooled: IsPooled | undefined): Generator<readonly [Servers, number]> {
+    const { processes } = this;
     const inOrder = this.look().toSorted((a, b) => a.place - b.place);
     let next = 0;
-    for (const process of this.processes) {
-      if (process.costs === undefined) continue;
-      if (process.asleep) yield* serversOf(process);
-      const end = (process.address + 1) * THREADS_MAX;
-      while (next < inOrder.length && inOrder[next]!.place < end) yield inOrder[next++]!;
+    for (let address = 0; address < processes.length; ) {
+      const process = processes[address]!;
+      let count = 1;
+      if (process.asleep && process.costs !== undefined) {
+        const pools = serversOf(process);
+        if (pools.every(({ station, role }) => isPooled?.(station, role))) count = this.alikeFrom(address);
+        for (const servers of pools) yield [servers, count];
+      }
+      address += count;
+      while (next < inOrder.length && inOrder[next]!.place < address * THREADS_MAX)
+        yield [inOrder[next++]!, 1];
     }
-    yield* inOrder.slice(next);
+    for (const servers of inOrder.slice(next)) yield [servers, 1];
+  }
+
+  private alikeFrom(first: Address): number {
+    const { processes } = this;
+    const standIn = standInFor(processes[first]!);
+    let end = first + 1;
+    while (end < processes.length && standInFor(processes[end]!) === standIn) end++;
+    return end - first;
   }
 
   /** What each did since the end of the warm-up. Pools are summed over their threads. */
-  *rows(nowNanos: Nanos): Generator<StationRow> {
-    for (const { station, role, kind, stations, isShared } of this.all()) {
-      yield {
-        ...{ station, role, kind },
+  *rows(nowNanos: Nanos, isPooled?: IsPooled): Generator<readonly [StationRow, count: number]> {
+    for (const [{ station, role, kind, stations, isShared }, count] of this.all(isPooled)) {
+      const row = {
+        station,
+        role,
+        kind,
         servers: isShared ? stations[0]!.parallelism : serversIn(stations),
         capacityNanos: capacityOf(stations, nowNanos),
         counts: sumCounts(stations.map((each) => each.counts(nowNanos))),
       };
+      yield [row, count];
     }
   }
 
-  *series(): Generator<SeriesOfStation> {
+  *series(isPooled?: IsPooled): Generator<readonly [SeriesOfStation, count: number]> {
     const nothing = fillUp({ busyShare: [], queueAreaNanos: [] }, this.intervals);
-    for (const { station, role, followed } of this.all()) {
+    for (const [{ station, role, followed }, count] of this.all(isPooled)) {
       const { busyShare, queueAreaNanos } =
         followed === undefined ? nothing : fillUp(followed, this.intervals);
-      yield { station, role, busyShare, queueAreaNanos };
+      yield [{ station, role, busyShare, queueAreaNanos }, count];
     }
   }
 
   closeInterval(nowNanos: Nanos): void {
     const { closedAtNanos, intervals } = this;
-    for (const servers of this.look()) {
+    this.look();
+    for (const servers of this.active) {
       const { stations, isShared } = servers;
-      if (!isShared && isQuiet(stations, closedAtNanos, servers.followed?.areaBefore ?? 0)) continue;
+      if (!isShared && isQuiet(stations, closedAtNanos, servers.followed?.areaBefore ?? 0)) {
+        this.rest(servers);
+        continue;
+      }
       const followed = follow(servers);
       const { busyNanos, queueAreaNanos } = sumCounts(stations.map((each) => each.counts(nowNanos)));
       const capacityNanos = isShared
@@ -213,6 +246,12 @@ export class StationReport {
     }
     this.intervals++;
     this.closedAtNanos = nowNanos;
+  }
+
+  private rest(servers: Servers): void {
+    this.active.delete(servers);
+    const wake = () => this.active.add(servers);
+    for (const station of servers.stations) station.onNextJob = wake;
   }
 
   /** The counters are about to begin anew; what was done in this interval so far stays part of it. */
@@ -244,6 +283,7 @@ export class StationReport {
     };
     this.kept = new Map(followed.map(([place, each]) => [place, copied(each)]));
     this.servers = [];
+    this.active.clear();
     this.known.clear();
     this.looked = 0;
     this.intervals = intervals;

@@ -68,6 +68,8 @@ export class Station {
   /** Jobs that go before those of the queue in the same place; undefined where there never are any. */
   private urgentQueues: readonly JobQueue[] | undefined = undefined;
   private queueLengthMax = 0;
+  /** Called once, when the next job comes: for who has stopped looking at a station that does nothing. */
+  onNextJob: (() => void) | undefined = undefined;
 
   constructor(servers: number, queueEach = false) {
     if (!(servers >= 1 && Number.isInteger(servers))) {
@@ -240,6 +242,7 @@ export class Station {
     urgent = false,
     server = 0,
   ): void {
+    if (this.onNextJob !== undefined) this.stir();
     this.settleQueueArea(nowNanos);
     const queues = urgent ? this.urgentQueues! : this.queues;
     queues[server]!.push(kind, source, owner, nowNanos, payload);
@@ -257,11 +260,18 @@ export class Station {
 
   /** The server is taken from now until `endNanos`, of which the last `serviceNanos` are work. */
   occupy(server: number, endNanos: Nanos, serviceNanos: Nanos): void {
+    if (this.onNextJob !== undefined) this.stir();
     const { words, at } = this;
     words[at + FREE_AT + server] = endNanos;
     words[at + FREE_AT + this.servers + server] = serviceNanos;
     words[at + BUSY]! += serviceNanos;
     words[at + JOBS]!++;
+  }
+
+  private stir(): void {
+    const { onNextJob } = this;
+    this.onNextJob = undefined;
+    onNextJob!();
   }
 
   /** What the server works on ends now instead of later. */

@@ -13,12 +13,16 @@ export interface Builder {
   /** The machine of this name; it is made when it is first asked for. Without `processors` each core is one of its own, and what waits goes to any. */
   machine(name: string, cores: number, processors?: Processors): Host;
   /** `keeps`: the connections that the process keeps to servers, and which of its kind it is; default: none. */
-  add(
-    role: string,
-    host: Host,
-    options: Omit<ProcessOptions, "role" | "host" | "wakeLatency" | "cpuJitter">,
-    keeps?: Pick<Place, "connections" | "index">,
-  ): Address;
+  add(role: string, host: Host, options: RoleOptions, keeps?: Pick<Place, "connections" | "index">): Address;
+  /** So many of a kind that start when they are needed, each of which keeps so many connections. Their numbers follow the name. */
+  addSleepers(role: string, host: Host, options: RoleOptions, count: number, connections: number): void;
+}
+
+export type RoleOptions = Omit<ProcessOptions, "role" | "host" | "wakeLatency" | "cpuJitter">;
+
+/** The place of a process, or of several that follow each other from `first` on: `index` is that of the first. */
+interface Places extends Place {
+  readonly first: Address;
 }
 
 const KEEPS_NONE = { connections: 0, index: 0 };
@@ -30,13 +34,23 @@ export function createBuilder(
   routing: Routing,
   free: boolean,
 ): Builder {
-  const places: Place[] = [];
+  const places: Places[] = [];
+  const placeOf = ({ address }: { readonly address: Address }): Place => {
+    const { role, host, connections, index, first } = places[address]!;
+    return { role, host, connections, index: index + address - first };
+  };
   const hosts = new Map<string, Host>();
   const simulation = new Simulation({
     ...options,
-    routing: (from, to) => routing(places[from.address]!, places[to.address]!),
+    routing: (from, to) => routing(placeOf(from), placeOf(to)),
   });
   const { bitsPerSecond, wakeLatency, cpuJitter } = network;
+  const completed = (role: string, host: Host, { costs, ...rest }: RoleOptions) => {
+    if (free || costs === undefined) return { ...rest, programs, role, host };
+    // A load generator that costs nothing keeps its timetable; what it measures is the system.
+    const isIdeal = role === "client" && costs.idle === undefined;
+    return { ...rest, ...(isIdeal ? {} : { wakeLatency, cpuJitter }), programs, role, host, costs };
+  };
   return {
     simulation,
     machine(name, cores, processors) {
@@ -50,13 +64,14 @@ export function createBuilder(
       }
       return host;
     },
-    add(role, host, { costs, ...rest }, { connections, index } = KEEPS_NONE) {
-      places.push({ role, host: host.index, connections, index });
-      if (free || costs === undefined) return simulation.addProcess({ ...rest, programs, role, host });
-      // A load generator that costs nothing keeps its timetable; what it measures is the system.
-      const isIdeal = role === "client" && costs.idle === undefined;
-      const scheduling = isIdeal ? {} : { wakeLatency, cpuJitter };
-      return simulation.addProcess({ ...rest, ...scheduling, programs, role, host, costs });
+    add(role, host, options, { connections, index } = KEEPS_NONE) {
+      places.push({ role, host: host.index, connections, index, first: places.length });
+      return simulation.addProcess(completed(role, host, options));
+    },
+    addSleepers(role, host, options, count, connections) {
+      const all = { role, host: host.index, connections, index: 0, first: places.length };
+      for (let i = 0; i < count; i++) places.push(all);
+      simulation.addSleepers(completed(role, host, options), count);
     },
   };
 }

@@ -6,11 +6,11 @@
  */
 
 import type { Address } from "../../sim/machine.ts";
-import type { Pool, ProcessOptions } from "../../sim/process.ts";
+import type { Pool } from "../../sim/process.ts";
 import type { Host, Simulation } from "../../sim/simulation.ts";
-import { type Nanos, SECOND } from "../../sim/units.ts";
-import type { FunctionSpec } from "../applications/application.ts";
-import { type Builder, createBuilder } from "../applications/builder.ts";
+import type { Nanos } from "../../sim/units.ts";
+import type { Application, FunctionSpec } from "../applications/application.ts";
+import { type Builder, createBuilder, type RoleOptions } from "../applications/builder.ts";
 import { applicationNanos } from "../applications/costs.ts";
 import type { DeploymentConfig } from "../applications/deployment.ts";
 import type { ServiceAddresses } from "../applications/messages.ts";
@@ -31,14 +31,9 @@ import { engine } from "./engine.ts";
 import { gateway } from "./gateway.ts";
 import { launcher } from "./launcher.ts";
 import { createRouting } from "./network.ts";
+import { startUpOf } from "./start-up.ts";
 import { worker } from "./worker.ts";
 import type { WorkerConfig } from "./worker-state.ts";
-
-/**
- * How long a deployment takes to come up: of hundreds of workers that are launched at once, the last has connected. A run's own
- * clock, its warm-up and its load begin after that.
- */
-export const START_UP_NANOS: Nanos = SECOND;
 
 /** Slots that there may be of a function whose pool has no bound: more than any machine runs with profit. */
 const SLOTS_UNBOUNDED = 64;
@@ -50,11 +45,9 @@ export interface NightcoreDeploymentConfig extends DeploymentConfig {
   readonly beside?: LogBeside;
 }
 
-export type RoleOptions = Omit<ProcessOptions, "role" | "host" | "wakeLatency" | "cpuJitter">;
-
 /** What a log needs of a deployment, and what it makes of the runtime's processes (models/stack/cluster.ts). */
 export interface LogBeside {
-  /** How long the log takes to come up, if that is longer. */
+  /** How long the runtime and the log take to come up. */
   readonly startUpNanos: Nanos;
   /** Links of the log's own processes as well. */
   routing(ofRuntime: Routing): Routing;
@@ -98,7 +91,8 @@ interface Plan extends ServicesPlan {
 export function createNightcore(config: NightcoreDeploymentConfig): NightcoreDeployment {
   const { application, cluster, nightcore: settings, network, mutation, warmupNanos, beside } = config;
   const { functions, methods } = application;
-  const startUpNanos = Math.max(START_UP_NANOS, beside?.startUpNanos ?? 0);
+  checkSequential(application);
+  const startUpNanos = beside?.startUpNanos ?? startUpOf(config);
   const routing = createRouting(settings, network, functions.length);
   const builder = createBuilder(
     {
@@ -143,6 +137,14 @@ export function createNightcore(config: NightcoreDeploymentConfig): NightcoreDep
   const atGateway = (method: number) => ({ targets: [gatewayAddress], number: method, callsPerConnection });
   const clients = addClients(plan, webServers, atGateway, startUpNanos);
   return { simulation, gateway: gatewayAddress, nodes, webServers, stores, queues, consumers, clients };
+}
+
+/** A C++ worker is one thread that blocks while it waits: it has no way to run branches at the same time. */
+function checkSequential({ functions, methods }: Application): void {
+  for (const { name, fn, code } of methods) {
+    if (functions[fn]!.language !== "cpp" || code.every(({ op }) => op !== "parallel")) continue;
+    throw new Error(`${name} is written in C++ and has parallel branches, which a worker cannot run`);
+  }
 }
 
 /** An engine, its launchers, and behind them function by function the processes. */
@@ -214,14 +216,10 @@ function addNode(
       } satisfies WorkerConfig,
       costs: workerCosts(costs, settings, language, applicationNanos(applicationCosts, language)),
       pools: [{ name: "handlers", threads, shared: true }],
-      startsLate: true,
     };
     const options = beside?.worker(common) ?? common;
-    const prefix = `worker-${node}.${name}.`;
-    for (const [i] of processes[fn]!.entries()) {
-      // A name that is put together of two parts takes no more room than a number.
-      plan.add("worker", host, { name: prefix + (i + 1), ...options }, { connections, index: i });
-    }
+    const named = { ...options, name: `worker-${node}.${name}.` };
+    plan.addSleepers("worker", host, named, processes[fn]!.length, connections);
   }
   return { engine: engineAddress, launchers, processes };
 }

@@ -14,11 +14,12 @@ import { poolSizes } from "./pools.ts";
 export function placesOf(deployment: NodesSeen, application: Application): () => Places[] {
   const { functions } = application;
   const order = calledFirst(application);
+  const names = functions.map(({ name }) => `workers of ${name}`);
   return () => {
     const sizes = poolSizes(deployment, functions.length);
     const workers = order.map((fn): Places => {
       const { workers: count, running: busy, waiting } = sizes[fn]!;
-      return { name: `workers of ${functions[fn]!.name}`, kind: "workers", count, busy, waiting };
+      return { name: names[fn]!, kind: "workers", count, busy, waiting };
     });
     const gateway = deployment.simulation.stateOf(deployment.gateway) as GatewayState | undefined;
     const most = gateway?.config.settings.maxRunningPerNode ?? 0;

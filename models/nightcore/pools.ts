@@ -19,16 +19,15 @@ export function poolSizes(
   { simulation, nodes }: Pick<NodesSeen, "simulation" | "nodes">,
   functionCount: number,
 ): PoolSize[] {
-  const engines = nodes.map(({ engine }) => simulation.stateOf(engine) as EngineState | undefined);
-  return Array.from({ length: functionCount }, (_, fn) => {
-    const size = { workers: 0, running: 0, waiting: 0 };
-    for (const engine of engines) {
-      const dispatcher = engine?.dispatchers[fn];
-      if (dispatcher === undefined) continue;
-      size.workers += dispatcher.workers;
-      size.running += dispatcher.running;
-      size.waiting += pendingCount(dispatcher.pending);
+  const sizes = Array.from({ length: functionCount }, () => ({ workers: 0, running: 0, waiting: 0 }));
+  for (const { engine } of nodes) {
+    const state = simulation.stateOf(engine) as EngineState | undefined;
+    for (const { fn, workers, running, pending } of state?.dispatchers ?? []) {
+      const size = sizes[fn]!;
+      size.workers += workers;
+      size.running += running;
+      size.waiting += pendingCount(pending);
     }
-    return size;
-  });
+  }
+  return sizes;
 }

@@ -57,7 +57,6 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
   start(config, out) {
     const { application, fn, services } = config;
     const { language } = application.functions[fn]!;
-    if (language === "cpp") checkSequential(config);
     // The runtime of a new process has one thread until slots call for more.
     if (language === "go") out.setParallelism(0, 1);
     return {
@@ -143,14 +142,6 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
 
 const isSleep = (timer: WorkerTimer): timer is SleepTimer =>
   typeof timer === "string" && timer.startsWith(SLEEP);
-
-/** A C++ worker is one thread that blocks while it waits: it has no way to run branches at the same time. */
-function checkSequential({ application, fn }: WorkerConfig): void {
-  for (const method of application.methods) {
-    if (method.fn !== fn || method.code.every(({ op }) => op !== "parallel")) continue;
-    throw new Error(`${method.name} is written in C++ and has parallel branches, which a worker cannot run`);
-  }
-}
 
 // ---- Slots -----------------------------------------------------------------------------------------------------------
 

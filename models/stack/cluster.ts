@@ -5,7 +5,7 @@
 
 import type { Address } from "../../sim/machine.ts";
 import { SharedLists } from "../../sim/structures/int-list.ts";
-import type { Nanos } from "../../sim/units.ts";
+import type { RoleOptions } from "../applications/builder.ts";
 import type { Routing } from "../applications/network.ts";
 import { START_UP_NANOS as LOG_START_UP_NANOS } from "../boki/cluster.ts";
 import { AUX_BYTES_MAX, type BokiConfig, type ClusterConfig, type DiskConfig } from "../boki/config.ts";
@@ -26,11 +26,10 @@ import {
   type LogBeside,
   type NightcoreDeployment,
   type NightcoreDeploymentConfig,
-  type RoleOptions,
-  START_UP_NANOS as RUNTIME_START_UP_NANOS,
 } from "../nightcore/cluster.ts";
 import type { EngineConfig as RuntimeEngineConfig } from "../nightcore/engine-state.ts";
 import type { GatewayConfig } from "../nightcore/gateway.ts";
+import { startUpOf } from "../nightcore/start-up.ts";
 import type { WorkerConfig } from "../nightcore/worker-state.ts";
 import { processorsOf } from "../systems/machines.ts";
 import { joinedCosts, workerCosts } from "./costs.ts";
@@ -38,7 +37,7 @@ import { type StackEngineConfig, stackEngine } from "./engine.ts";
 import { type StackGatewayConfig, stackGateway } from "./gateway.ts";
 
 /** A run's own clock, its warm-up and its load begin after that. */
-export const START_UP_NANOS: Nanos = Math.max(LOG_START_UP_NANOS, RUNTIME_START_UP_NANOS);
+export const stackStartUpOf: typeof startUpOf = (config) => Math.max(LOG_START_UP_NANOS, startUpOf(config));
 
 export interface StackDeploymentConfig extends Omit<NightcoreDeploymentConfig, "beside"> {
   readonly boki: BokiConfig;
@@ -82,12 +81,13 @@ export function createStack(config: StackDeploymentConfig): StackDeployment {
   const defects = defectsOf(config.defects ?? []);
   const ofLog = createLogRouting(boki, { ...network, zookeeperDelay });
   const ofLogWorker = logWorkerCosts(costs);
+  const startUpNanos = stackStartUpOf(config);
   const sharedLists = new SharedLists();
   let zooKeeper: Address = -1;
   let storageAddresses: readonly Address[] = [];
   let sequencerAddresses: readonly Address[] = [];
   const beside: LogBeside = {
-    startUpNanos: START_UP_NANOS,
+    startUpNanos,
     routing:
       (ofRuntime: Routing): Routing =>
       (from, to) => {
@@ -110,7 +110,7 @@ export function createStack(config: StackDeploymentConfig): StackDeployment {
         defects,
         reconfigurations: (config.reconfigurations ?? []).map((each) => ({
           ...each,
-          atNanos: START_UP_NANOS + each.atNanos,
+          atNanos: startUpNanos + each.atNanos,
         })),
         add: (role, { host, ...options }) => add(role, host!, options),
         host: (name, disk = false) =>

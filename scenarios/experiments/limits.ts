@@ -171,15 +171,17 @@ function worstStretch(
   let from = Math.ceil(warmupNanos / intervalNanos);
   for (let i = from; i <= waiting.length; i++) {
     if (i < waiting.length && isFull(i)) continue;
-    const within = waiting.slice(from, i);
+    const begin = from;
+    from = i + 1;
+    if (i - begin < FULL_INTERVALS_MIN) continue;
+    const within = waiting.slice(begin, i);
     const full = {
-      fromNanos: from * intervalNanos,
+      fromNanos: begin * intervalNanos,
       untilNanos: i * intervalNanos,
       waiting: within.reduce((sum, each) => sum + each, 0),
       waitingMax: Math.ceil(Math.max(0, ...within)),
     };
-    from = i + 1;
-    if (within.length < FULL_INTERVALS_MIN || lengthOf(full) < FULL_NANOS_MIN) continue;
+    if (lengthOf(full) < FULL_NANOS_MIN) continue;
     if (worst === undefined || isWorse(full, worst)) worst = full;
   }
   return worst;

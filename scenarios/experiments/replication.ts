@@ -340,18 +340,21 @@ function seriesOf(
   // The start-up is an interval of its own.
   const startUp = startUpNanos > 0 ? 1 : 0;
   const pools = new Map<string, { role: string; members: number; busy: number[]; queued: number[] }>();
-  for (const { station, role, busyShare, queueAreaNanos } of simulation.stationReport.series()) {
+  const isPooled = (station: string, role: string) => poolOf(station, role) !== undefined;
+  for (const [{ station, role, busyShare, queueAreaNanos }, alike] of simulation.stationReport.series(
+    isPooled,
+  )) {
     const name = poolOf(station, role) ?? station;
-    const busy = busyShare.slice(startUp);
-    const queued = queueAreaNanos.slice(startUp);
     const pool = pools.get(name);
-    if (pool === undefined) pools.set(name, { role, members: 1, busy, queued });
-    else {
-      pool.members++;
-      busy.forEach((share, i) => {
-        pool.busy[i]! += share;
-        pool.queued[i]! += queued[i]!;
-      });
+    if (pool === undefined) {
+      const [busy, queued] = [busyShare.slice(startUp), queueAreaNanos.slice(startUp)];
+      pools.set(name, { role, members: alike, busy, queued });
+      continue;
+    }
+    pool.members += alike;
+    for (let i = 0; i < pool.busy.length; i++) {
+      pool.busy[i]! += busyShare[startUp + i]!;
+      pool.queued[i]! += queueAreaNanos[startUp + i]!;
     }
   }
   const isQuiet = ({

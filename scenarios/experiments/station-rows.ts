@@ -32,9 +32,9 @@ export function stationRows({ simulation, poolOf }: Running, windowNanos: Nanos)
       max: number;
     }
   >();
-  for (const { station, role, kind, servers, capacityNanos, counts } of simulation.stationReport.rows(
-    simulation.nowNanos,
-  )) {
+  const isPooled = (station: string, role: string) => poolOf(station, role) !== undefined;
+  for (const [row, alike] of simulation.stationReport.rows(simulation.nowNanos, isPooled)) {
+    const { station, role, kind, servers, capacityNanos, counts } = row;
     const name = poolOf(station, role);
     if (name === undefined) {
       rows.push({
@@ -57,8 +57,9 @@ export function stationRows({ simulation, poolOf }: Running, windowNanos: Nanos)
       area: 0,
       max: 0,
     };
-    pool.servers += servers;
-    pool.capacityNanos += capacityNanos;
+    // Several alike have done nothing.
+    pool.servers += alike * servers;
+    pool.capacityNanos += alike * capacityNanos;
     pool.busyNanos += counts.busyNanos;
     pool.jobs += counts.jobs;
     pool.waitNanos += counts.waitNanos;

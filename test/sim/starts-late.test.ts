@@ -111,8 +111,51 @@ describe("a process that starts late", () => {
     simulation.boot(...late);
     simulation.run(200);
     expect(late.map((each) => simulation.processes[each]!.asleep)).toEqual([true, false, true]);
-    // Of its own it has no more than fits into the object.
-    expect(Object.keys(simulation.processes[late[0]!]!)).toHaveLength(4);
     expect([starts, kindsOf(simulation, watcher)]).toEqual([[100], ["timer write"]]);
+  });
+});
+
+describe("a row of processes that start late", () => {
+  const each = () => 100;
+  const costs = { receiveNanos: each, sendNanos: each, timerNanos: each, workNanos: each, sizeBytes: each };
+
+  function withRow(inOne: boolean) {
+    const simulation = simulate({ link: link({ kind: "constant", value: 10 }) });
+    const host = simulation.addHost({ name: "host", cores: 2 });
+    const options = { role: "late", machine: logging({}), config: undefined, host, costs };
+    if (inOne) simulation.addSleepers({ ...options, name: "late." }, 12);
+    else for (let i = 1; i <= 12; i++) simulation.addProcess({ ...options, name: `late.${i}` });
+    add(simulation, "caller", logging({ start: (out) => out.send(4, note("wake up")) }));
+    simulation.start();
+    simulation.run(1_000);
+    return simulation;
+  }
+
+  test("is what as many single ones are", () => {
+    const [row, single] = [withRow(true), withRow(false)];
+    expect(row.processes.map(({ name }) => name)).toEqual(single.processes.map(({ name }) => name));
+    expect([row.stations(), String(row.digest)]).toEqual([single.stations(), String(single.digest)]);
+    expect(["late.1", "late.12"].map((name) => row.addressOf(name))).toEqual([0, 11]);
+    for (const name of ["late.", "late.0", "late.01", "late.13"])
+      expect(() => row.addressOf(name)).toThrow(`no process is named ${name}`);
+  });
+
+  test("is reported in as many parts as it has been woken into, to who adds it up anyway", () => {
+    const rows = [...withRow(true).stationReport.rows(1_000, () => true)];
+    expect(rows.map(([{ station }, count]) => [station, count])).toEqual([
+      ["late.1/main", 4],
+      ["late.5/main", 1],
+      ["late.6/main", 7],
+      ["host/cores", 1],
+    ]);
+  });
+
+  test("shares no name with another process", () => {
+    const simulation = withRow(true);
+    const options = { role: "late", machine: logging({}), config: undefined, host: simulation.hosts[0]! };
+    expect(() => add(simulation, "late.12", logging({}))).toThrow("two processes are named late.12");
+    expect(() => simulation.addSleepers({ ...options, name: "late." }, 2)).toThrow("named late.1");
+    add(simulation, "other 3", logging({}));
+    expect(() => simulation.addSleepers({ ...options, name: "other " }, 3)).toThrow("named other 3");
   });
 });

@@ -10,7 +10,7 @@ import { RUNTIME_INVARIANTS } from "../../../models/nightcore/invariants/violati
 import { playersOf } from "../../../models/nightcore/parts.ts";
 import { placesOf } from "../../../models/nightcore/places.ts";
 import { poolSizes } from "../../../models/nightcore/pools.ts";
-import { createStack, START_UP_NANOS, type StackDeployment } from "../../../models/stack/cluster.ts";
+import { createStack, type StackDeployment, stackStartUpOf } from "../../../models/stack/cluster.ts";
 import { hasForgotten, isOfLog, logPart, runtimePart } from "../../../models/stack/inspect.ts";
 import { STACK_PHASES } from "../../../models/stack/phases.ts";
 import type { Violation } from "../../../sim/violations.ts";
@@ -25,7 +25,8 @@ const OF_LOG = "log ";
 export function startStack(scenario: RuntimeScenario, options: RunOptions): Running {
   const { application, nightcore, mutation, log } = scenario;
   const functions = application.functions.map(({ name }) => name);
-  const calmFromNanos = START_UP_NANOS + options.calmFromNanos;
+  const startUpNanos = stackStartUpOf(scenario);
+  const calmFromNanos = startUpNanos + options.calmFromNanos;
   const ofRuntime = scenario.check
     ? createRuntimeInvariants({ settings: nightcore, functions, calmFromNanos })
     : undefined;
@@ -59,7 +60,7 @@ export function startStack(scenario: RuntimeScenario, options: RunOptions): Runn
   const connections = connectionsOf(deployment.simulation);
   return {
     simulation: deployment.simulation,
-    startUpNanos: START_UP_NANOS,
+    startUpNanos,
     playersOf: (part) =>
       readLogPart(part) !== undefined && part !== "processes"
         ? logPlayersOf(part, deployment)

@@ -6,17 +6,14 @@ import { createLambda } from "../../../models/baselines/lambda.ts";
 import { createOpenFaas } from "../../../models/baselines/openfaas.ts";
 import { type Baseline, baselinePlayers } from "../../../models/baselines/parts.ts";
 import { createRpc } from "../../../models/baselines/rpc.ts";
-import {
-  createNightcore,
-  type NightcoreDeployment,
-  START_UP_NANOS,
-} from "../../../models/nightcore/cluster.ts";
+import { createNightcore, type NightcoreDeployment } from "../../../models/nightcore/cluster.ts";
 import { createRuntimeInvariants } from "../../../models/nightcore/invariants/invariants.ts";
 import { RUNTIME_INVARIANTS } from "../../../models/nightcore/invariants/violations.ts";
 import { playersOf } from "../../../models/nightcore/parts.ts";
 import { RUNTIME_PHASES } from "../../../models/nightcore/phases.ts";
 import { placesOf } from "../../../models/nightcore/places.ts";
 import { poolSizes } from "../../../models/nightcore/pools.ts";
+import { startUpOf } from "../../../models/nightcore/start-up.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { RuntimeScenario } from "../../format/scenario.ts";
 import { observerOf, type Running, type RunOptions } from "../running.ts";
@@ -35,11 +32,12 @@ export function startRuntime(scenario: RuntimeScenario, options: RunOptions): Ru
 function startNightcore(scenario: RuntimeScenario, options: RunOptions): Running {
   const { application, nightcore, mutation } = scenario;
   const functions = application.functions.map(({ name }) => name);
+  const startUpNanos = startUpOf(scenario);
   const invariants = scenario.check
     ? createRuntimeInvariants({
         settings: nightcore,
         functions,
-        calmFromNanos: START_UP_NANOS + options.calmFromNanos,
+        calmFromNanos: startUpNanos + options.calmFromNanos,
       })
     : undefined;
   const handlers = measureHandlers(scenario, () => deployment.simulation);
@@ -56,7 +54,7 @@ function startNightcore(scenario: RuntimeScenario, options: RunOptions): Running
   const connections = connectionsOf(deployment.simulation);
   return {
     simulation: deployment.simulation,
-    startUpNanos: START_UP_NANOS,
+    startUpNanos,
     playersOf: (part) => playersOf(part, deployment, functions),
     invariants: invariants && { ...invariants, rules: RUNTIME_INVARIANTS },
     viewChanges: [],

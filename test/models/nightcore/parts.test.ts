@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { START_UP_NANOS } from "../../../models/nightcore/cluster.ts";
 import { playersOf, readPart } from "../../../models/nightcore/parts.ts";
+import { START_UP_NANOS } from "../../../models/nightcore/start-up.ts";
 import { SECOND } from "../../../sim/units.ts";
 import { busyApplication, deploy, mixedApplication } from "./noop.ts";
 

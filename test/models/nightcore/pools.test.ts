@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
-import { START_UP_NANOS } from "../../../models/nightcore/cluster.ts";
+import { CLUSTER_DEFAULTS } from "../../../models/applications/deployment.ts";
 import { poolSizes } from "../../../models/nightcore/pools.ts";
-import { MILLISECOND } from "../../../sim/units.ts";
+import { START_UP_NANOS, startUpOf } from "../../../models/nightcore/start-up.ts";
+import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { busyApplication, deploy } from "./noop.ts";
 
 test("a function's pool is counted on all nodes, with the calls that run and those that wait", () => {
@@ -22,3 +23,37 @@ test("a function's pool is counted on all nodes, with the calls that run and tho
   expect(caller!.running + caller!.waiting).toBeGreaterThan(40);
   expect(caller!.running + caller!.waiting).toBeLessThanOrEqual(60);
 });
+
+test("workers in C++ are not given parallel branches", () => {
+  const { functions, methods, ...rest } = busyApplication();
+  const code = [{ op: "parallel", branches: [1], behind: 2 }, { op: "end" }, { op: "end" }] as const;
+  const application = {
+    ...rest,
+    functions: functions.map((spec) => ({ ...spec, language: "cpp" as const })),
+    methods: methods.map((method) => ({ ...method, code })),
+  };
+  expect(() => deploy(application, {}, { clients: [] }, 1)).toThrow(
+    `${methods[0]!.name} is written in C++ and has parallel branches, which a worker cannot run`,
+  );
+});
+
+test.each([
+  ["cpp", 1, 3],
+  ["cpp", 8, 1],
+  ["go", 8, 2],
+] as const)(
+  "the first workers in %s have all connected when the load begins, on %i cores",
+  (language, cores, seconds) => {
+    const { functions, ...rest } = busyApplication();
+    const minWorkers = language === "cpp" ? 250 : 8_000;
+    const many = functions.map((spec) => ({ ...spec, language, minWorkers, maxWorkers: minWorkers }));
+    const application = { ...rest, functions: many };
+    const cluster = { ...CLUSTER_DEFAULTS, nodes: 1, coresPerNode: cores };
+    const startUpNanos = startUpOf({ application, cluster, costs: {} });
+    expect(startUpNanos).toBe(seconds * SECOND);
+    const deployment = deploy(application, {}, { clients: [], cluster }, 1);
+    deployment.simulation.start();
+    deployment.simulation.run(startUpNanos);
+    expect(poolSizes(deployment, 2).map(({ workers }) => workers)).toEqual([minWorkers, minWorkers]);
+  },
+);

@@ -219,9 +219,6 @@ describe("the code of a worker", () => {
       returned(fake, 3, 0);
       expect(kindsOf(fake)).toEqual(["done"]);
     }
-    expect(() => fakeWorker("cpp", [{ code: branches }])).toThrow(
-      "f.m0 is written in C++ and has parallel branches, which a worker cannot run",
-    );
   });
 
   test("comes to a place for the first time once in the life of a worker", () => {
