@@ -67,17 +67,17 @@ test("more function workers than memory has room for", () => {
   );
   const application = `name: many\nfunctions:\n${functions.join("\n")}\nrequests: { do: { call: F0.Do } }\nmixes: { all: { do: 100% } }\n`;
   const runtime = (workers: string): string =>
-    `name: many\nsystem: nightcore\napplication: many.app.yaml\nduration: 1s\ncluster: { nodes: 20 }\n${workers}workload:\n  - { name: v, arrival: { poisson: { rate: 1/s } }, mix: all }\n`;
+    `name: many\nsystem: nightcore\napplication: many.app.yaml\nduration: 1s\ncluster: { nodes: 60 }\n${workers}workload:\n  - { name: v, arrival: { poisson: { rate: 1/s } }, mix: all }\n`;
   const load = (text: string) =>
     loadAny(text, "many.yaml", { set: [], applications: { "many.app.yaml": application } });
   expect(() => load(runtime(""))).toThrow(
-    "found 800 functions on 20 nodes, which may have 1024000 workers together",
+    "found 800 functions on 60 nodes, which may have 3072000 workers together",
   );
   expect(load(runtime("workers: { max: 4 }\n")).name).toBe("many");
   expect(() => load(runtime("workers: { min: 30, max: 30 }\n"))).toThrow(
-    "found 800 functions on 20 nodes, where 496000 processes start at once",
+    "found 800 functions on 60 nodes, where 1488000 processes start at once",
   );
   expect(() => load(runtime("").replace("system: nightcore", "system: rpc"))).toThrow(
-    "found 800 functions on 20 nodes, 16000 servers with connections to each other",
+    "found 800 functions on 60 nodes, 48000 servers with connections to each other",
   );
 });

@@ -96,8 +96,8 @@ function workersFit({ workers }: RuntimeFields, { functions }: Application): Fin
   return [{ path: ["workers"], related: [["application"]], message }];
 }
 
-/** One that never starts takes less than half a KB, one that runs some 8 KB, and a thread of Node has 4 GB. */
-const PROCESSES_MAX = 1_000_000;
+/** One that never starts takes 0.2 KB, one that runs some 8 KB, and a thread of Node has 4 GB. */
+const PROCESSES_MAX = 3_000_000;
 const STARTED_MAX = 400_000;
 const LAUNCHER = 1;
 /** Each has connections to all others. */
