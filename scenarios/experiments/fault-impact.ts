@@ -3,6 +3,7 @@
  * after each fault, how long it took to recover, and the longest outage (docs/scenarios.md, "What faults did").
  */
 
+import { log } from "../../sim/deterministic-math.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 
 /** Completions of one operation in the order of time, parallel. Times count from the start of the warm-up. */
@@ -82,6 +83,19 @@ const USUAL_GROUPS = 25;
 const USUAL_NANOS: Nanos = 50 * MILLISECOND;
 /** An outage is longer than the longest gap before by this factor. */
 const OUTAGE_GAPS = 2;
+/** By so many standard deviations chance makes the level before too high, and one of many windows too low. */
+const LEVEL_DEVIATIONS = 3;
+const WINDOW_DEVIATIONS = 4.5;
+/** Of n gaps between independent completions the longest has ln n mean gaps; so many more in one run of a thousand. */
+const CHANCE_GAPS = 7;
+/** How much counts vary is told from so many parts of the time before. */
+const PARTS = 20;
+
+/** A time without a completion. */
+interface Gap {
+  readonly fromNanos: Nanos;
+  readonly lengthNanos: Nanos;
+}
 
 export interface FaultSpan {
   readonly fromNanos: Nanos;
@@ -102,7 +116,8 @@ export function impactOf(
 ): Impact {
   const beforeNanos = Math.max(warmupNanos, fromNanos - BEFORE_NANOS);
   const before = beforeNanos < fromNanos ? stretchOf(completions, beforeNanos, fromNanos) : null;
-  const recovery = recoveryOf(completions, before, { fromNanos, untilNanos }, horizonNanos);
+  const outage = outageOf(completions, before, fromNanos, horizonNanos);
+  const recovery = recoveryOf(completions, before, { fromNanos, untilNanos }, horizonNanos, outage);
   const isFelt = recovery.kind === "recovered" && recovery.nanos > 0;
   const recoveredNanos = isFelt ? fromNanos + recovery.nanos : undefined;
   const endNanos =
@@ -113,7 +128,7 @@ export function impactOf(
     during: stretchOf(completions, fromNanos, endNanos),
     after: endNanos < horizonNanos ? stretchOf(completions, endNanos, horizonNanos) : null,
     recovery,
-    outageNanos: outageOf(completions, before, fromNanos, horizonNanos),
+    outageNanos: outage?.lengthNanos ?? 0,
     slow: slownessOf(
       completions,
       usualOf(completions, before, calmNanos),
@@ -123,16 +138,43 @@ export function impactOf(
   };
 }
 
+/** The longest gap after a fault, if it is longer than those before and than chance makes one. */
 function outageOf(
   completions: Completions,
   before: Stretch | null,
   fromNanos: Nanos,
   horizonNanos: Nanos,
-): Nanos {
-  if (before === null || before.completed === 0) return 0;
+): Gap | undefined {
+  if (before === null || before.completed === 0) return undefined;
   const usual = longestOutage(completions, before.fromNanos, before.untilNanos).lengthNanos;
-  const longest = longestOutage(completions, fromNanos, horizonNanos).lengthNanos;
-  return longest > OUTAGE_GAPS * usual ? longest : 0;
+  const longest = longestOutage(completions, fromNanos, horizonNanos);
+  const meanNanos = (before.untilNanos - before.fromNanos) / before.completed;
+  const gaps = CHANCE_GAPS + log(Math.max(1, (horizonNanos - fromNanos) / meanNanos));
+  const chanceNanos = dispersionOf(completions, before) * gaps * meanNanos;
+  return longest.lengthNanos > Math.max(OUTAGE_GAPS * usual, chanceNanos) ? longest : undefined;
+}
+
+/**
+ * The variance of counts of completions over their mean: 0 if they are regular, 1 if they are independent, more if they come in bursts. Below 1
+ * it is doubled, as so few counts may show half of it.
+ */
+function dispersionOf({ atNanos }: Completions, { fromNanos, untilNanos, completed }: Stretch): number {
+  const upTo = (part: number) =>
+    firstAtOrAfter(atNanos, fromNanos + ((untilNanos - fromNanos) * part) / PARTS);
+  const mean = completed / PARTS;
+  let squares = 0;
+  for (let part = 0; part < PARTS; part++) squares += (upTo(part + 1) - upTo(part) - mean) ** 2;
+  const dispersion = squares / (PARTS - 1) / mean;
+  return Math.max(dispersion, Math.min(1, 2 * dispersion));
+}
+
+/** The share of the level before that a window of so many completions has to reach: less where chance alone would keep it below. */
+function normalShare(completions: Completions, before: Stretch, inWindow: number): number {
+  // More is as likely the end of an earlier fault, and would hide this one.
+  const dispersion = Math.min(1, dispersionOf(completions, before));
+  const ofLevel = 1 + LEVEL_DEVIATIONS * Math.sqrt(dispersion / before.completed);
+  const ofWindow = 1 - WINDOW_DEVIATIONS * Math.sqrt(dispersion / inWindow);
+  return Math.min(RECOVERED_SHARE, ofWindow / ofLevel);
 }
 
 /** The stretch before a fault from when on an earlier one was over, where that is long enough to tell what is usual. */
@@ -185,15 +227,17 @@ function slownessOf(
 /**
  * When the throughput was back: the first completion from which on every window, up to the horizon, has at least nine tenths
  * of the completions that the level before the fault would bring. A tenth of a window counts for no more than one and a half times
- * that level: the burst of what had to wait does not make up for the time of waiting.
+ * that level: the burst of what had to wait does not make up for the time of waiting. An outage of a tenth of a window counts in any case.
  */
 function recoveryOf(
-  { atNanos }: Completions,
+  completions: Completions,
   before: Stretch | null,
   { fromNanos, untilNanos }: FaultSpan,
   horizonNanos: Nanos,
+  outage: Gap | undefined,
 ): Recovery {
   if (before === null || before.completed === 0) return { kind: "untold" };
+  const { atNanos } = completions;
   const perNano = before.completed / (before.untilNanos - before.fromNanos);
   const tenthNanos = Math.ceil(Math.max(WINDOW_NANOS, WINDOW_COMPLETIONS / perNano) / 10);
   const level = perNano * tenthNanos;
@@ -206,24 +250,30 @@ function recoveryOf(
     const completed = firstAtOrAfter(atNanos, startOf(tenth + 1)) - firstAtOrAfter(atNanos, startOf(tenth));
     reached.push(Math.min(BURST_MOST * level, completed));
   }
+  const share = normalShare(completions, before, 10 * level);
   const isBelow = (tenth: number): boolean => {
+    if (outage !== undefined) {
+      const endNanos = Math.min(startOf(tenth + 10), outage.fromNanos + outage.lengthNanos);
+      if (endNanos - Math.max(startOf(tenth), outage.fromNanos) > tenthNanos) return true;
+    }
     let sum = 0;
     for (let i = tenth; i < tenth + 10; i++) sum += reached[i]!;
-    return sum < RECOVERED_SHARE * 10 * level;
+    return sum < share * 10 * level;
   };
   let tenth = tenths - 10;
   // The last window has to lie behind the fault: what it shows else is the fault, not the time after.
   const isBehind = untilNanos === undefined || startOf(tenth) >= untilNanos;
-  if (isBelow(tenth)) return { kind: isBehind && !isBack(reached, level) ? "notRecovered" : "untold" };
+  if (isBelow(tenth))
+    return { kind: isBehind && !isBack(reached, share * level) ? "notRecovered" : "untold" };
   while (tenth > 0 && !isBelow(tenth - 1)) tenth--;
   if (tenth === 0) return { kind: "recovered", nanos: 0 };
   return { kind: "recovered", nanos: atNanos[firstAtOrAfter(atNanos, startOf(tenth))]! - fromNanos };
 }
 
 /** Whether the end of a window that is below the level is at it: the operation may be back, and time was too short to tell. */
-function isBack(reached: readonly number[], level: number): boolean {
+function isBack(reached: readonly number[], normal: number): boolean {
   const last = reached.slice(-BACK_TENTHS);
-  return last.reduce((sum, each) => sum + each, 0) >= RECOVERED_SHARE * BACK_TENTHS * level;
+  return last.reduce((sum, each) => sum + each, 0) >= BACK_TENTHS * normal;
 }
 
 /** What completed in [from, until). @internal */
@@ -248,11 +298,7 @@ export function stretchOf(
 }
 
 /** The longest time between two completions, with the beginning and the end of the stretch as if they were some. @internal */
-export function longestOutage(
-  { atNanos }: Completions,
-  fromNanos: Nanos,
-  untilNanos: Nanos,
-): { readonly fromNanos: Nanos; readonly lengthNanos: Nanos } {
+export function longestOutage({ atNanos }: Completions, fromNanos: Nanos, untilNanos: Nanos): Gap {
   let longest = { fromNanos, lengthNanos: 0 };
   let last = fromNanos;
   const consider = (nanos: Nanos): void => {

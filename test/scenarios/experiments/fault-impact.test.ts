@@ -144,6 +144,34 @@ describe("recovery", () => {
   });
 });
 
+describe.each([50, 500, 5_000])("%i independent completions a second, for a minute", (perSecond) => {
+  function impactWith(seed: number, outageNanos: number) {
+    const stream = streamFor(seed, "completions");
+    const atNanos: number[] = [];
+    for (let now = 0; now < 60 * SECOND; now += (SECOND / perSecond) * exponential(stream))
+      if (!isIn(now, 2 * SECOND, 2 * SECOND + outageNanos)) atNanos.push(Math.floor(now));
+    const completions = { operation: "request", atNanos, latenciesNanos: atNanos.map(() => 1) };
+    return impactOf(completions, { fromNanos: 2 * SECOND, untilNanos: 2.01 * SECOND }, 0, 60 * SECOND);
+  }
+  const seeds = Array.from({ length: perSecond > 500 ? 4 : 40 }, (_, i) => i);
+
+  test("show nothing of a fault that does nothing", () => {
+    for (const seed of seeds)
+      expect(impactWith(seed, 0)).toMatchObject({
+        recovery: { kind: "recovered", nanos: 0 },
+        outageNanos: 0,
+      });
+  });
+
+  test("show an outage of 5 s", () => {
+    for (const seed of seeds) {
+      const { recovery, outageNanos } = impactWith(seed, 5 * SECOND);
+      expect(recovery).toEqual({ kind: "recovered", nanos: expect.closeTo(5 * SECOND, -9) });
+      expect(outageNanos).toBeCloseTo(5 * SECOND, -9);
+    }
+  });
+});
+
 test("a fault that takes no time and is felt counts until it is over", () => {
   const completions = steady(4 * SECOND, EVERY, (now) =>
     isIn(now, 2 * SECOND, 2.3 * SECOND) ? undefined : 1,
