@@ -25,7 +25,7 @@ export function measurementRows({ variants }: ScenarioResult): MeasurementRow[] 
   return variants.flatMap(({ variant, measurements = [] }) =>
     measurements.map((each, i) => ({
       variant: i === 0 ? variant : "",
-      what: `${each.operation} ${shownMetric(each.metric)}`,
+      what: `${each.operation} ${shownMetric(each.metric)}${each.clockErrorNanos ? ", by two clocks" : ""}`,
       measured: formatNanos(each.measuredNanos),
       simulated: onOneLine(estimateNanos(each.simulatedNanos)),
       difference: formatDifference(each.difference),

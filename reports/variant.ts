@@ -90,8 +90,11 @@ export const stoppedText = ({ stopped }: ScenarioResult): string =>
   stopped === undefined ? "" : `Stopped early: ${stopped.runsDone} of ${stopped.runs} runs were made.`;
 
 /** How long was measured, and after what. */
-export const measuredText = ({ durationNanos, warmupNanos, settled }: ScenarioResult): string =>
-  `${formatDuration(durationNanos)} measured after ${warmupText({ nanos: warmupNanos, settled: settled ?? [] })}`;
+export function measuredText({ durationNanos, warmupNanos, settled, variants }: ScenarioResult): string {
+  const text = `${formatDuration(durationNanos)} measured after ${warmupText({ nanos: warmupNanos, settled: settled ?? [] })}`;
+  const own = variants.filter(({ settings }) => "duration" in settings || "warmup" in settings).length;
+  return own === 0 || variants.length === 1 ? text : `${text} (other times in ${own} of the variants)`;
+}
 
 /** `120 ms of warm-up (append p50 settled last)`; without what it was found from only its length. */
 export function warmupText({ nanos, settled }: FoundWarmup): string {

@@ -7,6 +7,7 @@
 #
 # The published runs have 10,000 users and last three minutes, in which timelines fill. Here a fifth of the users is there, with the posts that they have been given on average over such
 # a run (`received` is what they have at its end: 0.0036 for each request a second), so that caches are in their steady state after 6 s.
+# MongoDB is measured for longer: about one of its single reads in a hundred is held up, and a second does not tell their 99th percentile.
 name: published-retwis
 summary: BokiStore against MongoDB, by operation and number of clients
 system: nightcore-boki
@@ -75,6 +76,7 @@ variants:
     set:
       system: nightcore
       application: apps/retwis-mongodb.yaml
+      duration: 10s
       variables.received: 22
       measured:
         request login.p50: 701us
@@ -89,6 +91,7 @@ variants:
     set:
       system: nightcore
       application: apps/retwis-mongodb.yaml
+      duration: 10s
       workload.people.arrival.closedLoop.clients: 96
       variables.received: 29
       measured:
@@ -104,6 +107,7 @@ variants:
     set:
       system: nightcore
       application: apps/retwis-mongodb.yaml
+      duration: 10s
       workload.people.arrival.closedLoop.clients: 128
       variables.received: 36
       measured:

@@ -321,7 +321,7 @@ function amountOf(count: number, operation: string): string {
   return `${amount} ${isNoun ? `${kind}${kind === "push" && count !== 1 ? "es" : ending}` : `${kind} operation${ending}`}`;
 }
 
-function measuredOver(values: readonly number[]): Estimate {
+export function measuredOver(values: readonly number[]): Estimate {
   const { mean, low, high } = estimate(values);
   return { mean, low: low === null ? null : Math.max(0, low), high };
 }

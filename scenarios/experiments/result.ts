@@ -203,6 +203,8 @@ export interface MeasurementResult {
   readonly simulatedNanos: Estimate;
   /** Of the simulated mean over the measured value: 0.1 is 10 % too slow. */
   readonly difference: number;
+  /** The scenario's `clockError` of the operation: the simulated value is what clocks that are off by so much would show. Absent: it is the true one. */
+  readonly clockErrorNanos?: number;
 }
 
 export interface ViolationResult {

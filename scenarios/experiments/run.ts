@@ -23,6 +23,7 @@ import { shortfall } from "./demand.ts";
 import { evaluateExpectations } from "./expectations.ts";
 import { disturbedBy, missedFaults } from "./fault-results.ts";
 import { limitSentence } from "./limits.ts";
+import { measurementResults } from "./measurements.ts";
 import type { ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
@@ -138,7 +139,9 @@ function variantResult(
     series: seriesResult(first),
     anatomy: anatomyResults(replications),
     ...(faults === undefined ? {} : { faults }),
-    ...measurementsOf(scenario, operations),
+    ...(scenario.measurements.length > 0 && {
+      measurements: measurementResults(scenario.measurements, operations, replications),
+    }),
     expectations: evaluateExpectations(scenario.expectations, operations, faults),
     violations: replications.flatMap(({ violations }) => violations),
     violationCounts: violationCounts(replications),
@@ -149,22 +152,5 @@ function variantResult(
       ...missedFaults(scenario, replications),
       ...warningsOf(replications, scenario.warmupNanos),
     ],
-  };
-}
-
-/** What was measured of the real system, beside what the run had of the same operations. */
-function measurementsOf(
-  scenario: AnyScenario,
-  operations: VariantResult["operations"],
-): Pick<VariantResult, "measurements"> {
-  if (scenario.measurements.length === 0) return {};
-  return {
-    measurements: scenario.measurements.flatMap(({ operation, metric, nanos }) => {
-      const result = operations.find((each) => each.operation === operation);
-      if (result === undefined || result.count === 0) return [];
-      const simulatedNanos = result[`${metric}Nanos`]!;
-      const difference = simulatedNanos.mean / nanos - 1;
-      return [{ operation, metric, measuredNanos: nanos, simulatedNanos, difference }];
-    }),
   };
 }

@@ -156,6 +156,8 @@ export interface Measurement {
   readonly operation: string;
   readonly metric: "p50" | "p75" | "p90" | "p95" | "p99" | "p999" | "mean";
   readonly nanos: Nanos;
+  /** It was taken between the clocks of two machines, each off by this standard deviation. */
+  readonly clockErrorNanos?: Nanos;
 }
 
 /** The shared log of `nightcore-boki`. */

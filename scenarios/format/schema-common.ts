@@ -143,6 +143,16 @@ export const commonFields = {
         "Published measurements to hold the results against, such as `request.p50: 2.65ms` or `append.p99: 1.249ms`.",
     })
     .prefault({}),
+  clockError: z
+    .record(
+      z.string(),
+      quantity(TIME, { description: "The standard deviation of a machine's clock." }, { positive: true }),
+    )
+    .meta({
+      description:
+        "Operations in `measured` that were timed from one machine's clock to another's, such as `delivery: 1.5ms`. They are compared with what such clocks would show of the run; its own latencies stay true.",
+    })
+    .prefault({}),
 };
 
 /** What these are in a file that was read. */

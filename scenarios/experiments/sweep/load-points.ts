@@ -74,7 +74,8 @@ export function loadPoints(scenario: AnyScenario): LoadPoints {
         load: {
           offeredPerSecond: perSecond,
           ...(hasVariants && { variant: variant.name }),
-          measured: isOwn ? variant.scenario.measurements : [],
+          // A sweep keeps no distributions, and so cannot tell what clocks would show.
+          measured: isOwn ? variant.scenario.measurements.filter((each) => !each.clockErrorNanos) : [],
         },
         settings: isOwn ? [] : fields.map((field) => field.setting((field.perSecond * perSecond) / own)),
       };

@@ -53,7 +53,7 @@ export function resolve(
       ...(sequencers === undefined ? {} : { sequencers }),
     })),
     expectations: resolveExpectations(fields.expect, operationsOf(fields.workload)),
-    measurements: resolveMeasured(fields.measured),
+    measurements: resolveMeasured(fields),
     variants: [],
     written,
   };

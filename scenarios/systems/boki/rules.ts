@@ -28,7 +28,7 @@ export function rulesBroken(fields: ScenarioFields): Finding[] {
     ...faultRulesBroken(fields),
     ...timesNeedWarmup(fields),
     ...expectationsMakeSense(fields),
-    ...measuredExist(fields.measured, operationsOf(fields.workload), "append.p50"),
+    ...measuredExist(fields, operationsOf(fields.workload), "append.p50"),
   ];
 }
 

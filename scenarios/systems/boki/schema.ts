@@ -61,6 +61,7 @@ export const scenarioFields = z
     sweep: commonFields.sweep,
     expect: commonFields.expect,
     measured: commonFields.measured,
+    clockError: commonFields.clockError,
   })
   .meta({
     title: "bokisim scenario",

@@ -77,6 +77,7 @@ export function definedFields({ name, summary, settings, operations, mutations =
       sweep: commonFields.sweep,
       expect: commonFields.expect,
       measured: commonFields.measured,
+      clockError: commonFields.clockError,
     })
     .meta({ title: `bokisim scenario of ${name}`, description: `A scenario of ${name}: ${summary}.` });
 }

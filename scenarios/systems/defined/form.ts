@@ -76,7 +76,7 @@ function createForm(system: AnySystem): SystemForm<DefinedFields, DefinedScenari
           given.workload.map((_, i) => ["workload", i, "mix"]),
           disturbed,
         ),
-        ...measuredExist(given.measured, operations, `${operations[0]}.p50`),
+        ...measuredExist(given, operations, `${operations[0]}.p50`),
       ];
       if (findings.length > 0) return { findings };
       const { name, summary, seed, duration, replications, check, mutation, settings, disk } = given;
@@ -104,7 +104,7 @@ function createForm(system: AnySystem): SystemForm<DefinedFields, DefinedScenari
         ...resolveZones(aimed.zones),
         faults: resolveFaults({ ...given, faults, network: { zones: aimed.zones } }),
         expectations: resolveExpectations(given.expect, operations),
-        measurements: resolveMeasured(given.measured),
+        measurements: resolveMeasured(given),
         variants: [],
         written,
       };

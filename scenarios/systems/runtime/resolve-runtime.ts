@@ -82,7 +82,7 @@ export function resolveRuntime(
     lambda: fields.lambda,
     network,
     clients,
-    measurements: resolveMeasured(fields.measured),
+    measurements: resolveMeasured(fields),
     variants: [],
   };
 }

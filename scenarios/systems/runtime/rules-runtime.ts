@@ -54,7 +54,7 @@ export function runtimeRulesBroken(fields: RuntimeFields, application: Applicati
     ...zoneRulesBroken(fields.network.zones, whyMissing),
     ...faultTimesBroken(fields),
     ...timesNeedWarmup(fields),
-    ...measuredExist(fields.measured, measurableOperations(fields.system, application), "request.p50"),
+    ...measuredExist(fields, measurableOperations(fields.system, application), "request.p50"),
     ...expectationsBroken(fields.expect, measurableOperations(fields.system, application), mixes, disturbed),
   ];
 }

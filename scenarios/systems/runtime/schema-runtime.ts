@@ -211,6 +211,7 @@ export const runtimeFields = z
       .min(1, { error: "must have an entry: without clients nothing happens" })
       .meta({ description: "Who makes requests, when; any number of workloads at the same time." }),
     measured: commonFields.measured,
+    clockError: commonFields.clockError,
   })
   .meta({
     title: "bokisim scenario of an application",
