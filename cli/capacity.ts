@@ -37,7 +37,8 @@ interface Options {
 const HELP = `
 Scales the rates of all workloads together and searches for the highest load that still meets every condition. A condition without an
 operation, such as p99<20ms, applies to requests, or to every operation if there are no requests. At least 95 % of the calls must be
-answered. Each seed is a separate search; the interval comes from their spread.
+answered, and no backlog of messages or asynchronous calls may keep growing.
+Each seed is a separate search; the interval comes from their spread.
 
 Also names what limits the system, and tries twice as much of the setting that may lift it.
 

@@ -1,12 +1,18 @@
-/** Places that only so many can have at a time, and that are no stations of the kernel: workers, connections of clients. */
+/** Places that only so many can have at a time, and that are no stations of the kernel: workers, threads of consumers, connections of clients. */
 
-/** A kind of place as it is at a moment. Reading changes nothing: a run with a look at it has the digest of one without. */
-export interface Places {
+/** What is so of a kind of place for all of a run. */
+export interface PlaceTraits {
   /** `function workers`, `connections of visitors`. */
   readonly name: string;
-  readonly kind: "workers" | "connections" | "calls";
+  readonly kind: "workers" | "connections" | "calls" | "consumers";
+  /** Whether work may wait here that no client waits for, so that no latency shows it. */
+  readonly background?: boolean;
+}
+
+/** A kind of place as it is at a moment. Reading changes nothing: a run with a look at it has the digest of one without. */
+export interface Places extends PlaceTraits {
   readonly count: number;
   readonly busy: number;
-  /** How many calls or requests wait for one. */
+  /** How many calls, requests or messages wait for one. */
   readonly waiting: number;
 }

@@ -53,7 +53,8 @@ function liftedSentences({ full, lifted }: CapacityLimit): string[] {
 }
 
 /** `p99<10ms fails for call appends (17.33 ms)` */
-function conditionText({ expression, operation, value }: BrokenCondition): string {
+function conditionText({ expression, operation, value, place }: BrokenCondition): string {
+  if (place !== undefined) return `the backlog for ${place} grows by ${formatPerSecond(value!)}`;
   if (expression === "answered") return `only ${formatShare(value!)} of the calls are answered`;
   const isNamed = operation === null || expression.startsWith(operation);
   return `${expression} fails${isNamed ? "" : ` for ${operation}`} (${formatMeasured({ expression, measured: value, held: false })})`;

@@ -120,11 +120,13 @@ const lowest = (searches: readonly CapacitySearch[]): number =>
 /** What the conditions had at the lowest load, of the first such search. */
 function measuredText([search]: readonly CapacitySearch[]): string {
   const measured = search?.probes.at(-1)?.measured ?? [];
+  const backlog = search?.probes.at(-1)?.backlog;
   if (measured.length === 0) return "";
   const words = measured.map(
     ({ expression, value }) =>
       `${expression.replace(/ #\d+$/, "")}: ${formatMeasured({ expression: expression.replace(/ #\d+$/, ""), measured: value, held: false })}`,
   );
+  if (backlog !== undefined) words.push(`the backlog for ${backlog} keeps growing`);
   return ` (${[...new Set(words)].join(", ")})`;
 }
 

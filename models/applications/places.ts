@@ -1,17 +1,47 @@
-/** Connections of an application's clients, as far as their load has so many and no more. */
+/** Places that an application has on every system: connections of its clients, and threads of the consumers of its queues. */
 
 import type { Simulation } from "../../sim/simulation.ts";
 import { FOREVER, type Nanos, SECOND } from "../../sim/units.ts";
 import type { Places } from "../places.ts";
 import { overdue } from "../workloads/timetable.ts";
+import type { Application } from "./application.ts";
 import { type ClientConfig, type ClientState, dueOf } from "./client.ts";
 import { fifoLength } from "./fifo.ts";
 import { rateAt } from "./load.ts";
+import type { QueueState } from "./queue.ts";
+
+type Seen = Pick<Simulation, "processes" | "stateOf" | "nowNanos">;
 
 /** What there is at a moment, each time that it is asked. */
-export function connectionsOf(
-  simulation: Pick<Simulation, "processes" | "stateOf" | "nowNanos">,
-): () => Places[] {
+export function applicationPlacesOf(simulation: Seen, application: Application): () => Places[] {
+  const connections = connectionsOf(simulation);
+  const consumers = consumersOf(simulation, application);
+  return () => [...connections(), ...consumers()];
+}
+
+/** As their queues see them: a message waits for a thread in the queue, or at the consumer that was given it ahead. */
+function consumersOf(simulation: Seen, application: Application): () => Places[] {
+  const queues = simulation.processes.filter(({ role }) => role === "queue");
+  return () =>
+    application.queues.map(({ consumer: { name, threads } }, i): Places => {
+      const queue = simulation.stateOf(queues[i]!.address) as QueueState | undefined;
+      const given = queue?.consumers[0]?.unacknowledged.size ?? 0;
+      // Threads beyond what the queue gives ahead never have a message.
+      const count = Math.min(threads, queue?.config.prefetch ?? threads);
+      const busy = Math.min(count, given);
+      return {
+        name: `threads of consumer ${name}${count < threads ? " (as many as cluster.prefetch)" : ""}`,
+        kind: "consumers",
+        background: true,
+        count,
+        busy,
+        waiting: queue === undefined ? 0 : fifoLength(queue.waiting) + given - busy,
+      };
+    });
+}
+
+/** Of the clients whose load has so many and no more. */
+function connectionsOf(simulation: Seen): () => Places[] {
   const clients = simulation.processes.filter(({ role }) => role === "client");
   return () =>
     clients.flatMap(({ name, address }): Places[] => {

@@ -15,11 +15,12 @@ export function placesOf(deployment: NodesSeen, application: Application): () =>
   const { functions } = application;
   const order = calledFirst(application);
   const names = functions.map(({ name }) => `workers of ${name}`);
+  const background = inBackground(application);
   return () => {
     const sizes = poolSizes(deployment, functions.length);
     const workers = order.map((fn): Places => {
       const { workers: count, running: busy, waiting } = sizes[fn]!;
-      return { name: names[fn]!, kind: "workers", count, busy, waiting };
+      return { name: names[fn]!, kind: "workers", background: background.has(fn), count, busy, waiting };
     });
     const gateway = deployment.simulation.stateOf(deployment.gateway) as GatewayState | undefined;
     const most = gateway?.config.settings.maxRunningPerNode ?? 0;
@@ -31,6 +32,19 @@ export function placesOf(deployment: NodesSeen, application: Application): () =>
       { name: "calls at the gateway", kind: "calls", count, busy, waiting: pendingCount(pending) },
     ];
   };
+}
+
+/** Numbers of the functions that are called without waiting for them, and of all that these call. A program may call any so. */
+function inBackground({ functions, methods, requests, queues }: Application): Set<number> {
+  const steps = [...methods, ...requests, ...queues.map(({ consumer }) => consumer)].flatMap(
+    ({ code }) => code,
+  );
+  if (steps.some(({ op }) => op === "program")) return new Set(functions.keys());
+  const reached = new Set(steps.flatMap((step) => (step.op === "callAsync" ? [step.method] : [])));
+  for (const method of reached) {
+    for (const step of methods[method]!.code) if (step.op === "call") reached.add(step.method);
+  }
+  return new Set([...reached].map((method) => methods[method]!.fn));
 }
 
 /** Numbers of functions, each behind those that it calls. */

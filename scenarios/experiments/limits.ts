@@ -126,6 +126,8 @@ const partOf = (station: string): string => station.slice(station.lastIndexOf("/
 
 type Place = PlacesSeries["places"][number];
 
+const WAITERS = { workers: "call", calls: "call", connections: "request", consumers: "message" } as const;
+
 /** The first that was full about as long as any: others are full because of those that they wait for. */
 function worstPlace({ places: { intervalNanos, places }, warmupNanos, disturbed }: Limits) {
   const full = places.flatMap((place) => {
@@ -151,7 +153,7 @@ function placeSentence(
   const measured = intervalNanos * waiting.length - warmupNanos;
   const what = `${name[0]!.toUpperCase()}${name.slice(1)}`;
   const all = most === 1 ? "the only one" : `all ${readableCount(most)}`;
-  const queue = `up to ${readableCount(full.waitingMax)} ${kind === "connections" ? "requests" : "calls"}`;
+  const queue = `up to ${readableCount(full.waitingMax)} ${WAITERS[kind]}s`;
   if (lengthOf(full) >= THROUGHOUT * measured)
     return `${what} limit the load: ${all} ${most === 1 ? "is" : "are"} busy, and ${queue} wait for one.`;
   const when = `for ${readable(TIME, lengthOf(full))}, from ${readable(TIME, full.fromNanos)} on`;

@@ -2,7 +2,7 @@
  * One replication: a scenario run once with one seed, and what it leaves behind as plain data that crosses threads.
  */
 
-import type { Places } from "../../models/places.ts";
+import type { PlaceTraits } from "../../models/places.ts";
 import type { FaultPeriod, FaultPlan } from "../../sim/faults/fault.ts";
 import { installFaults } from "../../sim/faults/injector.ts";
 import { latencyBuckets } from "../../sim/recorder.ts";
@@ -42,13 +42,11 @@ export interface ReplicationProgress {
 export interface PlacesSeries {
   readonly intervalNanos: Nanos;
   /** Those that others wait for come first. */
-  readonly places: {
-    readonly name: string;
-    readonly kind: Places["kind"];
+  readonly places: (PlaceTraits & {
     readonly count: number[];
     readonly busy: number[];
     readonly waiting: number[];
-  }[];
+  })[];
 }
 
 /** @internal */
@@ -259,10 +257,11 @@ function watchPlaces({ places }: Running, intervalNanos: Nanos) {
   const seen = new Map<string, PlacesSeries["places"][number]>();
   const series: PlacesSeries = { intervalNanos, places: [] };
   const look = (): void => {
-    for (const { name, kind, count, busy, waiting } of places()) {
+    for (const place of places()) {
+      const { name, count, busy, waiting } = place;
       let one = seen.get(name);
       if (one === undefined) {
-        one = { name, kind, count: [], busy: [], waiting: [] };
+        one = { ...place, count: [], busy: [], waiting: [] };
         seen.set(name, one);
         series.places.push(one);
       }

@@ -24,7 +24,7 @@ import { evaluateExpectations } from "./expectations.ts";
 import { disturbedBy, missedFaults } from "./fault-results.ts";
 import { limitSentence } from "./limits.ts";
 import { measurementResults } from "./measurements.ts";
-import type { ReplicationResult } from "./replication.ts";
+import type { PlacesSeries, ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
 import { settleWarmup, unsettled } from "./warmup.ts";
@@ -39,6 +39,12 @@ export interface RunOptions extends ThreadOptions {
   readonly onTrace?: ((trace: Trace) => void) | undefined;
 }
 
+/** For experiments that judge a run by more than its result has. @internal */
+export interface LookingOptions extends RunOptions {
+  /** Takes what waited for workers and the like in the first replication of the first variant, once everything has run. */
+  readonly onPlaces?: ((places: PlacesSeries) => void) | undefined;
+}
+
 /** Whether what it does may depend on programs that were loaded. */
 const runsPrograms = (scenario: AnyScenario): boolean =>
   scenario.kind === "defined" ||
@@ -50,7 +56,7 @@ const runsPrograms = (scenario: AnyScenario): boolean =>
  * between, the result is made of the runs that are over; without any it throws.
  * @internal
  */
-export async function runScenario(given: AnyScenario, options: RunOptions): Promise<ScenarioResult> {
+export async function runScenario(given: AnyScenario, options: LookingOptions): Promise<ScenarioResult> {
   // Whoever waits for a run may change them meanwhile.
   const programs = runsPrograms(given) ? programsHash() : undefined;
   const code = builtVersion();
@@ -76,6 +82,7 @@ export async function runScenario(given: AnyScenario, options: RunOptions): Prom
   const [first] = results;
   if (first?.history !== undefined) options.onHistory?.(first.history);
   if (first?.trace !== undefined) options.onTrace?.(first.trace);
+  if (first !== undefined) options.onPlaces?.(first.places);
   const variantResults = variants.flatMap((variant) => {
     const own = results.flatMap((each, i) =>
       each === undefined || runs[i]!.variant !== variant.name ? [] : [each],

@@ -21,6 +21,7 @@ import { type Violated, violatedIn } from "../violated.ts";
 import { type FoundWarmup, findWarmup, warmupSetting } from "../warmup.ts";
 import { eachOf } from "../workers/each-of.ts";
 import type { Workers } from "../workers/workers.ts";
+import { type Backlog, growingBacklog } from "./backlog.ts";
 import {
   type BrokenCondition,
   type BusyStations,
@@ -90,6 +91,8 @@ export interface CapacityProbe {
   readonly held: boolean;
   /** What was measured of each condition; null: nothing. */
   readonly measured: readonly { readonly expression: string; readonly value: number | null }[];
+  /** What a backlog waited for that kept growing, such as `workers of Mail`; absent where none did. */
+  readonly backlog?: string;
 }
 
 /** What a run at one load says about the limit. */
@@ -393,11 +396,21 @@ async function runAt(
   { settings, fields, seed, base }: Search,
   factor: number,
   { signal, workers }: CapacityOptions,
-): Promise<{ readonly durationNanos: Nanos; readonly variant: VariantResult }> {
+): Promise<{
+  readonly durationNanos: Nanos;
+  readonly variant: VariantResult;
+  readonly backlog: Backlog | undefined;
+}> {
   const set = [...settings, ...settingsFor(fields, factor)];
   const scenario = loadAny(text, file, { set, seed, ...applicationsOf(base) });
-  const result = await runScenario(scenario, { jobs: 1, workers, checked: false, ...(signal && { signal }) });
-  return { durationNanos: result.durationNanos, variant: result.variants[0]! };
+  let backlog: Backlog | undefined;
+  const result = await runScenario(scenario, {
+    ...{ jobs: 1, workers, checked: false, ...(signal && { signal }) },
+    onPlaces: (places) => {
+      backlog = growingBacklog(places, scenario.warmupNanos);
+    },
+  });
+  return { durationNanos: result.durationNanos, variant: result.variants[0]!, backlog };
 }
 
 async function probeAt(
@@ -408,7 +421,7 @@ async function probeAt(
   conditions: readonly Condition[],
   options: CapacityOptions,
 ): Promise<{ held: boolean; evidence: Evidence }> {
-  const { durationNanos, variant } = await runAt(text, file, search, factor, options);
+  const { durationNanos, variant, backlog } = await runAt(text, file, search, factor, options);
   const { operations, faults } = variant;
   const judged = conditions.flatMap((condition) =>
     operationsMeant(condition, operations).map((operation) => ({
@@ -418,11 +431,19 @@ async function probeAt(
   );
   const answeredShare = answeredOf(operations, totalPerSecond(search.fields, factor));
   const noise = arrivalNoise(search.fields, factor, durationNanos / SECOND);
-  const broken = judged
+  const broken: BrokenCondition[] = judged
     .filter(({ held }) => !held)
     .map(({ expression, operation, measured }) => ({ expression, operation, value: measured }));
   if (answeredShare < ANSWERED_SHARE_MIN - noise) {
     broken.push({ expression: "answered", operation: null, value: answeredShare });
+  }
+  if (backlog !== undefined) {
+    broken.push({
+      expression: "backlog",
+      operation: null,
+      value: backlog.growthPerSecond,
+      place: backlog.place,
+    });
   }
   return {
     held: judged.length > 0 && broken.length === 0,
@@ -513,11 +534,11 @@ function searchResult({
     seed: search.seed,
     kind,
     perSecond: kind === "found" ? totalPerSecond(search.fields, result.factor) : largest,
-    probes: probes.map(({ factor, held, evidence }) => ({
-      perSecond: totalPerSecond(search.fields, factor),
-      held,
-      measured: evidence.measured,
-    })),
+    probes: probes.map(({ factor, held, evidence: { measured, broken } }) => {
+      const backlog = broken.find(({ place }) => place !== undefined)?.place;
+      const perSecond = totalPerSecond(search.fields, factor);
+      return { perSecond, held, measured, ...(backlog !== undefined && { backlog }) };
+    }),
   };
 }
 

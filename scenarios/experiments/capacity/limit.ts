@@ -5,12 +5,14 @@ import type { StationResult, VariantResult } from "../result.ts";
 
 /** A condition that did not hold. */
 export interface BrokenCondition {
-  /** As it was asked for, or `answered`: too few of the calls had an answer within the run. */
+  /** As it was asked for, or `answered`: too few of the calls had an answer within the run, or `backlog`: work piled up that no client waits for. */
   readonly expression: string;
   /** Of which operation; null: of all. */
   readonly operation: string | null;
-  /** Nanoseconds, per second or a count, as the metric has it, and of `answered` a share; null: nothing was measured. */
+  /** Nanoseconds, per second or a count, as the metric has it, of `answered` a share, and of `backlog` its growth per second; null: nothing was measured. */
   readonly value: number | null;
+  /** Of `backlog`: what it waits for, such as `workers of Mail`. */
+  readonly place?: string;
 }
 
 /** What was busy at one load. */

@@ -1,6 +1,6 @@
 /** Running a scenario of functions that use the shared log, on Nightcore. */
 
-import { connectionsOf } from "../../../models/applications/places.ts";
+import { applicationPlacesOf } from "../../../models/applications/places.ts";
 import { createInvariants } from "../../../models/boki/invariants/invariants.ts";
 import { INVARIANTS } from "../../../models/boki/invariants/violations.ts";
 import { playersOf as logPlayersOf, readPart as readLogPart } from "../../../models/boki/parts.ts";
@@ -57,7 +57,7 @@ export function startStack(scenario: RuntimeScenario, options: RunOptions): Runn
     ...observerOf(logObservers.length + runtimeObservers.length === 0 ? [] : [observe]),
   });
   const workers = placesOf(runtimePart(deployment), application);
-  const connections = connectionsOf(deployment.simulation);
+  const others = applicationPlacesOf(deployment.simulation, application);
   return {
     simulation: deployment.simulation,
     startUpNanos,
@@ -88,7 +88,7 @@ export function startStack(scenario: RuntimeScenario, options: RunOptions): Runn
     viewChanges: viewChanges?.changes ?? [],
     anatomy: undefined,
     pools: { functions, sizes: () => poolSizes(runtimePart(deployment), functions.length) },
-    places: () => [...workers(), ...connections()],
+    places: () => [...workers(), ...others()],
     phases: STACK_PHASES,
     slips: () => tablesNeverWritten(deployment.simulation, application),
     poolOf: runtimePool,

@@ -1,7 +1,7 @@
 /** Running a scenario of an application, on whichever system it names. */
 
 import type { DeploymentConfig } from "../../../models/applications/deployment.ts";
-import { connectionsOf } from "../../../models/applications/places.ts";
+import { applicationPlacesOf } from "../../../models/applications/places.ts";
 import { createLambda } from "../../../models/baselines/lambda.ts";
 import { createOpenFaas } from "../../../models/baselines/openfaas.ts";
 import { type Baseline, baselinePlayers } from "../../../models/baselines/parts.ts";
@@ -51,7 +51,7 @@ function startNightcore(scenario: RuntimeScenario, options: RunOptions): Running
     ]),
   });
   const workers = placesOf(deployment, application);
-  const connections = connectionsOf(deployment.simulation);
+  const others = applicationPlacesOf(deployment.simulation, application);
   return {
     simulation: deployment.simulation,
     startUpNanos,
@@ -60,7 +60,7 @@ function startNightcore(scenario: RuntimeScenario, options: RunOptions): Running
     viewChanges: [],
     anatomy: undefined,
     pools: { functions, sizes: () => poolSizes(deployment, functions.length) },
-    places: () => [...workers(), ...connections()],
+    places: () => [...workers(), ...others()],
     phases: RUNTIME_PHASES,
     slips: () => tablesNeverWritten(deployment.simulation, application),
     poolOf: runtimePool,
@@ -78,7 +78,7 @@ function startBaseline(scenario: RuntimeScenario, system: Baseline, config: Depl
     viewChanges: [],
     anatomy: undefined,
     pools: undefined,
-    places: connectionsOf(simulation),
+    places: applicationPlacesOf(simulation, scenario.application),
     phases: RUNTIME_PHASES,
     slips: () => tablesNeverWritten(simulation, scenario.application),
     poolOf: runtimePool,

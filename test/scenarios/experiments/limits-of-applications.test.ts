@@ -1,0 +1,65 @@
+/** What a run and a search for the capacity name as the limit of small applications whose limit is known. */
+
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { limitSentences } from "../../../reports/capacity-limit.ts";
+import { findCapacity } from "../../../scenarios/experiments/capacity/capacity.ts";
+import { runScenario } from "../../../scenarios/experiments/run.ts";
+import { loadAny } from "../../../scenarios/systems/load.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "limits-"));
+const file = join(directory, "x.yaml");
+afterAll(() => rmSync(directory, { recursive: true }));
+
+/** Each of these does 200 a second. */
+const POOL = "{ language: go, minWorkers: 4, maxWorkers: 4, methods: { Do: { steps: [{ sleep: 20ms }] } } }";
+const QUEUE = "{ machine: queue, consumer: { name: C, threads: 4, steps: [{ sleep: 20ms }] } }";
+
+/** Clients call Front, whose only step is `step`. */
+function scenarioOf(step: string, rate: string, { back = POOL, more = "" } = {}): string {
+  const application = `
+name: x
+queues: { q: ${QUEUE} }
+functions:
+  Front: { language: go, methods: { Go: { steps: [{ ${step} }] } } }
+  Back: ${back}
+requests: { go: { call: Front.Go } }`;
+  writeFileSync(join(directory, "x.app.yaml"), application);
+  const workload = `[{ name: v, arrival: { constantRate: { rate: ${rate} } } }]`;
+  return `{ name: x, system: nightcore, application: x.app.yaml, warmup: 200ms, duration: 800ms, workload: ${workload}, ${more} }`;
+}
+
+async function bottleneckOf(text: string): Promise<string> {
+  const result = await runScenario(loadAny(text, file), { jobs: 1, checked: false });
+  return result.variants[0]!.bottleneck;
+}
+
+describe("work that no client waits for", () => {
+  const PUBLISH = "publish: { to: q, size: 256B }";
+
+  test("names the threads of the consumer that it waits for", async () => {
+    expect(await bottleneckOf(scenarioOf(PUBLISH, "400/s"))).toMatch(
+      /^Threads of consumer C limit the load: all 4 are busy, and up to (19|20)\d messages wait for one\.$/,
+    );
+  });
+
+  test("names the prefetch where that leaves threads idle", async () => {
+    expect(await bottleneckOf(scenarioOf(PUBLISH, "200/s", { more: "cluster: { prefetch: 2 }" }))).toMatch(
+      /^Threads of consumer C \(as many as cluster\.prefetch\) limit the load: all 2 are busy/,
+    );
+  });
+
+  test.each([
+    [PUBLISH, "threads of consumer C"],
+    ["callAsync: Back.Do", "workers of Back"],
+  ])("is not carried while it piles up: %s", async (step, place) => {
+    const options = { slo: ["p99<500ms"], precision: 0.5, seeds: 1, jobs: 1, set: [] };
+    const { variants } = await findCapacity(scenarioOf(step, "150/s"), file, "0", options);
+    const { perSecond, limit } = variants[0]!;
+    expect(perSecond!.mean).toBeGreaterThan(150);
+    expect(perSecond!.mean).toBeLessThan(300);
+    expect(limitSentences(limit!).join(" ")).toContain(`the backlog for ${place} grows by`);
+  });
+});
