@@ -4,7 +4,7 @@ import type { Simulation } from "../../sim/simulation.ts";
 import { FOREVER, type Nanos, SECOND } from "../../sim/units.ts";
 import type { Places } from "../places.ts";
 import { overdue } from "../workloads/timetable.ts";
-import type { Application } from "./application.ts";
+import type { Application, Code } from "./application.ts";
 import { type ClientConfig, type ClientState, dueOf } from "./client.ts";
 import { fifoLength } from "./fifo.ts";
 import { rateAt } from "./load.ts";
@@ -22,6 +22,7 @@ export function applicationPlacesOf(simulation: Seen, application: Application):
 /** As their queues see them: a message waits for a thread in the queue, or at the consumer that was given it ahead. */
 function consumersOf(simulation: Seen, application: Application): () => Places[] {
   const queues = simulation.processes.filter(({ role }) => role === "queue");
+  const calls = application.queues.map(({ consumer }) => functionsCalled(consumer.code, application));
   return () =>
     application.queues.map(({ consumer: { name, threads } }, i): Places => {
       const queue = simulation.stateOf(queues[i]!.address) as QueueState | undefined;
@@ -33,11 +34,23 @@ function consumersOf(simulation: Seen, application: Application): () => Places[]
         name: `threads of consumer ${name}${count < threads ? " (as many as cluster.prefetch)" : ""}`,
         kind: "consumers",
         background: true,
+        calls: calls[i],
+        countMax: count,
         count,
         busy,
         waiting: queue === undefined ? 0 : fifoLength(queue.waiting) + given - busy,
       };
     });
+}
+
+/** Names of the functions whose answers some code waits for; undefined where it runs a program, which may call any. */
+export function functionsCalled(code: Code, { functions, methods }: Application): string[] | undefined {
+  if (code.some(({ op }) => op === "program")) return undefined;
+  return [
+    ...new Set(
+      code.flatMap((step) => (step.op === "call" ? [functions[methods[step.method]!.fn]!.name] : [])),
+    ),
+  ];
 }
 
 /** Of the clients whose load has so many and no more. */
@@ -53,6 +66,7 @@ function connectionsOf(simulation: Seen): () => Places[] {
         {
           name: `connections of ${name.slice("client-".length)}`,
           kind: "connections",
+          countMax: connections.length,
           count: connections.length,
           // One that is late waits for a timer only to send the next request.
           busy: connections.filter(({ request }, i) => request >= 0 || late[i]! > 0).length,

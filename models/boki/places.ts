@@ -32,6 +32,7 @@ export function placesOf({ simulation, engines, clients }: Deployment): Places[]
       {
         name: `connections of ${workload.name}`,
         kind: "connections",
+        countMax: late.length,
         count: late.length,
         // One that is late waits for a timer only to send the next request.
         busy: late.filter((requests, i) => requests > 0 || carrying.has(i)).length,
@@ -39,5 +40,5 @@ export function placesOf({ simulation, engines, clients }: Deployment): Places[]
       },
     ];
   });
-  return [workers, ...connections];
+  return [{ ...workers, countMax: workers.count }, ...connections];
 }

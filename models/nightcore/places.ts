@@ -3,8 +3,9 @@
  * first: who calls a function keeps its own worker meanwhile.
  */
 
-import type { Application } from "../applications/application.ts";
-import type { Places } from "../places.ts";
+import type { Application, Instruction } from "../applications/application.ts";
+import { functionsCalled } from "../applications/places.ts";
+import type { Places, PlaceTraits } from "../places.ts";
 import type { GatewayState } from "./gateway.ts";
 import type { NodesSeen } from "./parts.ts";
 import { pendingCount } from "./pending-calls.ts";
@@ -14,13 +15,13 @@ import { poolSizes } from "./pools.ts";
 export function placesOf(deployment: NodesSeen, application: Application): () => Places[] {
   const { functions } = application;
   const order = calledFirst(application);
-  const names = functions.map(({ name }) => `workers of ${name}`);
-  const background = inBackground(application);
+  const traits = traitsOf(application, deployment.nodes.length);
   return () => {
     const sizes = poolSizes(deployment, functions.length);
     const workers = order.map((fn): Places => {
       const { workers: count, running: busy, waiting } = sizes[fn]!;
-      return { name: names[fn]!, kind: "workers", background: background.has(fn), count, busy, waiting };
+      const { name, kind, countMax, background, calls } = traits[fn]!;
+      return { name, kind, countMax, background, fn: functions[fn]!.name, calls, count, busy, waiting };
     });
     const gateway = deployment.simulation.stateOf(deployment.gateway) as GatewayState | undefined;
     const most = gateway?.config.settings.maxRunningPerNode ?? 0;
@@ -29,9 +30,30 @@ export function placesOf(deployment: NodesSeen, application: Application): () =>
     const { running: busy, pending } = gateway;
     return [
       ...workers,
-      { name: "calls at the gateway", kind: "calls", count, busy, waiting: pendingCount(pending) },
+      {
+        name: "calls at the gateway",
+        kind: "calls",
+        countMax: count,
+        count,
+        busy,
+        waiting: pendingCount(pending),
+      },
     ];
   };
+}
+
+/** Of the workers of each function. */
+function traitsOf(application: Application, nodes: number): Required<Omit<PlaceTraits, "fn">>[] {
+  const background = inBackground(application);
+  const codes = application.functions.map((): Instruction[] => []);
+  for (const { fn, code } of application.methods) for (const step of code) codes[fn]!.push(step);
+  return application.functions.map(({ name, maxWorkers = 0 }, fn) => ({
+    name: `workers of ${name}`,
+    kind: "workers",
+    countMax: maxWorkers === 0 ? undefined : maxWorkers * nodes,
+    background: background.has(fn),
+    calls: functionsCalled(codes[fn]!, application),
+  }));
 }
 
 /** Numbers of the functions that are called without waiting for them, and of all that these call. A program may call any so. */

@@ -3,18 +3,17 @@
  * calls also wait where nothing works, for a worker or a connection.
  */
 
-import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import type { Nanos } from "../../sim/units.ts";
 import { RATE, readable, readableCount, TIME } from "../format/quantity.ts";
 import type { Service } from "./demand.ts";
+import { type FullPlace, partOf, placeAwaited, stationAwaited, worstPlace } from "./full-places.ts";
+import { type Full, LIMITING_SHARE, lengthOf, within, worstStretch } from "./full-stretches.ts";
 import type { PlacesSeries, ReplicationResult } from "./replication.ts";
 import type { StationResult } from "./result.ts";
 
-/** At this utilisation a station limits the system; from the lower one on it is worth a word. */
-const LIMITING_SHARE = 0.9;
+/** From this utilisation on something is worth a word. */
 const NOTABLE_SHARE = 0.7;
-/** A queue that is full for less is a burst, and one with fewer waiting for each server is work as usual. */
-const FULL_NANOS_MIN: Nanos = 20 * MILLISECOND;
-const FULL_INTERVALS_MIN = 2;
+/** A queue with fewer waiting for each server is work as usual. */
 const WAITING_PER_SERVER_MIN = 10;
 /** Full for so much of the measured time is full all the time. */
 const THROUGHOUT = 0.9;
@@ -30,15 +29,6 @@ export interface Limits {
   readonly disturbed: readonly { readonly fromNanos: Nanos; readonly untilNanos: Nanos }[];
   /** Set where less was answered than was asked for. */
   readonly short: Service | undefined;
-}
-
-/** A stretch in which something was full all the time. */
-interface Full {
-  readonly fromNanos: Nanos;
-  readonly untilNanos: Nanos;
-  /** How many waited, added up over the intervals. */
-  readonly waiting: number;
-  readonly waitingMax: number;
 }
 
 /** One or two sentences: whether everything was served that was asked for, and what limits the system. */
@@ -68,7 +58,7 @@ function limitOf(limits: Limits): string {
   const place = worstPlace(limits);
   // Calls that wait for a station keep what they occupy: that is full as well then, and for not much longer.
   if (place !== undefined && (station === undefined || lengthOf(place.full) > 2 * lengthOf(station.full)))
-    return placeSentence(place, limits);
+    return causeSentences(place, limits);
   if (station !== undefined) return stationSentence(station);
   const busiest = greatest(stations, ({ utilisation }) => utilisation.mean);
   if (busiest === undefined) return "No station did any work.";
@@ -119,82 +109,6 @@ function peersOf(station: StationResult, stations: readonly StationResult[]): st
   return peers === 0 ? "" : `; ${peers} more like it ${peers === 1 ? "is" : "are"} as busy`;
 }
 
-/** `io` of `storage-1/io`: what a process has several kinds of. */
-const partOf = (station: string): string => station.slice(station.lastIndexOf("/") + 1);
-
-// ---- Workers and connections ------------------------------------------------------------------------------------------
-
-type Place = PlacesSeries["places"][number];
-
-const WAITERS = { workers: "call", calls: "call", connections: "request", consumers: "message" } as const;
-
-/** The first that was full about as long as any: others are full because of those that they wait for. */
-function worstPlace({ places: { intervalNanos, places }, warmupNanos, disturbed }: Limits) {
-  const full = places.flatMap((place) => {
-    const isFull = (i: number): boolean => {
-      const atNanos = (i + 1) * intervalNanos;
-      if (disturbed.some(({ fromNanos, untilNanos }) => atNanos >= fromNanos && atNanos <= untilNanos))
-        return false;
-      return place.waiting[i]! > 0 && place.busy[i]! >= LIMITING_SHARE * place.count[i]!;
-    };
-    const its = worstStretch(intervalNanos, warmupNanos, place.waiting, isFull);
-    return its === undefined ? [] : [{ place, full: its }];
-  });
-  const longest = Math.max(0, ...full.map((each) => lengthOf(each.full)));
-  return full.find((each) => lengthOf(each.full) >= longest / 2);
-}
-
-function placeSentence(
-  { place, full }: { readonly place: Place; readonly full: Full },
-  { warmupNanos, places: { intervalNanos } }: Limits,
-): string {
-  const { name, kind, waiting } = place;
-  const most = Math.max(...place.count);
-  const measured = intervalNanos * waiting.length - warmupNanos;
-  const what = `${name[0]!.toUpperCase()}${name.slice(1)}`;
-  const all = most === 1 ? "the only one" : `all ${readableCount(most)}`;
-  const queue = `up to ${readableCount(full.waitingMax)} ${WAITERS[kind]}s`;
-  if (lengthOf(full) >= THROUGHOUT * measured)
-    return `${what} limit the load: ${all} ${most === 1 ? "is" : "are"} busy, and ${queue} wait for one.`;
-  const when = `for ${readable(TIME, lengthOf(full))}, from ${readable(TIME, full.fromNanos)} on`;
-  return `${what} limited the load: ${all} ${most === 1 ? "was" : "were"} busy ${when}, and ${queue} waited for one.`;
-}
-
-// ---- Stretches -------------------------------------------------------------------------------------------------------
-
-/** The stretch of the measured time, full in every interval, in which most waited; undefined where there is none that counts. */
-function worstStretch(
-  intervalNanos: Nanos,
-  warmupNanos: Nanos,
-  waiting: readonly number[],
-  isFull: (interval: number) => boolean,
-): Full | undefined {
-  let worst: Full | undefined;
-  let from = Math.ceil(warmupNanos / intervalNanos);
-  for (let i = from; i <= waiting.length; i++) {
-    if (i < waiting.length && isFull(i)) continue;
-    const begin = from;
-    from = i + 1;
-    if (i - begin < FULL_INTERVALS_MIN) continue;
-    const within = waiting.slice(begin, i);
-    const full = {
-      fromNanos: begin * intervalNanos,
-      untilNanos: i * intervalNanos,
-      waiting: within.reduce((sum, each) => sum + each, 0),
-      waitingMax: Math.ceil(Math.max(0, ...within)),
-    };
-    if (lengthOf(full) < FULL_NANOS_MIN) continue;
-    if (worst === undefined || isWorse(full, worst)) worst = full;
-  }
-  return worst;
-}
-
-const isWorse = (a: Full, b: Full): boolean =>
-  a.waiting > b.waiting || (a.waiting === b.waiting && lengthOf(a) > lengthOf(b));
-
-const lengthOf = ({ fromNanos, untilNanos }: Pick<Full, "fromNanos" | "untilNanos">): Nanos =>
-  untilNanos - fromNanos;
-
 function greatest(
   stations: readonly StationResult[],
   by: (station: StationResult) => number,
@@ -204,3 +118,35 @@ function greatest(
     undefined,
   );
 }
+
+// ---- Places ----------------------------------------------------------------------------------------------------------
+
+/** Names what those who had the place waited for, if that was full too; the queue is then mostly at the place. */
+function causeSentences(held: FullPlace, limits: Limits): string {
+  const place = placeAwaited(held, limits);
+  const station = stationAwaited(place ?? held, limits);
+  const cause = station === undefined ? placeSentence(place ?? held, limits) : stationSentence(station);
+  if (place === undefined && station === undefined) return cause;
+  return `${cause} As a result, ${queueOf(held)} waited for ${held.place.name}.`;
+}
+
+function placeSentence(
+  { place, full }: FullPlace,
+  { warmupNanos, places: { intervalNanos } }: Limits,
+): string {
+  const { name, waiting } = place;
+  const most = Math.max(...within(place.count, intervalNanos, full));
+  const measured = intervalNanos * waiting.length - warmupNanos;
+  const what = `${name[0]!.toUpperCase()}${name.slice(1)}`;
+  const all = most === 1 ? "the only one" : `all ${readableCount(most)}`;
+  const queue = queueOf({ place, full });
+  if (lengthOf(full) >= THROUGHOUT * measured)
+    return `${what} limit the load: ${all} ${most === 1 ? "is" : "are"} busy, and ${queue} ${full.waitingMax === 1 ? "waits" : "wait"} for one.`;
+  const when = `for ${readable(TIME, lengthOf(full))}, from ${readable(TIME, full.fromNanos)} on`;
+  return `${what} limited the load: ${all} ${most === 1 ? "was" : "were"} busy ${when}, and ${queue} waited for one.`;
+}
+
+const WAITERS = { workers: "call", calls: "call", connections: "request", consumers: "message" } as const;
+
+const queueOf = ({ place: { kind }, full: { waitingMax } }: FullPlace): string =>
+  waitingMax === 1 ? `1 ${WAITERS[kind]}` : `up to ${readableCount(waitingMax)} ${WAITERS[kind]}s`;

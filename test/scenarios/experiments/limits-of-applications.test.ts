@@ -63,3 +63,18 @@ describe("work that no client waits for", () => {
     expect(limitSentences(limit!).join(" ")).toContain(`the backlog for ${place} grows by`);
   });
 });
+
+describe("a caller whose workers are all taken", () => {
+  test("is named after the pool that it waits for", async () => {
+    const text = scenarioOf("call: Back.Do", "300/s");
+    expect(await bottleneckOf(text)).toMatch(/(^|\. )Workers of Back limit(ed)? the load: all 4 /);
+  });
+
+  test("is named after the thread that it waits for, however few calls get that far", async () => {
+    const back = "{ language: python, methods: { Do: { steps: [{ cpu: 5ms }] } } }";
+    const burst = "[{ from: 0s, rate: 50/s }, { from: 400ms, rate: 400/s }, { from: 600ms, rate: 50/s }]";
+    expect(await bottleneckOf(scenarioOf("call: Back.Do", burst, { back }))).toMatch(
+      /^node-1\/Back was overloaded .* As a result, up to \d+ calls waited for workers of Front\.$/,
+    );
+  });
+});

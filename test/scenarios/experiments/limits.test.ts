@@ -125,6 +125,33 @@ describe("what was full for a while", () => {
   });
 });
 
+describe("of two pools that are full together", () => {
+  const pool = (fn: string, calls: string[], waiting: number[]) => ({
+    ...{ name: `workers of ${fn}`, kind: "workers" as const, fn, calls },
+    ...{ count: between(0, 0, 0, 4), busy: between(0, 0, 0, 4), waiting },
+  });
+  /** One call waits for Back, except at every tenth look. */
+  const sentenceOf = (calls: string[]): string => {
+    const back = pool(
+      "Back",
+      [],
+      between(0, 0, 0).map((_, i) => Math.sign(i % 10)),
+    );
+    const places = [back, pool("Front", calls, between(0, 0, 0, 23))];
+    return limitSentence(seen({ places: { intervalNanos: 10 * MILLISECOND, places } }));
+  };
+
+  test("the one that is called is named, though its queue is short and at times empty", () => {
+    expect(sentenceOf(["Back"])).toBe(
+      "Workers of Back limit the load: all 4 are busy, and 1 call waits for one. As a result, up to 23 calls waited for workers of Front.",
+    );
+  });
+
+  test("none is blamed for the queue of one that does not call it", () => {
+    expect(sentenceOf([])).toMatch(/^Workers of Front limit the load/);
+  });
+});
+
 describe("a run says", () => {
   const bottleneckOf = async (text: string): Promise<string> => {
     const result = await runScenario(loadAny(text, "x.yaml"), { jobs: 1, checked: false });
