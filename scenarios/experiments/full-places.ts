@@ -10,6 +10,7 @@ import type { StationResult } from "./result.ts";
 
 /** Others wait for a place that has a queue at so many of the looks, and for stations at which so many of them queue. */
 const AWAITED_SHARE = 0.5;
+const ABOUT_AS_BUSY = 0.95;
 
 type Place = PlacesSeries["places"][number];
 
@@ -32,8 +33,10 @@ export function worstPlace(limits: Limits): FullPlace | undefined {
 }
 
 function isDisturbed(look: number, { disturbed, places: { intervalNanos } }: Limits): boolean {
-  const atNanos = (look + 1) * intervalNanos;
-  return disturbed.some(({ fromNanos, untilNanos }) => atNanos >= fromNanos && atNanos <= untilNanos);
+  const beginNanos = look * intervalNanos;
+  return disturbed.some(
+    ({ fromNanos, untilNanos }) => beginNanos + intervalNanos >= fromNanos && beginNanos < untilNanos,
+  );
 }
 
 /** Of the places that those who have this one wait for, the first that was full in the same stretch, if not at every look. */
@@ -101,3 +104,17 @@ const withQueue = (full: Full, waiting: readonly number[]): Full => ({
 
 /** `io` of `storage-1/io`: what a process has several kinds of. Of the threads of workers it is their function. */
 export const partOf = (station: string): string => station.slice(station.lastIndexOf("/") + 1);
+
+/** Of the places that cannot grow, the first that was about as busy as any: callers are a little busier than those that they wait for. */
+export function busiestBounded(
+  limits: Limits,
+): { readonly place: Place; readonly share: number } | undefined {
+  const { intervalNanos, places } = limits.places;
+  const first = Math.ceil(limits.warmupNanos / intervalNanos);
+  const bounded = places.filter(isAtBound).map((place) => {
+    const busy = place.busy.filter((_, look) => look >= first && !isDisturbed(look, limits));
+    return { place, share: meanOf(busy) / Math.max(1, ...place.count) };
+  });
+  const most = bounded.reduce((most, { share }) => Math.max(most, share), 0);
+  return bounded.find(({ share }) => share >= ABOUT_AS_BUSY * most);
+}

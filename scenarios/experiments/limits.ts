@@ -6,7 +6,14 @@
 import type { Nanos } from "../../sim/units.ts";
 import { RATE, readable, readableCount, TIME } from "../format/quantity.ts";
 import type { Service } from "./demand.ts";
-import { type FullPlace, partOf, placeAwaited, stationAwaited, worstPlace } from "./full-places.ts";
+import {
+  busiestBounded,
+  type FullPlace,
+  partOf,
+  placeAwaited,
+  stationAwaited,
+  worstPlace,
+} from "./full-places.ts";
 import { type Full, LIMITING_SHARE, lengthOf, within, worstStretch } from "./full-stretches.ts";
 import type { PlacesSeries, ReplicationResult } from "./replication.ts";
 import type { StationResult } from "./result.ts";
@@ -61,6 +68,11 @@ function limitOf(limits: Limits): string {
     return causeSentences(place, limits);
   if (station !== undefined) return stationSentence(station);
   const busiest = greatest(stations, ({ utilisation }) => utilisation.mean);
+  const bounded = busiestBounded(limits);
+  if (bounded !== undefined && bounded.share >= Math.max(NOTABLE_SHARE, busiest?.utilisation.mean ?? 0)) {
+    const { name, count } = bounded.place;
+    return `Nothing was overloaded. The nearest to their limit are the ${name}, busy ${(bounded.share * 100).toFixed(0)} % of the time; there can be no more than ${readableCount(Math.max(...count))}.`;
+  }
   if (busiest === undefined) return "No station did any work.";
   return busiest.utilisation.mean >= NOTABLE_SHARE
     ? `Nothing was overloaded. The nearest to its limit is ${busiest.station}, busy ${percentOf(busiest)} of the time${peersOf(busiest, stations)}.`

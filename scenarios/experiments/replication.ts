@@ -38,7 +38,7 @@ export interface ReplicationProgress {
   readonly events: number;
 }
 
-/** Looked at in regular intervals from the start of the warm-up on: first at the end of the first of them. @internal */
+/** Looked at once in each interval, from the start of the warm-up on. @internal */
 export interface PlacesSeries {
   readonly intervalNanos: Nanos;
   /** Those that others wait for come first. */
@@ -115,6 +115,8 @@ export interface ReplicationResult {
 
 /** Steps of the clock between two reports of progress: often enough to see it move, seldom enough to cost nothing. */
 const SLICES = 200;
+/** Places are looked at so much of a slice earlier each time (the golden ratio): in step with a constant rate, every look would see the same. */
+const LOOK_SHIFT = (Math.sqrt(5) - 1) / 2;
 /** Intervals of the series, up to what a warm-up and a run of seven days each need. */
 const INTERVALS_MILLIS = [
   ...[1, 2, 5, 10, 20, 50, 100, 200, 400, 600, 1_200, 2_400, 6_000, 12_000, 30_000, 60_000, 120_000],
@@ -175,9 +177,10 @@ export function runReplication(
   const pools = watchPools(running, Math.floor(totalNanos / SLICES));
   const places = watchPlaces(running, Math.floor(totalNanos / SLICES));
   for (let slice = 1; slice <= SLICES; slice++) {
+    simulation.run(startUpNanos + Math.floor((totalNanos * (slice - ((slice * LOOK_SHIFT) % 1))) / SLICES));
+    places.look();
     simulation.run(startUpNanos + Math.floor((totalNanos * slice) / SLICES));
     pools?.look();
-    places.look();
     report({ simulatedNanos: simulation.nowNanos - startUpNanos, events: simulation.events });
   }
   invariants?.finish(simulation.nowNanos);

@@ -78,3 +78,22 @@ describe("a caller whose workers are all taken", () => {
     );
   });
 });
+
+describe("a pool that is nearly full", () => {
+  test("is near its limit if it cannot grow", async () => {
+    expect(await bottleneckOf(scenarioOf("call: Back.Do", "190/s"))).toMatch(
+      /^Nothing was overloaded\. The nearest to their limit are the workers of Back, busy 9\d % of the time; there can be no more than 4\.$/,
+    );
+  });
+
+  test("is not if it can", async () => {
+    const back = POOL.replace("maxWorkers: 4", "maxWorkers: 5");
+    expect(await bottleneckOf(scenarioOf("call: Back.Do", "190/s", { back }))).toMatch(/^Nothing is near/);
+  });
+
+  test("is as busy as it is when calls come in step with the looks at it", async () => {
+    const back =
+      "{ language: go, minWorkers: 1, maxWorkers: 1, methods: { Do: { steps: [{ sleep: 4ms }] } } }";
+    expect(await bottleneckOf(scenarioOf("call: Back.Do", "200/s", { back }))).toMatch(/Back, busy 8\d %/);
+  });
+});
