@@ -26,6 +26,7 @@ interface Options {
   readonly seeds: number;
   readonly seed?: number | undefined;
   readonly set?: readonly string[] | undefined;
+  readonly variant?: string | undefined;
   readonly jobs?: number | undefined;
   readonly on?: string | true | undefined;
   readonly out?: string | undefined;
@@ -61,6 +62,7 @@ export function addCapacity(program: Command, services: Services, finish: (statu
     .option("--seeds <number>", "searches, each with its own seed; intervals need two", parseWhole(1), SEEDS)
     .option("--seed <number>", "the first seed instead of the scenario's", parseWhole(0))
     .option("--set <path=value>", "change a field of the scenario; may be repeated", collectSetting)
+    .option("--variant <name>", "search only this variant of the scenario")
     .option("--jobs <number>", JOBS_HELP, parseWhole(1))
     .option("--on [address]", ON_HELP)
     .option(
@@ -92,6 +94,7 @@ async function capacity(services: Services, name: string, options: Options): Pro
         seeds: options.seeds,
         seed: options.seed,
         set: options.set ?? [],
+        variant: options.variant,
         ...{ jobs, workers: kept?.workers ?? workers },
         curve: options.out !== undefined,
         signal,

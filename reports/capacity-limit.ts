@@ -33,8 +33,17 @@ function stopSentence({ full, next, bottleneck }: CapacityLimit): string {
     return `The load generator is the limit, not the system: ${full.station} is ${busy}.`;
   }
   const servers = full.servers === 1 ? `${UNITS[full.kind]} is` : `${serversText(full)} are`;
-  const rest = next === null ? "" : `, while ${next.station} is only ${percent(next.utilisation)} busy`;
-  return `${full.station} is the limit: its ${servers} ${busy}${rest}.`;
+  return `${full.station} is the limit: its ${servers} ${busy}${restText(full, next)}.`;
+}
+
+/** From this share of the limit's utilisation on, the next station has no room to speak of. */
+const CLOSE_SHARE = 0.9;
+
+function restText(full: BusyStation, next: BusyStation | null): string {
+  if (next === null) return "";
+  return next.utilisation >= CLOSE_SHARE * full.utilisation
+    ? `, and ${next.station} is ${percent(next.utilisation)} busy too`
+    : `, while ${next.station} is only ${percent(next.utilisation)} busy`;
 }
 
 function liftedSentences({ full, lifted }: CapacityLimit): string[] {

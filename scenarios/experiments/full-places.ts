@@ -3,6 +3,7 @@
  * front of the caller, and only a few calls wait where the cause is.
  */
 
+import { type Nanos, SECOND } from "../../sim/units.ts";
 import { type Full, LIMITING_SHARE, lengthOf, meanOf, within, worstStretch } from "./full-stretches.ts";
 import type { Limits } from "./limits.ts";
 import type { PlacesSeries } from "./replication.ts";
@@ -11,6 +12,10 @@ import type { StationResult } from "./result.ts";
 /** Others wait for a place that has a queue at so many of the looks, and for stations at which so many of them queue. */
 const AWAITED_SHARE = 0.5;
 const ABOUT_AS_BUSY = 0.95;
+/** A queue of fewer is work as usual, unless it stays for so long, or for so much of the measured time. */
+const WAITING_MIN = 10;
+const LASTING_NANOS: Nanos = SECOND;
+const LASTING_SHARE = 0.25;
 
 type Place = PlacesSeries["places"][number];
 
@@ -26,7 +31,10 @@ export function worstPlace(limits: Limits): FullPlace | undefined {
     const isFull = (i: number): boolean =>
       place.waiting[i]! > 0 && place.busy[i]! >= LIMITING_SHARE * place.count[i]! && !isDisturbed(i, limits);
     const its = worstStretch(intervalNanos, limits.warmupNanos, place.waiting, isFull);
-    return its === undefined ? [] : [{ place, full: its }];
+    if (its === undefined) return [];
+    const measuredNanos = intervalNanos * place.waiting.length - limits.warmupNanos;
+    const isLasting = lengthOf(its) >= Math.min(LASTING_NANOS, LASTING_SHARE * measuredNanos);
+    return isLasting || its.waitingMax >= WAITING_MIN ? [{ place, full: its }] : [];
   });
   const longest = Math.max(0, ...full.map((each) => lengthOf(each.full)));
   return full.find((each) => lengthOf(each.full) >= longest / 2);

@@ -64,6 +64,15 @@ describe("what a capacity search found", () => {
       { ...limit, lifted: [{ path: "a.b", from: 1, to: 2, perSecond: 2_500, held: false }] },
       "Not enough to carry 2.500 k/s: a.b=2.",
     ],
+    [
+      "a second station that is as busy",
+      {
+        ...limit,
+        full: { ...limit.full!, role: "engine" },
+        next: { ...limit.full!, station: "cache/nic-out" },
+      },
+      "and cache/nic-out is 99 % busy too.",
+    ],
     ["workers where no station is full", { ...limit, full: null }, "Function workers limit the load."],
   ])("names %s", (_, found, words) => {
     expect(limitSentences(found).join(" ")).toContain(words);

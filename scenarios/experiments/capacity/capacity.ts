@@ -58,6 +58,8 @@ export interface CapacityOptions {
   readonly workers?: Workers | undefined;
   readonly set: readonly string[];
   readonly seed?: number | undefined;
+  /** Only this variant, where the scenario has several. */
+  readonly variant?: string | undefined;
   /** Whether to run each variant at loads on both sides of what was found, for the curve of latency over throughput. */
   readonly curve?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -542,6 +544,10 @@ function searchResult({
   };
 }
 
-function overridesOf({ set, seed }: CapacityOptions, more: readonly string[]) {
-  return { set: [...set, ...more], ...(seed === undefined ? {} : { seed }) };
+function overridesOf({ set, seed, variant }: CapacityOptions, more: readonly string[]) {
+  return {
+    set: [...set, ...more],
+    ...(seed === undefined ? {} : { seed }),
+    ...(variant === undefined ? {} : { variant }),
+  };
 }

@@ -97,3 +97,12 @@ describe("a pool that is nearly full", () => {
     expect(await bottleneckOf(scenarioOf("call: Back.Do", "200/s", { back }))).toMatch(/Back, busy 8\d %/);
   });
 });
+
+test("the capacity of one variant is searched alone, and the command line has the last word in it", async () => {
+  const more = "variants: [{ name: a }, { name: b, set: { cluster.prefetch: 4 } }]";
+  const text = scenarioOf("publish: { to: q, size: 256B }", "150/s", { more });
+  const options = { slo: ["p99<500ms"], precision: 0.5, seeds: 1, jobs: 1, set: ["cluster.prefetch=2"] };
+  const { variants } = await findCapacity(text, file, "0", { ...options, variant: "b" });
+  expect(variants.map(({ variant }) => variant)).toEqual(["b"]);
+  expect(variants[0]!.perSecond!.mean).toBeLessThan(150);
+});

@@ -100,6 +100,7 @@ describe("what was full for a while", () => {
     ["in the warm-up", drowned(0, 200, 2_000)],
     ["for a moment", drowned(700, 710, 2_000)],
     ["with a short queue", drowned(700, 900, 3)],
+    ["where one call waited briefly for a worker", { ...drowned(0, 0, 0), places: workers(700, 780, 1) }],
   ])("does not count %s", (_, more) => {
     expect(limitSentence(seen(more))).toMatch(/^Nothing is near its limit/);
   });
