@@ -63,6 +63,12 @@ export interface OperationStats {
   /** When each operation completed with success and how long it took, parallel; empty unless asked for. */
   readonly completedAtNanos: Nanos[];
   readonly latenciesNanos: Nanos[];
+  /** Those that failed or ended with an unknown outcome; empty unless completions are asked for. */
+  readonly failures: {
+    readonly outcome: "failed" | "unknown";
+    readonly startNanos: Nanos;
+    readonly endNanos: Nanos;
+  }[];
 }
 
 /** What the recorder has of them: histograms that take more. */
@@ -125,6 +131,8 @@ export class Recorder {
     }
     const stats = this.statsOf(name);
     if (outcome !== "ok") {
+      if (this.options.completions === true)
+        stats.failures.push({ outcome, startNanos, endNanos: timeNanos });
       if (timeNanos >= this.options.warmupNanos) {
         if (outcome === "failed") stats.failed++;
         else stats.unknown++;
@@ -203,6 +211,7 @@ export class Recorder {
         p99Nanos: new Array<null>(this.intervals).fill(null),
         completedAtNanos: [],
         latenciesNanos: [],
+        failures: [],
       };
       this.operations.set(name, stats);
     }
@@ -222,6 +231,7 @@ export class Recorder {
         p99Nanos: [...stats.p99Nanos],
         completedAtNanos: [...stats.completedAtNanos],
         latenciesNanos: [...stats.latenciesNanos],
+        failures: [...stats.failures],
       })),
       running: this.pending(),
       counters: [...this.counters],
@@ -252,6 +262,7 @@ export class Recorder {
         p99Nanos: [...stats.p99Nanos],
         completedAtNanos: [...stats.completedAtNanos],
         latenciesNanos: [...stats.latenciesNanos],
+        failures: [...stats.failures],
       });
     }
     removeAll(this.running);
