@@ -1,6 +1,7 @@
 /** Judging what a scenario expects of its operations. */
 
 import type { Expectation, FaultMetric } from "../format/scenario.ts";
+import { episodesOf, hasNotRecovered } from "./fault-episodes.ts";
 import type { ExpectationResult, FaultsResult, OperationResult } from "./result.ts";
 
 /**
@@ -25,7 +26,7 @@ export function evaluateExpectations(
 /**
  * Compares the mean over replications with what was expected. An operation that was never carried out has a count and a
  * throughput of 0 and no latency, so an expectation of its latency does not hold. Of outages and recoveries the longest of
- * all replications counts; an operation that did not recover has none.
+ * all replications counts; an operation that did not recover has none, and none has recovered while a fault still makes it fail.
  */
 export function evaluateExpectation(
   { expression, operation, metric, comparison, value }: Expectation,
@@ -52,12 +53,13 @@ function measureFaults(
     const outages = faults.outages.filter(isMeant).map(({ maxNanos }) => maxNanos);
     return outages.length === 0 ? null : Math.max(...outages);
   }
-  const recoveries = faults.periods.flatMap(({ operations }) =>
-    operations.filter(isMeant).map(({ recovery }) => recovery),
-  );
-  if (recoveries.some(({ kind }) => kind === "notRecovered")) return null;
-  const nanos = recoveries.flatMap((each) => (each.kind === "recovered" ? [each.nanos] : []));
-  return nanos.length === 0 ? null : Math.max(...nanos);
+  const impacts = episodesOf(faults.periods)
+    .flatMap(({ operations }) => operations)
+    .filter((each) => isMeant(each) && each.loadChanged !== true);
+  if (impacts.some(hasNotRecovered)) return null;
+  const nanos = impacts.flatMap(({ recovery }) => (recovery.kind === "recovered" ? [recovery.nanos] : []));
+  if (nanos.length === 0) return null;
+  return Math.max(...nanos, ...impacts.map(({ unserved }) => unserved?.nanos ?? 0));
 }
 
 function measure(

@@ -38,6 +38,24 @@ export interface Impact {
   readonly outageNanos?: Nanos;
   /** null: latencies stayed as they were, or there were too few before to tell. */
   readonly slow?: Slowness | null;
+  /** Absent where no more failed or stayed without an answer than is usual, and in results of earlier versions. */
+  readonly unserved?: Unserved;
+  /** The load was another before the fault than with it, so what differs from `before` need not be the fault's doing. */
+  readonly loadChanged?: true;
+}
+
+/** Operations that a fault left without success, whatever throughput and latencies did. */
+export interface Unserved {
+  readonly failed: number;
+  readonly unknown: number;
+  /** Still without an answer when the run ended, and long overdue. */
+  readonly unanswered: number;
+  /** How many of all these the same time would have had without the fault. */
+  readonly usual: number;
+  /** From the beginning of the fault to that of the last of them; 0 if all were under way when it struck. */
+  readonly nanos: Nanos;
+  /** They had not ceased when the next fault began, the load changed or the run ended. */
+  readonly goesOn: boolean;
 }
 
 /** What a fault did to latencies, whatever throughput did. */
@@ -62,7 +80,7 @@ export type Recovery =
   | { readonly kind: "untold" };
 
 /** The level before a fault is that of so much time at most. */
-const BEFORE_NANOS: Nanos = SECOND;
+export const BEFORE_NANOS: Nanos = SECOND;
 /** An operation has recovered when this share of the level before is reached for good. */
 const RECOVERED_SHARE = 0.9;
 /** Throughput is judged over this much time, or more where that has fewer completions than a rate can be told from. */
@@ -76,7 +94,7 @@ const BURST_MOST = 1.5;
 const SLOW_P99S = 1.5;
 const USUAL_COMPLETIONS_MIN = 100;
 /** Completions are looked at by so many; that many slow ones among them are none of chance. */
-const GROUP = 20;
+export const GROUP = 20;
 const SLOW_IN_GROUP_MIN = 3;
 /** After so much as usual, and so long, what is slow later is of another cause. */
 const USUAL_GROUPS = 25;
@@ -100,24 +118,32 @@ interface Gap {
 export interface FaultSpan {
   readonly fromNanos: Nanos;
   readonly untilNanos: Nanos | undefined;
+  /** Of faults that are taken together: the last moment at which one of them began or ended. */
+  readonly lastNanos?: Nanos;
+}
+
+export interface Interval {
+  readonly fromNanos: Nanos;
+  readonly untilNanos: Nanos;
 }
 
 /**
- * @param calmNanos From when on latencies were as usual again after an earlier fault.
+ * @param calm The times before it that no earlier fault disturbed, ascending; none: the time before it is taken as it was.
  * @param horizonNanos Until when the fault is looked at: the beginning of the next one or the end of the load.
  * @internal
  */
 export function impactOf(
   completions: Completions,
-  { fromNanos, untilNanos }: FaultSpan,
+  span: FaultSpan,
   warmupNanos: Nanos,
   horizonNanos: Nanos,
-  calmNanos: Nanos = warmupNanos,
+  calm: readonly Interval[] = [],
 ): Impact {
+  const { fromNanos, untilNanos } = span;
   const beforeNanos = Math.max(warmupNanos, fromNanos - BEFORE_NANOS);
   const before = beforeNanos < fromNanos ? stretchOf(completions, beforeNanos, fromNanos) : null;
   const outage = outageOf(completions, before, fromNanos, horizonNanos);
-  const recovery = recoveryOf(completions, before, { fromNanos, untilNanos }, horizonNanos, outage);
+  const recovery = recoveryOf(completions, before, span, horizonNanos, outage);
   const isFelt = recovery.kind === "recovered" && recovery.nanos > 0;
   const recoveredNanos = isFelt ? fromNanos + recovery.nanos : undefined;
   const endNanos =
@@ -131,8 +157,8 @@ export function impactOf(
     outageNanos: outage?.lengthNanos ?? 0,
     slow: slownessOf(
       completions,
-      usualOf(completions, before, calmNanos),
-      { fromNanos, untilNanos },
+      usualP99Of(completions, calm) ?? usualP99Of(completions, before === null ? [] : [before]),
+      span,
       horizonNanos,
     ),
   };
@@ -177,22 +203,29 @@ function normalShare(completions: Completions, before: Stretch, inWindow: number
   return Math.min(RECOVERED_SHARE, ofWindow / ofLevel);
 }
 
-/** The stretch before a fault from when on an earlier one was over, where that is long enough to tell what is usual. */
-function usualOf(completions: Completions, before: Stretch | null, calmNanos: Nanos): Stretch | null {
-  if (before === null || calmNanos <= before.fromNanos || calmNanos >= before.untilNanos) return before;
-  const calm = stretchOf(completions, calmNanos, before.untilNanos);
-  return calm.completed < USUAL_COMPLETIONS_MIN ? before : calm;
+/** The p99 of the last second that the intervals make up together; null where that has too few completions. */
+function usualP99Of({ atNanos, latenciesNanos }: Completions, intervals: readonly Interval[]): Nanos | null {
+  const parts: Nanos[][] = [];
+  let leftNanos = BEFORE_NANOS;
+  for (const { fromNanos, untilNanos } of intervals.toReversed()) {
+    const lengthNanos = Math.min(leftNanos, untilNanos - fromNanos);
+    const begin = firstAtOrAfter(atNanos, untilNanos - lengthNanos);
+    parts.push(latenciesNanos.slice(begin, firstAtOrAfter(atNanos, untilNanos)));
+    leftNanos -= lengthNanos;
+  }
+  const latencies = Float64Array.from(parts.flat()).sort();
+  return latencies.length < USUAL_COMPLETIONS_MIN ? null : percentile(latencies, 0.99);
 }
 
 /** How long a fault was felt in latencies: a node that is slow but not dead need not cost any throughput. */
 function slownessOf(
   { atNanos, latenciesNanos }: Completions,
-  before: Stretch | null,
-  { fromNanos, untilNanos = fromNanos }: FaultSpan,
+  usualP99Nanos: Nanos | null,
+  { fromNanos, lastNanos = fromNanos, untilNanos = lastNanos }: FaultSpan,
   horizonNanos: Nanos,
 ): Slowness | null {
-  if (before === null || before.completed < USUAL_COMPLETIONS_MIN) return null;
-  const limitNanos = SLOW_P99S * before.p99Nanos!;
+  if (usualP99Nanos === null) return null;
+  const limitNanos = SLOW_P99S * usualP99Nanos;
   const begin = firstAtOrAfter(atNanos, fromNanos);
   const end = firstAtOrAfter(atNanos, horizonNanos);
   let last: number | undefined;
@@ -220,7 +253,7 @@ function slownessOf(
     p50Nanos: percentile(latencies, 0.5)!,
     p99Nanos: percentile(latencies, 0.99)!,
     maxNanos: latencies.at(-1)!,
-    usualP99Nanos: before.p99Nanos!,
+    usualP99Nanos,
   };
 }
 
@@ -232,7 +265,7 @@ function slownessOf(
 function recoveryOf(
   completions: Completions,
   before: Stretch | null,
-  { fromNanos, untilNanos }: FaultSpan,
+  { fromNanos, lastNanos, untilNanos = lastNanos }: FaultSpan,
   horizonNanos: Nanos,
   outage: Gap | undefined,
 ): Recovery {

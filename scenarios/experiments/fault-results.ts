@@ -4,12 +4,15 @@ import type { Reconfiguration } from "../../models/boki/operator.ts";
 import type { ViewChange } from "../../models/boki/view-changes.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { Recorder } from "../../sim/recorder.ts";
+import { groupBy } from "../../sim/structures/group-by.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { formatQuantity, TIME } from "../format/quantity.ts";
 import { type AnyScenario, ordersOf } from "../format/scenario.ts";
-import { activeWithin, nextChange } from "./demand.ts";
+import { activeWithin } from "./demand.ts";
 import { demandSeen } from "./demand-seen.ts";
-import { type Completions, firstAtOrAfter, impactOf, longestOutage, percentile } from "./fault-impact.ts";
+import { attribute, type Period } from "./fault-attribution.ts";
+import { type Completions, firstAtOrAfter, longestOutage, percentile } from "./fault-impact.ts";
+import { missesOf } from "./fault-unserved.ts";
 import type { CloseUpResult, FaultPeriodResult, ViewChangeResult } from "./result.ts";
 
 export interface ReplicationFaults {
@@ -19,8 +22,6 @@ export interface ReplicationFaults {
   readonly closeUps: readonly CloseUpResult[];
 }
 
-/** Faults that come by the thousand are alike; what the first ones did says it. */
-const IMPACTS_MAX = 100;
 const CLOSE_UPS_MAX = 3;
 const CLOSE_UP_POINTS = 120;
 /** Fewer completions in an interval show chance, not the fault. */
@@ -47,23 +48,26 @@ export function faultsOf(scenario: AnyScenario, replication: number, seen: Fault
     ...seen.periods.map((period) => spanOf(scenario, period, seen.startNanos)),
     ...ordersOf(scenario).map(orderOf),
   ].sort((a, b) => a.fromNanos - b.fromNanos);
-  // By operation, from when on an earlier fault is not felt any more.
-  const calm = new Map<string, Nanos>();
-  const results = periods.map((period, i): FaultPeriodResult => {
-    const next = periods.find(({ fromNanos }) => fromNanos > period.fromNanos)?.fromNanos ?? endNanos;
-    const { fromNanos } = period;
-    const span = { fromNanos, untilNanos: period.untilNanos ?? undefined };
-    const operations = completions.flatMap((each) => {
-      const demand = demandFor(each.operation);
-      // Nobody asked for it when the fault struck.
-      if (activeWithin(demand, fromNanos, fromNanos + 1).length === 0) return [];
-      const horizonNanos = Math.min(next, nextChange(demand, fromNanos));
-      const impact = impactOf(each, span, warmupNanos, horizonNanos, calm.get(each.operation));
-      if (impact.slow) calm.set(each.operation, fromNanos + impact.slow.nanos);
-      return [impact];
-    });
-    return { replication, ...period, operations: i < IMPACTS_MAX ? operations : [] };
-  });
+  const pending = groupBy(seen.recorder.pending(), ({ name }) => name);
+  const observed = seen.recorder.results().map(({ name, failures }, i) => ({
+    completions: completions[i]!,
+    demand: demandFor(name),
+    misses: missesOf(
+      completions[i]!,
+      [
+        ...failures.map((each) => ({ ...each, endNanos: each.endNanos - seen.startNanos })),
+        ...(pending.get(name) ?? []).map(({ startNanos }) => ({
+          outcome: "unanswered" as const,
+          startNanos,
+        })),
+      ].map((each) => ({ ...each, startNanos: each.startNanos - seen.startNanos })),
+      { fromNanos: warmupNanos, untilNanos: periods[0]?.fromNanos ?? endNanos },
+      endNanos,
+    ),
+  }));
+  const results = attribute(periods, observed, { fromNanos: warmupNanos, untilNanos: endNanos }).map(
+    (period): FaultPeriodResult => ({ replication, ...period }),
+  );
   const viewChanges = viewChangesOf(replication, results, seen);
   return {
     periods: results,
@@ -123,8 +127,6 @@ function completionsOf({ recorder, startNanos }: FaultsSeen): Completions[] {
     };
   });
 }
-
-type Period = Omit<FaultPeriodResult, "replication" | "operations">;
 
 function spanOf(
   { faults }: AnyScenario,

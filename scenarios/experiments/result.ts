@@ -135,6 +135,10 @@ export interface FaultPeriodResult {
   readonly untilNanos: number | null;
   /** What it did to each operation; empty for faults beyond the first hundred of a replication. */
   readonly operations: readonly Impact[];
+  /** Where it overlaps other faults: when the first of them began. Its `operations` then show their doing as well as its own. */
+  readonly togetherFromNanos?: number;
+  /** Only of the first of faults that overlap: what they did together, from its beginning on. */
+  readonly together?: readonly Impact[];
 }
 
 /** The end of a view in one replication, and what followed; null for what never came. */

@@ -256,8 +256,10 @@ describe("slowness", () => {
     const latenciesNanos = completions.latenciesNanos.map((latency, i) =>
       isIn(atNanos[i]!, 1.2 * SECOND, 1.6 * SECOND) ? 900 * MILLISECOND : latency,
     );
-    const slowAfter = (calmNanos?: number) =>
-      impactOf({ ...completions, atNanos, latenciesNanos }, fault, SECOND, 4 * SECOND, calmNanos).slow;
+    const slowAfter = (calmNanos = SECOND) =>
+      impactOf({ ...completions, atNanos, latenciesNanos }, fault, SECOND, 4 * SECOND, [
+        { fromNanos: calmNanos, untilNanos: 2 * SECOND },
+      ]).slow;
     expect(slowAfter()).toBeNull();
     expect(slowAfter(1.6 * SECOND)).toMatchObject({ usualP99Nanos: MILLISECOND });
     // Too short a time to know what is usual.
