@@ -1,8 +1,10 @@
 /** What faults did, as rows that the terminal and the page both show. */
 
+import { type Episode, episodesOf } from "../scenarios/experiments/fault-episodes.ts";
 import type { Impact } from "../scenarios/experiments/fault-impact.ts";
 import type { FaultPeriodResult, FaultsResult, ViewChangeResult } from "../scenarios/experiments/result.ts";
 import { estimate } from "../sim/statistics.ts";
+import { groupBy } from "../sim/structures/group-by.ts";
 import { estimateNanos, formatDuration, formatNanos, formatPerSecond, onOneLine } from "./format.ts";
 
 export interface Rows {
@@ -22,13 +24,27 @@ const number = (title: string) => ({ title, numeric: true });
 export function faultGroups(
   periods: readonly FaultPeriodResult[],
 ): readonly { readonly fault: string; readonly periods: readonly FaultPeriodResult[] }[] {
-  const groups = new Map<string, FaultPeriodResult[]>();
-  for (const period of [...periods].sort((a, b) => a.fromNanos - b.fromNanos)) {
-    const group = groups.get(period.fault);
-    if (group === undefined) groups.set(period.fault, [period]);
-    else group.push(period);
-  }
+  const groups = groupBy(
+    periods.toSorted((a, b) => a.fromNanos - b.fromNanos),
+    ({ fault }) => fault,
+  );
   return [...groups].map(([fault, each]) => ({ fault, periods: each }));
+}
+
+/** What can be told apart: the occurrences of one fault by itself, or of the same faults together. */
+export interface EpisodeGroup {
+  /** The labels of its faults, as one. */
+  readonly fault: string;
+  readonly episodes: readonly Episode[];
+}
+
+export function episodeGroups(periods: readonly FaultPeriodResult[]): EpisodeGroup[] {
+  // One order for all episodes, whichever of their faults came first.
+  const labels = faultGroups(periods).map(({ fault }) => fault);
+  const groups = groupBy(episodesOf(periods), (episode) =>
+    labels.filter((label) => episode.periods.some(({ fault }) => fault === label)).join(" + "),
+  );
+  return [...groups].map(([fault, episodes]) => ({ fault, episodes }));
 }
 
 /** When each fault struck whom, and when the throughput was back; latencies may take longer. */
@@ -72,7 +88,9 @@ function lengthOf(group: readonly FaultPeriodResult[]): string {
 
 /** The longest of all, with its operation. */
 function recoveryOf(group: readonly FaultPeriodResult[]): string {
-  const all = group.flatMap(({ operations }) => operations);
+  const alone = group.filter(({ togetherFromNanos }) => togetherFromNanos === undefined);
+  if (alone.length === 0) return "overlaps";
+  const all = alone.flatMap(({ operations }) => operations).filter(({ loadChanged }) => !loadChanged);
   const never = all.find(({ recovery }) => recovery.kind === "notRecovered");
   if (never !== undefined) return `not by the end (${never.operation})`;
   let longest: { readonly operation: string; readonly nanos: number } | undefined;
@@ -82,13 +100,14 @@ function recoveryOf(group: readonly FaultPeriodResult[]): string {
       longest = { operation, nanos: recovery.nanos };
   }
   if (longest === undefined) return NONE;
-  return longest.nanos === 0 ? "not felt" : `${formatNanos(longest.nanos)} (${longest.operation})`;
+  if (longest.nanos > 0) return `${formatNanos(longest.nanos)} (${longest.operation})`;
+  return all.some(({ unserved }) => unserved !== undefined) ? NONE : "not felt";
 }
 
 /** Throughput and tail latency before, during and after each fault; means over its occurrences. */
 export function impactRows({ periods }: FaultsResult): Rows {
-  const rows = faultGroups(periods).flatMap(({ fault, periods: group }) => {
-    const impacts = group.flatMap(({ operations }) => operations);
+  const rows = episodeGroups(periods).flatMap(({ fault, episodes }) => {
+    const impacts = episodes.flatMap(({ operations }) => operations);
     const operations = [...new Set(impacts.map(({ operation }) => operation))];
     return operations.map((operation, index) => {
       const own = impacts.filter((each) => each.operation === operation);

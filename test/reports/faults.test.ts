@@ -58,7 +58,7 @@ describe("the terminal", () => {
     const said = lines.join(" ").replaceAll(/ +/g, " ");
     for (const sentence of [
       "crash primary (from 3 s on): append was back to normal after 2.030 s.",
-      "loss 1% storages (at 6 s, for 500 ms): no operation felt it.",
+      "loss 1% storages (at 6 s, for 500 ms): append did not feel it; for readNext the time after it is too short to tell.",
       "1 more fault is in the table.",
     ]) {
       expect(said).toContain(sentence);
