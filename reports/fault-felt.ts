@@ -1,8 +1,9 @@
 /** Who felt a fault and how much, over all its occurrences: the figures behind the sentences and rows of fault-costs.ts. */
 
 import { type Episode, hasNotRecovered } from "../scenarios/experiments/fault-episodes.ts";
-import type { Impact, Unserved } from "../scenarios/experiments/fault-impact.ts";
+import { GROUP, type Impact, type Unserved } from "../scenarios/experiments/fault-impact.ts";
 import { groupBy } from "../sim/structures/group-by.ts";
+import { SECOND } from "../sim/units.ts";
 
 /** What a fault did to an operation that felt it: the worst of all its occurrences. */
 export interface Cost {
@@ -44,9 +45,19 @@ function isEndSeen({ recovery, slow, unserved, during, after }: Impact): boolean
   return after !== null || 2 * slow.nanos < during.untilNanos - during.fromNanos;
 }
 
+/** Whether latencies were still up when the next fault came or the run ended. */
+function staysSlow({ slow, during, after }: Impact): boolean {
+  const { untilNanos, throughputPerSecond } = after ?? during;
+  return !!slow && ((untilNanos - during.fromNanos - slow.nanos) / SECOND) * throughputPerSecond < GROUP;
+}
+
+/** So many completions after a fault were time enough for latencies to come down. */
+const AFTER_COMPLETIONS_MIN = 5 * GROUP;
+
 function recoveredNanosOf(impacts: readonly Impact[]): Cost["recoveredNanos"] {
-  if (impacts.some(hasNotRecovered)) return "never";
-  const seen = impacts.filter(isEndSeen).map(feltNanos);
+  const hadTime = ({ after }: Impact): boolean => after === null || after.completed >= AFTER_COMPLETIONS_MIN;
+  if (impacts.some((each) => hasNotRecovered(each) || (staysSlow(each) && hadTime(each)))) return "never";
+  const seen = impacts.filter((each) => isEndSeen(each) && !staysSlow(each)).map(feltNanos);
   const longestNanos = Math.max(...impacts.map(feltNanos));
   return seen.includes(longestNanos) ? longestNanos : "untold";
 }

@@ -2,7 +2,7 @@
 
 import type { Impact, Stretch } from "../../scenarios/experiments/fault-impact.ts";
 import type { VariantResult } from "../../scenarios/experiments/result.ts";
-import { faultGroups } from "../faults.ts";
+import { episodeGroups } from "../faults.ts";
 import { formatNanos, formatPerSecond } from "../format.ts";
 import { type Chart, HOVER_LAYER, type Row } from "./chart.ts";
 import { compact } from "./parts.ts";
@@ -29,8 +29,8 @@ const TICKS = [0.01, 0.1, 0.5, 1, 2, 10, 100, 1_000, 10_000, 100_000];
 
 /** A chart for each of the first faults of the scenario, all its occurrences together. */
 export function beforeAfter(variant: VariantResult): readonly Chart[] {
-  const charts = faultGroups(variant.faults?.periods ?? []).flatMap(({ fault, periods }) => {
-    const rows = rowsOf(periods.flatMap(({ operations }) => operations));
+  const charts = episodeGroups(variant.faults?.periods ?? []).flatMap(({ fault, episodes }) => {
+    const rows = rowsOf(episodes.flatMap(({ operations }) => operations));
     return rows.length === 0 ? [] : [{ fault, rows }];
   });
   return charts.slice(0, CHARTS_MAX).map(({ fault, rows }, i) => chartOf(i + 1, fault, rows));

@@ -53,9 +53,10 @@ function measureFaults(
     const outages = faults.outages.filter(isMeant).map(({ maxNanos }) => maxNanos);
     return outages.length === 0 ? null : Math.max(...outages);
   }
-  const impacts = episodesOf(faults.periods)
-    .flatMap(({ operations }) => operations)
-    .filter((each) => isMeant(each) && each.loadChanged !== true);
+  const meant = episodesOf(faults.periods).flatMap(({ operations }) => operations.filter(isMeant));
+  const comparable = meant.filter(({ loadChanged }) => loadChanged !== true);
+  // Who changes the load with the only fault and expects a recovery means the level before.
+  const impacts = comparable.length > 0 ? comparable : meant;
   if (impacts.some(hasNotRecovered)) return null;
   const nanos = impacts.flatMap(({ recovery }) => (recovery.kind === "recovered" ? [recovery.nanos] : []));
   if (nanos.length === 0) return null;

@@ -4,6 +4,7 @@ import { describeError } from "../../cases/describe-error.ts";
 import { type AnyScenario, type Expectation, FAULT_METRICS, type Metric } from "../../format/scenario.ts";
 import { faultsResult, operationResults } from "../aggregate.ts";
 import { evaluateExpectation } from "../expectations.ts";
+import { episodesOf, hasNotRecovered } from "../fault-episodes.ts";
 import { type ReplicationResult, runReplication } from "../replication.ts";
 import type { ExpectationResult, FaultsResult } from "../result.ts";
 
@@ -84,6 +85,4 @@ const isUntold = (
 ): boolean =>
   (FAULT_METRICS as readonly Metric[]).includes(metric) &&
   measured === null &&
-  faults?.periods.some(({ operations }) =>
-    operations.some(({ recovery }) => recovery.kind === "notRecovered"),
-  ) !== true;
+  !episodesOf(faults?.periods ?? []).some(({ operations }) => operations.some(hasNotRecovered));

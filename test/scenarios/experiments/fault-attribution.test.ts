@@ -171,7 +171,7 @@ test("a fault's cost is not known where the load changed with it or in the secon
   for (const atMillis of [2_500, 3_000])
     expect(stepping(atMillis, 100)).toMatchObject({
       said: ["a (at 3 s, for 1 s): the load changed with it or just before, so its cost is not known."],
-      recoveryNanos: null,
+      recoveryNanos: 0,
     });
   expect(stepping(1_900, 100).rows).toEqual([["a", "nobody"]]);
   expect(stepping(3_000, 250).rows).toEqual([["a", "request"]]);
@@ -184,4 +184,11 @@ test("the usual p99 of a fault that comes often is that of the times in between"
     pausing(...pauses),
   );
   expect(said[0]).toContain("instead of 3.000 ms");
+});
+
+test("latencies that stay up to the end are not back to normal, whatever throughput does", () => {
+  const slowUntil = (untilMillis: number): string =>
+    judged([fault("a", 3_000)], (millis) => (millis >= 3_000 && millis < untilMillis ? 9 : 3)).said[0]!;
+  expect(slowUntil(END_MILLIS)).toContain("had not recovered");
+  expect(slowUntil(4_000)).toContain("back to normal after 1.005 s");
 });
