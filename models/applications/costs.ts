@@ -49,8 +49,10 @@ export const COMMANDS = {
 
 /** CPU times in nanoseconds. */
 export const COSTS = {
-  /** What a call costs in its function's framework, C++: virtual call, tracing span, copies of arguments. */
+  /** What a call costs in its function's framework, C++: virtual call, tracing span, copies of arguments; */
   handler: 2_000,
+  /** and in C++ alone, where it goes through Thrift's generated code and several shared libraries, none of which ran lately. */
+  handlerCpp: 9_000,
   /** A character of a scan with std::regex, which tries its automaton anew at each one; */
   regexScanCpp: 18,
   /** with Go's regexp, which runs in linear time; */
@@ -61,13 +63,13 @@ export const COSTS = {
   regexScanPython: 25,
   /** Compile a pattern with std::regex: its automaton, and a table of 256 characters for each class of them. */
   regexCompile: 12_000,
-  /** A byte of JSON in C++ (a tree of maps), in Go (reflection), in Node.js and in Python (both written in C or C++). */
-  jsonCpp: 8,
+  /** A byte of JSON in C++ (a tree of maps, by code that has not run lately), in Go (reflection), in Node.js and in Python (both written in C or C++). */
+  jsonCpp: 33,
   jsonGo: 12,
   jsonNode: 8,
   jsonPython: 15,
   /** A byte of JSON that becomes a field of a message, C++: parsed, found by its name, converted. */
-  jsonMessage: 60,
+  jsonMessage: 74,
   /** A byte of JSON that is written field by field, C++. */
   jsonWrite: 1,
   /** A byte of a binary encoding, C++. */
@@ -118,11 +120,11 @@ export const COSTS = {
   /** A load generator in Go, each way: write or parse HTTP, and hand it over between the goroutines of a connection and a client. */
   clientHttp: 15_000,
   /** Web server, a client's request: parse, route, start a coroutine, decode the configuration and the arguments. */
-  webRequest: 50_000,
+  webRequest: 110_000,
   /** Ask a runtime: a connection from the pool, encode the arguments, write headers and body. */
-  webCall: 12_000,
+  webCall: 20_000,
   /** Take in its answer: headers, four bytes at a time, and body; wake the coroutine. */
-  webResult: 18_000,
+  webResult: 30_000,
   /** Answer the client. */
   webReply: 5_000,
   /** Consumer: take a message out of its frames and decode it; acknowledge it. */
@@ -135,14 +137,14 @@ export const COSTS = {
   memcachedRequest: 2_500,
   memcachedCommand: 1_000,
   /** MongoDB: message, plan, lock, execute; then per document, or item of the document that is changed. */
-  mongodbFind: 50_000,
-  mongodbFindItem: 500,
+  mongodbFind: 75_000,
+  mongodbFindItem: 30,
   mongodbInsert: 60_000,
   mongodbInsertItem: 6_000,
-  mongodbFindAndModify: 65_000,
-  mongodbFindAndModifyItem: 500,
+  mongodbFindAndModify: 100_000,
+  mongodbFindAndModifyItem: 300,
   /** A command of a transaction takes more: its session, locks and snapshot are taken up and put away again around each. */
-  mongodbTransaction: 95_000,
+  mongodbTransaction: 75_000,
   /** The end of a transaction; and at a secondary each change, read from the primary's log and carried out. */
   mongodbCommit: 40_000,
   mongodbCopy: 30_000,
@@ -216,7 +218,7 @@ export function applicationNanos(costs: Costs, runner: Runner): (kind: string, a
       case "compute":
         return 1_000 * factor * amount;
       case "handler":
-        return costs.handler * factor * amount;
+        return (costs.handler * factor + (runner === "cpp" ? costs.handlerCpp : 0)) * amount;
       case "regexScan":
         return byRunner.regex * amount;
       case "regexCompile":

@@ -25,8 +25,8 @@ export const COSTS = {
    * its virtual addresses already, as stores are asked over it too.
    */
   overlay: 0,
-  /** Thrift in C++: each frame is read in two steps; the binary protocol; the pool of connections under its lock. */
-  rpcCpp: 1_300,
+  /** Thrift in C++: each frame is read in two steps; the binary protocol; the pool of connections under its lock. None of that code has run lately. */
+  rpcCpp: 10_000,
   /** gRPC in Go: frames of HTTP/2, header tables, flow control, three goroutines, without the threads that are woken for them. */
   rpcGo: 7_500,
   /** gRPC in Node.js, which is JavaScript down to the frames of HTTP/2; */

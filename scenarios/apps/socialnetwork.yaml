@@ -224,9 +224,10 @@ requests:
           - [{ call: User.UploadCreator }]
           - [{ call: { to: Text.Upload, input: [2.2, text] } }]
           - [{ call: UniqueId.Upload }]
-  # The script takes a post out of its message field by field, and each of some hundred fields copies the rest of the message: 40 to 60 us of Lua.
-  read_user_timeline: { web: [{ call: UserTimeline.Read }, { work: { compute: 15 } }] }
-  read_home_timeline: { web: [{ call: HomeTimeline.Read }, { work: { compute: 15 } }] }
+  # The script takes a post out of its message field by field, and each of some hundred fields copies the rest of the message: 40 to 60 us of Lua
+  # in a loop, and two thirds more beside other programs, as was measured of decoding JSON.
+  read_user_timeline: { web: [{ call: UserTimeline.Read }, { work: { compute: 30 } }] }
+  read_home_timeline: { web: [{ call: HomeTimeline.Read }, { work: { compute: 30 } }] }
   follow: { web: [{ call: SocialGraph.Follow }] }
 mixes:
   write: { compose_post: 100% }

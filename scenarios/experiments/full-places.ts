@@ -33,6 +33,10 @@ export function worstPlace(limits: Limits): FullPlace | undefined {
     const its = worstStretch(intervalNanos, limits.warmupNanos, place.waiting, isFull);
     if (its === undefined) return [];
     const measuredNanos = intervalNanos * place.waiting.length - limits.warmupNanos;
+    // No client waits for a consumer, and it has worked off what the warm-up left.
+    const isLeftOver =
+      its.fromNanos < limits.warmupNanos + intervalNanos && !isFull(place.waiting.length - 1);
+    if (place.kind === "consumers" && isLeftOver) return [];
     const isLasting = lengthOf(its) >= Math.min(LASTING_NANOS, LASTING_SHARE * measuredNanos);
     return isLasting || its.waitingMax >= WAITING_MIN ? [{ place, full: its }] : [];
   });

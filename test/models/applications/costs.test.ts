@@ -101,8 +101,8 @@ describe("a store", () => {
     expect(total("redis", "get")).toBeCloseTo(19.6, 0);
     expect(total("redis", "pipeline", 7)).toBeCloseTo(28.6, 0);
     expect(total("memcached", "get")).toBeCloseTo(18.6, 0);
-    expect(total("mongodb", "find")).toBeCloseTo(65.4, 0);
-    expect(total("mongodb", "findAndModify", 200) - total("mongodb", "findAndModify", 0)).toBeCloseTo(100, 0);
+    expect(total("mongodb", "find")).toBeCloseTo(90.2, 0);
+    expect(total("mongodb", "findAndModify", 200) - total("mongodb", "findAndModify", 0)).toBeCloseTo(60, 0);
   });
 
   test("of every kind has a cost for each of its commands", () => {

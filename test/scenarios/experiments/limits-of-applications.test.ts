@@ -45,6 +45,11 @@ describe("work that no client waits for", () => {
     );
   });
 
+  test("is no limit while it works off what the warm-up left", async () => {
+    const burst = "[{ from: 0s, rate: 600/s }, { from: 200ms, rate: 20/s }]";
+    expect(await bottleneckOf(scenarioOf(PUBLISH, burst))).toMatch(/^Nothing/);
+  });
+
   test("names the prefetch where that leaves threads idle", async () => {
     expect(await bottleneckOf(scenarioOf(PUBLISH, "200/s", { more: "cluster: { prefetch: 2 }" }))).toMatch(
       /^Threads of consumer C \(as many as cluster\.prefetch\) limit the load: all 2 are busy/,
