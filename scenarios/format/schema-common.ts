@@ -150,7 +150,7 @@ export const commonFields = {
     )
     .meta({
       description:
-        "Operations in `measured` that were timed from one machine's clock to another's, such as `delivery: 1.5ms`. They are compared with what such clocks would show of the run; its own latencies stay true.",
+        "Operations in `measured` that were timed from one machine's clock to another's, with the standard deviation of such a clock, such as `delivery: 1.5ms`. They are compared with what such clocks would show of the run; its own latencies stay true.",
     })
     .prefault({}),
 };

@@ -74,8 +74,7 @@ export function loadPoints(scenario: AnyScenario): LoadPoints {
         load: {
           offeredPerSecond: perSecond,
           ...(hasVariants && { variant: variant.name }),
-          // A sweep keeps no distributions, and so cannot tell what clocks would show.
-          measured: isOwn ? variant.scenario.measurements.filter((each) => !each.clockErrorNanos) : [],
+          measured: isOwn ? variant.scenario.measurements : [],
         },
         settings: isOwn ? [] : fields.map((field) => field.setting((field.perSecond * perSecond) / own)),
       };
