@@ -20,6 +20,7 @@ export type {
 } from "./sim/faults/fault.ts";
 export { type FaultLog, type FaultOptions, installFaults, numbered } from "./sim/faults/injector.ts";
 export type { Mode } from "./sim/interpreter.ts";
+export type { Keeper } from "./sim/keepers.ts";
 export type { CrashOptions } from "./sim/lives.ts";
 export {
   type Address,
@@ -54,7 +55,7 @@ export {
   type Recorder,
 } from "./sim/recorder.ts";
 export { compile as samplerOf, meanOf, type Sampler } from "./sim/sampling.ts";
-export type { Control, Keeper, StepFollower } from "./sim/simulation.ts";
+export type { Control, StepFollower } from "./sim/simulation.ts";
 export { Simulation } from "./sim/simulation.ts";
 export type { SimulationOptions } from "./sim/simulation-options.ts";
 export { restoreSimulation, type Snapshot, saveSimulation } from "./sim/snapshot.ts";

@@ -26,6 +26,7 @@ import {
 } from "./events.ts";
 import { Executor, JOB_HAND_OFF, JOB_MESSAGE, jobOf } from "./executor.ts";
 import type { Mode } from "./interpreter.ts";
+import { type Keeper, Keepers } from "./keepers.ts";
 import { type CrashOptions, Lives } from "./lives.ts";
 import { LookAhead, PROCESSES_MIN } from "./look-ahead.ts";
 import type { Address, Tagged, TimerName } from "./machine.ts";
@@ -61,12 +62,6 @@ export { stationMeans } from "./station-report.ts";
  * that is to restore a snapshot in which one is pending.
  */
 export type Control = (simulation: Simulation, argument: unknown) => void;
-
-/** Something beside the simulation whose state belongs into its snapshots, as plain data. */
-export interface Keeper {
-  save(): object;
-  restore(saved: object): void;
-}
 
 /** Controls of processes that end by themselves. */
 const CRASH_ITSELF = "crash itself";
@@ -136,7 +131,7 @@ export class Simulation {
   private readonly eventsMax: number;
   private readonly names = new Names();
   private readonly hostNames = new Set<string>();
-  private readonly keepers = new Map<string, Keeper>();
+  private readonly keepers = new Keepers();
   /** @internal */
   readonly stationReport: StationReport = new StationReport(this.processes);
   private readonly controls = new Map<string, Control>();
@@ -550,8 +545,7 @@ export class Simulation {
 
   /** Puts the state of something that belongs to this run into its snapshots. To be done before a restore as well. */
   keep(name: string, keeper: Keeper): void {
-    if (this.keepers.has(name)) throw new Error(`two things are kept as ${name}`);
-    this.keepers.set(name, keeper);
+    this.keepers.add(name, keeper);
   }
 
   // ---- Snapshots, see sim/snapshot.ts --------------------------------------------------------------------------------
@@ -571,7 +565,7 @@ export class Simulation {
       transport: this.transport.save(),
       series: this.stationReport.save(),
       ties: this.shuffler?.stream.save(),
-      kept: [...this.keepers].map(([name, keeper]) => [name, keeper.save()]),
+      kept: this.keepers.save(),
     };
   }
 
@@ -585,13 +579,7 @@ export class Simulation {
     this.transport.restore(transport!);
     this.stationReport.restore(series!);
     if (ties !== undefined) this.shuffler?.stream.restore(ties as RandomState);
-    const states = new Map(kept as [string, object][]);
-    if (!sameNames(states, this.keepers)) {
-      throw new Error(
-        `the snapshot keeps [${[...states.keys()]}], the simulation [${[...this.keepers.keys()]}]`,
-      );
-    }
-    for (const [name, state] of states) this.keepers.get(name)!.restore(state);
+    this.keepers.restore(kept!);
   }
 }
 
@@ -599,8 +587,4 @@ export class Simulation {
 function corruptOf({ corrupt, mode }: SimulationOptions): Corrupt {
   if (corrupt === undefined) return () => undefined;
   return mode === "checked" ? (message, below) => settled(corrupt(message, below)) : corrupt;
-}
-
-function sameNames(a: ReadonlyMap<string, unknown>, b: ReadonlyMap<string, unknown>): boolean {
-  return a.size === b.size && [...a.keys()].every((name) => b.has(name));
 }
