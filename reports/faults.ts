@@ -1,7 +1,7 @@
 /** What faults did, as rows that the terminal and the page both show. */
 
 import { type Episode, episodesOf } from "../scenarios/experiments/fault-episodes.ts";
-import type { Impact } from "../scenarios/experiments/fault-impact.ts";
+import type { Impact, Latencies } from "../scenarios/experiments/fault-impact.ts";
 import type { FaultPeriodResult, FaultsResult, ViewChangeResult } from "../scenarios/experiments/result.ts";
 import { estimate } from "../sim/statistics.ts";
 import { groupBy } from "../sim/structures/group-by.ts";
@@ -135,8 +135,12 @@ export function impactRows({ periods }: FaultsResult): Rows {
   };
 }
 
-const STRETCHES = ["before", "during", "after"] as const;
-type StretchName = (typeof STRETCHES)[number];
+export const STRETCHES = ["before", "during", "after"] as const;
+export type StretchName = (typeof STRETCHES)[number];
+
+/** A result of an earlier version has them only by when operations completed. */
+export const latenciesIn = (impact: Impact, stretch: StretchName): Latencies | null =>
+  stretch === "before" ? impact.before : (impact.latencies ?? impact)[stretch];
 
 function rateOf(impacts: readonly Impact[], stretch: StretchName): string {
   const rates = impacts.flatMap(({ [stretch]: each }) =>
@@ -146,7 +150,7 @@ function rateOf(impacts: readonly Impact[], stretch: StretchName): string {
 }
 
 function tailOf(impacts: readonly Impact[], stretch: StretchName): string {
-  const tails = impacts.flatMap((each) => each[stretch]?.p99Nanos ?? []);
+  const tails = impacts.flatMap((each) => latenciesIn(each, stretch)?.p99Nanos ?? []);
   return tails.length === 0 ? NONE : formatNanos(mean(tails));
 }
 

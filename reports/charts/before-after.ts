@@ -1,19 +1,26 @@
 /** What a fault did to each operation: throughput and latency before it, while it lasted, and afterwards, as small multiples. */
 
-import type { Impact, Stretch } from "../../scenarios/experiments/fault-impact.ts";
+import type { Impact, Latencies } from "../../scenarios/experiments/fault-impact.ts";
 import type { VariantResult } from "../../scenarios/experiments/result.ts";
-import { episodeGroups } from "../faults.ts";
+import { episodeGroups, latenciesIn, STRETCHES, type StretchName } from "../faults.ts";
 import { formatNanos, formatPerSecond } from "../format.ts";
 import { type Chart, HOVER_LAYER, type Row } from "./chart.ts";
 import { compact } from "./parts.ts";
 
-const STRETCHES = ["before", "during", "after"] as const;
+function throughputIn(impact: Impact, stretch: StretchName): number | null {
+  const time = impact[stretch];
+  return time === null || time.untilNanos === time.fromNanos ? null : time.throughputPerSecond;
+}
+
+const latency = (field: keyof Latencies) => (impact: Impact, stretch: StretchName) =>
+  latenciesIn(impact, stretch)?.[field] ?? null;
+
 const MEASURES = [
-  { name: "throughput", of: (stretch: Stretch) => stretch.throughputPerSecond, text: formatPerSecond },
-  { name: "p50", of: (stretch: Stretch) => stretch.p50Nanos, text: formatNanos },
-  { name: "p99", of: (stretch: Stretch) => stretch.p99Nanos, text: formatNanos },
+  { name: "throughput", of: throughputIn, text: formatPerSecond },
+  { name: "p50", of: latency("p50Nanos"), text: formatNanos },
+  { name: "p99", of: latency("p99Nanos"), text: formatNanos },
   // What waited for the end of an outage may be too little for any percentile.
-  { name: "max", of: (stretch: Stretch) => stretch.maxNanos, text: formatNanos },
+  { name: "max", of: latency("maxNanos"), text: formatNanos },
 ] as const;
 type Measure = (typeof MEASURES)[number];
 
@@ -27,13 +34,21 @@ const HEIGHT = 200;
 const RATIO_MIN = 0.01;
 const TICKS = [0.01, 0.1, 0.5, 1, 2, 10, 100, 1_000, 10_000, 100_000];
 
+const BY_TIME_UNDER_WAY = "The latency of whatever was under way in that time counts as during.";
+const BY_COMPLETION =
+  "In this result of an earlier version an operation counts when it completed, so what the fault held up may count as after.";
+
 /** A chart for each of the first faults of the scenario, all its occurrences together. */
 export function beforeAfter(variant: VariantResult): readonly Chart[] {
   const charts = episodeGroups(variant.faults?.periods ?? []).flatMap(({ fault, episodes }) => {
-    const rows = rowsOf(episodes.flatMap(({ operations }) => operations));
-    return rows.length === 0 ? [] : [{ fault, rows }];
+    const impacts = episodes.flatMap(({ operations }) => operations);
+    const rows = rowsOf(impacts);
+    const counted = impacts.some(({ latencies }) => latencies) ? BY_TIME_UNDER_WAY : BY_COMPLETION;
+    return rows.length === 0 ? [] : [{ fault, rows, counted }];
   });
-  return charts.slice(0, CHARTS_MAX).map(({ fault, rows }, i) => chartOf(i + 1, fault, rows));
+  return charts
+    .slice(0, CHARTS_MAX)
+    .map(({ fault, rows, counted }, i) => chartOf(i + 1, fault, rows, counted));
 }
 
 /** A row for each operation, measure and stretch of time of which something is known, in relation to the time before. */
@@ -68,22 +83,24 @@ const mean = (values: readonly number[]): number =>
 /** Nothing where there is no level before the fault, or where nothing completed that has a latency. */
 function comparedTo(
   impact: Impact,
-  stretch: (typeof STRETCHES)[number],
+  stretch: StretchName,
   { of }: Measure,
 ): { readonly ratio: number; readonly value: number }[] {
-  const before = impact.before === null ? null : of(impact.before);
-  const during = impact[stretch];
-  if (before === null || before === 0 || during === null || during.untilNanos === during.fromNanos) return [];
-  const value = of(during);
+  const before = of(impact, "before");
+  if (before === null || before === 0) return [];
+  const value = of(impact, stretch);
   return value === null ? [] : [{ ratio: value / before, value }];
 }
 
-function chartOf(number: number, fault: string, rows: readonly Row[]): Chart {
+function chartOf(number: number, fault: string, rows: readonly Row[], counted: string): Chart {
   const operations = [...new Set(rows.map(({ operation }) => String(operation)))];
   const measures = MEASURES.map(({ name }) => name);
   const highest = Math.max(2, ...rows.map(({ high }) => Number(high)));
   const lowest = Math.min(0.5, ...rows.map(({ low }) => Number(low)));
-  const scale = { type: "log", domain: [lowest / 1.2, highest * 1.2], nice: false, clamp: true };
+  const domain = [lowest / 1.2, highest * 1.2] as const;
+  const scale = { type: "log", domain, nice: false, clamp: true };
+  // The scale clamps, so a tick beyond it would label its edge.
+  const ticks = TICKS.filter((tick) => domain[0] <= tick && tick <= domain[1]);
   const x = {
     ...{ field: "operation", type: "nominal", sort: operations },
     scale: { paddingInner: 0.2, paddingOuter: 0.1 },
@@ -96,7 +113,7 @@ function chartOf(number: number, fault: string, rows: readonly Row[]): Chart {
   const y = {
     ...{ field: "ratio", type: "quantitative", scale },
     axis: {
-      ...{ title: "times the level before", values: TICKS },
+      ...{ title: "times the level before", values: ticks },
       labelExpr: "format(datum.value, '~r') + ' x'",
     },
   };
@@ -109,7 +126,7 @@ function chartOf(number: number, fault: string, rows: readonly Row[]): Chart {
   return {
     name: `before-after-${number}`,
     title: `Before, during and after ${fault}`,
-    description: `A panel for each operation: its throughput and latency while the fault lasted or was felt, and afterwards, in relation to up to a second before it.${isRepeated ? " Points are means over all times it struck, lines reach from the least to the greatest." : ""} What is less than a hundredth is drawn at a hundredth; a latency is missing where nothing completed.`,
+    description: `A panel for each operation: its throughput and latency while the fault lasted or was felt, and afterwards, in relation to up to a second before it. ${counted}${isRepeated ? " Points are means over all times it struck, lines reach from the least to the greatest." : ""} What is less than a hundredth is drawn at a hundredth; a latency is missing where nothing completed.`,
     columns: [
       { field: "operation", title: "operation" },
       { field: "measure", title: "measure" },

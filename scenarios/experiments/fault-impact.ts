@@ -25,6 +25,21 @@ export interface Stretch {
   readonly maxNanos: Nanos | null;
 }
 
+/** All null where no operation counts. */
+export interface Latencies {
+  readonly p50Nanos: Nanos | null;
+  readonly p99Nanos: Nanos | null;
+  readonly maxNanos: Nanos | null;
+}
+
+/** Latencies by when operations were under way: what a fault holds up completes only after it. */
+export interface ImpactLatencies {
+  /** Of those that were under way at some moment of `during`, and completed in it or in `after`. */
+  readonly during: Latencies;
+  /** Of those that began and completed in `after`; null where there is no such time. */
+  readonly after: Latencies | null;
+}
+
 export interface Impact {
   readonly operation: string;
   /** Up to a second before the fault, without the warm-up; null where that leaves nothing. */
@@ -33,6 +48,8 @@ export interface Impact {
   readonly during: Stretch;
   /** From there to the beginning of the next fault, or to the end of the run; null where that leaves nothing. */
   readonly after: Stretch | null;
+  /** What reports show as latencies during and after the fault. Absent in results of earlier versions. */
+  readonly latencies?: ImpactLatencies;
   readonly recovery: Recovery;
   /** How long nothing completed, where that was longer than usual; else 0. Absent in results of earlier versions, as `slow`. */
   readonly outageNanos?: Nanos;
@@ -153,6 +170,7 @@ export function impactOf(
     before,
     during: stretchOf(completions, fromNanos, endNanos),
     after: endNanos < horizonNanos ? stretchOf(completions, endNanos, horizonNanos) : null,
+    latencies: latenciesAround(completions, fromNanos, endNanos, horizonNanos),
     recovery,
     outageNanos: outage?.lengthNanos ?? 0,
     slow: slownessOf(
@@ -161,6 +179,32 @@ export function impactOf(
       span,
       horizonNanos,
     ),
+  };
+}
+
+/** What completes beyond the horizon is left out: the next fault may have held it up. */
+function latenciesAround(
+  { atNanos, latenciesNanos }: Completions,
+  fromNanos: Nanos,
+  endNanos: Nanos,
+  horizonNanos: Nanos,
+): ImpactLatencies {
+  const during: Nanos[] = [];
+  const after: Nanos[] = [];
+  const end = firstAtOrAfter(atNanos, Math.max(endNanos, horizonNanos));
+  for (let i = firstAtOrAfter(atNanos, fromNanos); i < end; i++) {
+    const latencyNanos = latenciesNanos[i]!;
+    (atNanos[i]! - latencyNanos < endNanos ? during : after).push(latencyNanos);
+  }
+  return { during: latenciesOf(during), after: endNanos < horizonNanos ? latenciesOf(after) : null };
+}
+
+function latenciesOf(latenciesNanos: readonly Nanos[]): Latencies {
+  const ascending = Float64Array.from(latenciesNanos).sort();
+  return {
+    p50Nanos: percentile(ascending, 0.5),
+    p99Nanos: percentile(ascending, 0.99),
+    maxNanos: ascending.at(-1) ?? null,
   };
 }
 
@@ -317,16 +361,14 @@ export function stretchOf(
 ): Stretch {
   const begin = firstAtOrAfter(atNanos, fromNanos);
   const end = firstAtOrAfter(atNanos, untilNanos);
-  const latencies = Float64Array.from(latenciesNanos.slice(begin, end)).sort();
+  const latencies = latenciesNanos.slice(begin, end);
   const lengthNanos = untilNanos - fromNanos;
   return {
     fromNanos,
     untilNanos,
     completed: latencies.length,
     throughputPerSecond: lengthNanos === 0 ? 0 : (latencies.length * SECOND) / lengthNanos,
-    p50Nanos: percentile(latencies, 0.5),
-    p99Nanos: percentile(latencies, 0.99),
-    maxNanos: latencies.at(-1) ?? null,
+    ...latenciesOf(latencies),
   };
 }
 

@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { comparisonCharts, variantCharts } from "../../reports/charts/all.ts";
 import { faultsOfVariants, merged } from "../../reports/charts/fault-lanes.ts";
+import { impactRows } from "../../reports/faults.ts";
 import { renderHtml } from "../../reports/html.ts";
 import { chartSvg } from "../../reports/svg.ts";
 import { renderTable } from "../../reports/table.ts";
@@ -193,6 +194,24 @@ describe("charts", () => {
       ...["before", "after", "before", "after"],
     ]);
     expect(charts.filter(({ name }) => name.startsWith("before-after"))).toHaveLength(4);
+  });
+
+  test("show as during a fault the latencies of what it held up, as the table does", async () => {
+    const all = (nanos: number) => ({ p50Nanos: nanos, p99Nanos: nanos, maxNanos: nanos });
+    const period = faults.periods[0]!;
+    const latencies = { during: all(240_000_000), after: all(1_200_000) };
+    const periods = [{ ...period, operations: [{ ...period.operations[0]!, latencies }] }];
+    const result = faultsResult({ periods });
+    const chart = variantCharts(result, result.variants[0]!).find(({ name }) => name === "before-after-1")!;
+    const tails = chart.rows.filter(({ measure }) => measure === "p99");
+    expect(tails.map(({ times }) => times)).toEqual(["1 x", "100 x", "0.5 x"]);
+    expect(chart.description).toContain("under way");
+    expect((await chartSvg(chart)).match(/>\d+ x</g)?.at(-1)).toBe(">100 x<");
+    expect(impactRows({ ...faults, periods }).rows[0]!.slice(-3)).toEqual(tails.map(({ text }) => text));
+  });
+
+  test("say that a result of an earlier version has latencies by when operations completed", () => {
+    expect(named("before-after-2").description).toContain("counts when it completed");
   });
 
   test("leave out what nothing was known of before", () => {

@@ -181,6 +181,38 @@ test("a fault that takes no time and is felt counts until it is over", () => {
   expect(during).toMatchObject({ untilNanos: 2.3 * SECOND, completed: 0 });
 });
 
+describe("the latency of an operation", () => {
+  const pause = { fromNanos: 2 * SECOND, untilNanos: 2.04 * SECOND };
+  /** One begins every 50 us. Half of those that the pause meets complete just after it. */
+  const all = Array.from({ length: (3 * SECOND) / EVERY }, (_, i) => {
+    const begin = i * EVERY;
+    const isHeld = i % 2 === 0 && isIn(begin + MILLISECOND, pause.fromNanos, pause.untilNanos);
+    return { begin, end: (isHeld ? pause.untilNanos : begin) + MILLISECOND };
+  }).sort((a, b) => a.end - b.end);
+  const completions = {
+    operation: "append",
+    atNanos: all.map(({ end }) => end),
+    latenciesNanos: all.map(({ begin, end }) => end - begin),
+  };
+
+  test("counts for the fault if it was under way then, though it completed afterwards", () => {
+    const { during, after, latencies } = impactOf(completions, pause, SECOND, 3 * SECOND);
+    expect(latencies?.during).toMatchObject({ maxNanos: 42 * MILLISECOND });
+    expect(latencies?.during.p99Nanos).toBeGreaterThan(40 * MILLISECOND);
+    expect(latencies?.after).toEqual({ p50Nanos: MILLISECOND, p99Nanos: MILLISECOND, maxNanos: MILLISECOND });
+    // Readers of result.json rely on these being of what completed.
+    expect([during.maxNanos, after?.maxNanos]).toEqual([MILLISECOND, 42 * MILLISECOND]);
+  });
+
+  test("does not count for an earlier fault without an end if the next one held it up", () => {
+    const earlier = { fromNanos: 1.5 * SECOND, untilNanos: undefined };
+    expect(impactOf(completions, earlier, SECOND, pause.fromNanos).latencies).toMatchObject({
+      during: { maxNanos: MILLISECOND },
+      after: null,
+    });
+  });
+});
+
 test("stretches that follow each other have every completion once", () => {
   const times = fc
     .array(fc.nat(1_000), { minLength: 1, maxLength: 200 })
