@@ -48,3 +48,10 @@ export function measuredExist(
   });
   return [...ofMeasured, ...Object.keys(clockError).flatMap((name) => exists(name, ["clockError", name]))];
 }
+
+/** A remark on the `clockError` of an operation, unless it is among those that are measured. */
+export function idleClockError(operation: string, measured: readonly string[]): Finding | undefined {
+  if (measured.includes(operation)) return undefined;
+  const message = `has no effect: \`measured\` has nothing of "${operation}"${suggestion(operation, measured, "it has")}`;
+  return { path: ["clockError", operation], at: "key", message };
+}

@@ -3,6 +3,7 @@
 import { basename } from "node:path";
 import { isCaseText } from "../cases/case-text.ts";
 import { type Finding, overlap, unknownAmong, valueAt } from "../format/findings.ts";
+import { idleClockError } from "../format/measured.ts";
 import { type Problem, ScenarioError, shown, suggestion } from "../format/problems.ts";
 import { type AnyScenario, RUNTIMES, type Scenario, type VariantOf } from "../format/scenario.ts";
 import { applySetting, readSetting } from "../format/settings.ts";
@@ -102,7 +103,8 @@ function load<S extends AnyScenario>(text: string, file: string, overrides: Over
   const variants = loader.onlyWanted(checked, overrides.variant);
   if (loader.problems.length > 0 || scenario === undefined) throw new ScenarioError(loader.problems);
   const named = Object.keys(applications.texts).length > 0 && { applications: applications.texts };
-  return { ...scenario, variants, source: { text, ...overrides, ...named } };
+  const remarked = loader.withIdleClocks({ ...scenario, variants }, checked);
+  return { ...remarked, source: { text, ...overrides, ...named } };
 }
 
 /** Something in a variant that is right and may not be meant. */
@@ -110,6 +112,14 @@ interface Remark {
   readonly problem: Problem;
   /** Because of what the variant sets itself. */
   readonly isOwn: boolean;
+}
+
+/** An entry of `clockError`. */
+interface Clock {
+  readonly operation: string;
+  /** The one that sets it; undefined: it is set for all. */
+  readonly variant: string | undefined;
+  readonly place: (finding: Finding) => Problem;
 }
 
 /** The mistakes found so far, and what is needed to place the next. */
@@ -125,6 +135,7 @@ class Loader<S extends AnyScenario> {
   private readonly known = new Set<string>();
   /** By the name of a variant. */
   private readonly remarks = new Map<string, readonly Remark[]>();
+  private readonly clocks: Clock[] = [];
 
   constructor(source: Source, form: FormOf<S>, applications: NamedApplications) {
     this.source = source;
@@ -192,7 +203,9 @@ class Loader<S extends AnyScenario> {
       this.problems.push(this.place(finding, content, this.commandLine));
     const checked = this.check(content);
     if (checked.ok) {
-      const remarks = checked.remarks.map((remark) => this.place(remark, content, this.commandLine));
+      const place = (finding: Finding) => this.place(finding, content, this.commandLine);
+      for (const operation of clocksIn(content)) this.clocks.push({ operation, variant: undefined, place });
+      const remarks = checked.remarks.map(place);
       return remarks.length === 0 ? checked.scenario : { ...checked.scenario, remarks };
     }
     for (const finding of checked.findings) {
@@ -233,6 +246,27 @@ class Loader<S extends AnyScenario> {
       const scenario = { ...variant.scenario, remarks: remarks.map(({ problem }) => problem) };
       return { ...variant, scenario };
     });
+  }
+
+  /** One `clockError` may serve the measurements of only some variants, so it is held against `all`, also those that are not run. */
+  withIdleClocks(scenario: S, all: readonly VariantOf<S>[]): S {
+    const scenarios = all.length === 0 ? [scenario] : all.map((each) => each.scenario);
+    const measurements = scenarios.flatMap((each) => each.measurements);
+    const measured = [...new Set(measurements.map(({ operation }) => operation))];
+    const remarked = <T extends AnyScenario>(one: T, isIts: (clock: Clock) => boolean): T => {
+      const added = this.clocks.filter(isIts).flatMap(({ operation, place }) => {
+        const finding = idleClockError(operation, measured);
+        return finding === undefined ? [] : [place(finding)];
+      });
+      return added.length === 0 ? one : { ...one, remarks: [...(one.remarks ?? []), ...added] };
+    };
+    const variants = scenario.variants.map((each, i) => ({
+      ...each,
+      scenario: remarked(each.scenario, ({ variant }) =>
+        variant === undefined ? i === 0 : variant === each.name,
+      ),
+    }));
+    return { ...remarked(scenario, ({ variant }) => variant === undefined), variants };
   }
 
   /** The one that the command line names, if it names any. */
@@ -287,6 +321,9 @@ class Loader<S extends AnyScenario> {
         ),
       }));
       this.remarks.set(plan.name, remarks);
+      const place = (finding: Finding) => this.place(finding, content, overrides, plan.at);
+      for (const operation of clocksIn(content).filter((each) => !clocksIn(base).includes(each)))
+        this.clocks.push({ operation, variant: plan.name, place });
       return [
         {
           name: plan.name,
@@ -375,6 +412,9 @@ class Loader<S extends AnyScenario> {
       .join(".");
   }
 }
+
+const clocksIn = ({ clockError }: Readonly<Record<string, unknown>>): string[] =>
+  Object.keys(clockError ?? {});
 
 function identity({ path, message }: Finding): string {
   return `${keyOf(path)} ${message}`;

@@ -109,6 +109,41 @@ describe("a setting that changes nothing by itself", () => {
   });
 });
 
+describe("a clockError", () => {
+  const READS = `${LOG}  - { name: readers, arrival: { closedLoop: { clients: 1 } }, mix: { readNext: 50%, readPrev: 50% } }\n`;
+  const variants = "variants: [{ name: a }, { name: b, set: { measured: { append.p50: 1ms } } }]\n";
+  const paths = (text: string, variant?: string) =>
+    loadAny(text, FILE, { set: [], ...(variant && { variant }) }).variants.map(({ scenario }) =>
+      (scenario.remarks ?? []).map(({ path }) => path),
+    );
+
+  test("of an operation of which nothing is measured is remarked on, with one that is", () => {
+    expect(remarksOn(`${READS}measured: { readNext.p50: 1ms }\n`, "clockError.readPrev=1ms")).toEqual([
+      expect.stringMatching(/^--set \S+ {2}clockError.readPrev has no effect.* of "readPrev"; .*readNext/),
+    ]);
+    expect(remarksOn(`${SITE}clockError: { request: 1ms }\n`)).toEqual([
+      expect.stringContaining('clockError.request has no effect: `measured` has nothing of "request"'),
+    ]);
+  });
+
+  test("is remarked on once where no variant has a measurement of it, also if one runs alone", () => {
+    const text = `${READS}clockError: { readNext: 1ms }\n${variants}`;
+    expect(paths(text)).toEqual([["clockError.readNext"], []]);
+    expect(paths(text, "b")).toEqual([["clockError.readNext"]]);
+  });
+
+  test("is remarked on in the variant that sets it", () => {
+    const text = `${LOG}variants: [{ name: a }, { name: b, set: { clockError: { append: 1ms } } }]\n`;
+    expect(paths(text)).toEqual([[], ["clockError.append"]]);
+  });
+
+  test("is not remarked on where any variant has a measurement of it", () => {
+    const text = `${LOG}clockError: { append: 1ms }\n${variants}`;
+    expect(paths(text)).toEqual([[], []]);
+    expect(paths(text, "a")).toEqual([[]]);
+  });
+});
+
 test("a timetable of many connections that is silent for long is a warning of the result", async () => {
   const many = "workload.visitors.arrival.timetable.connections=64";
   const { variants } = await runScenario(withSet(SITE, many), { jobs: 1, checked: false });
