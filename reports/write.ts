@@ -50,12 +50,15 @@ export async function writeReport(
 const BESIDE = ["explanation", "space-time", "trace.perfetto", "trace.otlp"];
 /** The data begins with the digest of the run, and who made it. */
 const BEGINNING_BYTES = 16_384;
+/** OTLP has no place for either where there is no span. Nothing is lost with it, whichever run it is of. */
+const EMPTY_OTLP = '{"resourceSpans":[]}\n';
 
 async function removeOthers(directory: string, digests: readonly string[]): Promise<void> {
   for (const name of BESIDE) {
     const path = join(directory, name);
     const beginning = await beginningOf(`${path}.json`);
-    if (!beginning.includes("bokisim") || digests.some((each) => beginning.includes(each))) continue;
+    const isOurs = beginning.includes("bokisim") || (name === "trace.otlp" && beginning === EMPTY_OTLP);
+    if (!isOurs || digests.some((each) => beginning.includes(each))) continue;
     for (const file of [`${path}.json`, `${path}.html`]) await rm(file, { force: true });
     await removePicture(path);
   }

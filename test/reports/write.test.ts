@@ -1,6 +1,7 @@
 import fs, {
   copyFileSync,
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -14,6 +15,7 @@ import { parquetReadObjects } from "hyparquet";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { writeExplanation } from "../../reports/explain-page.ts";
 import { writeWithPictures } from "../../reports/pictures.ts";
+import { otlpJson } from "../../reports/trace-otlp.ts";
 import { perfettoJson } from "../../reports/trace-perfetto.ts";
 import { writeReport } from "../../reports/write.ts";
 import { EXPLANATION } from "./explanation-fixture.ts";
@@ -176,5 +178,18 @@ describe("a written report", () => {
     ]);
     // What is not ours stays.
     expect(await writeBeside("of another run")).toEqual(["space-time.json"]);
+  });
+
+  test("has no trace without operations beside it, which names no run", async () => {
+    const place = join(directory, "empty-trace");
+    const file = join(place, "trace.otlp.json");
+    const stays = async (text: string): Promise<boolean> => {
+      mkdirSync(place, { recursive: true });
+      writeFileSync(file, text);
+      await writeReport(quickstartResult(), place);
+      return existsSync(file);
+    };
+    expect(await stays(otlpJson({ ...traced("steps").trace, operations: [] }, "other", "0.2.0"))).toBe(false);
+    expect(await stays('{"resourceSpans":[{"scopeSpans":[]}]}\n')).toBe(true);
   });
 });
