@@ -60,10 +60,16 @@ export function tolerateFullOutput(): () => boolean {
  * Letters of every script may be in a file's name. What systems and shells take otherwise may not, and a name of dots is another folder. Pictures
  * become dashes as well, and what differs in them only is told apart by a hash.
  */
-export function defaultDirectory(name: string): string {
+export const defaultDirectory = (name: string): string =>
+  directoryNamed(name, /[^\p{ASCII}\p{L}\p{M}\p{N}]/u.test(name.normalize("NFC")));
+
+/** The same with a hash wherever anything became a dash, so that `C++` and `C#` have one each. */
+export const distinctDirectory = (name: string): string => directoryNamed(name, true);
+
+function directoryNamed(name: string, tellsReplaced: boolean): string {
   const whole = name.normalize("NFC");
   const plain = whole.replaceAll(/[^\p{L}\p{M}\p{N}_.-]+/gu, "-");
-  const telling = /[^\p{ASCII}\p{L}\p{M}\p{N}]/u.test(whole) ? whole : plain;
+  const telling = tellsReplaced ? whole : plain;
   // Long names often differ in their ends only.
   const isWhole = telling === plain && plain.length <= NAME_LENGTH_MAX;
   const short = isWhole ? plain : `${plain.slice(0, NAME_LENGTH_MAX)}-${hashOf(telling)}`;

@@ -13,7 +13,7 @@ import { ahead } from "./ahead.ts";
 import { EXIT_INTERRUPTED, NUMBERS_EXIT_CODES_HELP } from "./exit-codes.ts";
 import { interruptSignal } from "./interrupt.ts";
 import { invariantStatus } from "./invariants.ts";
-import { defaultDirectory, prepareReport, print, printAside, printJson, printReport } from "./output.ts";
+import { prepareReport, print, printAside, printJson, printReport } from "./output.ts";
 import { runLines } from "./run-lines.ts";
 import { scenarioFile } from "./scenario-file.ts";
 import type { Services } from "./services.ts";
@@ -116,16 +116,18 @@ async function sweep(services: Services, name: string, options: Options): Promis
   const text = await readInput(file);
   const { over, sensitivity } = options;
   const { runSweep, questionOf } = await import("../scenarios/experiments/sweep/sweep.ts");
+  const { journalIn, sweepDirectory } = await import("./sweep-directory.ts");
   const plain = name.replace(/^.*[\\/]/, "").replace(/\.ya?ml$/, "");
   // Each variant has a journal of its own.
   const what = options.variant === undefined ? plain : `${plain}-${options.variant}`;
   const kind = sensitivity !== undefined ? "-sensitivity" : over === undefined ? "-load" : "";
-  const directory = options.out ?? defaultDirectory(`sweep-${what}${kind}`);
-  const journal = join(directory, "journal.jsonl");
+  const asked = { over, set: options.set ?? [], variant: options.variant };
+  const directory = options.out ?? (await sweepDirectory(`sweep-${what}${kind}`, text, file, asked));
+  const journal = journalIn(directory);
   await prepareReport(directory, ["sweep.json", "sweep.html", "sweep.csv", "sweep.parquet"], [file]);
   const result = await withWorkers(options, ({ jobs, workers, atATime }) => {
     const sweeping = runSweep(text, file, codeVersion(), {
-      over,
+      ...asked,
       ...(sensitivity === undefined
         ? { seeds: options.seeds ?? SEEDS }
         : {
@@ -133,8 +135,6 @@ async function sweep(services: Services, name: string, options: Options): Promis
             seeds: options.seeds ?? SENSITIVITY.seeds,
           }),
       seed: options.seed,
-      set: options.set ?? [],
-      variant: options.variant,
       metric: options.metric,
       ...{ jobs, workers },
       journal,

@@ -1,7 +1,7 @@
 /** `bokisim sweep`, end to end, on what another version has begun. */
 
-import { execFile } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFile, spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -74,5 +74,49 @@ describe("bokisim sweep, where version 0.0.9 has begun", () => {
     expect(renewed.status).toBe(0);
     expect(renewed.out).toContain("2 points, 2 seeds each. ");
     expect(existsSync(inOut("journal-0.0.9.jsonl"))).toBe(true);
+  });
+});
+
+describe("bokisim sweep, of names that differ only in what a folder's name cannot have", () => {
+  const TINY = readFileSync(join(directory, "tiny.yaml"), "utf8");
+
+  /** A directory with two scenarios, and what sweeps there. */
+  function place() {
+    const cwd = mkdtempSync(join(directory, "names-"));
+    const write = (name: string, text: string) => writeFileSync(join(cwd, name), text);
+    write("C++.yaml", TINY);
+    write("C#.yaml", TINY.replace("1k/s", "2k/s"));
+    const run = (...args: string[]) => {
+      const all = [PROGRAM, "sweep", ...args, "--over", "boki.globalCut=1ms", "--seeds", "1", "--json"];
+      const { status, stdout, stderr } = spawnSync(process.execPath, all, { cwd, encoding: "utf8" });
+      return status === 0 ? { resumed: JSON.parse(stdout).resumed } : { stderr };
+    };
+    return { cwd, write, run, folders: () => readdirSync(join(cwd, "out")) };
+  }
+
+  test("gives each a folder of its own, and finds it again", () => {
+    const { run, folders } = place();
+    expect([run("C++.yaml"), run("C#.yaml")]).toEqual([{ resumed: 0 }, { resumed: 0 }]);
+    expect(run("C#.yaml")).toEqual({ resumed: 1 });
+    expect(folders()).toHaveLength(2);
+  });
+
+  test("goes on in the folder without a hash where that has its journal, even without a report", () => {
+    const { cwd, write, run, folders } = place();
+    run("C++.yaml", "--out", "out/sweep-C-");
+    rmSync(join(cwd, "out/sweep-C-/sweep.json"));
+    write("C++.yaml", `# With a comment.${TINY}`);
+    expect([run("C#.yaml"), run("C++.yaml")]).toEqual([{ resumed: 0 }, { resumed: 1 }]);
+    write("C++.yaml", TINY.replace("1k/s", "3k/s"));
+    expect(run("C++.yaml").stderr).toContain("a scenario that has changed since");
+    expect(folders()).toHaveLength(2);
+  });
+
+  test("tells variants apart as well", () => {
+    const { write, run } = place();
+    write("two.yaml", `${TINY}variants: [{ name: C++ }, { name: "C#", set: { cluster.engines: 4 } }]\n`);
+    run("two.yaml", "--variant", "C++", "--out", "out/sweep-two-C-");
+    expect(run("two.yaml", "--variant", "C#")).toEqual({ resumed: 0 });
+    expect(run("two.yaml", "--variant", "C++")).toEqual({ resumed: 1 });
   });
 });

@@ -378,8 +378,11 @@ function expectMetric({ scenario }: Subject, { metric }: SweepOptions): void {
   if (missing !== undefined) throw new SweepError(`--metric ${JSON.stringify(metric)}: ${missing}`);
 }
 
-/** The scenario, or one of its variants: what makes it of the file is set for all runs. */
-function subjectOf(text: string, file: string, { set, variant, over }: SweepOptions): Subject {
+/** What of the options says which scenario is swept. */
+export type SubjectOptions = Pick<SweepOptions, "set" | "variant" | "over">;
+
+/** The scenario, or one of its variants: what makes it of the file is set for all runs. @internal */
+export function subjectOf(text: string, file: string, { set, variant, over }: SubjectOptions): Subject {
   const scenario = loadAny(text, file, { set, ...(variant === undefined ? {} : { variant }) });
   const [only, ...others] = scenario.variants;
   // Over the load, variants are what was measured at single loads.
