@@ -3,7 +3,7 @@
 # The disk of one storage node becomes fifty times slower for a second, with the journal on and off.
 #
 # journal off: a record counts once three nodes have it in memory, and a slow disk is not noticed.
-# journal on: a record counts once it is on three disks, so the slowest of them sets the pace: appends take some 20 ms while it lasts, and
+# journal on: a record counts once it is on three disks, so the slowest of them sets the pace: appends take some 25 ms while it lasts, and
 # throughput is a quarter.
 
 name: slow-disk
