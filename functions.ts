@@ -45,8 +45,9 @@ export const {
   setAuxData,
   sleep,
   trim,
+  work,
 } = starred(log);
-export const { all, ask, call, callAsync, cpu, publish, store, work } = starred(requests);
+export const { all, ask, call, callAsync, cpu, publish, store } = starred(requests);
 export const { openObjects } = starred(objects);
 export const { pop, popWaiting, push } = starred(queue);
 export const { confirm, takeLeased, vacuumLeased } = starred(leases);

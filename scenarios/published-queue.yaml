@@ -5,7 +5,8 @@
 # Producers push messages of 1 KiB into a queue at a fixed pace, each into its shards in turn, and every shard has a consumer that empties
 # it and looks again a millisecond after it has found nothing. A push is exactly one append; "delivery" lasts from its beginning to the end
 # of the pop that took the message. With 32 consumers a shard gets a message every 2 ms, which is about as long as a pop takes: delivery
-# then is mostly waiting in the queue. The intervals are those that producers kept: sleeps of theirs end 0.14 to 0.19 ms late.
+# then is mostly waiting in the queue. The intervals are those that were kept: sleeps of the producers ended 0.14 to 0.19 ms late, and
+# consumers sleep alike.
 name: published-queue
 summary: The published queue experiment, message by message, at three loads
 seed: 1
@@ -33,7 +34,7 @@ workload:
     recordSize: 1100B
     tags: { count: 128 }
   - name: consumers
-    arrival: { paced: { clients: 128, interval: 1ms } }
+    arrival: { paced: { clients: 128, interval: 1160us } }
     mix: { pop: 100% }
     tags: { count: 128 }
 # Deliveries were timed from the producer's clock to the consumer's. The published logs show these clocks milliseconds apart (docs/queues.md).

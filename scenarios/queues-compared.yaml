@@ -5,8 +5,8 @@
 # worker servers, and messages have 1 KiB. Pulsar's brokers are on those servers as well; its three bookies, and the log's three storage nodes, have
 # machines of their own.
 #
-# "push" is a producer's call; "delivery" lasts from its beginning until the message is with a consumer. A producer's interval is the published one and
-# the 0.14 to 0.19 ms that its sleeps end late. Producers of SQS come less often, because SQS takes no more from so many.
+# "push" is a producer's call; "delivery" lasts from its beginning until the message is with a consumer. An interval is the published one and
+# the 0.14 to 0.19 ms that sleeps end late. Producers of SQS come less often, because SQS takes no more from so many.
 name: queues-compared
 summary: BokiQueue, Pulsar and SQS, with few, as many and many producers for their consumers
 system: nightcore-boki
@@ -37,7 +37,7 @@ clockError: { delivery: 1.5ms }
 variants:
   - name: BokiQueue 1:4
     set:
-      variables: { shards: 128, producerInterval: 3137000 }
+      variables: { shards: 128, producerInterval: 3137000, consumerInterval: 1160000 }
       measured: { push.p50: 884us, push.p99: 1249us, delivery.p50: 3025us, delivery.p99: 7691us }
   - name: Pulsar 1:4
     set:
@@ -54,7 +54,7 @@ variants:
   - name: BokiQueue 1:1
     set:
       workload.producers.arrival.closedLoop.clients: 128
-      variables: { shards: 128, producerInterval: 6186000 }
+      variables: { shards: 128, producerInterval: 6186000, consumerInterval: 1160000 }
       measured: { push.p50: 1095us, push.p99: 1835us, delivery.p50: 4326us, delivery.p99: 11267us }
   - name: Pulsar 1:1
     set:
@@ -74,7 +74,7 @@ variants:
     set:
       workload.producers.arrival.closedLoop.clients: 128
       workload.consumers.arrival.closedLoop.clients: 32
-      variables: { shards: 32, producerInterval: 8181000 }
+      variables: { shards: 32, producerInterval: 8181000, consumerInterval: 1160000 }
       measured: { push.p50: 900us, push.p99: 1402us, delivery.p50: 6323us, delivery.p99: 34779us }
   - name: Pulsar 4:1
     set:

@@ -296,7 +296,10 @@ export class Executor {
       return;
     }
     if (freeAt !== FOREVER) tracer?.getsThread(traceOfJob(job), now);
-    const core = given === ANY_CORE ? this.freeCore(process, station, server, now) : given;
+    const { cores, idle, wakeSampler } = process;
+    const looking = given === ANY_CORE && idle?.shared === true ? takeOver(cores, idle, now) : -1;
+    let core = looking < 0 ? given : looking;
+    if (core === ANY_CORE) core = this.freeCore(process, station, server, now);
     if (core < 0) {
       this.awaitCore(process, thread, server, job, source, payload);
       return;
@@ -308,8 +311,7 @@ export class Executor {
       return;
     }
     if (kind !== JOB_READ) transport.stepNumber++;
-    const { cores, idle, wakeSampler } = process;
-    const idleNanos = now - station.idleSinceNanos(server);
+    const idleNanos = looking < 0 ? now - station.idleSinceNanos(server) : 0;
     const leaveNanos = idle === undefined ? 0 : idle.leaveNanos;
     // A thread that comes from its last job, or from waiting for a core, is awake.
     const sleeps = freeAt !== FOREVER && idleNanos > leaveNanos;
@@ -325,7 +327,7 @@ export class Executor {
     tracer?.begins(traceOfJob(job), thread, server, now, starts);
     let returning = idle !== undefined && idleNanos > leaveNanos ? idle.wakeNanos : 0;
     // A reader needs little but what it reads.
-    if (coldCachesNanos > 0 && kind !== JOB_READ) {
+    if (coldCachesNanos > 0 && kind !== JOB_READ && looking < 0) {
       const moves = cores.queueEach && core !== station.lastCore(server);
       returning += moves
         ? coldCachesNanos
@@ -368,7 +370,15 @@ export class Executor {
     station.occupy(server, ends, ends - starts);
     station.ranOn(server, core);
     cores.occupy(core, ends - blocked + leaveNanos, ends - starts - blocked + leaveNanos);
+    if (idle?.shared === true) cores.endsLooking(core);
   }
+}
+
+/** A thread of the host's shared runtime that looks for work ceases to: its core, or -1 if there is none. */
+function takeOver(cores: Station, { leaveNanos }: IdleCosts, now: Nanos): number {
+  const core = cores.lookingServer(now, leaveNanos);
+  if (core >= 0) cores.interrupt(core, now);
+  return core;
 }
 
 /** Whether a thread that has run out of work is still on its core. */

@@ -209,4 +209,9 @@ export interface IdleCosts {
   readonly leaveNanos: Nanos;
   /** Later work has to wake it. */
   readonly wakeNanos: Nanos;
+  /**
+   * The processes of a host that say so stand for tasks of one runtime, as goroutines are: a thread that looks for work takes that of any of
+   * them, on its core and with its caches.
+   */
+  readonly shared?: boolean;
 }

@@ -31,7 +31,8 @@ export interface StationCounts {
 
 /**
  * Where things lie from a station's `at` on; behind these, per server, until when it is busy, its service time and, of cores with a
- * queue each, how many jobs wait in it, or of threads on such cores, which of them it ran on last; at the end, from `rare`, the moment of the wake-up that is pending, and what the servers could have
+ * queue each, how many jobs wait in it, or of threads on such cores, which of them it ran on last, and
+ * of cores, until when a thread of a shared runtime looks for work there; at the end, from `rare`, the moment of the wake-up that is pending, and what the servers could have
  * worked up to when `limit` changed.
  */
 const BUSY = 0;
@@ -40,7 +41,7 @@ const WAIT = 2;
 const QUEUE_AREA = 3;
 const QUEUE_CHANGED_AT = 4;
 const FREE_AT = 5;
-const PER_SERVER = 3;
+const PER_SERVER = 4;
 const WAKE_AT = 0;
 const CAPACITY = 1;
 const CAPACITY_CHANGED_AT = 2;
@@ -152,6 +153,23 @@ export class Station {
 
   ranOn(thread: number, core: number): void {
     this.words[this.at + FREE_AT + 2 * this.servers + thread] = core;
+  }
+
+  /** Of cores: the job that has just taken this one ends with a thread of a shared runtime that looks for work. */
+  endsLooking(core: number): void {
+    const { words, at, servers } = this;
+    words[at + FREE_AT + 3 * servers + core] = words[at + FREE_AT + core]!;
+  }
+
+  /** A core on which such a thread looks now, which it does for `leaveNanos`; or -1. */
+  lookingServer(nowNanos: Nanos, leaveNanos: Nanos): number {
+    const { words, at, servers } = this;
+    for (let core = 0; core < servers; core++) {
+      const until = words[at + FREE_AT + 3 * servers + core]!;
+      if (nowNanos < until && nowNanos >= until - leaveNanos && words[at + FREE_AT + core] === until)
+        return core;
+    }
+    return -1;
   }
 
   /** Reads from all lines of memory that the next job will need. What it returns means nothing. */

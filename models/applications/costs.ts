@@ -8,7 +8,7 @@
 
 import type { CostModel, IdleCosts } from "../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../sim/units.ts";
-import { MACHINE_COSTS } from "../systems/machines.ts";
+import { JSON_GO_NANOS, MACHINE_COSTS } from "../systems/machines.ts";
 import type { Language, StoreKind } from "./application.ts";
 import { COLLECTION } from "./garbage.ts";
 import type { ApplicationMessage } from "./messages.ts";
@@ -65,7 +65,7 @@ export const COSTS = {
   regexCompile: 12_000,
   /** A byte of JSON in C++ (a tree of maps, by code that has not run lately), in Go (reflection), in Node.js and in Python (both written in C or C++). */
   jsonCpp: 33,
-  jsonGo: 12,
+  jsonGo: JSON_GO_NANOS,
   jsonNode: 8,
   jsonPython: 15,
   /** A byte of JSON that becomes a field of a message, C++: parsed, found by its name, converted. */

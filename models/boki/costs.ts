@@ -7,7 +7,7 @@
 
 import type { CostModel, TimerName } from "../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../sim/units.ts";
-import { MACHINE_COSTS } from "../systems/machines.ts";
+import { JSON_GO_NANOS, MACHINE_COSTS } from "../systems/machines.ts";
 import { cost, defaultsOf, type ValuesOf } from "../systems/settings.ts";
 import type { BokiMessage } from "./messages.ts";
 import { entryBytes } from "./metalog.ts";
@@ -54,6 +54,7 @@ export const COST_SETTINGS = {
   workerRequest: cost(2_500, "Function: encode a request."),
   workerSerialisePerByte: cost(4, "Function: encode each byte of a record."),
   workerResult: cost(2_500, "Function: decode a result."),
+  jsonGo: cost(JSON_GO_NANOS, "Function: each byte of JSON that a library decodes, in Go."),
   wakeRuntime: cost(MACHINE_COSTS.wakeRuntime, "Function: what Go's scheduler does when a message wakes it."),
   leaveRuntime: cost(MACHINE_COSTS.leaveRuntime, "Function: Go's scheduler looks for more work in vain."),
   // HTTP on the client's side.
@@ -337,9 +338,11 @@ export const gatewayCosts = shared((costs) =>
   }),
 );
 
+/** The workers of an engine are goroutines of one process. */
 export const workerCosts = shared((costs) => ({
   ...nodeCosts(costs, () => costs.pipeRead + costs.workerResult),
-  idle: { wakeNanos: costs.wakeRuntime, leaveNanos: costs.leaveRuntime },
+  workNanos: (kind, amount) => (kind === "json" ? Math.round(costs.jsonGo * amount) : 0),
+  idle: { wakeNanos: costs.wakeRuntime, leaveNanos: costs.leaveRuntime, shared: true },
 }));
 
 /** The load generator's own CPU time is no part of the system; its messages have a size all the same. */

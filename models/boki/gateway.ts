@@ -38,7 +38,10 @@ export interface GatewayState {
   engines: Address[];
   calls: Map<CallId, OpenCall>;
   nextCall: number;
-  turn: number;
+  /** Calls that have been sent to engines. */
+  dealt: number;
+  /** Whose turn it is, by client: each stands for a function, and the release deals the calls of each function by themselves. */
+  turns: Map<Address, number>;
   early: { readonly from: Address; readonly message: Extract<BokiMessage, { kind: "request" }> }[];
 }
 
@@ -47,7 +50,17 @@ export const gateway: Machine<GatewayConfig, GatewayState, BokiMessage> = {
     const session = openSession({ ...config, role: "gateway", topics: ["node", "view"] }, out);
     // No two lives count from the same: an output for an earlier one belongs to no call of this.
     const nextCall = firstNumber(out.now);
-    return { config, session, view: undefined, engines: [], calls: new Map(), nextCall, turn: 0, early: [] };
+    return {
+      config,
+      session,
+      view: undefined,
+      engines: [],
+      calls: new Map(),
+      nextCall,
+      dealt: 0,
+      turns: new Map(),
+      early: [],
+    };
   },
 
   receive(state, from, message, out) {
@@ -132,8 +145,11 @@ function dispatch(
   const { request, logBook, input } = message;
   const call = join(out.self, state.nextCall++);
   const { engines, config } = state;
-  const engine =
-    engines[config.balancing === "random" ? out.choose(engines.length) : state.turn++ % engines.length]!;
+  // Functions of few calls would all be on the first engines if each began there.
+  const turn = state.turns.get(client) ?? state.dealt;
+  state.dealt++;
+  state.turns.set(client, turn + 1);
+  const engine = engines[config.balancing === "random" ? out.choose(engines.length) : turn % engines.length]!;
   const { births = [] } = state.session.directory ?? {};
   const birth = birthAt(births, engine);
   state.calls.set(call, { client, request, engine, birth });

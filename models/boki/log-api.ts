@@ -35,6 +35,8 @@ export type LogRequest =
   | { readonly op: "invoke"; readonly input: CallInput }
   | { readonly op: "sleep"; readonly nanos: Nanos }
   | { readonly op: "now" }
+  /** Computes: so much of a kind of work, whose CPU time is the worker's to say. */
+  | { readonly op: "work"; readonly work: string; readonly amount: number }
   /** Which engine's host the call runs on: its address. */
   | { readonly op: "place" }
   /** What the program has done since then ends here, and is an operation of its own among those that are measured. */
@@ -177,6 +179,11 @@ export function* place(): Steps<number> {
 /** What the program has done since that moment is an operation of its own among those that are measured, under this name. */
 export function* measured(operation: string, sinceNanos: Nanos): Steps<void> {
   yield { op: "measured", operation, sinceNanos };
+}
+
+/** Computes: so much of a kind of work, whose CPU time the costs of the function's language give. */
+export function* work(kind: string, amount = 1): Steps<void> {
+  yield { op: "work", work: kind, amount };
 }
 
 /** An integer in [0, options). */

@@ -100,6 +100,9 @@ export function answerAtOnce(request: LogRequest, place: Address, out: Effects):
     case "measured":
       out.complete(out.begin(request.operation, undefined, request.sinceNanos), "ok");
       return 0;
+    case "work":
+      out.work(request.work, request.amount);
+      return 0;
     case "choose":
       return out.choose(request.options);
     case "sample":

@@ -47,7 +47,7 @@ export const { functions: LIBRARY } = defineFunctions({
     },
   },
   "queue.produce": {
-    says: "Pushes to the shards of a queue on the log in turn, as long as the load lasts or so many messages: the next one an interval after the last one was begun.",
+    says: "Pushes to the shards of a queue on the log in turn, as long as the load lasts or so many messages: the first at any time within an interval, the next one an interval after the last one was begun.",
     arguments: { shards: 1, size: 1_024, interval: 10 * MILLISECOND, messages: 0 },
     measures: ["push"],
     run: (given, { value }) => produceToLog(given, value),

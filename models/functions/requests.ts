@@ -37,7 +37,6 @@ export type FunctionRequest =
       readonly question?: unknown;
     }
   | { readonly op: "publish"; readonly queue: string; readonly bytes: Bytes }
-  | { readonly op: "work"; readonly work: string; readonly amount: number }
   | { readonly op: "cpu"; readonly nanos: Nanos };
 
 /** A part of a function's code that gives a value. */
@@ -107,11 +106,6 @@ export function* ask(
 /** Gives a message to a queue of the application and waits until the queue has it. */
 export function* publish(queue: string, bytes: Bytes = 256): FunctionSteps<void> {
   outputOf((yield { op: "publish", queue, bytes }) as Reply, `the message to ${queue}`);
-}
-
-/** Computes: so much of a kind of work, whose CPU time the costs of the function's language give. */
-export function* work(kind: string, amount = 1): FunctionSteps<void> {
-  yield { op: "work", work: kind, amount };
 }
 
 /** Computes for so long, in whatever language. */

@@ -4,8 +4,8 @@
  */
 
 import { SEQNUM_MAX, type Seqnum } from "../boki/identifiers.ts";
-import { type LogEntry, readPrev, setAuxData } from "../boki/log-api.ts";
-import { type FunctionSteps as Steps, work } from "../functions/requests.ts";
+import { type LogEntry, readPrev, setAuxData, work } from "../boki/log-api.ts";
+import type { FunctionSteps as Steps } from "../functions/requests.ts";
 import { applyChange, type Document, type DocumentDefects, EMPTY } from "./documents.ts";
 import { auxOf, objectsOf, objectTag, type Read, readOf, textBytes } from "./objects-records.ts";
 

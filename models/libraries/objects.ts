@@ -13,8 +13,8 @@
  */
 
 import { SEQNUM_MAX, type Seqnum, TAG_ALL } from "../boki/identifiers.ts";
-import { append, checkTail, LogError, RequestError } from "../boki/log-api.ts";
-import { type FunctionSteps as Steps, work } from "../functions/requests.ts";
+import { append, checkTail, LogError, RequestError, work } from "../boki/log-api.ts";
+import type { FunctionSteps as Steps } from "../functions/requests.ts";
 import { slip } from "../systems/slip.ts";
 import { expectKey } from "../systems/stored.ts";
 import { applyChange, type Change, type Document, expectChange, type Value, valueAt } from "./documents.ts";

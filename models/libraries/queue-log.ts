@@ -109,6 +109,7 @@ export function* onLog<Result>(
     const { value: operation } = step;
     let result: RequestResult;
     if (operation.op === "now") result = yield* clock();
+    else if (operation.op === "work") result = 0;
     else {
       const message: AnyMessage = { kind: "operate", operation };
       const reply = yield* ask<Message & { kind: "result" }>(to, message, patienceNanos);

@@ -4,7 +4,14 @@
  */
 
 import type { Seqnum, Tag } from "../boki/identifiers.ts";
-import { type LogEntry, type LogRequest, type RequestResult, readPrev, setAuxData } from "../boki/log-api.ts";
+import {
+  type LogEntry,
+  type LogRequest,
+  type RequestResult,
+  readPrev,
+  setAuxData,
+  work,
+} from "../boki/log-api.ts";
 import type { AuxData } from "../boki/messages.ts";
 
 export type Steps<Result> = Generator<LogRequest, Result, RequestResult>;
@@ -54,6 +61,7 @@ export function* catchUp<State extends QueueState>(
   for (let at = last; ; ) {
     const entry = yield* readPrev(tags.queue, at);
     if (entry === undefined || entry.seqnum < from) break;
+    yield* decode(entry);
     next = Math.max(next, entry.seqnum + 1);
     const attached = entry.aux && rules.stateOf(entry.aux, entry.seqnum);
     if (attached !== undefined) {
@@ -75,6 +83,11 @@ export function* catchUp<State extends QueueState>(
     if (aux !== undefined) yield* setAuxData(entry.seqnum, aux);
   }
   return { ...state, next };
+}
+
+/** Records and what is attached to them are JSON, and the library takes all of it apart whenever it looks at one. */
+export function decode({ record, aux }: LogEntry): Steps<void> {
+  return work("json", record.dataBytes + (aux?.sizeBytes ?? 0));
 }
 
 /** What a vacuum has written down in a record; undefined: this is another one. */

@@ -24,6 +24,7 @@ import {
 import type { AuxData } from "../boki/messages.ts";
 import {
   catchUp,
+  decode,
   leftIn,
   type QueueRules,
   type QueueState,
@@ -130,7 +131,9 @@ export function* first(
   if (isEmpty(state)) return undefined;
   if (mutation === "newestFirst") return yield* readPrev(pushes, state.tail - 1);
   const entry = yield* readNext(mutation === "takesAny" ? TAG_ALL : pushes, state.consumed);
-  return entry !== undefined && entry.seqnum < state.tail ? entry : undefined;
+  if (entry === undefined || entry.seqnum >= state.tail) return undefined;
+  yield* decode(entry);
+  return entry;
 }
 
 function rulesOf(mutation: QueueMutation | undefined): QueueRules<QueueState> {

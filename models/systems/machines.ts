@@ -22,6 +22,9 @@ export const MACHINE_COSTS = {
   leaveRuntime: 10_000,
 } as const;
 
+/** A byte of JSON in Go, by reflection. */
+export const JSON_GO_NANOS = 12;
+
 /** How the processors of a machine are shared (docs/kernel.md, "Hosts"). */
 export const PROCESSORS = {
   siblingSlowdown: factor(

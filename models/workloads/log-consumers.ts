@@ -12,7 +12,7 @@ import type { FunctionSteps } from "../functions/requests.ts";
 import type { QueueView } from "../libraries/queue.ts";
 import { confirm, type LeasedView, NOTHING_LEASED, takeLeased } from "../libraries/queue-leases.ts";
 import { firstTurn, nextTurn, type ShardTurn, shardOf } from "../libraries/queue-shards.ts";
-import { sleepUntil } from "./queue-clients.ts";
+import { sleepOutOfStep, sleepUntil } from "./queue-clients.ts";
 import { popMessage, pushMessage, vacuumedTags } from "./queues.ts";
 
 export interface LogProducer {
@@ -28,6 +28,7 @@ export function* produceToLog(
   known: unknown,
 ): FunctionSteps<unknown> {
   const turn = (known as ShardTurn | undefined) ?? (yield* firstTurn());
+  if (known === undefined) yield* sleepOutOfStep(interval);
   const begun = yield* now();
   yield* pushMessage(shardOf(turn, shards), size);
   if (turn.taken + 1 === Math.floor(messages)) return undefined;

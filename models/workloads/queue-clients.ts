@@ -17,6 +17,16 @@ export function* sleepUntil(atNanos: Nanos): FunctionSteps<void> {
   if (left > 0) yield* sleep(left);
 }
 
+/**
+ * Before a producer's first message. Real ones begin together, but their sleeps end late by varying times, and within seconds each has a place of
+ * its own in the interval. Simulated ones would stay in step.
+ */
+export function* sleepOutOfStep(intervalNanos: Nanos): FunctionSteps<void> {
+  const nanos = Math.floor((intervalNanos * (yield* choose(PLACES))) / PLACES);
+  if (nanos > 0) yield* sleep(nanos);
+}
+const PLACES = 2 ** 20;
+
 /** Measures what sends a message, which is when it was begun, and waits until the next one is due. */
 function* paced(
   intervalNanos: Nanos,

@@ -6,6 +6,7 @@ summary: Producers and consumers of BokiQueue, Pulsar and SQS
 variables:
   number: { client: 1000000 } # which producer or consumer it is
   producerInterval: 10000000 # nanoseconds
+  consumerInterval: 1000000 # nanoseconds from a look at an empty BokiQueue to the next
   consumers: 8
   shards: 8
   messages: 0 # of each producer of BokiQueue; 0: as many as there is time for
@@ -47,7 +48,8 @@ functions:
       Boki:
         steps:
           - run:
-              { program: queue.consume, with: { consumer: number, shards: shards, work: work, lease: lease } }
+              program: queue.consume
+              with: { consumer: number, shards: shards, interval: consumerInterval, work: work, lease: lease }
       Pulsar:
         steps:
           - run:

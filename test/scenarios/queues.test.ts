@@ -85,7 +85,8 @@ faults: ${faults}
 }
 
 test("with leases no message is lost with consumers, engines and storage nodes that crash; without them some are", () => {
-  const consumers = "{ every: 100ms, for: 50ms, until: 1s, crash: any running worker of Consumer }";
+  // No multiple of the producers' interval: each crash would come at the same place of it.
+  const consumers = "{ every: 93ms, for: 50ms, until: 1s, crash: any running worker of Consumer }";
   const nodes = "{ at: 300ms, for: 200ms, crash: any engine }, { at: 700ms, for: 200ms, crash: any storage }";
   const leased = run("100000000", `[${consumers}, ${nodes}]`, 1);
   expect(leased.pushed).toBeGreaterThan(100);

@@ -104,6 +104,35 @@ describe("a thread that runs out of work", () => {
   });
 });
 
+describe("a thread of a runtime that processes share", () => {
+  const SHARED: IdleCosts = { ...IDLE, shared: true };
+
+  test("takes the work of another of them while it looks for some, and nobody is woken", () => {
+    const jobs = [job(1_000, 10), job(1_100, 10, 1)];
+    const host = { cores: 2, runQueues: true, coldCachesNanos: 40 };
+    const { ends, busyNanos } = run(jobs, host, SHARED);
+    expect(ends).toEqual([1_060, 1_110]);
+    expect(busyNanos).toBe(1_110 + 100 - 1_000);
+    expect(run(jobs, host, IDLE).ends[1]).toBeGreaterThanOrEqual(1_100 + 50 + 10);
+  });
+
+  test("takes none while it works, and none when it has left", () => {
+    expect(run([job(1_000, 10), job(1_059, 10, 1)], { cores: 2 }, SHARED).ends).toEqual([1_060, 1_119]);
+    expect(run([job(1_000, 10), job(1_160, 10, 1)], { cores: 2 }, SHARED).ends).toEqual([1_060, 1_220]);
+  });
+
+  test("is still found after a snapshot", () => {
+    const jobs = [job(1_000, 10), job(1_100, 10, 1)];
+    const original = build(jobs, {}, SHARED);
+    original.simulation.start();
+    original.simulation.run(1_080);
+    const copy = build(jobs, {}, SHARED);
+    restoreSimulation(copy.simulation, saveSimulation(original.simulation));
+    copy.simulation.run(1e6);
+    expect(copy.ends()).toEqual([1_060, 1_110]);
+  });
+});
+
 describe("cold caches", () => {
   const host = { cores: 2, coldCachesNanos: 40 };
 
@@ -138,6 +167,7 @@ const plans = fc.record({
   runQueues: fc.boolean(),
   leaveNanos: fc.nat({ max: 300 }),
   wakeNanos: fc.nat({ max: 300 }),
+  shared: fc.boolean(),
   coldCachesNanos: fc.nat({ max: 300 }),
   jobs: fc.array(
     fc
@@ -156,8 +186,8 @@ test("cores are never busier than they can be, whenever one looks, and do no mor
     fc.property(
       plans,
       fc.array(fc.nat({ max: 10_000 }), { maxLength: 5 }),
-      ({ jobs, leaveNanos, wakeNanos, ...host }, looks) => {
-        const { simulation, cores } = build(jobs, host, { leaveNanos, wakeNanos });
+      ({ jobs, leaveNanos, wakeNanos, shared, ...host }, looks) => {
+        const { simulation, cores } = build(jobs, host, { leaveNanos, wakeNanos, shared });
         simulation.start();
         let before = 0;
         for (const look of looks.sort((a, b) => a - b)) {

@@ -41,9 +41,9 @@ function createTest(
       const directory = { ...directoryOf(viewSpec({ engines }), ++version), ...changes };
       tell({ topic: "node", directory });
     },
-    request(request: number) {
+    request(request: number, client = CLIENT) {
       const input = { program: "p", args: null };
-      gateway.receive(state, CLIENT, { kind: "request", request, logBook: 1, input }, out);
+      gateway.receive(state, client, { kind: "request", request, logBook: 1, input }, out);
     },
     complete(call: number, output: unknown) {
       gateway.receive(state, engineAt(1), { kind: "complete", call, output }, out);
@@ -61,6 +61,13 @@ describe("calls from outside", () => {
     expect(dispatched()).toEqual([1, 2, 1].map((id, i) => [engineAt(id), join(SELF, i)]));
     complete(join(SELF, 1), "done");
     expect(takeSent(out)).toEqual([{ to: CLIENT, message: { kind: "reply", request: 8, output: "done" } }]);
+  });
+
+  test("of each client are spread evenly, however they mingle with those of others", () => {
+    const { online, request, dispatched } = createTest();
+    online([1, 2]);
+    for (const each of [0, 1, 2, 3]) request(each, CLIENT + (each % 2));
+    expect(dispatched().map(([to]) => to)).toEqual([1, 2, 2, 1].map(engineAt));
   });
 
   test("go to any engine when balancing is random", () => {

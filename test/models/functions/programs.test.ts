@@ -16,6 +16,7 @@ import {
   readPrev,
   sample,
   sleep,
+  work,
 } from "../../../models/boki/log-api.ts";
 import { again, type FunctionProgram, programsOf } from "../../../models/functions/functions.ts";
 import {
@@ -26,7 +27,6 @@ import {
   type FunctionSteps,
   publish,
   store,
-  work,
 } from "../../../models/functions/requests.ts";
 import type { Effects } from "../../../sim/machine.ts";
 import { Generators } from "../../../sim/program.ts";

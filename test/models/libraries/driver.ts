@@ -114,6 +114,8 @@ export function createWorld(options: WorldOptions = {}) {
     let step: IteratorResult<FunctionRequest, unknown>;
     try {
       step = run.steps.next(result!);
+      // Nobody can tell when a run computes, so that takes none of its turns.
+      while (step.done !== true && step.value.op === "work") step = run.steps.next(DONE);
     } catch (error) {
       // Any other error is a bug of the code.
       if (!(error instanceof RequestError)) throw error;

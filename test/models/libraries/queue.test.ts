@@ -19,6 +19,7 @@ function createLog(keepsAux: () => boolean = () => true) {
   const records: LogRecord[] = [];
   const aux = new Map<Seqnum, AuxData>();
   const asked: LogRequest["op"][] = [];
+  const decoded: number[] = [];
   function answer(request: LogRequest): LogResult {
     asked.push(request.op);
     const nothing = { seqnum: 0, record: undefined, aux: undefined };
@@ -42,6 +43,9 @@ function createLog(keepsAux: () => boolean = () => true) {
         const its = keepsAux() ? aux.get(found) : undefined;
         return { outcome: "ok", seqnum: found, record: records[at]!, aux: its };
       }
+      case "work":
+        decoded.push(request.amount);
+        return { ...nothing, outcome: "ok" };
       default:
         throw new Error(`a queue does not need ${request.op}`);
     }
@@ -51,7 +55,7 @@ function createLog(keepsAux: () => boolean = () => true) {
     while (step.done !== true) step = steps.next(answer(step.value));
     return step.value;
   }
-  return { answer, run, asked };
+  return { answer, run, asked, decoded };
 }
 
 function countsOf(asked: readonly string[]): number[] {
@@ -96,6 +100,18 @@ describe("a consumer alone", () => {
     expect(popOnce()).toEqual([1, 2, 1, 1]);
     expect(popOnce()).toEqual([0, 2, 0, 1]);
     expect(popOnce()).toEqual([0, 1, 0, 0]);
+  });
+
+  test("decodes a message when it comes upon it and when it takes it, and nothing while there is nothing new", () => {
+    const { run, decoded } = createLog();
+    run(push(TAGS, 1_000, 1));
+    let { view } = run(pop(TAGS, UNSEEN));
+    // The second time the queue's state is attached.
+    expect(decoded).toEqual([1_000, 1_050]);
+    for (let i = 0; i < 2; i++) ({ view } = run(pop(TAGS, view)));
+    decoded.length = 0;
+    run(pop(TAGS, view));
+    expect(decoded).toEqual([]);
   });
 });
 
