@@ -155,7 +155,8 @@ const listed = (parts: readonly string[]): string =>
 /** What stands for the operations where none shows anything of a fault. */
 function nobodyOf(episodes: readonly Episode[]): string {
   const { spared, untold } = unaffectedOf(episodes);
-  return spared.length > 0 && untold.length === 0 ? "nobody" : "not known";
+  if (spared.length === 0) return "not known";
+  return untold.length === 0 ? "nobody" : "none seen";
 }
 
 const unservedCell = (cost: Cost): string =>

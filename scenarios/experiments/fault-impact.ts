@@ -116,6 +116,11 @@ const SLOW_IN_GROUP_MIN = 3;
 /** After so much as usual, and so long, what is slow later is of another cause. */
 const USUAL_GROUPS = 25;
 const USUAL_NANOS: Nanos = 50 * MILLISECOND;
+/** Where the time before had stalls too, a burst of slow completions by itself is the fault's only with so many times their number and this share, */
+const STALL_COUNTS = 3;
+const STALL_SHARE = 0.02;
+/** or so many times their longest latency. */
+const STALL_LATENCIES = 3;
 /** An outage is longer than the longest gap before by this factor. */
 const OUTAGE_GAPS = 2;
 /** By so many standard deviations chance makes the level before too high, and one of many windows too low. */
@@ -175,7 +180,7 @@ export function impactOf(
     outageNanos: outage?.lengthNanos ?? 0,
     slow: slownessOf(
       completions,
-      usualP99Of(completions, calm) ?? usualP99Of(completions, before === null ? [] : [before]),
+      usualOf(completions, calm) ?? usualOf(completions, before === null ? [] : [before]),
       span,
       horizonNanos,
     ),
@@ -247,8 +252,16 @@ function normalShare(completions: Completions, before: Stretch, inWindow: number
   return Math.min(RECOVERED_SHARE, ofWindow / ofLevel);
 }
 
-/** The p99 of the last second that the intervals make up together; null where that has too few completions. */
-function usualP99Of({ atNanos, latenciesNanos }: Completions, intervals: readonly Interval[]): Nanos | null {
+/** Latencies without a fault. */
+interface Usual {
+  readonly p99Nanos: Nanos;
+  readonly maxNanos: Nanos;
+  /** How many took longer than usual all the same. */
+  readonly slow: number;
+}
+
+/** Of the last second that the intervals make up together; null where that has too few completions. */
+function usualOf({ atNanos, latenciesNanos }: Completions, intervals: readonly Interval[]): Usual | null {
   const parts: Nanos[][] = [];
   let leftNanos = BEFORE_NANOS;
   for (const { fromNanos, untilNanos } of intervals.toReversed()) {
@@ -258,30 +271,48 @@ function usualP99Of({ atNanos, latenciesNanos }: Completions, intervals: readonl
     leftNanos -= lengthNanos;
   }
   const latencies = Float64Array.from(parts.flat()).sort();
-  return latencies.length < USUAL_COMPLETIONS_MIN ? null : percentile(latencies, 0.99);
+  if (latencies.length < USUAL_COMPLETIONS_MIN) return null;
+  const p99Nanos = percentile(latencies, 0.99)!;
+  const slow = latencies.filter((each) => each > SLOW_P99S * p99Nanos).length;
+  return { p99Nanos, maxNanos: latencies.at(-1)!, slow };
+}
+
+/** Whether so many slow completions among so many, of which the slowest took so long, are no more than the stalls that machines have anyway. */
+function isLikeUsual(usual: Usual, slow: number, completed: number, maxNanos: Nanos): boolean {
+  if (usual.slow < SLOW_IN_GROUP_MIN || maxNanos > STALL_LATENCIES * usual.maxNanos) return false;
+  return slow <= STALL_COUNTS * usual.slow || slow <= STALL_SHARE * completed;
 }
 
 /** How long a fault was felt in latencies: a node that is slow but not dead need not cost any throughput. */
 function slownessOf(
   { atNanos, latenciesNanos }: Completions,
-  usualP99Nanos: Nanos | null,
+  usual: Usual | null,
   { fromNanos, lastNanos = fromNanos, untilNanos = lastNanos }: FaultSpan,
   horizonNanos: Nanos,
 ): Slowness | null {
-  if (usualP99Nanos === null) return null;
-  const limitNanos = SLOW_P99S * usualP99Nanos;
+  if (usual === null) return null;
+  const limitNanos = SLOW_P99S * usual.p99Nanos;
   const begin = firstAtOrAfter(atNanos, fromNanos);
   const end = firstAtOrAfter(atNanos, horizonNanos);
   let last: number | undefined;
   let usualGroups = 0;
   let usualSince = fromNanos;
+  let slowSinceLast = 0;
   for (let group = begin; group < end; group += GROUP) {
     const groupEnd = Math.min(end, group + GROUP);
     const slow: number[] = [];
     for (let i = group; i < groupEnd; i++) if (latenciesNanos[i]! > limitNanos) slow.push(i);
     const endedNanos = atNanos[groupEnd - 1]!;
-    if (slow.length >= SLOW_IN_GROUP_MIN) {
+    slowSinceLast += slow.length;
+    const sinceLast = groupEnd - (last ?? begin);
+    const goesOn = sinceLast <= USUAL_GROUPS * GROUP;
+    const maxNanos = Math.max(0, ...slow.map((i) => latenciesNanos[i]!));
+    if (
+      slow.length >= SLOW_IN_GROUP_MIN &&
+      (goesOn || !isLikeUsual(usual, slowSinceLast, sinceLast, maxNanos))
+    ) {
       last = slow.at(-1);
+      slowSinceLast = 0;
       usualGroups = 0;
       usualSince = endedNanos;
     } else if (endedNanos > untilNanos) {
@@ -297,7 +328,7 @@ function slownessOf(
     p50Nanos: percentile(latencies, 0.5)!,
     p99Nanos: percentile(latencies, 0.99)!,
     maxNanos: latencies.at(-1)!,
-    usualP99Nanos,
+    usualP99Nanos: usual.p99Nanos,
   };
 }
 

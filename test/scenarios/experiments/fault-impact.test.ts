@@ -298,6 +298,31 @@ describe("slowness", () => {
     expect(slowAfter(2 * SECOND - 99 * EVERY)).toBeNull();
   });
 
+  describe("on machines that stall now and then anyway", () => {
+    /** Each stall: when it begins, how many completions it holds up, and their latency. One of 30 comes before the fault. */
+    const stalled = (...stalls: (readonly [seconds: number, count: number, milliseconds: number])[]) =>
+      steady(4 * SECOND, EVERY, (now) => {
+        const stall = [[1.5, 30, 5] as const, ...stalls].find(([seconds, count]) =>
+          isIn(now, seconds * SECOND, seconds * SECOND + count * EVERY),
+        );
+        return (stall?.[2] ?? 1) * MILLISECOND;
+      });
+    const secondsOf = (completions: Completions) => slownessOf(completions)!.nanos / SECOND;
+
+    test("is not one more such stall, and does not last until one", () => {
+      expect(slownessOf(stalled([2.4, 40, 7]))).toBeNull();
+      expect(secondsOf(stalled([2, 1_000, 7], [2.4, 40, 7]))).toBeCloseTo((1_000 * EVERY) / SECOND, 3);
+    });
+
+    test.each([
+      ["comes as the fault begins", [2, 40, 7], 0],
+      ["is far longer", [2.4, 40, 30], 0.4],
+      ["holds up far more", [2.4, 200, 7], 0.4],
+    ] as const)("is one that %s", (_, stall, seconds) => {
+      expect(secondsOf(stalled(stall))).toBeCloseTo(seconds + (stall[1] * EVERY) / SECOND, 3);
+    });
+  });
+
   test("can begin late, as long as the fault lasts", () => {
     expect(slownessOf(slowed(2.4 * SECOND, 2.5 * SECOND))!.nanos / SECOND).toBeCloseTo(0.5, 3);
   });
