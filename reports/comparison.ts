@@ -128,6 +128,8 @@ function percent(share: number): string {
 /** Without its sign, with the digits that mean something. */
 function size(share: number): string {
   const value = Math.abs(100 * share);
+  // An end of an interval that was rounded to 0 would deny the difference that it stands beside.
+  if (value >= 1e-6 && value < 0.05) return `${value.toPrecision(1)} %`;
   return `${value.toFixed(value < 10 ? 1 : 0)} %`;
 }
 

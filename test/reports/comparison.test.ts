@@ -21,6 +21,12 @@ test("both values stand beside each other, with how sure their difference is", a
 });
 
 describe("a verdict", () => {
+  test("does not round an end of its interval to no difference", () => {
+    expect(verdicts(comparisonOf({ mean: -0.0012, low: -0.0023, high: -0.00009 }))).toEqual([
+      'Append p99 is 0.1 % lower with "B" than with "A" (95 % interval 0.009 % to 0.2 %).',
+    ]);
+  });
+
   test("says how much, which way and how sure, or that nothing can be said", () => {
     const result = comparisonOf(
       { mean: -0.23, low: -0.27, high: -0.19 },
