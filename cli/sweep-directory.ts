@@ -1,6 +1,6 @@
 /**
- * Where a sweep is kept if `--out` does not say. Names such as `C++` and `C#` are told apart by a hash. A journal may also lie in the folder without
- * the hash, which earlier versions gave to both; it is continued there by the one that it is of (docs/versions.md).
+ * Where a sweep is kept if `--out` does not say. Names such as `C++` and `C#` make the same folder, which scripts know by its name: the first to be
+ * swept has it, and the others one with a hash.
  */
 
 import { existsSync } from "node:fs";
@@ -23,7 +23,8 @@ export async function sweepDirectory(
 ): Promise<string> {
   const own = distinctDirectory(name);
   const shared = defaultDirectory(name);
-  if (own === shared || existsSync(journalIn(own)) || !existsSync(journalIn(shared))) return own;
+  if (own === shared || existsSync(journalIn(own))) return own;
+  if (!existsSync(journalIn(shared))) return shared;
   const head = await headOf(journalIn(shared));
   if (head !== undefined && isJournalOf(head, subjectOf(text, file, options))) return shared;
   // Of the same text it is that of another variant, or of other settings.

@@ -97,8 +97,8 @@ describe("bokisim sweep, of names that differ only in what a folder's name canno
   test("gives each a folder of its own, and finds it again", () => {
     const { run, folders } = place();
     expect([run("C++.yaml"), run("C#.yaml")]).toEqual([{ resumed: 0 }, { resumed: 0 }]);
-    expect(run("C#.yaml")).toEqual({ resumed: 1 });
-    expect(folders()).toHaveLength(2);
+    expect([run("C#.yaml"), run("C++.yaml")]).toEqual([{ resumed: 1 }, { resumed: 1 }]);
+    expect(folders().sort()).toEqual(["sweep-C-", expect.stringMatching(/^sweep-C--\w+$/)]);
   });
 
   test("goes on in the folder without a hash where that has its journal, even without a report", () => {
