@@ -11,6 +11,10 @@ export interface Completions {
   readonly operation: string;
   readonly atNanos: readonly Nanos[];
   readonly latenciesNanos: readonly Nanos[];
+  /** For up to so long the machines stall now and then without any fault. Absent: they do not. */
+  readonly stallNanos?: Nanos;
+  /** When views began to change: what is held up then is so for a reason. */
+  readonly viewChangesNanos?: readonly Nanos[];
 }
 
 /** What completed in a stretch of time. */
@@ -116,11 +120,9 @@ const SLOW_IN_GROUP_MIN = 3;
 /** After so much as usual, and so long, what is slow later is of another cause. */
 const USUAL_GROUPS = 25;
 const USUAL_NANOS: Nanos = 50 * MILLISECOND;
-/** Where the time before had stalls too, a burst of slow completions by itself is the fault's only with so many times their number and this share, */
-const STALL_COUNTS = 3;
+/** What a stall has held up is worked off in so many times its length, and all stalls together disturb less than this share of the time. */
+const STALL_LENGTHS = 3;
 const STALL_SHARE = 0.02;
-/** or so many times their longest latency. */
-const STALL_LATENCIES = 3;
 /** An outage is longer than the longest gap before by this factor. */
 const OUTAGE_GAPS = 2;
 /** By so many standard deviations chance makes the level before too high, and one of many windows too low. */
@@ -164,7 +166,7 @@ export function impactOf(
   const { fromNanos, untilNanos } = span;
   const beforeNanos = Math.max(warmupNanos, fromNanos - BEFORE_NANOS);
   const before = beforeNanos < fromNanos ? stretchOf(completions, beforeNanos, fromNanos) : null;
-  const outage = outageOf(completions, before, fromNanos, horizonNanos);
+  const outage = outageOf(completions, before, span, horizonNanos);
   const recovery = recoveryOf(completions, before, span, horizonNanos, outage);
   const isFelt = recovery.kind === "recovered" && recovery.nanos > 0;
   const recoveredNanos = isFelt ? fromNanos + recovery.nanos : undefined;
@@ -180,7 +182,7 @@ export function impactOf(
     outageNanos: outage?.lengthNanos ?? 0,
     slow: slownessOf(
       completions,
-      usualOf(completions, calm) ?? usualOf(completions, before === null ? [] : [before]),
+      usualP99Of(completions, calm) ?? usualP99Of(completions, before === null ? [] : [before]),
       span,
       horizonNanos,
     ),
@@ -217,16 +219,33 @@ function latenciesOf(latenciesNanos: readonly Nanos[]): Latencies {
 function outageOf(
   completions: Completions,
   before: Stretch | null,
-  fromNanos: Nanos,
+  span: FaultSpan,
   horizonNanos: Nanos,
 ): Gap | undefined {
   if (before === null || before.completed === 0) return undefined;
   const usual = longestOutage(completions, before.fromNanos, before.untilNanos).lengthNanos;
-  const longest = longestOutage(completions, fromNanos, horizonNanos);
+  const { fromNanos } = span;
+  const longest = longestOfFault(completions, span, horizonNanos);
   const meanNanos = (before.untilNanos - before.fromNanos) / before.completed;
   const gaps = CHANCE_GAPS + log(Math.max(1, (horizonNanos - fromNanos) / meanNanos));
   const chanceNanos = dispersionOf(completions, before) * gaps * meanNanos;
   return longest.lengthNanos > Math.max(OUTAGE_GAPS * usual, chanceNanos) ? longest : undefined;
+}
+
+/** A gap that a stall can make is the fault's only where that begins or ends, or a view changes. */
+function longestOfFault(
+  completions: Completions,
+  { fromNanos, lastNanos = fromNanos, untilNanos = lastNanos }: FaultSpan,
+  horizonNanos: Nanos,
+): Gap {
+  const { stallNanos = 0, viewChangesNanos = [] } = completions;
+  const longest = longestOutage(completions, fromNanos, horizonNanos);
+  if (longest.lengthNanos > stallNanos) return longest;
+  return [fromNanos, lastNanos, untilNanos, ...viewChangesNanos.filter((each) => each > fromNanos)]
+    .map((edge) =>
+      longestOutage(completions, edge, Math.min(horizonNanos, edge + STALL_LENGTHS * stallNanos)),
+    )
+    .reduce((most, each) => (each.lengthNanos > most.lengthNanos ? each : most));
 }
 
 /**
@@ -252,16 +271,8 @@ function normalShare(completions: Completions, before: Stretch, inWindow: number
   return Math.min(RECOVERED_SHARE, ofWindow / ofLevel);
 }
 
-/** Latencies without a fault. */
-interface Usual {
-  readonly p99Nanos: Nanos;
-  readonly maxNanos: Nanos;
-  /** How many took longer than usual all the same. */
-  readonly slow: number;
-}
-
-/** Of the last second that the intervals make up together; null where that has too few completions. */
-function usualOf({ atNanos, latenciesNanos }: Completions, intervals: readonly Interval[]): Usual | null {
+/** The p99 of the last second that the intervals make up together; null where that has too few completions. */
+function usualP99Of({ atNanos, latenciesNanos }: Completions, intervals: readonly Interval[]): Nanos | null {
   const parts: Nanos[][] = [];
   let leftNanos = BEFORE_NANOS;
   for (const { fromNanos, untilNanos } of intervals.toReversed()) {
@@ -271,46 +282,43 @@ function usualOf({ atNanos, latenciesNanos }: Completions, intervals: readonly I
     leftNanos -= lengthNanos;
   }
   const latencies = Float64Array.from(parts.flat()).sort();
-  if (latencies.length < USUAL_COMPLETIONS_MIN) return null;
-  const p99Nanos = percentile(latencies, 0.99)!;
-  const slow = latencies.filter((each) => each > SLOW_P99S * p99Nanos).length;
-  return { p99Nanos, maxNanos: latencies.at(-1)!, slow };
-}
-
-/** Whether so many slow completions among so many, of which the slowest took so long, are no more than the stalls that machines have anyway. */
-function isLikeUsual(usual: Usual, slow: number, completed: number, maxNanos: Nanos): boolean {
-  if (usual.slow < SLOW_IN_GROUP_MIN || maxNanos > STALL_LATENCIES * usual.maxNanos) return false;
-  return slow <= STALL_COUNTS * usual.slow || slow <= STALL_SHARE * completed;
+  return latencies.length < USUAL_COMPLETIONS_MIN ? null : percentile(latencies, 0.99);
 }
 
 /** How long a fault was felt in latencies: a node that is slow but not dead need not cost any throughput. */
 function slownessOf(
-  { atNanos, latenciesNanos }: Completions,
-  usual: Usual | null,
+  { atNanos, latenciesNanos, stallNanos = 0, viewChangesNanos = [] }: Completions,
+  usualP99Nanos: Nanos | null,
   { fromNanos, lastNanos = fromNanos, untilNanos = lastNanos }: FaultSpan,
   horizonNanos: Nanos,
 ): Slowness | null {
-  if (usual === null) return null;
-  const limitNanos = SLOW_P99S * usual.p99Nanos;
+  if (usualP99Nanos === null) return null;
+  const limitNanos = SLOW_P99S * usualP99Nanos;
   const begin = firstAtOrAfter(atNanos, fromNanos);
   const end = firstAtOrAfter(atNanos, horizonNanos);
   let last: number | undefined;
   let usualGroups = 0;
   let usualSince = fromNanos;
   let slowSinceLast = 0;
+  /** Whether the slow ones of a group come by themselves, and are with those since `last` no more than stalls make. */
+  const areOfStall = (slow: readonly number[], groupEnd: number): boolean => {
+    const sinceNanos = last === undefined ? fromNanos : atNanos[last]!;
+    const firstNanos = atNanos[slow[0]!]!;
+    const follows = (nanos: Nanos) => nanos <= firstNanos && firstNanos - nanos <= STALL_LENGTHS * stallNanos;
+    if (follows(sinceNanos) || viewChangesNanos.some(follows)) return false;
+    if (slow.some((i) => latenciesNanos[i]! > limitNanos + stallNanos)) return false;
+    const share = slowSinceLast / (groupEnd - (last ?? begin));
+    return (
+      share <= STALL_SHARE || share * (atNanos[groupEnd - 1]! - sinceNanos) <= STALL_LENGTHS * stallNanos
+    );
+  };
   for (let group = begin; group < end; group += GROUP) {
     const groupEnd = Math.min(end, group + GROUP);
     const slow: number[] = [];
     for (let i = group; i < groupEnd; i++) if (latenciesNanos[i]! > limitNanos) slow.push(i);
     const endedNanos = atNanos[groupEnd - 1]!;
     slowSinceLast += slow.length;
-    const sinceLast = groupEnd - (last ?? begin);
-    const goesOn = sinceLast <= USUAL_GROUPS * GROUP;
-    const maxNanos = Math.max(0, ...slow.map((i) => latenciesNanos[i]!));
-    if (
-      slow.length >= SLOW_IN_GROUP_MIN &&
-      (goesOn || !isLikeUsual(usual, slowSinceLast, sinceLast, maxNanos))
-    ) {
+    if (slow.length >= SLOW_IN_GROUP_MIN && !areOfStall(slow, groupEnd)) {
       last = slow.at(-1);
       slowSinceLast = 0;
       usualGroups = 0;
@@ -328,7 +336,7 @@ function slownessOf(
     p50Nanos: percentile(latencies, 0.5)!,
     p99Nanos: percentile(latencies, 0.99)!,
     maxNanos: latencies.at(-1)!,
-    usualP99Nanos: usual.p99Nanos,
+    usualP99Nanos,
   };
 }
 

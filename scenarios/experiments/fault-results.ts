@@ -2,7 +2,9 @@
 
 import type { Reconfiguration } from "../../models/boki/operator.ts";
 import type { ViewChange } from "../../models/boki/view-changes.ts";
+import { longest } from "../../sim/distribution.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
+import type { Process } from "../../sim/process.ts";
 import type { Recorder } from "../../sim/recorder.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
@@ -37,6 +39,8 @@ export interface FaultsSeen {
   readonly changes: readonly ViewChange[];
   /** When the warm-up began. */
   readonly startNanos: Nanos;
+  /** Those of the run: their threads take so long to wake that now and then all waits for one. */
+  readonly processes: readonly Process[];
 }
 
 export function faultsOf(scenario: AnyScenario, replication: number, seen: FaultsSeen): ReplicationFaults {
@@ -115,7 +119,10 @@ export function missedFaults(
 }
 
 /** Completions are recorded in the order of steps, which is nearly that of time. */
-function completionsOf({ recorder, startNanos }: FaultsSeen): Completions[] {
+function completionsOf({ recorder, startNanos, processes, changes }: FaultsSeen): Completions[] {
+  const wakes = new Set(processes.flatMap(({ options }) => (options.costs && options.wakeLatency) ?? []));
+  const stallNanos = Math.max(0, ...Array.from(wakes, longest));
+  const viewChangesNanos = changes.map(({ frozenNanos }) => frozenNanos - startNanos);
   return recorder.results().map(({ name, completedAtNanos, latenciesNanos }) => {
     const order = Uint32Array.from(completedAtNanos.keys()).sort(
       (a, b) => completedAtNanos[a]! - completedAtNanos[b]! || a - b,
@@ -124,6 +131,8 @@ function completionsOf({ recorder, startNanos }: FaultsSeen): Completions[] {
       operation: name,
       atNanos: Array.from(order, (i) => completedAtNanos[i]! - startNanos),
       latenciesNanos: Array.from(order, (i) => latenciesNanos[i]!),
+      stallNanos,
+      viewChangesNanos,
     };
   });
 }

@@ -209,6 +209,7 @@ export function runReplication(
           periods,
           changes: viewChanges,
           startNanos: startUpNanos,
+          processes: simulation.processes,
         })
       : undefined,
     ...unfinished(running, periods),

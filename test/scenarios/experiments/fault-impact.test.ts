@@ -298,34 +298,57 @@ describe("slowness", () => {
     expect(slowAfter(2 * SECOND - 99 * EVERY)).toBeNull();
   });
 
-  describe("on machines that stall now and then anyway", () => {
-    /** Each stall: when it begins, how many completions it holds up, and their latency. One of 30 comes before the fault. */
-    const stalled = (...stalls: (readonly [seconds: number, count: number, milliseconds: number])[]) =>
-      steady(4 * SECOND, EVERY, (now) => {
-        const stall = [[1.5, 30, 5] as const, ...stalls].find(([seconds, count]) =>
+  describe("on machines that stall for up to 10 ms anyway", () => {
+    /** Each burst: when it begins, how many completions it holds up, and their latency. */
+    const stalled = (...bursts: (readonly [seconds: number, count: number, milliseconds: number])[]) => ({
+      ...steady(4 * SECOND, EVERY, (now) => {
+        const burst = bursts.find(([seconds, count]) =>
           isIn(now, seconds * SECOND, seconds * SECOND + count * EVERY),
         );
-        return (stall?.[2] ?? 1) * MILLISECOND;
-      });
+        return (burst?.[2] ?? 1) * MILLISECOND;
+      }),
+      stallNanos: 10 * MILLISECOND,
+      viewChangesNanos: [2.3 * SECOND],
+    });
     const secondsOf = (completions: Completions) => slownessOf(completions)!.nanos / SECOND;
 
-    test("is not one more such stall, and does not last until one", () => {
-      expect(slownessOf(stalled([2.4, 40, 7]))).toBeNull();
-      expect(secondsOf(stalled([2, 1_000, 7], [2.4, 40, 7]))).toBeCloseTo((1_000 * EVERY) / SECOND, 3);
+    test("is not such a stall, and does not last until one", () => {
+      expect(slownessOf(stalled([2.1, 200, 10], [2.4, 40, 7]))).toBeNull();
+      expect(secondsOf(stalled([2, 1_000, 7], [2.4, 40, 7]))).toBeCloseTo(0.05, 3);
     });
 
     test.each([
       ["comes as the fault begins", [2, 40, 7], 0],
-      ["is far longer", [2.4, 40, 30], 0.4],
-      ["holds up far more", [2.4, 200, 7], 0.4],
-    ] as const)("is one that %s", (_, stall, seconds) => {
-      expect(secondsOf(stalled(stall))).toBeCloseTo(seconds + (stall[1] * EVERY) / SECOND, 3);
+      ["comes with a change of view", [2.31, 40, 7], 0.31],
+      ["is slower", [2.4, 40, 30], 0.4],
+      ["lasts longer", [2.4, 1_000, 7], 0.4],
+    ] as const)("is a burst that %s", (_, burst, seconds) => {
+      expect(secondsOf(stalled(burst))).toBeCloseTo(seconds + (burst[1] * EVERY) / SECOND, 3);
     });
   });
 
   test("can begin late, as long as the fault lasts", () => {
     expect(slownessOf(slowed(2.4 * SECOND, 2.5 * SECOND))!.nanos / SECOND).toBeCloseTo(0.5, 3);
   });
+});
+
+test("a gap that a stall can make is an outage only where the fault begins or ends, or a view changes", () => {
+  const outageMilliseconds = (...gaps: (readonly [seconds: number, milliseconds: number])[]) => {
+    const all = steady(4 * SECOND, EVERY, () => MILLISECOND);
+    const atNanos = all.atNanos.filter((now) =>
+      gaps.every(
+        ([seconds, length]) => !isIn(now, seconds * SECOND, seconds * SECOND + length * MILLISECOND),
+      ),
+    );
+    const completions = { ...all, atNanos, stallNanos: 10 * MILLISECOND, viewChangesNanos: [3.5 * SECOND] };
+    const span = { fromNanos: 2 * SECOND, untilNanos: 2.5 * SECOND };
+    return Math.round(impactOf(completions, span, SECOND, 4 * SECOND).outageNanos! / MILLISECOND);
+  };
+  expect(outageMilliseconds([2.2, 9])).toBe(0);
+  expect(outageMilliseconds([3.503, 9])).toBe(9);
+  expect(outageMilliseconds([2.2, 12])).toBe(12);
+  expect(outageMilliseconds([2, 5], [2.2, 9])).toBe(5);
+  expect(outageMilliseconds([2.5, 5], [3, 9])).toBe(5);
 });
 
 describe("an outage", () => {
