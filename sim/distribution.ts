@@ -1,6 +1,5 @@
 /** Distributions of delays, sizes and choices, as data. Sampling is in sim/sampling.ts. */
 
-import { exp } from "./deterministic-math.ts";
 import type { Nanos } from "./units.ts";
 
 /**
@@ -27,26 +26,6 @@ export type Distribution =
     }
   /** Ranks from 0 to count - 1; rank r with a weight of (r + 1)^-exponent. */
   | { readonly kind: "zipf"; readonly count: number; readonly exponent: number };
-
-/** A delay that hardly any draw is above, even of the rarest part of a mixture: one in some 700 of that part. @internal */
-export function longest(delay: Distribution): Nanos {
-  switch (delay.kind) {
-    case "constant":
-      return delay.value;
-    case "uniform":
-      return delay.high;
-    case "exponential":
-      return (delay.floor ?? 0) + 6.5 * delay.mean;
-    case "lognormal":
-      return (delay.floor ?? 0) + delay.median * exp(3 * delay.sigma);
-    case "quantiles":
-      return delay.values.at(-1)!;
-    case "mixture":
-      return Math.max(0, ...delay.parts.filter((_, i) => delay.weights[i]! > 0).map(longest));
-    case "zipf":
-      throw new Error("a delay is no rank");
-  }
-}
 
 /** The same delay, and always so much more. @internal */
 export function later(delay: Distribution, nanos: Nanos): Distribution {

@@ -2,12 +2,14 @@
 
 import type { Reconfiguration } from "../../models/boki/operator.ts";
 import type { ViewChange } from "../../models/boki/view-changes.ts";
-import { longest } from "../../sim/distribution.ts";
+import { exp } from "../../sim/deterministic-math.ts";
+import type { Distribution } from "../../sim/distribution.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { Process } from "../../sim/process.ts";
 import type { Recorder } from "../../sim/recorder.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
+import { largest } from "../format/distribution-field.ts";
 import { formatQuantity, TIME } from "../format/quantity.ts";
 import { type AnyScenario, ordersOf } from "../format/scenario.ts";
 import { activeWithin } from "./demand.ts";
@@ -116,6 +118,14 @@ export function missedFaults(
     const where = replications.length === 1 ? "" : ` in ${missed} of ${replications.length} replications`;
     return [`"${labels[i]}" at ${formatQuantity(TIME, atNanos)} found nobody to strike${where}.`];
   });
+}
+
+/** A delay that hardly any draw is above, even of the rarest part of a mixture: one in some 700 of that part. */
+function longest(delay: Distribution): Nanos {
+  if (delay.kind === "exponential") return (delay.floor ?? 0) + 6.5 * delay.mean;
+  if (delay.kind === "lognormal") return (delay.floor ?? 0) + delay.median * exp(3 * delay.sigma);
+  if (delay.kind !== "mixture") return largest(delay);
+  return Math.max(0, ...delay.parts.filter((_, i) => delay.weights[i]! > 0).map(longest));
 }
 
 /** Completions are recorded in the order of steps, which is nearly that of time. */
