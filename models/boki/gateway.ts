@@ -38,8 +38,6 @@ export interface GatewayState {
   engines: Address[];
   calls: Map<CallId, OpenCall>;
   nextCall: number;
-  /** Calls that have been sent to engines. */
-  dealt: number;
   /** Whose turn it is, by client: each stands for a function, and the release deals the calls of each function by themselves. */
   turns: Map<Address, number>;
   early: { readonly from: Address; readonly message: Extract<BokiMessage, { kind: "request" }> }[];
@@ -57,7 +55,6 @@ export const gateway: Machine<GatewayConfig, GatewayState, BokiMessage> = {
       engines: [],
       calls: new Map(),
       nextCall,
-      dealt: 0,
       turns: new Map(),
       early: [],
     };
@@ -143,12 +140,11 @@ function dispatch(
   out: Effects<BokiMessage>,
 ): void {
   const { request, logBook, input } = message;
-  const call = join(out.self, state.nextCall++);
   const { engines, config } = state;
   // Functions of few calls would all be on the first engines if each began there.
-  const turn = state.turns.get(client) ?? state.dealt;
-  state.dealt++;
+  const turn = state.turns.get(client) ?? state.nextCall;
   state.turns.set(client, turn + 1);
+  const call = join(out.self, state.nextCall++);
   const engine = engines[config.balancing === "random" ? out.choose(engines.length) : turn % engines.length]!;
   const { births = [] } = state.session.directory ?? {};
   const birth = birthAt(births, engine);
