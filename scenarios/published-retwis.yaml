@@ -13,10 +13,11 @@ summary: BokiStore against MongoDB, by operation and number of clients
 system: nightcore-boki
 application: apps/retwis.yaml
 warmup: 6s
-duration: 1s
+duration: 3s
 variables: { users: 2000, posts: 4000, received: 27 }
 cluster: { nodes: 8, coresPerNode: 8, gatewayCores: 8, serviceCores: 16 }
-nightcore: { engineThreads: 4, gatewayThreads: 2, balancing: roundRobin, rateExponent: 0.8 }
+nightcore:
+  { engineThreads: 4, gatewayThreads: 2, balancing: roundRobin, rateExponent: 0.8, goSlotsPerThread: 4 }
 log: { storages: 3, sequencers: 3 }
 boki:
   localCut: 300us

@@ -98,6 +98,8 @@ export interface ClientState {
   nextRequest: number;
   /** What has come while the generator collects its garbage; undefined: it does not. */
   held: Held[] | undefined;
+  /** When its last collection began, or its load. */
+  collectedNanos: Nanos;
   /** Of given moments: how many have passed. */
   moment: number;
   /** Operations by request, and the shares of the mix, added up. */
@@ -110,9 +112,10 @@ type Held = { readonly from: Address; readonly response: HttpResponse } | number
 type HttpResponse = Extract<ApplicationMessage, { kind: "httpResponse" }>;
 
 const ARRIVAL = "arrival";
+const COLLECTS = "collects";
 const COLLECTED = "collected";
 /** A number from 0: a connection's next request is due. Below: time to open the connections to server -1 - timer again. */
-type ClientTimer = typeof ARRIVAL | typeof COLLECTED | number;
+type ClientTimer = typeof ARRIVAL | typeof COLLECTS | typeof COLLECTED | number;
 type ClientEffects = Effects<ApplicationMessage, ClientTimer>;
 
 /** In requests; the rate makes time of it. */
@@ -139,6 +142,7 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
       // No two lives count from the same, so that an answer to an earlier one belongs to nothing of this.
       nextRequest: Math.max(0, Math.floor(out.now / MICROSECOND)),
       held: undefined,
+      collectedNanos: Math.max(out.now, startNanos),
       moment: 0,
       names: namesOf(application),
       shares: application.mix.map((share) => (sum += share) / total),
@@ -189,6 +193,10 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
       takeArrival(state, out);
       return;
     }
+    if (timer === COLLECTS) {
+      holdUp(state, out);
+      return;
+    }
     if (timer === COLLECTED) {
       const held = state.held!;
       state.held = undefined;
@@ -216,9 +224,15 @@ function goOnDue(state: ClientState, index: number, out: ClientEffects): void {
   sendNext(state, index, out);
 }
 
-/** A load generator in Go has made another request: now and then nobody gets on for a while. */
+/** A load generator in Go has made another request: now and then that begins a collection, in which nobody gets on for a while. */
 function collect(state: ClientState, out: ClientEffects): void {
-  if (state.held !== undefined || state.nextRequest % REQUESTS_PER_COLLECTION !== 0) return;
+  if (state.nextRequest % REQUESTS_PER_COLLECTION !== 0) return;
+  out.setTimer(COLLECTS, Math.round(out.sample() * Math.max(0, out.now - state.collectedNanos)));
+  state.collectedNanos = out.now;
+}
+
+function holdUp(state: ClientState, out: ClientEffects): void {
+  if (state.held !== undefined) return;
   state.held = [];
   out.setTimer(COLLECTED, Math.round(state.connections.length * out.sample(COLLECTION_PER_CLIENT)));
 }
@@ -290,13 +304,15 @@ function namesOf({ requests }: Pick<Application, "requests">): string[] {
 
 function send(state: ClientState, index: number, drawn: Drawn, out: ClientEffects): void {
   const { application, entries, operation = "request" } = state.config;
-  const { kind, input, dueNanos: due } = drawn;
+  const { kind, input } = drawn;
   const connection = state.connections[index]!;
   connection.request = input.request;
   if (connection.conversation !== undefined) {
     noteRequest(connection.conversation, out.now);
     collect(state, out);
   }
+  // A generator in Go reads its clock when it runs: waking it is no part of what it measures.
+  const due = connection.conversation === undefined ? drawn.dueNanos : undefined;
   connection.operation = out.begin(operation, input.request, due);
   const name = state.names[kind];
   if (name !== undefined) connection.named = out.begin(name, input.request, due);

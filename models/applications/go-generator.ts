@@ -8,6 +8,8 @@
  * make a conversation (Linux 5.1 to 5.18). So how often a client is held up hangs on how long its answers take. Latencies end with the header.
  *
  * *Garbage.* What requests leave behind is collected every few hundred of them, and clients get hardly on meanwhile. What arrives then is measured late.
+ * Most of a collection runs beside the clients, so it holds them up some time after the request that began it. At that very request it would gather
+ * those who are close together ever more, until all move in step.
  */
 
 import type { Distribution } from "../../sim/distribution.ts";
@@ -49,12 +51,12 @@ export function bodyDelay(conversation: Conversation, now: Nanos): Nanos {
   return at - now;
 }
 
-/** Requests from one collection to the next: a client of Go's `net/http` with 64 and 128 goroutines collected every 500 to 720. */
-export const REQUESTS_PER_COLLECTION = 500;
+/** Requests from one collection to the next. A client of Go's `net/http` collected every 500 to 720; the published one also decodes lists of posts. */
+export const REQUESTS_PER_COLLECTION = 400;
 
 /** How long a collection holds up everybody, for each client: their stacks and buffers are what there is to look through. */
 export const COLLECTION_PER_CLIENT: Distribution = {
   kind: "lognormal",
-  median: 40 * MICROSECOND,
+  median: 35 * MICROSECOND,
   sigma: 0.3,
 };

@@ -44,6 +44,7 @@ type Timer =
   | "synced"
   | "check"
   | "#client"
+  | "collects"
   | "collected"
   | "#worker"
   | "#launcher"
@@ -132,6 +133,7 @@ export const RUNTIME_ROWS: Readonly<
   // Clients, and those between.
   arrival: { way: "client", waiting: "client" },
   "#client": { way: "client", waiting: "client" },
+  collects: { way: "client", waiting: "garbage of the client" },
   collected: { way: "client", waiting: "garbage of the client" },
   "#worker": { way: FUNCTION, waiting: "workers' connections" },
   "#web": { way: FAILED, waiting: FAILED },

@@ -1,9 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { RequestSpec } from "../../../models/applications/application.ts";
 import { type ClientConfig, type ClientState, client } from "../../../models/applications/client.ts";
+import { REQUESTS_PER_COLLECTION } from "../../../models/applications/go-generator.ts";
 import type { Load } from "../../../models/applications/load.ts";
 import type { ApplicationMessage, HttpStatus } from "../../../models/applications/messages.ts";
+import { clientCosts } from "../../../models/boki/costs.ts";
 import type { Distribution } from "../../../sim/distribution.ts";
+import type { ProcessOptions } from "../../../sim/process.ts";
 import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import { addProbe, agree, bareNetwork, LATENCY_NANOS, type Received, receivedBy } from "./probe.ts";
 import { fixed, times } from "./structured.ts";
@@ -28,6 +31,7 @@ interface Setup {
   readonly entries?: readonly (readonly number[])[];
   readonly stopNanos?: Nanos;
   readonly startNanos?: Nanos;
+  readonly process?: Pick<ProcessOptions, "costs" | "wakeLatency">;
 }
 
 const NONE: Distribution = { kind: "constant", value: 0 };
@@ -48,7 +52,7 @@ function createTest(setup: Setup) {
     index: 0,
     clients: 1,
   };
-  simulation.addProcess({ name: "client", role: "client", machine: client, config });
+  simulation.addProcess({ name: "client", role: "client", machine: client, config, ...setup.process });
   for (let i = 0; i < targets; i++) addProbe(simulation, `target ${i}`, { service, answer });
   simulation.start();
   type Arrived = Received & { message: Extract<ApplicationMessage, { kind: "httpRequest" }> };
@@ -391,5 +395,40 @@ describe("requests that enter at different servers", () => {
     expect(unknown).toBeLessThanOrEqual(2 * CONNECTIONS);
     expect(count).toBe(results("request read")!.count + results("request write")!.count);
     expect(simulation.recorder.pending()).toEqual([]);
+  });
+});
+
+describe("a generator in Go", () => {
+  test("counts being woken by an answer, but not being woken to ask", () => {
+    const wakeLatency: Distribution = { kind: "constant", value: 50 * MICROSECOND };
+    const costs = { ...clientCosts(), sizeBytes: () => 0 };
+    const { simulation } = createTest({
+      load: { ...CLOSED, generator: "go" },
+      process: { costs, wakeLatency },
+    });
+    simulation.run(20 * MILLISECOND);
+    // Of the second request: for the first the client was awake.
+    const [, , begun, ended] = simulation.recorder.history;
+    expect(ended!.timeNanos - begun!.timeNanos).toBe(2 * LATENCY_NANOS + wakeLatency.value);
+  });
+
+  test("holds its clients up at any time between two collections, so that they do not fall into step", () => {
+    const { simulation, state } = createTest({
+      load: { ...CLOSED, clients: 64, generator: "go" },
+      service: { kind: "exponential", mean: 1_500 * MICROSECOND },
+    });
+    const places: number[] = [];
+    simulation.followSteps(0, {
+      before() {},
+      after(_, name) {
+        if (name === "collects")
+          places.push((state().nextRequest % REQUESTS_PER_COLLECTION) / REQUESTS_PER_COLLECTION);
+      },
+    });
+    simulation.run(3 * SECOND);
+    expect(places.length).toBeGreaterThan(0.8 * (state().nextRequest / REQUESTS_PER_COLLECTION));
+    const late = places.filter((place) => place > 0.5).length / places.length;
+    expect(late).toBeGreaterThan(0.25);
+    expect(late).toBeLessThan(0.75);
   });
 });
