@@ -16,7 +16,8 @@ warmup: 500ms
 duration: 2s
 replications: 2
 cluster: { nodes: 8, coresPerNode: 8 }
-nightcore: { engineThreads: 4, gatewayThreads: 2, balancing: roundRobin, callTimeout: 0s }
+nightcore:
+  { engineThreads: 4, gatewayThreads: 2, balancing: roundRobin, callTimeout: 0s, goSlotsPerThread: 2 }
 log: { storages: 3, sequencers: 3 }
 boki:
   localCut: 300us

@@ -196,9 +196,9 @@ export interface CostModel<Message extends Tagged = Tagged> {
   readonly idle?: IdleCosts;
   /**
    * What a reader of the process (`Pool.reads`) takes for a message, before the thread that it is for gets it. Where there is no reader that
-   * thread takes it, in addition to `receiveNanos`.
+   * thread takes it, in addition to `receiveNanos`. Undefined: this message passes no reader, and may overtake those that do.
    */
-  readNanos?(message: Message): Nanos;
+  readNanos?(message: Message): Nanos | undefined;
   /** Which thread pool of the process executes an input. Default: the first. */
   pool?(input: Message | undefined, timer: TimerName | undefined): number;
 }

@@ -62,7 +62,8 @@ export interface ObjectsOptions {
 }
 
 /**
- * Takes the text of a record apart, and that of what is attached, in which documents are texts within a text. Undefined: the record is not about objects.
+ * Takes the text of a record apart, and that of what is attached. That counts twice: both are short values that become maps and structures, which
+ * take Go 15 to 32 ns a byte. Undefined: the record is not about objects.
  */
 function* understand(entry: LogEntry): Steps<Read | undefined> {
   yield* work("json", textBytes(entry.record.dataBytes + 2 * (entry.aux?.sizeBytes ?? 0)));

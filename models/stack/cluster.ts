@@ -17,7 +17,14 @@ import {
   workerCosts as logWorkerCosts,
 } from "../boki/costs.ts";
 import { type DefectId, defectsOf } from "../boki/defects.ts";
-import { addControl, addSequencers, addStorages, engineConfig, type LogPlan } from "../boki/log-nodes.ts";
+import {
+  addControl,
+  addSequencers,
+  addStorages,
+  engineConfig,
+  type LogPlan,
+  serverThreads,
+} from "../boki/log-nodes.ts";
 import { createLogRouting } from "../boki/network.ts";
 import { driftOf } from "../boki/node-clock.ts";
 import type { Reconfiguration } from "../boki/operator.ts";
@@ -136,7 +143,7 @@ export function createStack(config: StackDeploymentConfig): StackDeployment {
         logBook: config.application.logBook,
       } satisfies StackEngineConfig,
       costs: joinedCosts(ofRuntime.costs!, logEngineCosts(costs)),
-      pools: [...ofRuntime.pools!, { name: "zookeeper", threads: 1 }],
+      pools: serverThreads(config.nightcore.engineThreads, "zookeeper"),
     }),
     gateway: (ofRuntime): RoleOptions =>
       config.nightcore.membership === "connections"

@@ -7,8 +7,8 @@ import { isOfRuntime, type StackMessage } from "./messages.ts";
 import { isRuntimeTimer } from "./timers.ts";
 
 /**
- * Of an engine with a log in it, and of the gateway. The pools: I/O threads, which read for themselves, and one thread for what ZooKeeper
- * says.
+ * Of an engine with a log in it, and of the gateway. The pools: I/O threads and one thread for what ZooKeeper says. Workers of the kernel
+ * read the log's messages. Those of the runtime are read as in Nightcore, on which the systems run that Boki is compared with.
  */
 export function joinedCosts(
   runtime: CostModel<NightcoreMessage>,
@@ -16,9 +16,8 @@ export function joinedCosts(
 ): CostModel<StackMessage> {
   return {
     receiveNanos: (message) =>
-      isOfRuntime(message)
-        ? runtime.receiveNanos(message)
-        : log.receiveNanos(message) + (log.readNanos?.(message) ?? 0),
+      isOfRuntime(message) ? runtime.receiveNanos(message) : log.receiveNanos(message),
+    readNanos: (message) => (isOfRuntime(message) ? undefined : log.readNanos!(message)),
     sendNanos: (message) => (isOfRuntime(message) ? runtime.sendNanos(message) : log.sendNanos(message)),
     timerNanos: (timer) => (isRuntimeTimer(timer) ? runtime.timerNanos(timer) : log.timerNanos(timer)),
     // Kinds of work have names of their own in both (test/models/stack/costs.test.ts).

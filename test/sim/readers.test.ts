@@ -146,6 +146,18 @@ describe("a process with readers", () => {
     expect(logOf(simulation, address)).toEqual([[0, "job 0.0"]]);
   });
 
+  test("lets a message pass that its costs say is not read for it", () => {
+    const readNanos = ({ kind }: { kind: string }) => (kind === "job 0.0" ? READ : undefined);
+    const { simulation, address } = server({ costs: costs({ receiveNanos: () => 0, readNanos }) });
+    add(simulation, "source", bursts(address, { 0: 2 }));
+    simulation.start();
+    simulation.run(1_000);
+    expect(logOf(simulation, address)).toEqual([
+      [0, "job 0.1"],
+      [READ, "job 0.0"],
+    ]);
+  });
+
   test("that has none after all has its threads read for themselves", () => {
     const { simulation, address } = server({ pools: [{ name: "io", threads: 1 }] });
     add(simulation, "source", bursts(address, { 0: 2 }));

@@ -36,9 +36,10 @@ describe("an engine with a log in it", () => {
     const append = { kind: "append", dataBytes: 100, tags: [] } as unknown as StackMessage;
     const done = { kind: "done", output: { bytes: 10 } } as unknown as StackMessage;
     expect([append, done].map((each) => isOfRuntime(each))).toEqual([false, true]);
-    // No worker of the kernel reads for this engine: what one would do is done by the I/O thread.
-    const inAll = log.receiveNanos(append as never) + log.readNanos!(append as never);
-    expect(costs.receiveNanos(append)).toBe(inAll);
+    expect(costs.receiveNanos(append)).toBe(log.receiveNanos(append as never));
+    expect(costs.readNanos!(append)).toBe(log.readNanos!(append as never));
+    expect(costs.readNanos!(append)).toBeGreaterThan(0);
+    expect(costs.readNanos!(done)).toBeUndefined();
     expect(costs.receiveNanos(done)).toBe(runtime.receiveNanos(done as never));
     expect(costs.receiveNanos(append)).not.toBe(costs.receiveNanos(done));
   });
