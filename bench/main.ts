@@ -14,6 +14,7 @@ import { run as floor } from "./floor.ts";
 import { run as fuzz } from "./fuzz.ts";
 import { run as hold } from "./hold.ts";
 import { run as idleFunctions } from "./idle-functions.ts";
+import { run as limits } from "./limits.ts";
 import { run as linearizability } from "./linearizability.ts";
 import { run as memory } from "./memory.ts";
 import { run as mm1 } from "./mm1.ts";
@@ -37,6 +38,7 @@ const suites: Record<string, Suite> = {
   nightcore,
   "social-network": socialNetwork,
   "idle-functions": idleFunctions,
+  limits,
   memory,
   linearizability,
   transactions,

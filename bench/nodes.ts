@@ -12,7 +12,7 @@
  */
 
 import { spawnSync } from "node:child_process";
-import { createDeployments, START_UP_NANOS } from "../models/boki/cluster.ts";
+import { createDeployments, type Deployment, START_UP_NANOS } from "../models/boki/cluster.ts";
 import { CLUSTER_DEFAULTS, DISK_DEFAULTS, NETWORK_DEFAULTS } from "../models/boki/config.ts";
 import { MILLISECOND } from "../sim/units.ts";
 import { appendsOf, PUBLISHED, producers } from "./boki.ts";
@@ -29,7 +29,7 @@ interface Measured {
 }
 
 /** Until connections are made: a loop has appended eight times by then. And until the code is compiled. */
-const WARM_NANOS = 40 * MILLISECOND;
+export const WARM_NANOS = 40 * MILLISECOND;
 const WARM_EVENTS = 500_000;
 const SLICE_EVENTS = 400_000;
 
@@ -62,7 +62,7 @@ function measureIn({ clusters, nodesEach }: Size, slices: number): Measured {
 }
 
 /** A tenth of the nodes are sequencers with a physical log each, a quarter are storage nodes. Each engine has two clients. */
-function measureHere(clusters: number, nodesEach: number, slices: number): Measured {
+export function deployClusters({ clusters, nodesEach }: Size): Deployment {
   const sequencers = Math.max(3, nodesEach / 10);
   const storages = Math.max(3, nodesEach / 4);
   const engines = nodesEach - sequencers - storages;
@@ -79,7 +79,7 @@ function measureHere(clusters: number, nodesEach: number, slices: number): Measu
     ...producers(2 * engines, 5 * MILLISECOND),
     logBooks: { count: 4 * physicalLogs, zipfExponent: 0 },
   };
-  const deployment = createDeployments(
+  return createDeployments(
     {
       seed: 1,
       mode: "fast",
@@ -93,6 +93,10 @@ function measureHere(clusters: number, nodesEach: number, slices: number): Measu
     },
     Array.from({ length: clusters }, (_, i) => `${i}/`),
   )[0]!;
+}
+
+function measureHere(clusters: number, nodesEach: number, slices: number): Measured {
+  const deployment = deployClusters({ clusters, nodesEach });
   const { simulation } = deployment;
   simulation.start();
   simulation.run(START_UP_NANOS + WARM_NANOS);
