@@ -20,19 +20,28 @@ export async function run(options: Options): Promise<Row[]> {
       expected: MEAN_WAIT,
       // The waits of neighbours are alike: a hundred thousand customers of SimPy are off by 3 % in one run of ten.
       toleranceRatio: 0.1,
-      contenders: [bokisim(customers), cpp("mm1", 0, customers), simpy("mm1", 0, customers / 20)],
+      contenders: [
+        inTypeScript("bokisim", meanWait, customers),
+        cpp("mm1", 0, customers),
+        inTypeScript("TypeScript, no queue", meanWaitWithoutQueue, customers),
+        simpy("mm1", 0, customers / 20),
+      ],
     },
     roundsOf(options),
   );
 }
 
-function bokisim(customers: number): Contender {
+function inTypeScript(
+  program: string,
+  simulate: (customers: number) => number,
+  customers: number,
+): Contender {
   return {
-    program: "bokisim",
+    program,
     round() {
       let result = 0;
       const cpuSeconds = cpuSecondsOf(() => {
-        result = meanWait(customers);
+        result = simulate(customers);
       });
       return { count: customers, cpuSeconds, result };
     },
@@ -74,6 +83,23 @@ function meanWait(customers: number): number {
     handlers[queue.targets[slot]!]!(slot);
   }
   return sums[0]! / customers;
+}
+
+/** The limit: the same events and draws, with a variable for each of the two that can be pending. */
+function meanWaitWithoutQueue(customers: number): number {
+  const waiting = new TimeQueue();
+  let [arrival, departure, arrivalsLeft, sum] = [0, Infinity, customers, 0];
+  while (arrival < Infinity || departure < Infinity) {
+    if (arrival <= departure) {
+      if (departure < Infinity) waiting.push(arrival);
+      else departure = arrival + exponential();
+      arrival = --arrivalsLeft > 0 ? arrival + exponential() / LOAD : Infinity;
+    } else if (waiting.size > 0) {
+      sum += departure - waiting.shift();
+      departure += exponential();
+    } else departure = Infinity;
+  }
+  return sum / customers;
 }
 
 /** First in, first out, of the times at which customers arrived. */
