@@ -52,7 +52,17 @@ function unknownField(path: Path, name: string, known: readonly string[]): Findi
 
 /** What a format finds wrong with content, in our own words. */
 export function findingsOf(issues: readonly Issue[], content: unknown, names: FieldNames): Finding[] {
-  return issues.flatMap((issue) => findingsOfIssue(issue, [], content, names));
+  const all = issues.flatMap((issue) => findingsOfIssue(issue, [], content, names));
+  const unknown = all.filter(({ at }) => at === "key");
+  return all.filter(
+    ({ path }) => valueAt(content, path) !== undefined || !unknown.some((each) => isMisspelt(each, path)),
+  );
+}
+
+/** Whether an unknown field is taken for the one at this path, which then is not missing as well. */
+function isMisspelt({ path, message }: Finding, meant: Path): boolean {
+  const isBeside = path.length === meant.length && overlap(path.slice(0, -1), meant);
+  return isBeside && message.endsWith(`did you mean "${meant.at(-1)}"?`);
 }
 
 function findingsOfIssue(issue: Issue, base: Path, content: unknown, names: FieldNames): Finding[] {
