@@ -31,6 +31,8 @@ export interface RunningProgram {
   /** Who waits for each, and how many still do. Where they are asked for one after the other, the step's own task waits. */
   tasks: number[];
   missing: number;
+  /** When it began again; undefined: this is its first round. */
+  readonly roundNanos: Nanos | undefined;
 }
 
 /** `waiting`: an answer comes in a later step. `failed`: by an error of a request that the program did not catch. */
@@ -69,12 +71,13 @@ export function beginProgram<Context>(place: Place<Context>, given: RunArguments
   return follow(place, () => startProgram(codeOf(step, out), run, out.programs));
 }
 
-const waitingProgram = (run: RunningProgram["run"]): RunningProgram => ({
+const waitingProgram = (run: RunningProgram["run"], roundNanos?: Nanos): RunningProgram => ({
   run,
   requests: undefined,
   results: [],
   tasks: [],
   missing: 0,
+  roundNanos,
 });
 
 /** The answer that a task has waited for is here. */
@@ -127,7 +130,7 @@ function follow<Context>(place: Place<Context>, first: () => Progress<FunctionRe
         if (++rounds > ROUNDS_AT_ONCE_MAX)
           throw slip(`${step.program} begins again and again without asking for anything that takes time`);
         const args = { ...run.args, value: progress.answer.value };
-        at.program = waitingProgram({ id: host.nextRun(context), args, results: [] });
+        at.program = waitingProgram({ id: host.nextRun(context), args, results: [] }, out.now);
         run = at.program.run;
         next = () => startProgram(codeOf(step, out), run, out.programs);
         continue;

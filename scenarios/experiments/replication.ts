@@ -387,12 +387,14 @@ function seriesOf(
 
 /** What is still open at the end: with a function that waits for it, or with one that a fault has ended. */
 function unfinished(
-  { simulation, hasForgotten }: Running,
+  { simulation, hasForgotten, loopingSince }: Running,
   periods: readonly FaultPeriod[],
 ): Pick<ReplicationResult, "stuck" | "lost"> {
   const stuck = new Map<string, number>();
   const lost = new Map<string, number>();
+  const looping = new Set(loopingSince?.(simulation.nowNanos - STUCK_NANOS));
   for (const { name, process, startNanos, operation } of simulation.recorder.pending()) {
+    if (looping.has(operation)) continue;
     const asking = simulation.processes[process]!.name;
     const isLost = wasStruck(periods, asking, startNanos) || (hasForgotten?.(process, operation) ?? false);
     if (isLost) lost.set(name, (lost.get(name) ?? 0) + 1);

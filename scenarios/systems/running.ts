@@ -29,6 +29,8 @@ export interface Running {
   playersOf(part: string): readonly Address[];
   /** Whether who began an operation has ended since, by itself, and knows nothing of it; where operations are of such processes. */
   hasForgotten?(process: Address, operation: OperationId): boolean;
+  /** Operations that last as long as the load, and have got on since a moment; where there are such. */
+  loopingSince?(nanos: Nanos): readonly OperationId[];
   /** Undefined where nothing is checked. To be finished once, at the end of the run. */
   readonly invariants:
     | {

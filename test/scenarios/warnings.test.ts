@@ -67,3 +67,23 @@ faults: [{ at: 100ms, crash: storage-1 }, { at: 200ms, crash: worker-1.4 }]
     "1 append was in flight when a fault killed its function.",
   ]);
 });
+
+test("calls that last as long as the load are unanswered only once they cease to go on", async () => {
+  const warningsOf = async (faults: string) => {
+    const text = `
+name: loops
+system: nightcore-boki
+application: apps/queues.yaml
+warmup: 50ms
+duration: 1300ms
+cluster: { nodes: 8 }
+workload: [{ name: producers, arrival: { closedLoop: { clients: 2 } }, mix: boki-producers }]
+faults: [${faults}]
+`;
+    return (await runScenario(loadAny(text, FILE), { jobs: 1, checked: false })).variants[0]!.warnings;
+  };
+  expect(await warningsOf("")).toEqual([]);
+  expect(await warningsOf("{ at: 100ms, pause: storage-1 }")).toContain(
+    "2 requests were still unanswered after a second when the run ended.",
+  );
+});

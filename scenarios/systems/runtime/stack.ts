@@ -7,6 +7,7 @@ import { playersOf as logPlayersOf, readPart as readLogPart } from "../../../mod
 import { createViewChanges } from "../../../models/boki/view-changes.ts";
 import { createRuntimeInvariants } from "../../../models/nightcore/invariants/invariants.ts";
 import { RUNTIME_INVARIANTS } from "../../../models/nightcore/invariants/violations.ts";
+import { loopingSince } from "../../../models/nightcore/loops.ts";
 import { playersOf } from "../../../models/nightcore/parts.ts";
 import { placesOf } from "../../../models/nightcore/places.ts";
 import { poolSizes } from "../../../models/nightcore/pools.ts";
@@ -65,6 +66,7 @@ export function startStack(scenario: RuntimeScenario, options: RunOptions): Runn
       readLogPart(part) !== undefined && part !== "processes"
         ? logPlayersOf(part, deployment)
         : playersOf(part, runtimePart(deployment), functions),
+    loopingSince: (nanos) => loopingSince(deployment, nanos),
     hasForgotten: (process, operation) => hasForgotten(deployment, process, operation),
     invariants: ofRuntime &&
       ofLog && {

@@ -9,6 +9,7 @@ import { createRpc } from "../../../models/baselines/rpc.ts";
 import { createNightcore, type NightcoreDeployment } from "../../../models/nightcore/cluster.ts";
 import { createRuntimeInvariants } from "../../../models/nightcore/invariants/invariants.ts";
 import { RUNTIME_INVARIANTS } from "../../../models/nightcore/invariants/violations.ts";
+import { loopingSince } from "../../../models/nightcore/loops.ts";
 import { playersOf } from "../../../models/nightcore/parts.ts";
 import { RUNTIME_PHASES } from "../../../models/nightcore/phases.ts";
 import { placesOf } from "../../../models/nightcore/places.ts";
@@ -56,6 +57,7 @@ function startNightcore(scenario: RuntimeScenario, options: RunOptions): Running
     simulation: deployment.simulation,
     startUpNanos,
     playersOf: (part) => playersOf(part, deployment, functions),
+    loopingSince: (nanos) => loopingSince(deployment, nanos),
     invariants: invariants && { ...invariants, rules: RUNTIME_INVARIANTS },
     viewChanges: [],
     anatomy: undefined,
