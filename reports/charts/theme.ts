@@ -1,6 +1,7 @@
 /**
  * The one look of all charts, for light and for dark ground. Colours are those of Okabe and Ito, told apart with every
- * kind of colour blindness; the dark set is lightened at equal hue. Heat maps use viridis, which is as safe.
+ * kind of colour blindness; the dark set is lightened at equal hue. Four more, darker or lighter than those, are for the many
+ * operations of functions on the log. Heat maps use viridis, which is as safe.
  */
 
 import type { Config } from "vega-lite";
@@ -21,7 +22,10 @@ const LIGHT: Ground = {
   text: "#1f2328",
   quietText: "#57606a",
   line: "#e3e6ea",
-  categories: ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#8c6d1f", "#6b7280"],
+  categories: [
+    ...["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#8c6d1f", "#6b7280"],
+    ...["#1f2328", "#6a3dc8", "#882255", "#a3b800"],
+  ],
 };
 
 const DARK: Ground = {
@@ -29,7 +33,10 @@ const DARK: Ground = {
   text: "#e6e8eb",
   quietText: "#9aa4b0",
   line: "#2b3038",
-  categories: ["#4ba3e3", "#f0ae2a", "#22b88c", "#e093bf", "#9bd3f5", "#f2793f", "#c9a85a", "#9aa4b0"],
+  categories: [
+    ...["#4ba3e3", "#f0ae2a", "#22b88c", "#e093bf", "#9bd3f5", "#f2793f", "#c9a85a", "#9aa4b0"],
+    ...["#ffffff", "#9d7bf0", "#d1457f", "#d4e84a"],
+  ],
 };
 
 /** With more names than that, colours repeat. */
