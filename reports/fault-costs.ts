@@ -172,7 +172,7 @@ export function costRows(faults: FaultsResult): Rows | undefined {
   const isAnyUnserved = groups.some(({ costs }) => costs.some((cost) => unservedCount(cost) > 0));
   const figures = [
     ...(isAnyUnserved ? ["not served"] : []),
-    ...["stopped for", "normal after", "p99 before", "p99 until normal"],
+    ...["stopped for", "normal after", "usual p99", "p99 until normal"],
   ];
   return {
     title: "What each fault cost",

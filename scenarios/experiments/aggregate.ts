@@ -234,6 +234,7 @@ export function warningsOf(replications: readonly ReplicationResult[], warmupNan
     ...first!.filter((slip) => others.every((each) => each.includes(slip))),
     // With faults nobody expects a steady state.
     ...(replications[0]!.faults === undefined ? driftOf(replications[0]!.series, warmupNanos) : []),
+    ...undeliveredOf(replications),
     ...crashesOf(replications),
     ...unfinishedOf(replications),
   ];
@@ -262,6 +263,22 @@ function driftOf({ intervalNanos, operations }: ReplicationResult["series"], war
         `${operation} did not reach a steady state: its median latency ${after > before ? "rose" : "fell"} from ` +
         `${readable(TIME, before)} in the first half of the run to ${readable(TIME, after)} in the second.`,
     );
+}
+
+/** With so many messages left, and this share of all, a queue is behind and not only under way. */
+const UNDELIVERED_MIN = 100;
+const UNDELIVERED_SHARE_MIN = 0.1;
+
+/** Consumers that cannot keep up wait for answers most of the time, so no station shows it. */
+function undeliveredOf(replications: readonly ReplicationResult[]): string[] {
+  const [pushed, delivered] = ["push", "delivery"].map((name) =>
+    sum(replications.map(({ operations }) => operations.find((each) => each.operation === name)?.count ?? 0)),
+  ) as [number, number];
+  const isBehind = pushed - delivered >= Math.max(UNDELIVERED_MIN, UNDELIVERED_SHARE_MIN * pushed);
+  if (delivered === 0 || !isBehind) return [];
+  return [
+    `Consumers fell behind: ${readableCount(pushed)} messages were pushed and ${readableCount(delivered)} delivered. The latency of delivery is of these only.`,
+  ];
 }
 
 /** Engines that no fault has ended: their release does that itself, and whatever they had is lost. */

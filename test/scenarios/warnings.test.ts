@@ -87,3 +87,27 @@ faults: [${faults}]
     "2 requests were still unanswered after a second when the run ended.",
   );
 });
+
+test("consumers that fall behind are told, also where faults are and no station is full", async () => {
+  const warningsOf = async (workNanos: number) => {
+    const text = `
+name: behind
+system: nightcore-boki
+application: apps/queues.yaml
+warmup: 50ms
+duration: 500ms
+cluster: { nodes: 8 }
+boki: { engineCache: on, localCut: 300us, globalCut: 300us }
+variables: { shards: 2, producerInterval: 10000000, work: ${workNanos} }
+workload:
+  - { name: producers, arrival: { closedLoop: { clients: 4 } }, mix: boki-producers }
+  - { name: consumers, arrival: { closedLoop: { clients: 2 } }, mix: boki-consumers }
+faults: [{ at: 100ms, pause: controller, for: 1ms }]
+`;
+    return (await runScenario(loadAny(text, FILE), { jobs: 1, checked: false })).variants[0]!.warnings;
+  };
+  expect(await warningsOf(0)).toEqual([]);
+  expect(await warningsOf(20e6)).toEqual([
+    expect.stringMatching(/^Consumers fell behind: \d{3} messages were pushed and \d\d delivered/),
+  ]);
+});
