@@ -105,6 +105,7 @@ function costsOf({ processes }: Simulation, from: Address, to: Address, message:
     ...[
       receiver?.receiveNanos(message),
       receiver?.readNanos?.(message),
+      receiver?.skipsReader?.(message),
       receiver?.pool?.(message, undefined),
     ],
   ]);

@@ -12,7 +12,7 @@
 import type { StepEffects } from "./effects.ts";
 import type { EventQueue } from "./event-queue.ts";
 import { metaOf, READ, THREADS_MAX, WAKE_CORES, WAKE_THREAD } from "./events.ts";
-import type { Address, CostModel, IdleCosts, Tagged, TimerName } from "./machine.ts";
+import type { Address, IdleCosts, Tagged, TimerName } from "./machine.ts";
 import type { Host, Process } from "./process.ts";
 import type { Station } from "./station.ts";
 import type { TimerEntry, Timers } from "./timers.ts";
@@ -38,7 +38,6 @@ const TRACED_AS: readonly InputKind[] = ["message", "timer", "handOff"];
 /** What a reader takes in, and for which thread. The tracer knows the message by `trace`; the reader's job has no number. */
 interface Reading {
   readonly message: Tagged;
-  readonly readNanos: Nanos;
   readonly thread: number;
   readonly trace: InputId;
 }
@@ -85,21 +84,19 @@ export class Executor {
 
   /** A message comes for a thread; where the process has readers one of them gets it first. */
   deliver(process: Process, thread: number, job: number, source: Address, message: unknown): void {
-    const readNanos =
-      process.readers > 0 && thread < process.ioThreadCount
-        ? readNanosOf(process.costs!, message as Tagged)
-        : undefined;
-    if (readNanos === undefined) {
-      this.arrive(process, thread, job, source, message);
-      return;
-    }
+    const hasReader = process.readers > 0 && thread < process.ioThreadCount;
+    if (hasReader && process.costs!.skipsReader?.(message as Tagged) !== true)
+      this.read(process, thread, job, source, message as Tagged);
+    else this.arrive(process, thread, job, source, message);
+  }
+
+  /** Each connection has one reader, and so its messages stay in order. */
+  private read(process: Process, thread: number, job: number, source: Address, message: Tagged): void {
     const { tracer } = this;
     const trace = tracer === undefined ? 0 : traceOfJob(this.traced(tracer, process, job, source, message));
     tracer?.toRead(trace, this.clock.nowNanos);
-    // Each connection has one reader, and so its messages stay in order.
     const reader = process.firstReader + (spread(source + thread) % process.readers);
-    const reading: Reading = { message: message as Tagged, readNanos, thread, trace };
-    this.arrive(process, reader, JOB_READ, source, reading);
+    this.arrive(process, reader, JOB_READ, source, { message, thread, trace } satisfies Reading);
   }
 
   /** A reader has taken a message in when its CPU time is over, and wakes the thread that it is for. */
@@ -348,7 +345,7 @@ export class Executor {
       tracer?.ends(ends, ends, ends);
     } else if (kind === JOB_READ) {
       const reading = payload as Reading;
-      ends = works + toNanos(reading.readNanos * factor);
+      ends = works + toNanos((costs.readNanos?.(reading.message) ?? 0) * factor);
       this.passOn(process, source, reading, ends);
     } else {
       step.thread = thread < process.ioThreadCount ? thread : 0;
@@ -376,11 +373,6 @@ export class Executor {
     cores.occupy(core, ends - blocked + leaveNanos, ends - starts - blocked + leaveNanos);
     if (idle?.shared === true) cores.endsLooking(core);
   }
-}
-
-/** Undefined: the message passes no reader. */
-function readNanosOf(costs: CostModel, message: Tagged): Nanos | undefined {
-  return costs.readNanos === undefined ? 0 : costs.readNanos(message);
 }
 
 /** A thread of the host's shared runtime that looks for work ceases to: its core, or -1 if there is none. */

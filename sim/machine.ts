@@ -196,9 +196,11 @@ export interface CostModel<Message extends Tagged = Tagged> {
   readonly idle?: IdleCosts;
   /**
    * What a reader of the process (`Pool.reads`) takes for a message, before the thread that it is for gets it. Where there is no reader that
-   * thread takes it, in addition to `receiveNanos`. Undefined: this message passes no reader, and may overtake those that do.
+   * thread takes it, in addition to `receiveNanos`.
    */
-  readNanos?(message: Message): Nanos | undefined;
+  readNanos?(message: Message): Nanos;
+  /** Whether a message goes to its thread at once although there are readers. It may overtake those that are read. Default: none does. */
+  skipsReader?(message: Message): boolean;
   /** Which thread pool of the process executes an input. Default: the first. */
   pool?(input: Message | undefined, timer: TimerName | undefined): number;
 }

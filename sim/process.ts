@@ -6,7 +6,7 @@ import { THREADS_MAX } from "./events.ts";
 import type { Clock } from "./faults/clock.ts";
 import { type BoundMachine, bind, type Mode } from "./interpreter.ts";
 import type { WaitingJob } from "./job-queue.ts";
-import type { Address, CostModel, IdleCosts, Machine, Programs, Tagged, TimerName } from "./machine.ts";
+import type { Address, CostModel, IdleCosts, Machine, Programs, TimerName } from "./machine.ts";
 import { Neighbours } from "./neighbours.ts";
 import { createLink, type Endpoint, type Link, type LinkProfile } from "./network.ts";
 import { createNic, type Nic } from "./nic.ts";
@@ -285,8 +285,7 @@ export function createProcess(
 /** Of a process whose threads read for themselves. */
 function withReading(costs: CostModel | undefined): CostModel | undefined {
   if (costs?.readNanos === undefined) return costs;
-  const receiveNanos = (message: Tagged) => costs.receiveNanos(message) + (costs.readNanos!(message) ?? 0);
-  return { ...costs, receiveNanos };
+  return { ...costs, receiveNanos: (message) => costs.receiveNanos(message) + costs.readNanos!(message) };
 }
 
 /** Where the stations of each pool are among a process's threads. Processes with alike pools share one, and so its memory. */

@@ -17,7 +17,8 @@ export function joinedCosts(
   return {
     receiveNanos: (message) =>
       isOfRuntime(message) ? runtime.receiveNanos(message) : log.receiveNanos(message),
-    readNanos: (message) => (isOfRuntime(message) ? undefined : log.readNanos!(message)),
+    readNanos: (message) => (isOfRuntime(message) ? 0 : log.readNanos!(message)),
+    skipsReader: isOfRuntime,
     sendNanos: (message) => (isOfRuntime(message) ? runtime.sendNanos(message) : log.sendNanos(message)),
     timerNanos: (timer) => (isRuntimeTimer(timer) ? runtime.timerNanos(timer) : log.timerNanos(timer)),
     // Kinds of work have names of their own in both (test/models/stack/costs.test.ts).

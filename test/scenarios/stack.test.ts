@@ -41,6 +41,21 @@ describe("functions on the shared log", () => {
     expect(run(shorter, "checked").digest).toBe(run(shorter).digest);
   });
 
+  test("have their operations read by workers of the kernel, but not their calls", () => {
+    const { stations, messages } = run(load("duration=100ms"));
+    const jobsOf = (pool: string) =>
+      stations
+        .filter(({ station }) => /^engine-\d+\//.test(station) && station.endsWith(pool))
+        .reduce((sum, { jobsPerSecond }) => sum + jobsPerSecond / 10, 0);
+    const ofLog = ["append", "read", "setAux", "metalogs", "indexData", "readResult", "remoteRead"];
+    const sent = (kinds: readonly string[]) =>
+      messages.reduce((sum, { kind, count }) => sum + (kinds.includes(kind) ? count : 0), 0);
+    // Entries of the metalog go to storage nodes as well.
+    expect(jobsOf("kernel")).toBeGreaterThan(sent(ofLog) - sent(["metalogs"]));
+    expect(jobsOf("kernel")).toBeLessThan(sent(ofLog));
+    expect(jobsOf("io") - jobsOf("kernel")).toBeGreaterThan(sent(["externalCall", "invoke"]));
+  });
+
   test.each([
     ["primary", "{ crash: primary }"],
     ["a storage node", "{ crash: storage-2 }"],

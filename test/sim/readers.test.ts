@@ -147,8 +147,10 @@ describe("a process with readers", () => {
   });
 
   test("lets a message pass that its costs say is not read for it", () => {
-    const readNanos = ({ kind }: { kind: string }) => (kind === "job 0.0" ? READ : undefined);
-    const { simulation, address } = server({ costs: costs({ receiveNanos: () => 0, readNanos }) });
+    const skipsReader = ({ kind }: { kind: string }) => kind === "job 0.1";
+    const { simulation, address } = server({
+      costs: costs({ receiveNanos: () => 0, readNanos: () => READ, skipsReader }),
+    });
     add(simulation, "source", bursts(address, { 0: 2 }));
     simulation.start();
     simulation.run(1_000);

@@ -39,7 +39,7 @@ describe("an engine with a log in it", () => {
     expect(costs.receiveNanos(append)).toBe(log.receiveNanos(append as never));
     expect(costs.readNanos!(append)).toBe(log.readNanos!(append as never));
     expect(costs.readNanos!(append)).toBeGreaterThan(0);
-    expect(costs.readNanos!(done)).toBeUndefined();
+    expect([append, done].map((each) => costs.skipsReader!(each))).toEqual([false, true]);
     expect(costs.receiveNanos(done)).toBe(runtime.receiveNanos(done as never));
     expect(costs.receiveNanos(append)).not.toBe(costs.receiveNanos(done));
   });
