@@ -7,8 +7,10 @@ import { loadAny } from "../../scenarios/systems/load.ts";
 
 const FILE = join(import.meta.dirname, "../../scenarios/warned.yaml");
 
-async function warningsWith(...lines: readonly string[]): Promise<readonly string[]> {
-  const text = ["name: warned", "system: nightcore", ...lines].join("\n");
+const warningsWith = (...lines: readonly string[]) => warningsOf(["system: nightcore", ...lines]);
+
+async function warningsOf(lines: readonly string[]): Promise<readonly string[]> {
+  const text = ["name: warned", ...lines].join("\n");
   const { variants } = await runScenario(loadAny(text, FILE), { jobs: 1, checked: false });
   return variants[0]!.warnings;
 }
@@ -68,46 +70,38 @@ faults: [{ at: 100ms, crash: storage-1 }, { at: 200ms, crash: worker-1.4 }]
   ]);
 });
 
+const QUEUES = [
+  "system: nightcore-boki",
+  "application: apps/queues.yaml",
+  "warmup: 50ms",
+  "cluster: { nodes: 8 }",
+];
+
 test("calls that last as long as the load are unanswered only once they cease to go on", async () => {
-  const warningsOf = async (faults: string) => {
-    const text = `
-name: loops
-system: nightcore-boki
-application: apps/queues.yaml
-warmup: 50ms
-duration: 1300ms
-cluster: { nodes: 8 }
-workload: [{ name: producers, arrival: { closedLoop: { clients: 2 } }, mix: boki-producers }]
-faults: [${faults}]
-`;
-    return (await runScenario(loadAny(text, FILE), { jobs: 1, checked: false })).variants[0]!.warnings;
-  };
-  expect(await warningsOf("")).toEqual([]);
-  expect(await warningsOf("{ at: 100ms, pause: storage-1 }")).toContain(
+  const producing = [
+    ...QUEUES,
+    "duration: 1300ms",
+    "workload: [{ name: producers, arrival: { closedLoop: { clients: 2 } }, mix: boki-producers }]",
+  ];
+  expect(await warningsOf(producing)).toEqual([]);
+  expect(await warningsOf([...producing, "faults: [{ at: 100ms, pause: storage-1 }]"])).toContain(
     "2 requests were still unanswered after a second when the run ended.",
   );
 });
 
 test("consumers that fall behind are told, also where faults are and no station is full", async () => {
-  const warningsOf = async (workNanos: number) => {
-    const text = `
-name: behind
-system: nightcore-boki
-application: apps/queues.yaml
-warmup: 50ms
-duration: 500ms
-cluster: { nodes: 8 }
-boki: { engineCache: on, localCut: 300us, globalCut: 300us }
-variables: { shards: 2, producerInterval: 10000000, work: ${workNanos} }
-workload:
-  - { name: producers, arrival: { closedLoop: { clients: 4 } }, mix: boki-producers }
-  - { name: consumers, arrival: { closedLoop: { clients: 2 } }, mix: boki-consumers }
-faults: [{ at: 100ms, pause: controller, for: 1ms }]
-`;
-    return (await runScenario(loadAny(text, FILE), { jobs: 1, checked: false })).variants[0]!.warnings;
-  };
-  expect(await warningsOf(0)).toEqual([]);
-  expect(await warningsOf(20e6)).toEqual([
+  const working = (workNanos: number) => [
+    ...QUEUES,
+    "duration: 500ms",
+    "boki: { engineCache: on, localCut: 300us, globalCut: 300us }",
+    `variables: { shards: 2, producerInterval: 10000000, work: ${workNanos} }`,
+    "workload:",
+    "  - { name: producers, arrival: { closedLoop: { clients: 4 } }, mix: boki-producers }",
+    "  - { name: consumers, arrival: { closedLoop: { clients: 2 } }, mix: boki-consumers }",
+    "faults: [{ at: 100ms, pause: controller, for: 1ms }]",
+  ];
+  expect(await warningsOf(working(0))).toEqual([]);
+  expect(await warningsOf(working(20e6))).toEqual([
     expect.stringMatching(/^Consumers fell behind: \d{3} messages were pushed and \d\d delivered/),
   ]);
 });
