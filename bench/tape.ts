@@ -101,7 +101,13 @@ function costsOf({ processes }: Simulation, from: Address, to: Address, message:
   const sender = processes[from]!.costs;
   const receiver = processes[to]!.costs;
   return JSON.stringify([
-    ...[message.kind, sender?.sizeBytes(message), sender?.sendNanos(message)],
+    ...[
+      message.kind,
+      sender?.sizeBytes(message),
+      sender?.sendNanos(message),
+      sender?.writeNanos?.(message),
+      sender?.writerNanos?.(message),
+    ],
     ...[
       receiver?.receiveNanos(message),
       receiver?.readNanos?.(message),

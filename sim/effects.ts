@@ -22,6 +22,7 @@ import type {
   TimerName,
 } from "./machine.ts";
 import { connectionOwner, type Link } from "./network.ts";
+import type { Outbox } from "./outbox.ts";
 import type { Process } from "./process.ts";
 import type { Recorder } from "./recorder.ts";
 import { compile, type Sampler } from "./sampling.ts";
@@ -230,6 +231,7 @@ export class StepEffects extends BaseEffects {
   private readonly sendMessage: Tagged[] = [];
   private readonly sendLink: Link[] = [];
   private readonly sendConnection: number[] = [];
+  private readonly isUnwritten: boolean[] = [];
   /** Timers that the step has set so far, likewise. */
   private timersSet = 0;
   private readonly timerNames: TimerName[] = [];
@@ -286,15 +288,24 @@ export class StepEffects extends BaseEffects {
     }
   }
 
-  /** Ends the step: adds the cost of what it asked for, and lets it happen. Returns when the thread is free again. */
-  flush(thread: number): Nanos {
-    const { process, world, factor, sends, sendTo, sendMessage, sendLink, sendConnection } = this;
+  /**
+   * Ends the step: adds the cost of what it asked for, and lets it happen, but for what goes into the thread's `outbox`. Returns when the thread is free
+   * again.
+   */
+  flush(thread: number, outbox: Outbox | undefined): Nanos {
+    const { process, world, factor, sends, sendTo, sendMessage, sendLink, sendConnection, isUnwritten } =
+      this;
     const { transport, nowNanos } = world;
     const costs = process.costs!;
     let cpuNanos = this.workNanos;
     for (let i = 0; i < sends; i++) {
-      const foreign = isForeign(sendLink[i]!, sendConnection[i]!, thread);
-      cpuNanos += foreign ? process.handOffNanos : costs.sendNanos(sendMessage[i]!);
+      const link = sendLink[i]!;
+      const message = sendMessage[i]!;
+      const writeNanos = outbox === undefined || link.pinned ? 0 : costs.writeNanos!(message);
+      if (writeNanos > 0) outbox!.messages.push({ to: sendTo[i]!, message, writeNanos, trace: 0 });
+      isUnwritten[i] = writeNanos > 0;
+      const foreign = isForeign(link, sendConnection[i]!, thread);
+      cpuNanos += foreign ? process.handOffNanos : Math.max(0, costs.sendNanos(message) - writeNanos);
     }
     let end = this.momentNanos + toNanos(cpuNanos * factor);
     this.workNanos = 0;
@@ -302,6 +313,7 @@ export class StepEffects extends BaseEffects {
     if (this.readCount > 0) end = this.readDisk(end);
     if (world.tracer !== undefined) world.tracer.effectNanos = end;
     for (let i = 0; i < sends; i++) {
+      if (isUnwritten[i]) continue;
       const link = sendLink[i]!;
       const named = sendConnection[i]!;
       if (isForeign(link, named, thread)) {

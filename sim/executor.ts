@@ -6,13 +6,14 @@
  * that brought it. Jobs that wait share one pending wake-up per station, at the moment its next server is free.
  *
  * A step is atomic: a crash comes before or after it. What a step sends leaves when its CPU time is over, also if its
- * process crashes meanwhile, and the core finishes the step. What waits for the thread or for a core is gone with the crash.
+ * process crashes meanwhile, and the core finishes the step. What waits for the thread, for a core or in an outbox is gone with the crash.
  */
 
 import type { StepEffects } from "./effects.ts";
 import type { EventQueue } from "./event-queue.ts";
 import { metaOf, READ, THREADS_MAX, WAKE_CORES, WAKE_THREAD } from "./events.ts";
 import type { Address, IdleCosts, Tagged, TimerName } from "./machine.ts";
+import type { Outbox } from "./outbox.ts";
 import type { Host, Process } from "./process.ts";
 import type { Station } from "./station.ts";
 import type { TimerEntry, Timers } from "./timers.ts";
@@ -25,8 +26,8 @@ import { FOREVER, type Nanos, toNanos } from "./units.ts";
 export const JOB_MESSAGE = 0;
 export const JOB_TIMER = 1;
 export const JOB_HAND_OFF = 2;
-/** A message is read for another thread; its payload is a `Reading`. */
-const JOB_READ = 3;
+/** No step: a reader takes in its payload, a `Reading`; or an event loop, without one, writes what is in its outbox. */
+const JOB_IO = 3;
 const KIND_BITS = 2;
 const KIND_MASK = 3;
 /** What others push out of a core's caches in some time, its next thread gets back in this share of it. */
@@ -96,7 +97,7 @@ export class Executor {
     const trace = tracer === undefined ? 0 : traceOfJob(this.traced(tracer, process, job, source, message));
     tracer?.toRead(trace, this.clock.nowNanos);
     const reader = process.firstReader + (spread(source + thread) % process.readers);
-    this.arrive(process, reader, JOB_READ, source, { message, thread, trace } satisfies Reading);
+    this.arrive(process, reader, JOB_IO, source, { message, thread, trace } satisfies Reading);
   }
 
   /** A reader has taken a message in when its CPU time is over, and wakes the thread that it is for. */
@@ -133,7 +134,7 @@ export class Executor {
   /** The job with the number of its input, which may be a new one. */
   private traced(tracer: Tracer, process: Process, job: number, source: Address, payload: unknown): number {
     const kind = kindOfJob(job);
-    if (kind === JOB_READ) return job;
+    if (kind === JOB_IO) return job;
     const name = nameOfInput(kind, payload);
     const from = kind === JOB_MESSAGE ? source : process.address;
     const { nowNanos } = this.clock;
@@ -188,6 +189,7 @@ export class Executor {
     for (const thread of process.threads) thread.clear(now);
     process.cores.drop(now, (owner) => ownerAddress(owner) === process.address);
     process.suspended.length = 0;
+    for (const outbox of process.outboxes ?? []) outbox.messages = [];
   }
 
   /** A pause: what waits for a core waits aside, and keeps its thread. What waits for a thread waits on. */
@@ -237,6 +239,18 @@ export class Executor {
     const now = this.clock.nowNanos;
     process.cores.enqueue(job, source, owner, now, payload, process.urgent, wanted);
     this.ensureCoresWake(process.host);
+  }
+
+  /**
+   * A step has put messages into an outbox, behind `earlier` ones. They are written when the thread has done what waited for it as the first came
+   * in; so a turn ends also where jobs never do.
+   */
+  private awaitWrite(process: Process, thread: number, outbox: Outbox, earlier: number, ends: Nanos): void {
+    if (earlier === 0) process.threads[thread]!.enqueue(JOB_IO, 0, 0, this.clock.nowNanos, undefined);
+    if (this.tracer === undefined) return;
+    for (const each of outbox.messages.slice(earlier)) {
+      each.trace = this.tracer.unwritten(each.message.kind, process.address, ends);
+    }
   }
 
   /** From now on so many threads of a shared pool work at a time. Who waits need not wait for one that is busy any more. */
@@ -311,7 +325,8 @@ export class Executor {
       station.release(server, now);
       return;
     }
-    if (kind !== JOB_READ) transport.stepNumber++;
+    const reads = kind === JOB_IO && payload !== undefined;
+    if (!reads) transport.stepNumber++;
     const idleNanos = looking < 0 ? now - station.idleSinceNanos(server) : 0;
     const leaveNanos = idle === undefined ? 0 : idle.leaveNanos;
     // A thread that comes from its last job, or from waiting for a core, is awake.
@@ -328,7 +343,7 @@ export class Executor {
     tracer?.begins(traceOfJob(job), thread, server, now, starts);
     let returning = idle !== undefined && idleNanos > leaveNanos ? idle.wakeNanos : 0;
     // A reader needs little but what it reads.
-    if (coldCachesNanos > 0 && kind !== JOB_READ && looking < 0) {
+    if (coldCachesNanos > 0 && !reads && looking < 0) {
       const moves = cores.queueEach && core !== station.lastCore(server);
       returning += moves
         ? coldCachesNanos
@@ -343,10 +358,12 @@ export class Executor {
       const link = transport.linkTo(process, to);
       transport.transmit(link, process, thread, to, message, connection, now, ends);
       tracer?.ends(ends, ends, ends);
-    } else if (kind === JOB_READ) {
+    } else if (reads) {
       const reading = payload as Reading;
       ends = works + toNanos((costs.readNanos?.(reading.message) ?? 0) * factor);
       this.passOn(process, source, reading, ends);
+    } else if (kind === JOB_IO) {
+      ends = process.outboxes![thread]!.write(transport, process, thread, factor, now, works);
     } else {
       step.thread = thread < process.ioThreadCount ? thread : 0;
       step.factor = factor;
@@ -363,8 +380,16 @@ export class Executor {
         step.enter(process, taken);
         process.bound.receive(process.cell, source, payload as Tagged, step);
       }
-      ends = step.flush(thread);
+      const { outboxes } = process;
+      const outbox = outboxes !== undefined && thread < outboxes.length ? outboxes[thread] : undefined;
+      const unwritten = outbox === undefined ? 0 : outbox.messages.length;
+      ends = step.flush(thread, outbox);
       blocked = step.blockedNanos;
+      if (outbox !== undefined && outbox.messages.length > unwritten) {
+        if (unwritten === 0 && station.waiting === 0) {
+          ends = outbox.write(transport, process, thread, factor, now, ends);
+        } else this.awaitWrite(process, thread, outbox, unwritten, ends);
+      }
       tracer?.ends(taken, ends - blocked, ends);
     }
     // A thread that waits for the disk is taken, its core is not.

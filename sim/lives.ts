@@ -136,7 +136,7 @@ export class Lives {
     }
     const state = machine.start(config, out);
     process.cell[0] = checked ? settled(state) : state;
-    return out === step ? step.flush(0) : nowNanos;
+    return out === step ? step.flush(0, undefined) : nowNanos;
   }
 
   crash(process: Process, { wholeHost = false, disk = "kept" }: CrashOptions): void {

@@ -201,6 +201,16 @@ export interface CostModel<Message extends Tagged = Tagged> {
   readNanos?(message: Message): Nanos;
   /** Whether a message goes to its thread at once although there are readers. It may overtake those that are read. Default: none does. */
   skipsReader?(message: Message): boolean;
+  /**
+   * Makes event loops of the threads of the first pool: what of `sendNanos` is the write, which waits for the end of the loop's turn and serves all
+   * that the turn has for one peer. A message for which it is 0 leaves with its step, and so does one on a pinned connection.
+   */
+  writeNanos?(message: Message): Nanos;
+  /**
+   * What a worker of the system's kernel takes that writes a message to a pinned connection in the thread's place, besides `sendNanos`. The message
+   * is later by this and a wake-up (`ProcessOptions.wakeLatency`); no core is taken for it. 0: the thread writes itself.
+   */
+  writerNanos?(message: Message): Nanos;
   /** Which thread pool of the process executes an input. Default: the first. */
   pool?(input: Message | undefined, timer: TimerName | undefined): number;
 }

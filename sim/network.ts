@@ -310,6 +310,7 @@ export class Network {
     readyNanos: Nanos,
     sizeBytes: Bytes,
     fate: Fate | undefined,
+    laterNanos: Nanos,
   ): Nanos {
     const remote = this.limited && !link.local;
     const { moments } = this;
@@ -323,7 +324,7 @@ export class Network {
       moments[0] = arrival - outNanos;
       moments[1] = arrival;
     }
-    arrival += link.sampler.draw(link.stream);
+    arrival += laterNanos + link.sampler.draw(link.stream);
     if (moments !== undefined) moments[2] = arrival;
     if (fate !== undefined) {
       if (fate.lost) return LOST;

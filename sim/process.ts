@@ -10,6 +10,7 @@ import type { Address, CostModel, IdleCosts, Machine, Programs, TimerName } from
 import { Neighbours } from "./neighbours.ts";
 import { createLink, type Endpoint, type Link, type LinkProfile } from "./network.ts";
 import { createNic, type Nic } from "./nic.ts";
+import { Outbox } from "./outbox.ts";
 import { Generators } from "./program.ts";
 import { type RandomStream, streamFor } from "./random.ts";
 import { compile, type Sampler } from "./sampling.ts";
@@ -142,6 +143,8 @@ export interface Process extends Endpoint {
   readonly poolStations: readonly number[];
   /** @internal */
   readonly threads: readonly Station[];
+  /** Of the first threads, where they are event loops. @internal */
+  readonly outboxes: readonly Outbox[] | undefined;
   /** As the interpreter binds them; or what somebody put around them (`Simulation.followSteps`). @internal */
   bound: BoundMachine;
   /** Index 0: the state. @internal */
@@ -239,6 +242,10 @@ export function createProcess(
   }
   const threadCount = costs === undefined ? 1 : threads.length;
   if (reading === 0) throw new RangeError(`the first threads of ${name} cannot read for themselves`);
+  const loops = costs?.writeNanos !== undefined;
+  if (loops && pools[0]!.shared === true) {
+    throw new RangeError(`the first threads of ${name} are shared, and so cannot be event loops`);
+  }
   // What every event reads comes first and so lies together.
   return {
     address,
@@ -246,6 +253,7 @@ export function createProcess(
     bound: bind(options.machine, mode),
     cell: [undefined],
     threads,
+    outboxes: loops ? Array.from({ length: poolStations[0]! }, () => new Outbox()) : undefined,
     poolStart,
     poolStations,
     pools,

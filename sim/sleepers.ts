@@ -40,7 +40,7 @@ const SHARED: Record<Exclude<keyof Process, keyof Sleeper>, true> = {
   ...{ readers: true, firstReader: true, poolStart: true, poolStations: true, threads: true, bound: true },
   ...{ cell: true, timers: true, generators: true, urgent: true, choices: true, cpu: true, idle: true },
   ...{ wakeSampler: true, jitterSampler: true, held: true, suspended: true, timerTurn: true, nic: true },
-  ...{ ioThreadCount: true, sharedIo: true, threadCount: true, links: true, datagrams: true },
+  ...{ ioThreadCount: true, sharedIo: true, threadCount: true, links: true, datagrams: true, outboxes: true },
 };
 for (const key of Object.keys(SHARED) as (keyof Process)[]) {
   Object.defineProperty(Sleeper.prototype, key, {

@@ -11,6 +11,7 @@ import { TIMER, typeOf } from "./events.ts";
 import type { Clock } from "./faults/clock.ts";
 
 import type { WaitingJob } from "./job-queue.ts";
+import type { Unwritten } from "./outbox.ts";
 import type { HeldInput, Process } from "./process.ts";
 import type { Simulation } from "./simulation.ts";
 import type { SavedStation } from "./station.ts";
@@ -41,6 +42,7 @@ interface SavedProcess {
   clock: Clock | undefined;
   held: HeldInput[];
   suspended: WaitingJob[];
+  unwritten: Unwritten[][];
   timers: TimerEntry[];
   choices: unknown;
   cpu: unknown;
@@ -139,6 +141,7 @@ function saveProcess(process: Process): SavedProcess {
     clock,
     held: [...process.held],
     suspended: [...process.suspended],
+    unwritten: (process.outboxes ?? []).map(({ messages }) => messages),
     timers: [...process.timers.values()].filter(({ live }) => live),
     choices: process.choices.save(),
     cpu: process.cpu.save(),
@@ -156,6 +159,9 @@ function restoreProcess(process: Process, saved: SavedProcess): void {
   process.timerTurn = timerTurn;
   process.held.splice(0, process.held.length, ...saved.held);
   process.suspended.splice(0, process.suspended.length, ...saved.suspended);
+  process.outboxes?.forEach((outbox, at) => {
+    outbox.messages = saved.unwritten[at]!;
+  });
   process.cell[0] = saved.state;
   process.generators.clear();
   process.timers.clear();
@@ -173,9 +179,10 @@ function freezeValues(content: Content): void {
     if (!timers.has(payload)) settled(payload);
   };
   for (const { payload } of content.events) freeze(payload);
-  for (const { state, threads, held, suspended } of content.processes) {
+  for (const { state, threads, held, suspended, unwritten } of content.processes) {
     settled(state);
     for (const { payload } of [...held, ...suspended]) freeze(payload);
+    for (const { message } of unwritten.flat()) freeze(message);
     for (const thread of threads) freezeWaiting(thread, freeze);
   }
   for (const { cores, disk } of content.hosts) {

@@ -209,6 +209,23 @@ export class Tracer {
     this.mark(slot, this.add("handOff", name, process, process, sentNanos, sentNanos, false));
   }
 
+  /** A message of the step that runs waits in an outbox: it is handed to the end of the turn. @internal */
+  unwritten(name: string, process: Address, sentNanos: Nanos): InputId {
+    const id = this.add("handOff", name, process, process, sentNanos, sentNanos, false);
+    if (id !== 0) this.set(id, REACHED, sentNanos);
+    return id;
+  }
+
+  /** A message of an outbox is written: it is caused by its wait, or by `step` where it had none. @internal */
+  written(wait: InputId, step: InputId, thread: number, fromNanos: Nanos, endsNanos: Nanos): void {
+    this.current = step;
+    if (!this.has(wait)) return;
+    this.getsThread(wait, fromNanos);
+    this.begins(wait, thread, 0, fromNanos, fromNanos);
+    this.ends(endsNanos, endsNanos, endsNanos);
+    this.current = wait;
+  }
+
   /** @internal */
   timerSet(entry: TimerEntry, { address }: Process): void {
     const kind = entry.sync ? "sync" : "timer";

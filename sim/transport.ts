@@ -103,15 +103,26 @@ export class Transport {
     const network = this.network;
     const slot = network.slot(link, thread, this.stepNumber, named);
     const connection = network.connectionOf(link, thread, slot);
+    const laterNanos = link.pinned ? writerDelay(from, message) : 0;
     let arrival: number;
     let fate: Fate | undefined;
     if (network.isPlain(link)) {
-      arrival = toNanos(readyNanos + link.sampler.draw(link.stream));
+      arrival = toNanos(readyNanos + laterNanos + link.sampler.draw(link.stream));
       this.tracer?.link.fill(readyNanos, 0, 2).fill(arrival, 2);
       arrival = network.inOrder(link, slot, arrival);
     } else {
       if (network.faulty) fate = network.fateOf(link, from, target);
-      arrival = network.arrivalNanos(link, slot, from, target, nowNanos, readyNanos, sizeBytes, fate);
+      arrival = network.arrivalNanos(
+        link,
+        slot,
+        from,
+        target,
+        nowNanos,
+        readyNanos,
+        sizeBytes,
+        fate,
+        laterNanos,
+      );
     }
     if (arrival === LOST) {
       this.lostMessages++;
@@ -300,6 +311,14 @@ export class Transport {
       this.bytes[index] = bytes;
     }
   }
+}
+
+/** How much later a message is that a worker of the kernel writes. */
+function writerDelay({ costs, wakeSampler, cpu }: Process, message: Tagged): Nanos {
+  const writerNanos = costs?.writerNanos === undefined ? 0 : costs.writerNanos(message);
+  return writerNanos === 0 || wakeSampler === undefined
+    ? writerNanos
+    : writerNanos + toNanos(wakeSampler.draw(cpu));
 }
 
 /** Receivers deal incoming connections to the threads of a pool in turn; a pinned one belongs to its owner for good. */
