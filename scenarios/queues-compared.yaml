@@ -14,7 +14,7 @@ application: apps/queues.yaml
 seed: 1
 warmup: 500ms
 duration: 2s
-replications: 2
+replications: 4
 cluster: { nodes: 8, coresPerNode: 8 }
 nightcore:
   { engineThreads: 4, gatewayThreads: 2, balancing: roundRobin, callTimeout: 0s, goSlotsPerThread: 2 }

@@ -28,6 +28,8 @@ export const COST_SETTINGS = {
   pipeRead: cost(2_500, "Read one message from a pipe."),
   // Queue, eventfd, its wake-up's system call.
   handOff: cost(1_500, "Give a message to another I/O thread."),
+  // Build and submit the request, queue it, interrupt an idle processor, and take the completion.
+  kernelWorker: cost(2_000, "Leave a read, or a write to a pipe, to a worker of the kernel."),
   operation: cost(1_000, "Look up a call and create an operation."),
   append: cost(1_500, "Engine: number an append and build its message."),
   // Context update, encode into the cache.
@@ -157,7 +159,11 @@ function sendNanos(costs: Costs, message: BokiMessage): Nanos {
     case "engineStarted":
       return costs.pipeWrite;
     case "opResult":
-      return costs.pipeWrite + costs.perByte * (sizeBytes(message) - PIPE_BYTES);
+      return (
+        (1 - KERNEL_SHARE) * costs.pipeWrite +
+        costs.kernelWorker +
+        costs.perByte * (sizeBytes(message) - PIPE_BYTES)
+      );
     default:
       return costs.tcpSend + costs.perByte * sizeBytes(message);
   }
@@ -170,7 +176,7 @@ const FLUSH_POOL = 2;
 /**
  * What of taking a message in is not the I/O thread's. The released servers read asynchronously (io_uring), and the kernel of the experiments
  * leaves each read of a socket or a pipe to a worker of its own: the way through the network stack and the copy out of it. The I/O thread is
- * woken for the rest: it asks for the next read, parses and dispatches.
+ * woken for the rest: it parses and dispatches. That kernel leaves writes to the engine's pipes to a worker too, since they may block.
  */
 const KERNEL_SHARE = 2 / 3;
 /** One copy of three. */
@@ -196,10 +202,15 @@ function kernelNanos(costs: Costs, message: BokiMessage): Nanos {
   }
 }
 
-/** Of a server, whose messages the kernel's workers read; `receive`: what a message takes in all. */
+/** Of a server, whose I/O threads are event loops and whose messages the kernel's workers read; `receive`: what a message takes in all. */
 function serverCosts(costs: Costs, receive: (message: BokiMessage) => Nanos): CostModel<BokiMessage> {
   return {
-    ...nodeCosts(costs, (message) => Math.max(0, receive(message) - kernelNanos(costs, message))),
+    ...nodeCosts(costs, (message) => {
+      const readNanos = kernelNanos(costs, message);
+      return Math.max(0, receive(message) - readNanos) + (readNanos > 0 ? costs.kernelWorker : 0);
+    }),
+    writeNanos: () => Math.round(costs.tcpSend),
+    writerNanos: (message) => (message.kind === "opResult" ? Math.round(KERNEL_SHARE * costs.pipeWrite) : 0),
     readNanos: (message) => Math.round(kernelNanos(costs, message)),
   };
 }

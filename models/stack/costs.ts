@@ -19,6 +19,8 @@ export function joinedCosts(
       isOfRuntime(message) ? runtime.receiveNanos(message) : log.receiveNanos(message),
     readNanos: (message) => (isOfRuntime(message) ? 0 : log.readNanos!(message)),
     skipsReader: isOfRuntime,
+    writerNanos: (message) => (isOfRuntime(message) ? 0 : log.writerNanos!(message)),
+    writeNanos: (message) => (isOfRuntime(message) ? 0 : log.writeNanos!(message)),
     sendNanos: (message) => (isOfRuntime(message) ? runtime.sendNanos(message) : log.sendNanos(message)),
     timerNanos: (timer) => (isRuntimeTimer(timer) ? runtime.timerNanos(timer) : log.timerNanos(timer)),
     // Kinds of work have names of their own in both (test/models/stack/costs.test.ts).

@@ -148,7 +148,7 @@ describe("a run has the digest it always had", () => {
   const GOLDEN = [
     ["everything at random, with pauses", "8819a627f82478da"],
     ["messages overtake each other", "9c88bcc962559d4a"],
-    ["a workload of closed loops, on hosts with costs", "c44bfe220683c885"],
+    ["a workload of closed loops, on hosts with costs", "4739afaccae662a2"],
   ] as const;
   test.each(GOLDEN)("%s", (name, digest) => {
     expect(run(scenario(name)).deployment.simulation.digest.toString()).toBe(digest);

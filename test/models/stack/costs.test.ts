@@ -44,6 +44,13 @@ describe("an engine with a log in it", () => {
     expect(costs.receiveNanos(append)).not.toBe(costs.receiveNanos(done));
   });
 
+  test("writes what is the log's as the log's engine does, and what is the runtime's as Nightcore's does", () => {
+    const sent = ["replicate", "opResult", "done"].map((kind) => ({ kind }) as unknown as StackMessage);
+    expect(sent.map((each) => costs.writerNanos!(each) > 0)).toEqual([false, true, false]);
+    expect(costs.writeNanos!(sent[0]!)).toBe(LOG_COSTS.tcpSend);
+    expect(costs.writeNanos!(sent[2]!)).toBe(0);
+  });
+
   test("counts no work twice: its kinds have other names in both models", () => {
     for (const kind of Object.values(ENGINE_WORK)) {
       expect(costs.workNanos(kind, 3)).toBe(runtime.workNanos(kind, 3));
