@@ -221,7 +221,11 @@ export class Tracer {
     this.current = step;
     if (!this.has(wait)) return;
     this.getsThread(wait, fromNanos);
+    const process = this.processOf(wait);
+    const latest = this.latest[process] ?? 0;
     this.begins(wait, thread, 0, fromNanos, fromNanos);
+    // A write takes nothing in that a later step could take up.
+    this.latest[process] = latest;
     this.ends(endsNanos, endsNanos, endsNanos);
     this.current = wait;
   }

@@ -2,7 +2,6 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { CostModel } from "../../sim/machine.ts";
 import type { ProcessOptions } from "../../sim/process.ts";
-import type { SimulationOptions } from "../../sim/simulation-options.ts";
 import { restoreSimulation, saveSimulation } from "../../sim/snapshot.ts";
 import { add, bursts, constant, costs, kindsOf, link, logging, logOf, note, simulate } from "./kit.ts";
 
@@ -17,7 +16,7 @@ function relay(
   times: Readonly<Record<number, number>>,
   model: Partial<CostModel> = {},
   more: Partial<ProcessOptions> = {},
-  options: Partial<SimulationOptions> = {},
+  options: Parameters<typeof simulate>[0] = {},
 ) {
   const simulation = simulate(options);
   const machine = logging({
