@@ -53,16 +53,15 @@ function unknownField(path: Path, name: string, known: readonly string[]): Findi
 /** What a format finds wrong with content, in our own words. */
 export function findingsOf(issues: readonly Issue[], content: unknown, names: FieldNames): Finding[] {
   const all = issues.flatMap((issue) => findingsOfIssue(issue, [], content, names));
-  const unknown = all.filter(({ at }) => at === "key");
-  return all.filter(
-    ({ path }) => valueAt(content, path) !== undefined || !unknown.some((each) => isMisspelt(each, path)),
-  );
+  const meant = all.map((each) => misspeltOf(each, content)).filter((each) => each !== undefined);
+  return all.filter(({ path }) => !meant.some((each) => each.length === path.length && overlap(each, path)));
 }
 
-/** Whether an unknown field is taken for the one at this path, which then is not missing as well. */
-function isMisspelt({ path, message }: Finding, meant: Path): boolean {
-  const isBeside = path.length === meant.length && overlap(path.slice(0, -1), meant);
-  return isBeside && message.endsWith(`did you mean "${meant.at(-1)}"?`);
+/** The absent field that an unknown one is taken for; nothing is said of that one as well. */
+export function misspeltOf({ path, at, message }: Finding, content: unknown): Path | undefined {
+  const name = at === "key" ? /did you mean "(\w+)"\?$/.exec(message)?.[1] : undefined;
+  const meant = name === undefined ? undefined : [...path.slice(0, -1), name];
+  return meant !== undefined && valueAt(content, meant) === undefined ? meant : undefined;
 }
 
 function findingsOfIssue(issue: Issue, base: Path, content: unknown, names: FieldNames): Finding[] {

@@ -1,7 +1,7 @@
 /** Checks the content of a scenario against the format of its system, and says in our own words what is wrong. */
 
 import { isDeepStrictEqual } from "node:util";
-import { type Finding, findingsOf, overlap, valueAt } from "../format/findings.ts";
+import { type Finding, findingsOf, misspeltOf, overlap, valueAt } from "../format/findings.ts";
 import type { AnyScenario } from "../format/scenario.ts";
 import type { Path } from "../format/source.ts";
 import type { From, SystemForm } from "./forms.ts";
@@ -43,7 +43,7 @@ function isChosen<Fields, S extends AnyScenario>(
 
 /**
  * Rules between fields that are right by themselves: those that are wrong or missing are taken to have their defaults, or
- * any value where they have none. Nothing is said of them again.
+ * any value where they have none. Nothing is said of them again, nor of what hangs on a field that is misspelt.
  */
 function rulesBrokenElsewhere<Fields, S extends AnyScenario>(
   { fields, format, settle }: SystemForm<Fields, S>,
@@ -56,8 +56,9 @@ function rulesBrokenElsewhere<Fields, S extends AnyScenario>(
   const parsed = fields.safeParse(rest);
   if (!parsed.success) return [];
   const { findings: broken = [] } = settle(parsed.data, from, {});
+  const told = findings.flatMap((each) => [each.path, misspeltOf(each, content) ?? each.path]);
   return broken.filter(({ path, related = [] }) =>
-    [path, ...related].every((each) => findings.every((finding) => !overlap(each, finding.path))),
+    [path, ...related].every((each) => told.every((other) => !overlap(each, other))),
   );
 }
 

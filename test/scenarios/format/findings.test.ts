@@ -20,3 +20,15 @@ test("one that no unknown field looks like is missing", () => {
   expect(messageOf("when")).toContain("unknown field");
   expect(messageOf("when")).toContain("arrival: is missing");
 });
+
+test("nothing is said of what hangs on a misspelt field", () => {
+  const loading = (field: string) => () =>
+    loadAny(
+      `name: t\nduration: 1s\n${field}: { engines: 12 }\nfaults: [{ at: 1ms, crash: engine-11 }]\n` +
+        "workload: [{ name: a, arrival: { poisson: { rate: 1/s } } }]",
+      "t.yaml",
+    );
+  expect(loading("clustr")).toThrow('did you mean "cluster"?');
+  expect(loading("clustr")).not.toThrow("there is no process");
+  expect(loading("xyzzy")).toThrow("there is no process");
+});
