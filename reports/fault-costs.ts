@@ -2,7 +2,15 @@
 
 import type { Episode } from "../scenarios/experiments/fault-episodes.ts";
 import type { FaultsResult, ScenarioResult } from "../scenarios/experiments/result.ts";
-import { type Cost, comparableOf, costsOf, meanOf, unaffectedOf, unservedCount } from "./fault-felt.ts";
+import {
+  type Cost,
+  comparableOf,
+  costsOf,
+  meanOf,
+  unaffectedOf,
+  undisturbedOf,
+  unservedCount,
+} from "./fault-felt.ts";
 import { CHANGE_PHASES, type ChangePhase, episodeGroups, phasesOf, type Rows } from "./faults.ts";
 import { formatCount, formatDuration, formatNanos } from "./format.ts";
 
@@ -97,7 +105,7 @@ function whatOf(episodes: readonly Episode[], warmupNanos: number): string {
     unservedCount(worst) === 0 && unservedCount(failing!) > 0
       ? ` Also, ${failing!.operation} ${listed(unservedParts(failing!, episodes))}.`
       : "";
-  const { spared } = unaffectedOf(episodes);
+  const spared = undisturbedOf(episodes);
   const others = spared.length === 0 ? "" : ` Not felt by ${spared.join(", ")}.`;
   return `${costText(worst, episodes)}${also}${others}${rest}`;
 }

@@ -107,6 +107,16 @@ export function unaffectedOf(episodes: readonly Episode[]): { spared: string[]; 
   return { spared, untold };
 }
 
+/** Of those that have not felt a fault, the ones that kept at least half of their pace: few in the time of a fault show nothing of it. */
+export function undisturbedOf(episodes: readonly Episode[]): string[] {
+  const fell = comparableOf(episodes).filter(
+    ({ before, during }) =>
+      during.untilNanos > during.fromNanos &&
+      during.throughputPerSecond < (before?.throughputPerSecond ?? 0) / 2,
+  );
+  return unaffectedOf(episodes).spared.filter((name) => !fell.some(({ operation }) => operation === name));
+}
+
 type Values = readonly (number | null | undefined)[];
 
 export function meanOf(values: Values): number | null {

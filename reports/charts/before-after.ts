@@ -162,7 +162,12 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
           data: {
             values: operations.flatMap((operation) => STRETCHES.map((stretch) => ({ operation, stretch }))),
           },
-          mark: { type: "text", baseline: "top", dy: 6, fontSize: 10 },
+          mark: {
+            type: "text",
+            baseline: "top",
+            dy: 6,
+            fontSize: operations.length < OPERATIONS_MAX ? 10 : 9,
+          },
           encoding: { x, xOffset, y: { value: HEIGHT }, text: { field: "stretch", type: "nominal" } },
         },
         {

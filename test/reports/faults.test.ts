@@ -83,8 +83,14 @@ describe("the terminal", () => {
     const slow = { nanos: 5e8, share: 0.3, p50Nanos: 1e6, p99Nanos: 95e6, maxNanos: 1e8 };
     const recovery = { kind: "recovered" as const, nanos: 0 };
     const felt = { ...impact!, recovery, outageNanos: 58e6, slow };
-    const spared = { ...impact!, operation: "readNext", recovery, outageNanos: 0, slow: null };
-    const slowed = { ...period!, fault: "slow CPU storage-2", untilNanos: 3.5e9, operations: [felt, spared] };
+    const rare = { ...impact!, operation: "readPrev", recovery, outageNanos: 0, slow: null };
+    const spared = { ...rare, operation: "readNext", during: impact!.before! };
+    const slowed = {
+      ...period!,
+      fault: "slow CPU storage-2",
+      untilNanos: 3.5e9,
+      operations: [felt, rare, spared],
+    };
     const table = tableOf(faultsResult({ periods: [slowed], viewChanges: [] }))
       .join(" ")
       .replaceAll(/ +/g, " ");
