@@ -386,7 +386,7 @@ export class Executor {
       ends = step.flush(thread, outbox);
       blocked = step.blockedNanos;
       if (outbox !== undefined && outbox.messages.length > unwritten) {
-        if (unwritten === 0 && station.waiting === 0) {
+        if (outbox.isFull || (unwritten === 0 && station.waiting === 0)) {
           ends = outbox.write(transport, process, thread, factor, now, ends);
         } else this.awaitWrite(process, thread, outbox, unwritten, ends);
       }

@@ -21,6 +21,12 @@ export interface Unwritten {
   trace: InputId;
 }
 
+/**
+ * With so many messages a turn ends at once. A real one takes one read from each connection; without a limit an overloaded thread's turns would grow with
+ * its backlog, and nothing would come of it for ever longer times.
+ */
+export const OUTBOX_MAX = 256;
+
 /** When the write to each peer ends, while an outbox is emptied. */
 const leaves = new Map<Address, Nanos>();
 
@@ -28,6 +34,10 @@ const leaves = new Map<Address, Nanos>();
 export class Outbox {
   /** In the order in which they were sent. */
   messages: Unwritten[] = [];
+
+  get isFull(): boolean {
+    return this.messages.length >= OUTBOX_MAX;
+  }
 
   /** Writes to each peer in turn, beginning at `fromNanos`. Returns when the last write ends. */
   write(

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { CostModel } from "../../sim/machine.ts";
+import { OUTBOX_MAX } from "../../sim/outbox.ts";
 import type { ProcessOptions } from "../../sim/process.ts";
 import { restoreSimulation, saveSimulation } from "../../sim/snapshot.ts";
 import { add, bursts, constant, costs, kindsOf, link, logging, logOf, note, simulate } from "./kit.ts";
@@ -69,6 +70,14 @@ describe("an event loop", () => {
   test("ends its turn although more jobs come", () => {
     const [toA] = arrivals(relay({ 0: 4, [FIRST_ENDS + 1]: 50 }));
     expect(toA![1]).toBe(TURN_ENDS + WRITE);
+  });
+
+  test("does not put its writes off for as long as a backlog lasts", () => {
+    const simulation = relay({ 0: 3 * OUTBOX_MAX });
+    const [toA] = arrivals(simulation);
+    expect(toA![1]).toBe(FIRST_ENDS + (OUTBOX_MAX / 2) * STEP + WRITE);
+    expect(kindsOf(simulation, B)).toEqual(kindsOf(simulation, SERVER));
+    expect(toA).toHaveLength(3 * OUTBOX_MAX);
   });
 
   test("sends with their step the messages that need no write, and those of pinned connections", () => {
