@@ -4,7 +4,7 @@
 #
 # The published comparison is not like for like. BokiFlow's scans asked for a table that there is not (`emptyScans`), so every search and every recommendation
 # came back empty, while Beldi went on to read the rates of up to five hotels. "BokiFlow" does as it did then, "BokiFlow, scans that find" what it would have
-# taken, which is a third more at the median. Beldi then takes 2.7 times as long, not 3.8 times.
+# taken, which is some 40 % more at the median. Beldi then takes 2.7 times as long, not 3.8 times.
 name: published-travel
 summary: Travel reservation on BokiFlow, on Beldi and without a guarantee, against published latencies
 system: nightcore-boki

@@ -2,7 +2,7 @@
 #
 # What does a crash cost workflows? One of four worker servers loses its power for two seconds.
 #
-# Few requests fail: 2 on BokiFlow, 5 on Beldi, of 770. But workflows on BokiFlow have a log in common: while the server is gone, reads of it take up to 0.31 s on the others
+# Few requests fail: 2 on BokiFlow, 5 on Beldi, of 770. But workflows on BokiFlow have a log in common: while the server is gone, reads of it take up to 0.29 s on the others
 # as well, and a workflow makes many. The 99th percentile is 0.8 s, and on Beldi, where servers have only the store in common, 0.2 s.
 name: workflow-crash
 summary: Workflows while a worker server is without power, on BokiFlow, on Beldi and without a guarantee

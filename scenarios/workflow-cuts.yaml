@@ -2,7 +2,7 @@
 #
 # How much of a workflow's time is the log's ordering? Each step of a workflow waits for an append, and each append for two cuts.
 #
-# A review has 18 appends in a row. With cuts every 100 us it takes 22 ms at the median, with 300 us, as published, 25 ms, with 1 ms 42 ms and with 2 ms 66 ms: every ms between cuts
+# A review has 18 appends in a row. With cuts every 100 us it takes 22 ms at the median, with 300 us, as published, 26 ms, with 1 ms 42 ms and with 2 ms 66 ms: every ms between cuts
 # costs 23 ms, and even the slowest log is faster than Beldi, which takes 100 ms.
 name: workflow-cuts
 summary: Movie reviews on BokiFlow with the log's cuts from 100 us to 2 ms apart, and on Beldi
