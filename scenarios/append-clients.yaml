@@ -4,7 +4,7 @@
 #
 # Each client is a function that appends 1 KiB records one after the other, as fast as the log lets it. Latency is set by
 # timers and hops, so a single client gets about a thousand appends a second and throughput first grows in proportion to the
-# clients. From 256 clients on the flush threads of the storage nodes are full: throughput stays near 120 k/s and latency rises.
+# clients. From 256 clients on the flush threads of the storage nodes are full: throughput stays near 127 k/s and latency rises.
 name: append-clients
 summary: Append throughput and latency from 1 to 512 closed-loop clients
 seed: 1

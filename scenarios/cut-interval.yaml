@@ -4,7 +4,7 @@
 #
 # A record waits for the progress report of the slowest of its three storage nodes, three quarters of an interval on average,
 # and for the primary's next cut, half an interval. So the mean append grows by about 1.2 us for each us of interval, on top of
-# five network hops. Below the time a metalog quorum takes (about 130 us) shorter cuts gain little, because the primary
+# five network hops. Below the time a metalog quorum takes (about 120 us) shorter cuts gain little, because the primary
 # has at most one entry outstanding; they only cost messages.
 name: cut-interval
 summary: Append latency with local and global cuts every 50 us to 2 ms

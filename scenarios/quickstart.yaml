@@ -3,7 +3,7 @@
 # The published deployment of Boki under the load of its queue experiment: 128 producers, each appending a record of
 # 1 KiB every 6 ms, about 20,000 appends a second, and a few clients that read back what was appended.
 #
-# Expect a median append of about 0.9 ms: a good third of it is waiting for the two cuts, the rest five network hops and
+# Expect a median append of about 0.85 ms: two fifths of it are waiting for the two cuts, the rest five network hops and
 # the CPU time at their ends. Every engine indexes every record, but has in its cache only those it appended or read: most
 # reads take the two hops to a storage node and back, and a quarter of an append's time.
 
