@@ -150,7 +150,7 @@ abstract class BaseEffects implements Effects {
     const present = this.presentNanos;
     // Late by its own clock, recorded by the true one.
     const started = dueNanos === undefined ? present : Math.min(present, nowNanos - (this.now - dueNanos));
-    const id = this.world.recorder.begin(operation, this.self, started, kept);
+    const id = this.world.recorder.begin(operation, this.self, started, kept, nowNanos);
     this.world.tracer?.begun(id, operation, this.self, started, this.momentNanos);
     return id;
   }

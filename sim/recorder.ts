@@ -80,6 +80,8 @@ interface Running {
   name: string;
   process: Address;
   startNanos: Nanos;
+  /** When the step came that began it. Its start is later by that step's CPU time, or earlier if it was late. */
+  stepNanos: Nanos;
 }
 
 export interface RecorderOptions {
@@ -111,9 +113,15 @@ export class Recorder {
   }
 
   /** @internal */
-  begin(name: string, process: Address, timeNanos: Nanos, input: unknown): OperationId {
+  begin(
+    name: string,
+    process: Address,
+    timeNanos: Nanos,
+    input: unknown,
+    stepNanos = timeNanos,
+  ): OperationId {
     const operation = this.nextOperation++;
-    add(this.running, operation, { name, process, startNanos: timeNanos });
+    add(this.running, operation, { name, process, startNanos: timeNanos, stepNanos });
     if (this.options.history) {
       this.history.push({ type: "invoke", operation, name, process, timeNanos, value: input });
     }
@@ -181,7 +189,13 @@ export class Recorder {
   }
 
   /** Operations begun and not completed, oldest first, with what is known of them. */
-  pending(): { operation: OperationId; name: string; process: Address; startNanos: Nanos }[] {
+  pending(): {
+    operation: OperationId;
+    name: string;
+    process: Address;
+    startNanos: Nanos;
+    stepNanos: Nanos;
+  }[] {
     return numbersOf(this.running).map((operation) => ({ operation, ...find(this.running, operation)! }));
   }
 

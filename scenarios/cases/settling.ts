@@ -13,7 +13,7 @@ const LOOK_FACTOR = 1.25;
 export const pendingIn = ({ recorder, processes }: Simulation, periods: readonly FaultPeriod[]) =>
   recorder
     .pending()
-    .filter(({ process, startNanos }) => !wasStruck(periods, processes[process]!.name, startNanos));
+    .filter(({ process, stepNanos }) => !wasStruck(periods, processes[process]!.name, stepNanos));
 
 /** Runs on from a moment until everything has ended. Returns how long that took, or a little more; undefined: it had not when the time was over. */
 export function settle(

@@ -393,10 +393,10 @@ function unfinished(
   const stuck = new Map<string, number>();
   const lost = new Map<string, number>();
   const looping = new Set(loopingSince?.(simulation.nowNanos - STUCK_NANOS));
-  for (const { name, process, startNanos, operation } of simulation.recorder.pending()) {
+  for (const { name, process, startNanos, stepNanos, operation } of simulation.recorder.pending()) {
     if (looping.has(operation)) continue;
     const asking = simulation.processes[process]!.name;
-    const isLost = wasStruck(periods, asking, startNanos) || (hasForgotten?.(process, operation) ?? false);
+    const isLost = wasStruck(periods, asking, stepNanos) || (hasForgotten?.(process, operation) ?? false);
     if (isLost) lost.set(name, (lost.get(name) ?? 0) + 1);
     else if (simulation.nowNanos - startNanos > STUCK_NANOS) stuck.set(name, (stuck.get(name) ?? 0) + 1);
   }

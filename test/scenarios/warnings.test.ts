@@ -105,3 +105,18 @@ test("consumers that fall behind are told, also where faults are and no station 
     expect.stringMatching(/^Consumers fell behind: \d{3} messages were pushed and \d\d delivered/),
   ]);
 });
+
+test("an operation whose step was still on its core at a crash is lost with it, not unanswered", async () => {
+  // So slow that most of a client's time goes by between its step and the beginning of its append.
+  const warnings = await warningsOf([
+    "warmup: 50ms",
+    "duration: 1500ms",
+    "cluster: { engines: 3, workersPerEngine: 4 }",
+    "costs: { workerResult: 20ms }",
+    "workload: [{ name: writers, arrival: { closedLoop: { clients: 6 } } }]",
+    "faults: [{ at: 200ms, crash: engine-1 }]",
+  ]);
+  expect(warnings.filter((each) => /append.* (unanswered|killed)/.test(each))).toEqual([
+    "2 appends were in flight when a fault killed their functions.",
+  ]);
+});
