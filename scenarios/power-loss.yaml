@@ -4,7 +4,7 @@
 #
 # journal off: records live in the memory of three nodes, so that one or two of them may fail. When all do, what they had not yet written to
 # their databases is gone, acknowledged or not. The log goes on in a new view, but tens of thousands of acknowledged records are missing:
-# the checker of durability (D1) says so, and the run ends with exit status 1.
+# the checker of durability (D1) says so, reads of them are never answered (L1), and the run ends with exit status 1.
 # journal on: a record is acknowledged once it is on three disks. The nodes find on them what they had, and every invariant holds.
 #
 # The stop is the same in both: half a second without power and a second until the view has changed. The price of the journal is
