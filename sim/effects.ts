@@ -302,7 +302,7 @@ export class StepEffects extends BaseEffects {
       const link = sendLink[i]!;
       const message = sendMessage[i]!;
       const writeNanos = outbox === undefined || link.pinned ? 0 : costs.writeNanos!(message);
-      if (writeNanos > 0) outbox!.messages.push({ to: sendTo[i]!, message, writeNanos, trace: 0 });
+      if (writeNanos > 0) outbox!.add(sendTo[i]!, message, writeNanos);
       isUnwritten[i] = writeNanos > 0;
       const foreign = isForeign(link, sendConnection[i]!, thread);
       cpuNanos += foreign ? process.handOffNanos : Math.max(0, costs.sendNanos(message) - writeNanos);

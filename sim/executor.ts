@@ -189,7 +189,7 @@ export class Executor {
     for (const thread of process.threads) thread.clear(now);
     process.cores.drop(now, (owner) => ownerAddress(owner) === process.address);
     process.suspended.length = 0;
-    for (const outbox of process.outboxes ?? []) outbox.messages = [];
+    for (const outbox of process.outboxes ?? []) outbox.length = 0;
   }
 
   /** A pause: what waits for a core waits aside, and keeps its thread. What waits for a thread waits on. */
@@ -247,10 +247,7 @@ export class Executor {
    */
   private awaitWrite(process: Process, thread: number, outbox: Outbox, earlier: number, ends: Nanos): void {
     if (earlier === 0) process.threads[thread]!.enqueue(JOB_IO, 0, 0, this.clock.nowNanos, undefined);
-    if (this.tracer === undefined) return;
-    for (const each of outbox.messages.slice(earlier)) {
-      each.trace = this.tracer.unwritten(each.message.kind, process.address, ends);
-    }
+    if (this.tracer !== undefined) outbox.traceWaits(this.tracer, process.address, earlier, ends);
   }
 
   /** From now on so many threads of a shared pool work at a time. Who waits need not wait for one that is busy any more. */
@@ -382,10 +379,10 @@ export class Executor {
       }
       const { outboxes } = process;
       const outbox = outboxes !== undefined && thread < outboxes.length ? outboxes[thread] : undefined;
-      const unwritten = outbox === undefined ? 0 : outbox.messages.length;
+      const unwritten = outbox === undefined ? 0 : outbox.length;
       ends = step.flush(thread, outbox);
       blocked = step.blockedNanos;
-      if (outbox !== undefined && outbox.messages.length > unwritten) {
+      if (outbox !== undefined && outbox.length > unwritten) {
         if (outbox.isFull || (unwritten === 0 && station.waiting === 0)) {
           ends = outbox.write(transport, process, thread, factor, now, ends);
         } else this.awaitWrite(process, thread, outbox, unwritten, ends);

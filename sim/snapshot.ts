@@ -141,7 +141,7 @@ function saveProcess(process: Process): SavedProcess {
     clock,
     held: [...process.held],
     suspended: [...process.suspended],
-    unwritten: (process.outboxes ?? []).map(({ messages }) => messages),
+    unwritten: (process.outboxes ?? []).map((outbox) => outbox.save()),
     timers: [...process.timers.values()].filter(({ live }) => live),
     choices: process.choices.save(),
     cpu: process.cpu.save(),
@@ -160,7 +160,7 @@ function restoreProcess(process: Process, saved: SavedProcess): void {
   process.held.splice(0, process.held.length, ...saved.held);
   process.suspended.splice(0, process.suspended.length, ...saved.suspended);
   process.outboxes?.forEach((outbox, at) => {
-    outbox.messages = saved.unwritten[at]!;
+    outbox.restore(saved.unwritten[at]!);
   });
   process.cell[0] = saved.state;
   process.generators.clear();

@@ -26,7 +26,7 @@ function endOf(operation: string, last: Readonly<Record<string, number>>, pendin
     atNanos: [at * SECOND],
     latenciesNanos: [1],
   }));
-  const waiting = pending.map((name) => ({ operation: 0, name, process: 0, startNanos: 0 }));
+  const waiting = pending.map((name) => ({ operation: 0, name, process: 0, startNanos: 0, stepNanos: 0 }));
   const demand = demandSeen(QUEUE, completions, { pending: () => waiting })(operation);
   return Math.max(0, ...demand.map(({ untilNanos }) => untilNanos)) / SECOND;
 }
