@@ -166,6 +166,25 @@ variants: [{ name: one }, { name: two servers, set: { cluster.nodes: 2 } }]
     expect(out).toContain("the run has more than 200000 events");
   });
 
+  test("does not take many appends that are sent again until they time out for a run without end", async () => {
+    const all = { op: "all", operations: Array(2).fill({ op: "append", tags: [] }) };
+    const request = { atNanos: 0, logBook: 1, operations: Array(10).fill(all) };
+    const fault = { kind: "crash", of: { names: ["storage-2"] }, wholeHost: false, disk: "kept" };
+    const faults = { timed: [{ number: 0, atNanos: 0, forNanos: 0, fault }] };
+    const subject = {
+      system: "boki",
+      costs: true,
+      healNanos: 6_000,
+      requests: Array(14).fill(request),
+      faults,
+    };
+    writeFileSync(
+      join(directory, "resent.yaml"),
+      `format: bokisim-case-2\ncase: ${JSON.stringify(subject)}\n`,
+    );
+    expect((await bokisim("run", "resent.yaml")).out).toContain("No failures.");
+  });
+
   test("does not pretend that a setting changes a case", async () => {
     writeFileSync(join(directory, "case.yaml"), "case: { seed: 1 }\n");
     const { status, err } = await command(directory, ["run", "case.yaml", "--set", "boki.localCut=1ms"]);

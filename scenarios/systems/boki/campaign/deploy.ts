@@ -19,6 +19,8 @@ import { createMarks } from "./marks.ts";
 
 /** A slip may keep a deployment busy with itself for ever; a run takes some five thousand events. */
 const EVENTS_MAX = 200_000;
+/** Threads read, wake and write in events of their own: 200 appends that are sent again for a second have taken 230,000. */
+const EVENTS_WITH_COSTS_MAX = 600_000;
 /** How often is looked whether everything has finished. */
 const LOOK_NANOS: Nanos = 2 * MILLISECOND;
 /** What has been answered still has to reach everybody. */
@@ -40,7 +42,8 @@ export function deploy(subject: LogCase, { wholeNanos, history, fail }: RunOfCas
     promptNanos: isQuiet ? PROMPT_NANOS : settleNanos,
   });
   const deployment: Deployment = createDeployment({
-    ...{ seed, mode: "fast", free: !costs, shuffleTies, history, eventsMax: EVENTS_MAX },
+    ...{ seed, mode: "fast", free: !costs, shuffleTies, history },
+    eventsMax: costs ? EVENTS_WITH_COSTS_MAX : EVENTS_MAX,
     cluster: { ...CLUSTER_DEFAULTS, ...cluster, workersPerEngine: workersFor(subject, cluster) },
     boki,
     network: { ...CASE_NETWORK, ...subject.network },
