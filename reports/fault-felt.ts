@@ -84,7 +84,11 @@ export function costsOf(episodes: readonly Episode[]): Cost[] {
       usualNanos:
         medianOf(impacts.map(({ slow }) => slow?.usualP99Nanos)) ??
         medianOf(impacts.map(({ before }) => before?.p99Nanos)),
-      slowNanos: meanOf(impacts.map(({ slow, during }) => slow?.p99Nanos ?? during.p99Nanos)),
+      slowNanos: meanOf(
+        impacts.map(
+          ({ slow, latencies, during }) => slow?.p99Nanos ?? (latencies?.during ?? during).p99Nanos,
+        ),
+      ),
       wasSlow: impacts.some(({ slow }) => slow),
       unserved: {
         ...{ failed: sum("failed"), unknown: sum("unknown") },

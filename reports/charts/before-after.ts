@@ -29,6 +29,9 @@ const OPERATIONS_MAX = 6;
 const CHARTS_MAX = 4;
 /** With more panels the words below them would touch in half a page. */
 const NARROW_OPERATIONS_MAX = 3;
+/** With more in a whole page the words are smaller, and the longest reaches into the gap beside it. */
+const ROOMY_OPERATIONS_MAX = 4;
+const CROWDED = { fontSize: 9, dx: { expr: "datum.stretch === 'before' ? -5 : 0" } };
 const HEIGHT = 200;
 /** What is less is drawn here: nothing at all has no place on a logarithmic axis. */
 const RATIO_MIN = 0.01;
@@ -166,7 +169,7 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
             type: "text",
             baseline: "top",
             dy: 6,
-            fontSize: operations.length < OPERATIONS_MAX ? 10 : 9,
+            ...(operations.length > ROOMY_OPERATIONS_MAX ? CROWDED : { fontSize: 10 }),
           },
           encoding: { x, xOffset, y: { value: HEIGHT }, text: { field: "stretch", type: "nominal" } },
         },

@@ -100,6 +100,15 @@ describe("the terminal", () => {
     );
   });
 
+  test("takes for the p99 of a fault also what it held up until after its end", () => {
+    const [period] = faults.periods;
+    const [impact] = period!.operations;
+    const latencies = { during: { p50Nanos: 1e6, p99Nanos: 61e6, maxNanos: 61e6 }, after: null };
+    const held = { ...impact!, outageNanos: 60e6, slow: null, latencies };
+    const table = tableOf(faultsResult({ periods: [{ ...period!, operations: [held] }], viewChanges: [] }));
+    expect(table.join(" ").replaceAll(/ +/g, " ")).toContain("with a p99 of 61.00 ms instead of 2.400 ms");
+  });
+
   test("says what throughput and tail latency were before, during and after", () => {
     expect(
       lines
