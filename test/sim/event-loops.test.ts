@@ -1,10 +1,22 @@
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import type { CostModel } from "../../sim/machine.ts";
 import { OUTBOX_MAX } from "../../sim/outbox.ts";
 import type { ProcessOptions } from "../../sim/process.ts";
 import { restoreSimulation, saveSimulation } from "../../sim/snapshot.ts";
-import { add, bursts, constant, costs, kindsOf, link, logging, logOf, note, simulate } from "./kit.ts";
+import {
+  add,
+  bursts,
+  constant,
+  costs,
+  kindsOf,
+  link,
+  logging,
+  logOf,
+  note,
+  runWithPause,
+  simulate,
+} from "./kit.ts";
 
 const TAKE_IN = 100;
 const COPY = 1;
@@ -67,6 +79,15 @@ describe("an event loop", () => {
     expect(thread.counts.busyNanos).toBe(4 * STEP + 4 * WRITE);
   });
 
+  test("writes a turn's messages for a peer to one connection, and the next turn's to the next", () => {
+    const simulation = relay({ 0: 4, 1000: 1 }, {}, {}, { link: link(0, { connections: 8 }) });
+    const slot = vi.spyOn(simulation.network, "connectionOf");
+    arrivals(simulation);
+    const toA = simulation.network.link(simulation.processes[SERVER]!, simulation.processes[A]!);
+    const used = slot.mock.results.filter((_, i) => slot.mock.calls[i]![0] === toA).map(({ value }) => value);
+    expect(used.map((each) => (each - used[0] + 8) % 8)).toEqual([0, 1, 1, 1, 2]);
+  });
+
   test("ends its turn although more jobs come", () => {
     const [toA] = arrivals(relay({ 0: 4, [FIRST_ENDS + 1]: 50 }));
     expect(toA![1]).toBe(TURN_ENDS + WRITE);
@@ -95,12 +116,7 @@ describe("an event loop", () => {
         const simulation = relay(Object.fromEntries(times.map((time) => [time, 2])), {}, jitter, {
           shuffleTies,
         });
-        simulation.start();
-        simulation.run(from);
-        simulation.pause(SERVER);
-        simulation.run(from + length);
-        simulation.resume(SERVER);
-        simulation.run(100_000);
+        runWithPause(simulation, SERVER, from, length);
         const taken = kindsOf(simulation, SERVER);
         expect(taken).toHaveLength(2 * times.length);
         for (const peer of [A, B]) expect(kindsOf(simulation, peer)).toEqual(taken);

@@ -107,3 +107,18 @@ export function bursts(to: number, times: Readonly<Record<number, number>>) {
     },
   });
 }
+
+/** Runs a simulation from its start to long after all is done, with a pause of one process. */
+export function runWithPause(
+  simulation: Simulation,
+  paused: Address,
+  fromNanos: number,
+  forNanos: number,
+): void {
+  simulation.start();
+  simulation.run(fromNanos);
+  simulation.pause(paused);
+  simulation.run(fromNanos + forNanos);
+  simulation.resume(paused);
+  simulation.run(100_000);
+}

@@ -3,7 +3,18 @@ import { describe, expect, test } from "vitest";
 import type { ProcessOptions } from "../../sim/process.ts";
 import type { SimulationOptions } from "../../sim/simulation-options.ts";
 import { restoreSimulation, saveSimulation } from "../../sim/snapshot.ts";
-import { add, bursts, constant, costs, kindsOf, link, logging, logOf, simulate } from "./kit.ts";
+import {
+  add,
+  bursts,
+  constant,
+  costs,
+  kindsOf,
+  link,
+  logging,
+  logOf,
+  runWithPause,
+  simulate,
+} from "./kit.ts";
 
 const READ = 30;
 const TAKE_IN = 100;
@@ -67,12 +78,7 @@ describe("a process with readers", () => {
           const machine = bursts(address, sent);
           return add(simulation, name, { ...machine, receive() {} });
         });
-        simulation.start();
-        simulation.run(from);
-        simulation.pause(address);
-        simulation.run(from + length);
-        simulation.resume(address);
-        simulation.run(100_000);
+        runWithPause(simulation, address, from, length);
         const kinds = kindsOf(simulation, address);
         const expected = [...times]
           .sort((a, b) => a - b)
