@@ -1,5 +1,6 @@
 /** Workers that are threads of this process. */
 
+import { setImmediate } from "node:timers/promises";
 import { MessageChannel } from "node:worker_threads";
 import type { Piscina } from "piscina";
 import { InputError } from "../../format/input-error.ts";
@@ -57,6 +58,15 @@ export const threads: Workers = {
   perform: (work, task, asked = {}) => inTurn(() => perform(work, task, asked), asked.signal),
 };
 
+/**
+ * What a thread has printed comes through another port than its result and may be overtaken by it, although it was sent first. The next immediate may
+ * follow without a look at the ports; before the one after it Node has read them all.
+ */
+async function printedArrives(): Promise<void> {
+  await setImmediate();
+  await setImmediate();
+}
+
 async function perform<Task, Result, Progress>(
   { module: { href } }: Work<Task, Result, Progress>,
   task: Task,
@@ -75,6 +85,7 @@ async function perform<Task, Result, Progress>(
       },
     );
     learnReads(reads);
+    if (loadedPrograms().files.length > 0) await printedArrives();
     putBack(thread, href, programs);
     return result as Result;
   } catch (error) {
