@@ -1,5 +1,7 @@
 /** Tells applications from scenarios without reading either. */
 
+import { hasTopField } from "../../../format/top-fields.ts";
+
 /** Whether a text is an application rather than a scenario that names one. */
 export const isApplicationText = (text: string): boolean =>
-  /^functions:/m.test(text) && !/^(workload|application|duration):/m.test(text);
+  hasTopField(text, "functions") && !hasTopField(text, "workload", "application", "duration");
