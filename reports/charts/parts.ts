@@ -10,9 +10,11 @@ import { PERIOD_COLOUR, PERIOD_OPACITY } from "./theme.ts";
 export function nanosExpression(value: string, digits: number): string {
   const scaled = (size: string, symbol: string): string =>
     `format(${value} / ${size}, '.${digits}~r') + ' ${symbol}'`;
+  // What is rounded up to a thousand of one unit is one of the next.
+  const reaches = (size: number): string => `${value} >= ${size - size / (2 * 10 ** digits)}`;
   return (
-    `${value} >= 1e9 ? ${scaled("1e9", "s")} : ${value} >= 1e6 ? ${scaled("1e6", "ms")} : ` +
-    `${value} >= 1e3 ? ${scaled("1e3", "us")} : ${scaled("1", "ns")}`
+    `${reaches(1e9)} ? ${scaled("1e9", "s")} : ${reaches(1e6)} ? ${scaled("1e6", "ms")} : ` +
+    `${reaches(1e3)} ? ${scaled("1e3", "us")} : ${scaled("1", "ns")}`
   );
 }
 
