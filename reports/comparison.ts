@@ -68,7 +68,21 @@ export function differenceText(difference: Estimate): string {
 export function verdicts(result: ComparisonResult): string[] {
   const overloaded = result.variants.filter((each) => each.overloaded !== undefined);
   const names = overloaded.map(({ variant }) => `"${variant}"`).join(", ");
-  return [...differencesOf(result), ...(names === "" ? [] : [overloadSentence(`With ${names}`)])];
+  return [
+    ...differencesOf(result),
+    ...(names === "" ? [] : [overloadSentence(`With ${names}`)]),
+    ...unsuccessfulOf(result),
+  ];
+}
+
+function unsuccessfulOf({ variants, metric }: ComparisonResult): string[] {
+  const shares = variants.flatMap(({ variant, unsuccessfulShare }) =>
+    unsuccessfulShare === undefined ? [] : `${size(unsuccessfulShare)} with "${variant}"`,
+  );
+  if (shares.length === 0) return [];
+  return [
+    `The figures of ${metric.operation} leave out those that failed or ended unknown: ${shares.join(", ")}.`,
+  ];
 }
 
 function differencesOf({ variants, seeds }: ComparisonResult): string[] {

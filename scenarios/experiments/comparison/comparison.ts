@@ -81,6 +81,8 @@ export interface ComparedVariant extends Violated {
   readonly digests: readonly string[];
   /** In how many replications not all that was offered was served, so that latencies hang on the length of the run; absent where in none. */
   readonly overloaded?: number;
+  /** Of the operation that was asked for, the share that failed or ended unknown and so has no latency; absent where there is none. */
+  readonly unsuccessfulShare?: number;
 }
 
 /** Variants against the first, by pairs of replications, with 95 % intervals. */
@@ -339,6 +341,7 @@ function summarise(
     }),
     digests: results[which]!.flatMap(({ digests }) => digests),
     ...overloadedIn(results[which]!),
+    ...unsuccessfulIn(results[which]!, asked.operation),
     ...violatedIn(results[which]!),
   }));
 }
@@ -352,6 +355,16 @@ const aboveNothing = ({ mean, low, high }: Estimate): Estimate => ({
 function overloadedIn(runs: readonly ReplicationKept[]): Pick<ComparedVariant, "overloaded"> {
   const overloaded = runs.filter(({ isOverloaded }) => isOverloaded).length;
   return overloaded === 0 ? {} : { overloaded };
+}
+
+function unsuccessfulIn(
+  runs: readonly ReplicationKept[],
+  name: string,
+): Pick<ComparedVariant, "unsuccessfulShare"> {
+  const own = runs.flatMap(({ operations }) => operations.filter(({ operation }) => operation === name));
+  const completed = own.reduce((sum, { count }) => sum + count, 0);
+  const unsuccessful = own.reduce((sum, { failed, unknown }) => sum + failed + unknown, 0);
+  return unsuccessful === 0 ? {} : { unsuccessfulShare: unsuccessful / (completed + unsuccessful) };
 }
 
 function measured(operation: Omit<OperationResult, "cdf">, metric: ComparedMetric): number {

@@ -37,6 +37,20 @@ const compare = (texts: Parameters<typeof compareScenarios>[0], options: Partial
   compareScenarios(texts, "0", { ...OPTIONS, ...options });
 
 describe("variants that are compared", () => {
+  test("say where calls are missing from the figures because they failed", async () => {
+    const lossy = `
+boki: { operationTimeout: 10ms }
+variants:
+  - { name: whole, set: { faults: [] } }
+  - { name: paused, set: { faults: [{ at: 80ms, for: 30ms, pause: engine-1 }] } }`;
+    const result = await compare([scenario("lossy", lossy)], { metric: "call callers.p50" });
+    const [whole, paused] = result.variants;
+    expect(whole).not.toHaveProperty("unsuccessfulShare");
+    expect(paused!.unsuccessfulShare).toBeGreaterThan(0.005);
+    expect(paused!.unsuccessfulShare).toBeLessThan(0.25);
+    expect(verdicts(result).at(-1)).toMatch(/failed or ended unknown: [\d.]+ % with "paused"\.$/);
+  });
+
   test("differ by pairs of replications: what is the same to the digit, what is not with an interval", async () => {
     const result = await compare([scenario("cuts", VARIANTS)]);
     expect(result.seeds).toEqual([1, 2, 3]);
