@@ -60,7 +60,7 @@ test("characters that a terminal obeys, or that no SVG may have, are shown as pi
   expect(readSetting('name=["\\e"]')).toEqual({ ok: true, path: "name", value: ["␛"] });
 });
 
-test("more function workers than memory has room for", () => {
+test("more function workers or connections than memory has room for", () => {
   const functions = Array.from(
     { length: 800 },
     (_, i) => `  F${i}: { language: cpp, methods: { Do: { steps: [] } } }`,
@@ -80,4 +80,7 @@ test("more function workers than memory has room for", () => {
   expect(() => load(runtime("").replace("system: nightcore", "system: rpc"))).toThrow(
     "found 800 functions on 60 nodes, 48000 servers with connections to each other",
   );
+  expect(() =>
+    load(runtime("workers: { max: 4 }\nnightcore: { engineThreads: 4, connectionsPerThread: 100000 }\n")),
+  ).toThrow("found 24000000 connections to the gateway");
 });

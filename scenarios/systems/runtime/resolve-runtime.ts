@@ -122,7 +122,7 @@ function ofProfile(system: Runtime, profile: RuntimeFields["profile"]): Partial<
   return profile === "published" ? RELEASED : {};
 }
 
-function resolveNightcore({ system, nightcore, profile, mutation }: RuntimeFields): NightcoreConfig {
+export function resolveNightcore({ system, nightcore, profile, mutation }: RuntimeFields): NightcoreConfig {
   return { ...NIGHTCORE_DEFAULTS, ...ofProfile(system, profile), ...nightcore, ...SWITCHED[mutation] };
 }
 

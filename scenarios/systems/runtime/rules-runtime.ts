@@ -25,7 +25,7 @@ import { zoneNames } from "../../format/zones.ts";
 import { zoneCanCrash } from "../boki/rules-faults.ts";
 import { hasWorkflows } from "./functions.ts";
 import { measurableOperations } from "./measured-operations.ts";
-import { withWorkers } from "./resolve-runtime.ts";
+import { resolveNightcore, withWorkers } from "./resolve-runtime.ts";
 import { RESTARTER } from "./restarter.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
 
@@ -43,6 +43,7 @@ export function runtimeRulesBroken(fields: RuntimeFields, application: Applicati
     ...fields.workload.flatMap((workload, i) => workloadFits(fields, workload, ["workload", i])),
     ...workersFit(fields, application),
     ...processesFit(fields, application),
+    ...connectionsFit(fields),
     ...poolsExist(fields, application),
     ...costsExist(fields),
     ...machinesExist(fields, application),
@@ -133,6 +134,21 @@ function processesFit(fields: RuntimeFields, application: Application): Finding[
         ", and workers.min says how many of each",
       )
     : [];
+}
+
+/** All are opened at once, and each takes some 200 bytes then. */
+const CONNECTIONS_MAX = 20_000_000;
+
+function connectionsFit(fields: RuntimeFields): Finding[] {
+  const { engineThreads, connectionsPerThread } = resolveNightcore(fields);
+  const connections = fields.cluster.nodes * engineThreads * connectionsPerThread;
+  if (!isNightcore(fields.system) || connections <= CONNECTIONS_MAX) return [];
+  const message = `found ${connections} connections to the gateway (nodes, times engineThreads, times this); at most ${CONNECTIONS_MAX} fit in memory`;
+  const related = [
+    ["nightcore", "engineThreads"],
+    ["cluster", "nodes"],
+  ];
+  return [{ path: ["nightcore", "connectionsPerThread"], related, message }];
 }
 
 function poolsExist({ pools }: RuntimeFields, { functions }: Application): Finding[] {
