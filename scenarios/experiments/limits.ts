@@ -152,9 +152,10 @@ function placeSentence(
   const what = `${name[0]!.toUpperCase()}${name.slice(1)}`;
   const all = most === 1 ? "the only one" : `all ${readableCount(most)}`;
   const queue = queueOf({ place, full });
+  const when = `for ${readable(TIME, lengthOf(full))}, from ${readable(TIME, full.fromNanos)} on`;
+  if (most === 0) return `There were no ${name} ${when}, and ${queue} waited for one.`;
   if (lengthOf(full) >= THROUGHOUT * measured)
     return `${what} limit the load: ${all} ${most === 1 ? "is" : "are"} busy, and ${queue} ${full.waitingMax === 1 ? "waits" : "wait"} for one.`;
-  const when = `for ${readable(TIME, lengthOf(full))}, from ${readable(TIME, full.fromNanos)} on`;
   return `${what} limited the load: ${all} ${most === 1 ? "was" : "were"} busy ${when}, and ${queue} waited for one.`;
 }
 

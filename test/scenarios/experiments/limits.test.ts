@@ -115,6 +115,15 @@ describe("what was full for a while", () => {
     expect(limitSentence(seen({ stations, places, disturbed }))).toMatch(/^Nothing is near its limit/);
   });
 
+  test("is said to be missing where there is none", () => {
+    const { intervalNanos, places } = workers(500, 800, 16);
+    const gone = { ...places[0]!, count: between(500, 800, 0, 8), busy: between(500, 800, 0, 2) };
+    const stations = [station("storage-1/io", 0.3)];
+    expect(limitSentence(seen({ stations, places: { intervalNanos, places: [gone] } }))).toBe(
+      "There were no function workers for 300 ms, from 500 ms on, and up to 16 calls waited for one.",
+    );
+  });
+
   test("is the station that kept the workers waiting, and the workers if they were full for much longer", () => {
     const overloaded = drowned(500, 700, 2_000);
     expect(limitSentence(seen({ ...overloaded, places: workers(500, 750, 900) }))).toMatch(
