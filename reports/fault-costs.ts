@@ -146,7 +146,8 @@ function unservedParts({ unserved }: Cost, episodes: readonly Episode[]): string
     [
       ["failed", unserved.failed],
       ["ended unknown", unserved.unknown],
-      ["was left unanswered", unserved.unanswered],
+      ["was left unanswered", unserved.unanswered - unserved.killed],
+      ["died with its function", unserved.killed],
     ] as const
   ).flatMap(([what, count]) =>
     count === 0 ? [] : `${what} ${count === 1 ? "once" : `${formatCount(count)} times`}`,

@@ -8,6 +8,8 @@ import { SECOND } from "../sim/units.ts";
 /** What a fault did to an operation that felt it: the worst of all its occurrences. */
 export interface Cost {
   readonly operation: string;
+  /** How often it completed before. */
+  readonly usualPerSecond: number;
   /** How long nothing completed; 0: never for long. */
   readonly outageNanos: number;
   /** Until it was as before; `never`: it was not, up to the next fault or the end; `untold`: too little followed to tell. */
@@ -20,7 +22,7 @@ export interface Cost {
   /** Latencies were seen to rise, by more than chance makes them. */
   readonly wasSlow: boolean;
   /** Sums of all occurrences. */
-  readonly unserved: Pick<Unserved, "failed" | "unknown" | "unanswered" | "usual">;
+  readonly unserved: Required<Pick<Unserved, "failed" | "unknown" | "unanswered" | "killed" | "usual">>;
 }
 
 /** Whether the time before the fault is fit to hold the time after it against. */
@@ -73,6 +75,7 @@ export function costsOf(episodes: readonly Episode[]): Cost[] {
       impacts.reduce((all, { unserved }) => all + (unserved?.[what] ?? 0), 0);
     return {
       operation,
+      usualPerSecond: meanOf(impacts.map(({ before }) => before?.throughputPerSecond)) ?? 0,
       outageNanos: Math.max(...impacts.map(({ outageNanos = 0 }) => outageNanos)),
       recoveredNanos: recoveredNanosOf(impacts),
       feltNanos: Math.max(
@@ -92,12 +95,30 @@ export function costsOf(episodes: readonly Episode[]): Cost[] {
       wasSlow: impacts.some(({ slow }) => slow),
       unserved: {
         ...{ failed: sum("failed"), unknown: sum("unknown") },
-        ...{ unanswered: sum("unanswered"), usual: sum("usual") },
+        ...{ unanswered: sum("unanswered"), killed: sum("killed"), usual: sum("usual") },
       },
     };
   });
+  return worstFirst(costs);
+}
+
+/** An operation has felt a fault as the worst one has if it has felt it for this share of that time. */
+const ALIKE_SHARE = 0.9;
+/** And that one is rare beside it if it completes so many times as often. */
+const RARER_BY = 2;
+
+/** Of those that felt it alike the most frequent leads: a rare one seems to stop for longer only because its completions lie further apart. */
+function worstFirst(costs: readonly Cost[]): Cost[] {
   const badness = (cost: Cost): number => cost.outageNanos + cost.feltNanos;
-  return costs.sort((a, b) => badness(b) - badness(a));
+  const sorted = costs.toSorted((a, b) => badness(b) - badness(a));
+  const [worst] = sorted;
+  if (worst === undefined) return sorted;
+  const isAlike = (cost: Cost): boolean =>
+    badness(cost) >= ALIKE_SHARE * badness(worst) &&
+    (cost.recoveredNanos === "never") === (worst.recoveredNanos === "never") &&
+    cost.usualPerSecond >= RARER_BY * worst.usualPerSecond;
+  const [first = worst] = sorted.filter(isAlike).sort((a, b) => b.usualPerSecond - a.usualPerSecond);
+  return [first, ...sorted.filter((each) => each !== first)];
 }
 
 /** Operations that show nothing of a fault: those that are known not to have felt it, and those of which too little followed it. */

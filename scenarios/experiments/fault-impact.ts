@@ -71,6 +71,8 @@ export interface Unserved {
   readonly unknown: number;
   /** Still without an answer when the run ended, and long overdue. */
   readonly unanswered: number;
+  /** Of those, the ones whose function a fault has killed. Absent where there are none, and in results of earlier versions. */
+  readonly killed?: number;
   /** How many of all these the same time would have had without the fault. */
   readonly usual: number;
   /** From the beginning of the fault to that of the last of them; 0 if all were under way when it struck. */

@@ -5,6 +5,7 @@ import type { ViewChange } from "../../models/boki/view-changes.ts";
 import { exp } from "../../sim/deterministic-math.ts";
 import type { Distribution } from "../../sim/distribution.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
+import type { OperationId } from "../../sim/machine.ts";
 import type { Process } from "../../sim/process.ts";
 import type { Recorder } from "../../sim/recorder.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
@@ -43,6 +44,8 @@ export interface FaultsSeen {
   readonly startNanos: Nanos;
   /** Those of the run: their threads take so long to wake that now and then all waits for one. */
   readonly processes: readonly Process[];
+  /** Operations that are open at the end because a fault has killed their function. */
+  readonly killed: ReadonlySet<OperationId>;
 }
 
 export function faultsOf(scenario: AnyScenario, replication: number, seen: FaultsSeen): ReplicationFaults {
@@ -62,8 +65,9 @@ export function faultsOf(scenario: AnyScenario, replication: number, seen: Fault
       completions[i]!,
       [
         ...failures.map((each) => ({ ...each, endNanos: each.endNanos - seen.startNanos })),
-        ...(pending.get(name) ?? []).map(({ startNanos }) => ({
+        ...(pending.get(name) ?? []).map(({ startNanos, operation }) => ({
           outcome: "unanswered" as const,
+          isKilled: seen.killed.has(operation),
           startNanos,
         })),
       ].map((each) => ({ ...each, startNanos: each.startNanos - seen.startNanos })),

@@ -20,6 +20,8 @@ export interface Miss {
   readonly startNanos: Nanos;
   /** Absent where it has not ended. */
   readonly endNanos?: Nanos;
+  /** It is unanswered because whoever had asked has died. */
+  readonly isKilled?: boolean;
 }
 
 /** Those of one operation, in the order in which they were missed. */
@@ -102,10 +104,12 @@ export function unservedOf(
   const endedWithFault = lastStartNanos <= untilNanos && untilNanos < seenUntilNanos;
   const isQuiet = seenUntilNanos - lastNanos > (CEASED_GAPS * (lastNanos - fromNanos)) / own.length;
   const count = (outcome: Miss["outcome"]): number => own.filter((each) => each.outcome === outcome).length;
+  const killed = own.filter(({ isKilled }) => isKilled).length;
   return {
     failed: count("failed"),
     unknown: count("unknown"),
     unanswered: count("unanswered"),
+    ...(killed > 0 && { killed }),
     usual: Math.round(best.expected),
     nanos: lastStartNanos - fromNanos,
     goesOn: own.length >= RHYTHM_MISSES_MIN && !endedWithFault && !isQuiet,

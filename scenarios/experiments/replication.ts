@@ -5,6 +5,7 @@
 import type { PlaceTraits } from "../../models/places.ts";
 import type { FaultPeriod, FaultPlan } from "../../sim/faults/fault.ts";
 import { installFaults } from "../../sim/faults/injector.ts";
+import type { OperationId } from "../../sim/machine.ts";
 import { latencyBuckets } from "../../sim/recorder.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
@@ -184,6 +185,7 @@ export function runReplication(
     report({ simulatedNanos: simulation.nowNanos - startUpNanos, events: simulation.events });
   }
   invariants?.finish(simulation.nowNanos);
+  const killed = killedIn(running, periods);
   return {
     seed,
     digest: simulation.digest.toString(),
@@ -210,9 +212,10 @@ export function runReplication(
           changes: viewChanges,
           startNanos: startUpNanos,
           processes: simulation.processes,
+          killed,
         })
       : undefined,
-    ...unfinished(running, periods),
+    ...unfinished(running, killed),
     slips: running.slips?.() ?? [],
     history: history ? linesOf(running) : undefined,
   };
@@ -385,19 +388,29 @@ function seriesOf(
   };
 }
 
+/** Operations that are open because a fault has ended their function. */
+function killedIn({ simulation, hasForgotten }: Running, periods: readonly FaultPeriod[]): Set<OperationId> {
+  const killed = simulation.recorder
+    .pending()
+    .filter(
+      ({ process, stepNanos, operation }) =>
+        wasStruck(periods, simulation.processes[process]!.name, stepNanos) ||
+        hasForgotten?.(process, operation),
+    );
+  return new Set(killed.map(({ operation }) => operation));
+}
+
 /** What is still open at the end: with a function that waits for it, or with one that a fault has ended. */
 function unfinished(
-  { simulation, hasForgotten, loopingSince }: Running,
-  periods: readonly FaultPeriod[],
+  { simulation, loopingSince }: Running,
+  killed: ReadonlySet<OperationId>,
 ): Pick<ReplicationResult, "stuck" | "lost"> {
   const stuck = new Map<string, number>();
   const lost = new Map<string, number>();
   const looping = new Set(loopingSince?.(simulation.nowNanos - STUCK_NANOS));
-  for (const { name, process, startNanos, stepNanos, operation } of simulation.recorder.pending()) {
+  for (const { name, startNanos, operation } of simulation.recorder.pending()) {
     if (looping.has(operation)) continue;
-    const asking = simulation.processes[process]!.name;
-    const isLost = wasStruck(periods, asking, stepNanos) || (hasForgotten?.(process, operation) ?? false);
-    if (isLost) lost.set(name, (lost.get(name) ?? 0) + 1);
+    if (killed.has(operation)) lost.set(name, (lost.get(name) ?? 0) + 1);
     else if (simulation.nowNanos - startNanos > STUCK_NANOS) stuck.set(name, (stuck.get(name) ?? 0) + 1);
   }
   const rows = (counts: ReadonlyMap<string, number>) =>

@@ -7,7 +7,7 @@ import { quickstartResult } from "./fixture.ts";
 const MILLISECOND = 1_000_000;
 const SECOND = 1_000 * MILLISECOND;
 
-const stretch = (fromNanos: number, untilNanos: number, perSecond: number): Stretch => ({
+export const stretch = (fromNanos: number, untilNanos: number, perSecond: number): Stretch => ({
   fromNanos,
   untilNanos,
   completed: Math.round((perSecond * (untilNanos - fromNanos)) / SECOND),

@@ -4,16 +4,33 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { comparisonCharts, variantCharts } from "../../reports/charts/all.ts";
 import { faultsOfVariants, merged } from "../../reports/charts/fault-lanes.ts";
+import { faultSentences } from "../../reports/fault-costs.ts";
 import { impactRows } from "../../reports/faults.ts";
 import { renderHtml } from "../../reports/html.ts";
 import { chartSvg } from "../../reports/svg.ts";
 import { renderTable } from "../../reports/table.ts";
-import { comparedFaultsResult, faults, faultsResult } from "./faults-fixture.ts";
+import { comparedFaultsResult, faults, faultsResult, stretch } from "./faults-fixture.ts";
 import { quickstartResult } from "./fixture.ts";
 import { expectWellFormed } from "./well-formed.ts";
 
 const tableOf = (result: ReturnType<typeof faultsResult>) =>
   renderTable(result, { colour: false, details: true }).split("\n");
+
+test.each([
+  [105, "append stopped for 100.0 ms"],
+  [200, "trim stopped for 200.0 ms"],
+])(
+  "a rare operation that stopped for %d ms leads only if it felt a fault more than others",
+  (millis, said) => {
+    const [period] = faults.periods;
+    const stopped = (operation: string, perSecond: number, nanos: number) => ({
+      ...{ ...period!.operations[0]!, operation, before: stretch(2e9, 3e9, perSecond) },
+      ...{ outageNanos: nanos, recovery: { kind: "recovered", nanos } as const },
+    });
+    const operations = [stopped("trim", 200, millis * 1e6), stopped("append", 46_000, 100e6)];
+    expect(faultSentences({ ...faults, periods: [{ ...period!, operations }] }, 1e9)[0]).toContain(said);
+  },
+);
 
 describe("the terminal", () => {
   const lines = tableOf(faultsResult());

@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { faultSentences } from "../../reports/fault-costs.ts";
 import { runScenario } from "../../scenarios/experiments/run.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
@@ -9,11 +10,13 @@ const FILE = join(import.meta.dirname, "../../scenarios/warned.yaml");
 
 const warningsWith = (...lines: readonly string[]) => warningsOf(["system: nightcore", ...lines]);
 
-async function warningsOf(lines: readonly string[]): Promise<readonly string[]> {
+async function resultOf(lines: readonly string[]) {
   const text = ["name: warned", ...lines].join("\n");
   const { variants } = await runScenario(loadAny(text, FILE), { jobs: 1, checked: false });
-  return variants[0]!.warnings;
+  return variants[0]!;
 }
+
+const warningsOf = async (lines: readonly string[]) => (await resultOf(lines)).warnings;
 
 test("an engine that ends itself is told with the reason, beside what became of its requests", async () => {
   const warnings = await warningsWith(
@@ -108,7 +111,7 @@ test("consumers that fall behind are told, also where faults are and no station 
 
 test("an operation whose step was still on its core at a crash is lost with it, not unanswered", async () => {
   // So slow that most of a client's time goes by between its step and the beginning of its append.
-  const warnings = await warningsOf([
+  const { warnings, faults } = await resultOf([
     "warmup: 50ms",
     "duration: 1500ms",
     "cluster: { engines: 3, workersPerEngine: 4 }",
@@ -119,4 +122,5 @@ test("an operation whose step was still on its core at a crash is lost with it, 
   expect(warnings.filter((each) => /append.* (unanswered|killed)/.test(each))).toEqual([
     "2 appends were in flight when a fault killed their functions.",
   ]);
+  expect(faultSentences(faults, 50e6).join()).toContain("died with its function 2 times");
 });
