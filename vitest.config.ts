@@ -9,6 +9,9 @@ const LOADING_PROGRAMS = [
 
 export default defineConfig({
   test: {
+    // Node loads the modules, as it does for the command. With Vite's runner every call into another module goes through a getter, which slows
+    // simulations down. So there is no `vi.mock`.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
     setupFiles: ["test/seeded.ts"],
     // By default one processor is left for the runner, which does next to nothing: of two that is half of them.
     maxWorkers: "100%",
