@@ -93,6 +93,11 @@ function nearest(found: string, names: readonly string[]): string | undefined {
   const lower = found.toLowerCase();
   const same = names.find((name) => name.toLowerCase() === lower);
   if (same !== undefined) return same;
+  // Two letters in the wrong order are one typo, but two steps of the distance. In digits they make another number.
+  const swapped = [...found.matchAll(/(?=(\p{L})(\p{L}))/gu)]
+    .map(({ index, 1: a, 2: b }) => `${found.slice(0, index)}${b}${a}${found.slice(index + 2)}`)
+    .find((each) => names.includes(each));
+  if (swapped !== undefined) return swapped;
   const best = closest(found, names);
   // Of a name of two letters one is too much to be a typo: P21 is not P1.
   return distance(found, best) <= Math.min(found.length, best.length) / 3 ? best : undefined;

@@ -12,6 +12,11 @@ test("a name that there is not is answered with those that there are, as far as 
   expect(suggestion("proces-69999", names)).toBe('; did you mean "process-69999"?');
 });
 
+test("two letters in the wrong order are a typo also in a short name, two digits are not", () => {
+  expect(suggestion("pasue", ["at", "pause", "loss"])).toBe('; did you mean "pause"?');
+  expect(suggestion("P21", ["P1", "P12"])).toBe("; allowed here: P1, P12");
+});
+
 test("of a file on one line what is around the mistake is shown", () => {
   const source = `${"a".repeat(50_000)}WRONG${"b".repeat(50_000)}`;
   const problem = { where: "x.json", line: 1, column: 50_001, source, length: 5, path: "", message: "no" };
