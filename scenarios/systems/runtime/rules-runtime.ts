@@ -136,14 +136,14 @@ function processesFit(fields: RuntimeFields, application: Application): Finding[
     : [];
 }
 
-/** All are opened at once, and each takes some 200 bytes then. */
-const CONNECTIONS_MAX = 20_000_000;
+/** All are opened at once, each by an event, and the kernel holds 2^24 of those. */
+const CONNECTIONS_MAX = 16_000_000;
 
 function connectionsFit(fields: RuntimeFields): Finding[] {
   const { engineThreads, connectionsPerThread } = resolveNightcore(fields);
   const connections = fields.cluster.nodes * engineThreads * connectionsPerThread;
   if (!isNightcore(fields.system) || connections <= CONNECTIONS_MAX) return [];
-  const message = `found ${connections} connections to the gateway (nodes, times engineThreads, times this); at most ${CONNECTIONS_MAX} fit in memory`;
+  const message = `found ${connections} connections to the gateway (nodes, times engineThreads, times this); at most ${CONNECTIONS_MAX} can be opened`;
   const related = [
     ["nightcore", "engineThreads"],
     ["cluster", "nodes"],
