@@ -185,6 +185,19 @@ describe("aux data at a storage node", () => {
     expect(readBack([300], { auxCacheBytes: 200 })).toBeUndefined();
   });
 
+  test("is kept for no more records than the cache has entries, however small it is", () => {
+    const node = installed({ cacheEntriesMax: 2 });
+    order(node, 3);
+    const seqnums = [0, 1, 2].map((position) => join(LOG, position));
+    for (const [data, seqnum] of seqnums.entries())
+      node.receive(engineAt(1), { kind: "storeAux", seqnum, aux: { data, sizeBytes: 1 } });
+    takeSent(node.out);
+    for (const [op, seqnum] of seqnums.entries())
+      node.receive(engineAt(2), { kind: "readAt", seqnum, origin: 1, op, progress: 0 });
+    const kept = takeKind(node.out, "readResult").map(({ message }) => message.aux?.data);
+    expect(kept).toEqual([undefined, 1, 2]);
+  });
+
   test("is taken before there is a view", () => {
     const node = storageNode();
     node.receive(engineAt(1), { kind: "storeAux", seqnum: 1, aux: { data: 1, sizeBytes: 1 } });
