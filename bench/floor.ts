@@ -4,7 +4,7 @@
  * exponential law something is wrong with the queue.
  */
 
-import { EventQueue } from "../sim/event-queue.ts";
+import { EventQueue } from "../sim/events/event-queue.ts";
 import { exponential, uniform } from "./generator.ts";
 import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
 

@@ -3,8 +3,8 @@
  * checkers on. One thread; a campaign on all cores makes that many times more.
  */
 
+import { runBatch } from "../experiments/fuzz/batch.ts";
 import type { Campaign } from "../scenarios/cases/case.ts";
-import { runBatch } from "../scenarios/experiments/campaign/batch.ts";
 import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
 
 const GENERAL: Campaign = { system: "boki", seed: 1, mutation: "none", calm: false, given: {} };

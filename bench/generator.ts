@@ -3,8 +3,8 @@
  * C library's logarithm, 4 ns, so it has the advantage: V8's logarithm alone would take 12 ns.
  */
 
-import { streamFor } from "../sim/random.ts";
-import { exponential as draw } from "../sim/ziggurat.ts";
+import { streamFor } from "../sim/random/streams.ts";
+import { exponential as draw } from "../sim/random/ziggurat.ts";
 
 const stream = streamFor(1, "bench");
 

@@ -5,9 +5,9 @@
  */
 
 import { readFileSync } from "node:fs";
-import type { Chart } from "../reports/charts/chart.ts";
-import { chartSvg } from "../reports/svg.ts";
-import { writeWhole } from "../scenarios/format/whole-file.ts";
+import type { Chart } from "../reports/charts/common/chart.ts";
+import { chartSvg } from "../reports/render/svg.ts";
+import { writeWhole } from "../scenarios/format/files/whole-file.ts";
 
 const KINDS = ["published", "simulated"];
 const RATIO = /^([\d.]+)(?: to ([\d.]+))? times$/;

@@ -4,7 +4,7 @@
  */
 
 import type { Operation } from "../histories/history.ts";
-import { type RandomStream, streamFor } from "../sim/random.ts";
+import { type RandomStream, streamFor } from "../sim/random/streams.ts";
 
 export interface HistoryShape {
   readonly object: keyof typeof OBJECTS;

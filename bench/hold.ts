@@ -1,6 +1,6 @@
 /** HOLD: a fixed number of pending events, each schedules one after an exponential delay. The queue and nothing else. */
 
-import { EventQueue } from "../sim/event-queue.ts";
+import { EventQueue } from "../sim/events/event-queue.ts";
 import { exponential } from "./generator.ts";
 import { cpp, simpy } from "./peers.ts";
 import { type Contender, compare, cpuSecondsOf, type Options, type Row, roundsOf } from "./suite.ts";

@@ -3,7 +3,7 @@
  * may have up to 64.
  */
 
-import { runReplication } from "../scenarios/experiments/replication.ts";
+import { runReplication } from "../experiments/run/replication.ts";
 import { loadAny } from "../scenarios/systems/load.ts";
 import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
 

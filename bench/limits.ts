@@ -4,10 +4,10 @@
  */
 
 import { spawnSync } from "node:child_process";
-import { START_UP_NANOS } from "../models/boki/cluster.ts";
-import { CLUSTER_DEFAULTS } from "../models/boki/config.ts";
-import { load } from "../scenarios/experiments/programs.ts";
-import { buildReplication } from "../scenarios/experiments/replication.ts";
+import { load } from "../experiments/run/programs.ts";
+import { buildReplication } from "../experiments/run/replication.ts";
+import { START_UP_NANOS } from "../models/boki/deployment/cluster.ts";
+import { CLUSTER_DEFAULTS } from "../models/boki/protocol/config.ts";
 import { variantsOf } from "../scenarios/format/variants.ts";
 import type { Simulation } from "../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../sim/units.ts";

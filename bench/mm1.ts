@@ -1,6 +1,6 @@
 /** M/M/1 on the bare queue: two events a customer and never more than two pending. What an event costs, not the order. */
 
-import { EventQueue } from "../sim/event-queue.ts";
+import { EventQueue } from "../sim/events/event-queue.ts";
 import { exponential } from "./generator.ts";
 import { cpp, simpy } from "./peers.ts";
 import { type Contender, compare, cpuSecondsOf, type Options, type Row, roundsOf } from "./suite.ts";

@@ -6,9 +6,9 @@
 import type { Application } from "../models/applications/application.ts";
 import { CLUSTER_DEFAULTS } from "../models/applications/deployment.ts";
 import { NETWORK_DEFAULTS } from "../models/applications/network.ts";
-import { createNightcore } from "../models/nightcore/cluster.ts";
-import { NIGHTCORE_DEFAULTS } from "../models/nightcore/config.ts";
-import { START_UP_NANOS } from "../models/nightcore/start-up.ts";
+import { createNightcore } from "../models/nightcore/deployment/cluster.ts";
+import { START_UP_NANOS } from "../models/nightcore/deployment/start-up.ts";
+import { NIGHTCORE_DEFAULTS } from "../models/nightcore/protocol/config.ts";
 import { SECOND } from "../sim/units.ts";
 import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
 

@@ -1,6 +1,6 @@
 /** PHOLD on the bare queue: nodes with a handler each, which sends on to a random node after an exponential delay. */
 
-import { EventQueue } from "../sim/event-queue.ts";
+import { EventQueue } from "../sim/events/event-queue.ts";
 import { exponential, uniform } from "./generator.ts";
 import { cpp } from "./peers.ts";
 import { type Contender, compare, cpuSecondsOf, type Options, type Row, roundsOf } from "./suite.ts";

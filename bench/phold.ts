@@ -5,7 +5,7 @@
  */
 
 import type { Machine } from "../sim/machine.ts";
-import type { LinkProfile } from "../sim/network.ts";
+import type { LinkProfile } from "../sim/network/network.ts";
 import { Simulation } from "../sim/simulation.ts";
 import { MILLISECOND } from "../sim/units.ts";
 import { cpp, simpy } from "./peers.ts";

@@ -9,12 +9,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { simulate } from "../index.ts";
+import { simulate } from "../api/index.ts";
+import type { ScenarioResult } from "../experiments/run/result.ts";
 import { type Prediction, predictionsChart } from "../reports/charts/predictions.ts";
-import { closeness } from "../reports/measurements.ts";
-import { chartSvg } from "../reports/svg.ts";
-import type { ScenarioResult } from "../scenarios/experiments/result.ts";
-import { writeWhole } from "../scenarios/format/whole-file.ts";
+import { closeness } from "../reports/documents/measurements.ts";
+import { chartSvg } from "../reports/render/svg.ts";
+import { writeWhole } from "../scenarios/format/files/whole-file.ts";
 import { MILLISECOND } from "../sim/units.ts";
 
 const CATALOGUE = new URL("../scenarios", import.meta.url).pathname;

@@ -1,11 +1,11 @@
 /**
  * The published social network under its mix of requests at 5,000 a second: how much faster than real time it is simulated. On a thread of
- * its own, as `bokisim run` does it: compiled code is faster where no type stripper runs beside it (scenarios/experiments/workers/start-thread.ts).
+ * its own, as `bokisim run` does it: compiled code is faster where no type stripper runs beside it (experiments/runner/start-thread.ts).
  */
 
-import { load } from "../scenarios/experiments/programs.ts";
-import { buildReplication } from "../scenarios/experiments/replication.ts";
-import { startThread } from "../scenarios/experiments/workers/start-thread.ts";
+import { load } from "../experiments/run/programs.ts";
+import { buildReplication } from "../experiments/run/replication.ts";
+import { startThread } from "../experiments/runner/start-thread.ts";
 import { variantsOf } from "../scenarios/format/variants.ts";
 import { SECOND } from "../sim/units.ts";
 import type { Options, Row } from "./suite.ts";

@@ -3,8 +3,8 @@
  * with the same digest. What that takes is left when models, programs and checkers cost nothing.
  */
 
-import type { BoundMachine } from "../sim/interpreter.ts";
 import type { Address, Effects, Outcome, Tagged, TimerName } from "../sim/machine.ts";
+import type { BoundMachine } from "../sim/processes/interpreter.ts";
 import type { Simulation } from "../sim/simulation.ts";
 
 /** Effects by which the course of a run changes. On the tape each is its place here, then three arguments. */

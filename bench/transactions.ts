@@ -6,7 +6,7 @@
 import { readText } from "../histories/format/read.ts";
 import { listAppend, rwRegister } from "../histories/transactions/checkers.ts";
 import type { MicroOperation, Transaction } from "../histories/transactions/transaction.ts";
-import { type RandomStream, streamFor } from "../sim/random.ts";
+import { type RandomStream, streamFor } from "../sim/random/streams.ts";
 import { cpuSecondsOf, median, type Options, type Row } from "./suite.ts";
 
 const CLIENTS = 20;

@@ -32,7 +32,7 @@ export function declarations(): Plugin {
 
 /** The entry points' declarations and all that they import. */
 function reached(all: string): ReadonlySet<string> {
-  const found = new Set(ENTRIES.map((entry) => join(all, `${entry}.d.ts`)));
+  const found = new Set(ENTRIES.map((entry) => join(all, "api", `${entry}.d.ts`)));
   // What is added while a set is gone through is gone through as well.
   for (const file of found) {
     for (const [, , imported] of readFileSync(file, "utf8").matchAll(RELATIVE_IMPORT)) {

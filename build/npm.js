@@ -48,8 +48,8 @@ function pack() {
 
 /** @param {string} file */
 function builtEntry(file) {
-  const [, name] = /^\.\/(.+)\.ts$/.exec(file) ?? [];
-  return name === undefined ? file : { types: `./dist/types/${name}.d.ts`, default: `./dist/${name}.js` };
+  const [, name] = /^\.\/api\/(.+)\.ts$/.exec(file) ?? [];
+  return name === undefined ? file : { types: `./dist/types/api/${name}.d.ts`, default: `./dist/${name}.js` };
 }
 
 /**

@@ -5,7 +5,7 @@
  */
 
 import type { RolldownOptions } from "rolldown";
-import { codeHash } from "../scenarios/experiments/code-version.ts";
+import { codeHash } from "../experiments/run/code-version.ts";
 import { declarations } from "./declarations.ts";
 import { drawing } from "./drawing.ts";
 import { notices } from "./notices.ts";
@@ -14,11 +14,11 @@ import { stripper } from "./stripper.ts";
 
 const options: RolldownOptions = {
   input: {
-    index: "index.ts",
-    kernel: "kernel.ts",
-    histories: "histories.ts",
-    system: "system.ts",
-    functions: "functions.ts",
+    index: "api/index.ts",
+    kernel: "api/kernel.ts",
+    histories: "api/histories.ts",
+    system: "api/system.ts",
+    functions: "api/functions.ts",
     cli: "cli/bokisim.ts",
   },
   platform: "node",

@@ -1,6 +1,6 @@
 /** How commands end that make many runs and report numbers only: what a broken invariant says of these must not go unseen. */
 
-import type { Violated } from "../scenarios/experiments/violated.ts";
+import type { Violated } from "../experiments/run/violated.ts";
 import { EXIT_FAILED, EXIT_HELD } from "./exit-codes.ts";
 import { printAside } from "./output.ts";
 

@@ -1,7 +1,7 @@
 /** Commands that make many runs keep those that are finished beside their report, until it is written: whoever is killed goes on there. */
 
 import { join } from "node:path";
-import type { KeptWork } from "../scenarios/experiments/workers/kept.ts";
+import type { KeptWork } from "../experiments/runner/kept.ts";
 import { tell } from "./output.ts";
 import type { WorkersChoice } from "./workers.ts";
 
@@ -11,7 +11,7 @@ export async function keptRuns(
   report: () => string | undefined,
 ): Promise<KeptWork | undefined> {
   if (on !== undefined) return undefined;
-  const { keptWork } = await import("../scenarios/experiments/workers/kept.ts");
+  const { keptWork } = await import("../experiments/runner/kept.ts");
   return keptWork(
     () => {
       const directory = report();

@@ -1,11 +1,11 @@
 /** The program: what it says of itself, and how everything that can go wrong ends. */
 
 import { Command, CommanderError } from "@commander-js/extra-typings";
-import { SLIP } from "../models/systems/slip.ts";
+import { SLIP } from "../models/system/user-code-error.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { placeInProgram } from "../scenarios/systems/defined/program-slips.ts";
 import { BOKISIM_VERSION } from "../scenarios/version.ts";
-import { COMMANDS } from "./commands.ts";
+import { COMMANDS } from "./commands/all.ts";
 import { EXIT_BUG, EXIT_CODES_HELP, EXIT_HELD, EXIT_INPUT_WRONG } from "./exit-codes.ts";
 import { outliveTerminal } from "./interrupt.ts";
 import { endlessWait, slipInProgram, takePrograms } from "./load-programs.ts";

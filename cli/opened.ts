@@ -1,8 +1,8 @@
 /** A run that is to be had again: of a result, or of a scenario. */
 
 import { dirname, join, resolve } from "node:path";
-import { codeVersion } from "../scenarios/experiments/code-version.ts";
-import type { StoredResult } from "../scenarios/experiments/stored-result.ts";
+import { codeVersion } from "../experiments/run/code-version.ts";
+import type { StoredResult } from "../experiments/run/stored-result.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import type { AnyScenario } from "../scenarios/format/scenario.ts";
 import { findNamed } from "../scenarios/format/variants.ts";
@@ -54,7 +54,7 @@ export async function openRun(
     );
   }
   const [{ readResult }, { ScenarioError }] = await Promise.all([
-    import("../scenarios/experiments/stored-result.ts"),
+    import("../experiments/run/stored-result.ts"),
     import("../scenarios/format/problems.ts"),
   ]);
   const result = readResult(text, file);
@@ -113,7 +113,7 @@ export async function tellOfPrograms(
 
 /** The result that lies in a directory; undefined: there is none that can be read. */
 export async function resultIn(directory: string): Promise<StoredResult | undefined> {
-  const { readResult } = await import("../scenarios/experiments/stored-result.ts");
+  const { readResult } = await import("../experiments/run/stored-result.ts");
   const path = join(directory, "result.json");
   return readInput(path)
     .then((text) => readResult(text, path))

@@ -5,8 +5,13 @@ import { existsSync, lstatSync } from "node:fs";
 import { access, constants, realpath, rm, rmdir, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { showable, showableJson } from "../scenarios/format/characters.ts";
+import {
+  makeDirectory,
+  removeLeftovers,
+  type Target,
+  targetOf,
+} from "../scenarios/format/files/whole-file.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
-import { makeDirectory, removeLeftovers, type Target, targetOf } from "../scenarios/format/whole-file.ts";
 
 /** Whether colours may be written to a stream: a terminal that can, unless the user said otherwise (no-color.org). */
 export function isColoured(stream: NodeJS.WriteStream, environment = process.env): boolean {

@@ -1,8 +1,8 @@
 /** Shows how far a run is, on standard error: a bar on a terminal, a line every few seconds elsewhere. */
 
 import { SingleBar } from "cli-progress";
-import { formatDuration, formatPerSecond } from "../reports/format.ts";
-import type { Progress } from "../scenarios/experiments/replications.ts";
+import type { Progress } from "../experiments/run/replications.ts";
+import { formatDuration, formatPerSecond } from "../reports/render/format.ts";
 import { showable } from "../scenarios/format/characters.ts";
 
 const LINE_INTERVAL_MILLIS = 3_000;

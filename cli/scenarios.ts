@@ -4,7 +4,7 @@ import type { Services } from "./services.ts";
 
 export const scenarioServices: Services = {
   async prepareRun() {
-    const { startThreadAhead } = await import("../scenarios/experiments/replications.ts");
+    const { startThreadAhead } = await import("../experiments/run/replications.ts");
     startThreadAhead();
   },
 
@@ -22,7 +22,7 @@ export const scenarioServices: Services = {
       remarks: variantsOf(scenario).flatMap(({ scenario: { remarks = [] } }) => remarks),
       runs: variantsOf(scenario).reduce((sum, { scenario: { replications } }) => sum + replications, 0),
       run: async (runOptions) => {
-        const { runScenario } = await import("../scenarios/experiments/run.ts");
+        const { runScenario } = await import("../experiments/run/run.ts");
         return runScenario(scenario, runOptions);
       },
     };
@@ -40,7 +40,7 @@ export const scenarioServices: Services = {
 
   async schema(kind) {
     if (kind !== "scenario" && kind !== "application") {
-      const { resultSchema } = await import("../reports/result-schemas.ts");
+      const { resultSchema } = await import("../reports/export/result-schemas.ts");
       return resultSchema(kind);
     }
     const { applicationJsonSchema, scenarioJsonSchema } = await import("../scenarios/systems/formats.ts");

@@ -1,8 +1,8 @@
 /** What the commands need from the other rooms, as one interface: tests of the command line bring their own. */
 
-import { RESULT_SCHEMAS } from "../reports/result-schemas.ts";
-import type { ScenarioResult } from "../scenarios/experiments/result.ts";
-import type { RunOptions as ScenarioRunOptions } from "../scenarios/experiments/run.ts";
+import type { ScenarioResult } from "../experiments/run/result.ts";
+import type { RunOptions as ScenarioRunOptions } from "../experiments/run/run.ts";
+import { RESULT_SCHEMAS } from "../reports/export/result-schemas.ts";
 import type { CatalogueEntry } from "../scenarios/format/catalogue.ts";
 import type { Problem } from "../scenarios/format/problems.ts";
 import type { Overrides } from "../scenarios/systems/load.ts";

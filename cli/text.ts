@@ -1,6 +1,6 @@
 /** Reading what the user names. */
 
-import { readTextFile, readTextStream } from "../scenarios/format/text-file.ts";
+import { readTextFile, readTextStream } from "../scenarios/format/files/text-file.ts";
 
 /** `file`: "-" for standard input. */
 export async function readInput(file: string): Promise<string> {

@@ -1,8 +1,8 @@
 /** `--jobs` and `--on`: who makes the runs of a command, and how many at a time. */
 
 import { availableParallelism } from "node:os";
-import { threadsMost } from "../scenarios/experiments/workers/at-a-time.ts";
-import type { Hands } from "../scenarios/experiments/workers/queue/queue.ts";
+import { threadsMost } from "../experiments/runner/at-a-time.ts";
+import type { Hands } from "../experiments/runner/queue/queue.ts";
 import { QUEUED } from "../scenarios/format/defaults.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { tell } from "./output.ts";
@@ -27,7 +27,7 @@ export async function withWorkers<T>(
     const threads = threadsFor(jobs);
     return work({ jobs: threads, workers: undefined, atATime: () => threads });
   }
-  const { withQueue } = await import("../scenarios/experiments/workers/queue/queue.ts");
+  const { withQueue } = await import("../experiments/runner/queue/queue.ts");
   return withQueue(queueAddress(on, "--on"), { jobs, tell: quiet === true ? () => {} : tell }, work);
 }
 

@@ -1,4 +1,4 @@
-/** Types of the one function of jstat that sim/statistics.ts uses. */
+/** Types of the one function of jstat that sim/metrics/statistics.ts uses. */
 declare module "jstat" {
   const jstat: {
     jStat: {

@@ -15,7 +15,7 @@
  * `sim/structures/`, which append in place in both modes at the cost of one segment.
  */
 
-import type { Distribution } from "./distribution.ts";
+import type { Distribution } from "./random/distribution.ts";
 import type { Bytes, Nanos } from "./units.ts";
 
 /** A process, as the index the simulation gave it. Addresses are dense from 0 in the order processes were added. */
@@ -92,7 +92,7 @@ export interface Effects<Message extends Tagged = Tagged, Timer extends TimerNam
 
   /**
    * Sends a message. Delivery, delay and order are the network's business; a message to oneself goes round as well.
-   * `connection`: which of several pinned connections it takes (sim/network.ts, `LinkProfile.pinned`), from 0, which is the
+   * `connection`: which of several pinned connections it takes (sim/network/network.ts, `LinkProfile.pinned`), from 0, which is the
    * default. One that the link does not have, or any on a link that is not pinned, is a RangeError.
    */
   send(to: Address, message: Message, connection?: number): void;

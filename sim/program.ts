@@ -10,8 +10,8 @@
  * with other arguments, another `id` and an empty list.
  */
 
-import type { Mode } from "./interpreter.ts";
 import type { ProgramCache, Programs } from "./machine.ts";
+import type { Mode } from "./processes/interpreter.ts";
 import { add, find, nothingInFlight, remove, removeAll } from "./structures/in-flight.ts";
 
 /**

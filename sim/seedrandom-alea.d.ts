@@ -1,4 +1,4 @@
-/** Types of the one algorithm of seedrandom that sim/random.ts uses; @types/seedrandom declares the default only. */
+/** Types of the one algorithm of seedrandom that sim/random/streams.ts uses; @types/seedrandom declares the default only. */
 declare module "seedrandom/lib/alea.js" {
   interface AleaState {
     c: number;

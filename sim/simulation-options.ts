@@ -1,7 +1,7 @@
-import type { Mode } from "./interpreter.ts";
 import type { Address, Observed } from "./machine.ts";
-import type { Routing } from "./network.ts";
-import type { Corrupt } from "./transport.ts";
+import type { Routing } from "./network/network.ts";
+import type { Corrupt } from "./network/transport.ts";
+import type { Mode } from "./processes/interpreter.ts";
 import type { Nanos } from "./units.ts";
 
 /** How a simulation is built; seed, mode and routing are all that it needs. */

@@ -3,12 +3,10 @@
  *
  * Hot code, guarded by `npm run bench -- --only phold` (the contract alone) and `--only boki` (with hosts and costs). One
  * event is a few integers in the queue's arrays and at most one reference. The loop switches on the event's type; a step of
- * a process without a cost model runs straight from it, one with costs goes through sim/executor.ts.
+ * a process without a cost model runs straight from it, one with costs goes through sim/hosts/executor.ts.
  */
 
-import { Digest } from "./digest.ts";
-import { InstantEffects, StepEffects } from "./effects.ts";
-import { EventQueue } from "./event-queue.ts";
+import { EventQueue } from "./events/event-queue.ts";
 import {
   CONTROL,
   DELIVER,
@@ -23,15 +21,24 @@ import {
   typeOf,
   WAKE_CORES,
   WAKE_THREAD,
-} from "./events.ts";
-import { Executor, JOB_HAND_OFF, JOB_MESSAGE, jobOf } from "./executor.ts";
-import type { Mode } from "./interpreter.ts";
+} from "./events/events.ts";
+import { LookAhead, PROCESSES_MIN } from "./events/prefetch.ts";
+import { TieShuffler } from "./events/ties.ts";
+import { type TimerEntry, Timers } from "./events/timers.ts";
+import { Executor, JOB_HAND_OFF, JOB_MESSAGE, jobOf } from "./hosts/executor.ts";
+import { type SeriesOfStation, StationReport, type StationRow } from "./hosts/station-report.ts";
 import { type Keeper, Keepers } from "./keepers.ts";
-import { type CrashOptions, Lives } from "./lives.ts";
-import { LookAhead, PROCESSES_MIN } from "./look-ahead.ts";
 import type { Address, Tagged, TimerName } from "./machine.ts";
-import { Names } from "./names.ts";
-import { Network } from "./network.ts";
+import { Digest } from "./metrics/digest.ts";
+import { Recorder } from "./metrics/recorder.ts";
+import { Network } from "./network/network.ts";
+import { type Corrupt, type MessageCount, Transport } from "./network/transport.ts";
+import { Watches } from "./network/watches.ts";
+import { InstantEffects, StepEffects } from "./processes/effects.ts";
+import type { Mode } from "./processes/interpreter.ts";
+import { Sleepers, standInFor } from "./processes/lazy-processes.ts";
+import { type CrashOptions, Lives } from "./processes/lifecycle.ts";
+import { Names } from "./processes/names.ts";
 import {
   createHost,
   createProcess,
@@ -39,23 +46,16 @@ import {
   type HostOptions,
   type Process,
   type ProcessOptions,
-} from "./process.ts";
-import { type RandomState, streamFor } from "./random.ts";
-import { Recorder } from "./recorder.ts";
+} from "./processes/process.ts";
+import { type RandomState, streamFor } from "./random/streams.ts";
 import type { SimulationOptions } from "./simulation-options.ts";
-import { Sleepers, standInFor } from "./sleepers.ts";
-import { type SeriesOfStation, StationReport, type StationRow } from "./station-report.ts";
 import { settled } from "./structures/settled.ts";
-import { TieShuffler } from "./ties.ts";
-import { type TimerEntry, Timers } from "./timers.ts";
-import { Tracer } from "./trace.ts";
-import type { TraceOptions } from "./trace-records.ts";
-import { type Corrupt, type MessageCount, Transport } from "./transport.ts";
+import type { TraceOptions } from "./trace/records.ts";
+import { Tracer } from "./trace/tracer.ts";
 import type { Nanos } from "./units.ts";
-import { Watches } from "./watches.ts";
 
-export type { Host } from "./process.ts";
-export { stationMeans } from "./station-report.ts";
+export { stationMeans } from "./hosts/station-report.ts";
+export type { Host } from "./processes/process.ts";
 
 /**
  * A thing to do at a moment of the run that is not a message: a fault, a probe. Registered by name under every simulation

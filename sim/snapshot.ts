@@ -7,17 +7,16 @@
  * controls registered. It holds data only; machines, cost models and routing come from the build. Take it between runs.
  */
 
-import { TIMER, typeOf } from "./events.ts";
+import { TIMER, typeOf } from "./events/events.ts";
+import type { TimerEntry } from "./events/timers.ts";
 import type { Clock } from "./faults/clock.ts";
-
-import type { WaitingJob } from "./job-queue.ts";
-import type { Unwritten } from "./outbox.ts";
-import type { HeldInput, Process } from "./process.ts";
+import type { WaitingJob } from "./hosts/job-queue.ts";
+import type { Unwritten } from "./hosts/outbox.ts";
+import type { SavedStation } from "./hosts/station.ts";
+import type { HeldInput, Process } from "./processes/process.ts";
 import type { Simulation } from "./simulation.ts";
-import type { SavedStation } from "./station.ts";
 import { cloneState } from "./structures/clone.ts";
 import { settled } from "./structures/settled.ts";
-import type { TimerEntry } from "./timers.ts";
 import type { Nanos } from "./units.ts";
 
 /**

@@ -4,7 +4,7 @@
  * Names and order are those of Adya (1999), Bailis et al. (2013), Cerone et al. (2015) and Daudjee and Salem (2004), as Jepsen uses them.
  */
 
-import { ownOf } from "../../sim/own.ts";
+import { ownOf } from "../../sim/structures/own-property.ts";
 import type { AnomalyName } from "./anomalies.ts";
 import { word } from "./findings.ts";
 

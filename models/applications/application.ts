@@ -6,7 +6,7 @@
  * (docs/applications.md); scenarios/systems/runtime/applications/ turns them into this.
  */
 
-import type { Distribution } from "../../sim/distribution.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 
 /** What a function is written in; it decides how calls share processes and threads (docs/models/nightcore.md, "Workers"). */
 export const LANGUAGES = ["cpp", "go", "node", "python"] as const;

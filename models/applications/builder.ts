@@ -1,10 +1,10 @@
 /** What building a deployment is made of: machines by name, and processes with what the deployment gives all of them. */
 
 import type { Address } from "../../sim/machine.ts";
-import type { ProcessOptions } from "../../sim/process.ts";
+import type { ProcessOptions } from "../../sim/processes/process.ts";
 import { type Host, Simulation } from "../../sim/simulation.ts";
 import type { SimulationOptions } from "../../sim/simulation-options.ts";
-import { type Processors, processorsOf } from "../systems/machines.ts";
+import { type Processors, processorsOf } from "../system/hardware.ts";
 import type { DeploymentConfig } from "./deployment.ts";
 import type { NetworkConfig, Place, Routing } from "./network.ts";
 

@@ -7,8 +7,8 @@
  * What has failed is not tried again. If a connection breaks, nobody knows what became of the request that it carried.
  */
 
-import type { Distribution } from "../../sim/distribution.ts";
 import type { Address, Effects, Machine, OperationId, Outcome } from "../../sim/machine.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { FOREVER, MICROSECOND, MILLISECOND, type Nanos, SECOND, toNanos } from "../../sim/units.ts";
 import {
   dueNanos,

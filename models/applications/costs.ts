@@ -8,7 +8,7 @@
 
 import type { CostModel, IdleCosts } from "../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../sim/units.ts";
-import { JSON_GO_NANOS, MACHINE_COSTS } from "../systems/machines.ts";
+import { JSON_GO_NANOS, MACHINE_COSTS } from "../system/hardware.ts";
 import type { Language, StoreKind } from "./application.ts";
 import { COLLECTION } from "./garbage.ts";
 import type { ApplicationMessage } from "./messages.ts";

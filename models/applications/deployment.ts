@@ -2,8 +2,8 @@
 
 import type { Address, Observed, Programs } from "../../sim/machine.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { PROCESSORS } from "../systems/machines.ts";
-import { count, counts, defaultsOf, type ValuesOf } from "../systems/settings.ts";
+import { PROCESSORS } from "../system/hardware.ts";
+import { count, counts, defaultsOf, type ValuesOf } from "../system/settings.ts";
 import type { Application, RequestSpec } from "./application.ts";
 import type { Load } from "./load.ts";
 import type { NetworkConfig } from "./network.ts";

@@ -14,8 +14,8 @@
 
 import type { Address, Effects } from "../../sim/machine.ts";
 import { type Bytes, FOREVER, type Nanos } from "../../sim/units.ts";
-import type { RequestResult } from "../boki/log-api.ts";
-import type { LogOperation } from "../boki/log-client.ts";
+import type { RequestResult } from "../boki/client/log-api.ts";
+import type { LogOperation } from "../boki/client/log-client.ts";
 import {
   type Amount,
   type Code,

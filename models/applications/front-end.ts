@@ -22,8 +22,8 @@ import {
   remove,
 } from "../../sim/structures/in-flight.ts";
 import { type Bytes, MICROSECOND, type Nanos } from "../../sim/units.ts";
-import type { Reply } from "../boki/log-api.ts";
-import { slip } from "../systems/slip.ts";
+import type { Reply } from "../boki/client/log-api.ts";
+import { slip } from "../system/user-code-error.ts";
 import type { Amount, Code, StoreKind } from "./application.ts";
 import {
   breakConnections,

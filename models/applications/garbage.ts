@@ -4,8 +4,8 @@
  * tails, and hardly any mean.
  */
 
-import type { Distribution } from "../../sim/distribution.ts";
 import type { Effects } from "../../sim/machine.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import type { Language } from "./application.ts";
 
 /** A kind of work: collections of the usual size. */

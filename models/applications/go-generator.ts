@@ -12,7 +12,7 @@
  * those who are close together ever more, until all move in step.
  */
 
-import type { Distribution } from "../../sim/distribution.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../sim/units.ts";
 
 /** What the client's kernel knows of a connection. */

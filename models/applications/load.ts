@@ -1,6 +1,6 @@
 /** When clients of an application make their requests, as plain data, and the arithmetic of rates that change. */
 
-import type { Distribution } from "../../sim/distribution.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { FOREVER, type Nanos, SECOND } from "../../sim/units.ts";
 
 export interface RateStep {

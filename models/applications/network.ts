@@ -1,10 +1,10 @@
 /** How the machines of a deployment are connected, and how they schedule processes (docs/models/nightcore.md, "Costs"). */
 
-import { later } from "../../sim/distribution.ts";
-import type { LinkProfile } from "../../sim/network.ts";
+import type { LinkProfile } from "../../sim/network/network.ts";
+import { later } from "../../sim/random/distribution.ts";
 import { MICROSECOND, SECOND } from "../../sim/units.ts";
-import { MACHINES } from "../systems/machines.ts";
-import { defaultsOf, time, times, type ValuesOf } from "../systems/settings.ts";
+import { MACHINES } from "../system/hardware.ts";
+import { defaultsOf, time, times, type ValuesOf } from "../system/settings.ts";
 
 const CALIBRATED = "docs/calibration-nightcore.md";
 /** Reasons: docs/models/nightcore.md, "Costs". */

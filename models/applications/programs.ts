@@ -12,11 +12,11 @@ import {
   startProgram,
 } from "../../sim/program.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { type Reply, RequestError, type RequestResult } from "../boki/log-api.ts";
-import { answerAtOnce } from "../boki/log-client.ts";
+import { type Reply, RequestError, type RequestResult } from "../boki/client/log-api.ts";
+import { answerAtOnce } from "../boki/client/log-client.ts";
 import { Again, type RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
-import { expectNumbers, SLIP, slip } from "../systems/slip.ts";
+import { expectNumbers, SLIP, slip } from "../system/user-code-error.ts";
 import { COMMANDS, CPU_TIME, WORKS } from "./costs.ts";
 import type { ExecutionHost } from "./execution.ts";
 import { ENDED, type Execution, FOR_PROGRAM, giveBack, newTask, type ProgramStep } from "./tasks.ts";

@@ -7,8 +7,8 @@
  */
 
 import type { Address } from "../../sim/machine.ts";
-import { ownOf } from "../../sim/own.ts";
 import type { Host } from "../../sim/simulation.ts";
+import { ownOf } from "../../sim/structures/own-property.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Application } from "./application.ts";
 import type { Builder } from "./builder.ts";

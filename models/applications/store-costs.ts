@@ -1,7 +1,7 @@
 /** What stateful services cost: their threads, and CPU time for each command (costs.ts has the numbers). */
 
 import type { CostModel } from "../../sim/machine.ts";
-import type { Pool } from "../../sim/process.ts";
+import type { Pool } from "../../sim/processes/process.ts";
 import type { StoreKind } from "./application.ts";
 import { type Costs, nothing, overTcp, sizeBytes } from "./costs.ts";
 import type { ApplicationMessage } from "./messages.ts";

@@ -5,7 +5,7 @@ import type { Application } from "../applications/application.ts";
 import type { DeploymentConfig } from "../applications/deployment.ts";
 import type { FrontEndConfig } from "../applications/front-end.ts";
 import { CALLS_PER_COLLECTION } from "../applications/garbage.ts";
-import { count, times, type ValuesOf } from "../systems/settings.ts";
+import { count, times, type ValuesOf } from "../system/settings.ts";
 
 const SETTINGS_FILE = "settings file of the ported Thrift services";
 const FITTED = "fitted to the published no-op; docs/models/baselines.md";

@@ -5,7 +5,7 @@
  */
 
 import type { CostModel } from "../../sim/machine.ts";
-import type { Pool } from "../../sim/process.ts";
+import type { Pool } from "../../sim/processes/process.ts";
 import type { Language } from "../applications/application.ts";
 import {
   type Costs as ApplicationCosts,

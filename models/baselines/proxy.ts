@@ -10,8 +10,8 @@
  * has come to a place that ends gets 500, as nobody knows how far it came.
  */
 
-import type { Distribution } from "../../sim/distribution.ts";
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { type Bytes, MICROSECOND, type Nanos } from "../../sim/units.ts";
 import {
   breakConnections,

@@ -2,7 +2,7 @@
 
 import type { Programs } from "../../sim/machine.ts";
 import { WORKFLOW_DEFAULTS, type WorkflowSettings } from "../libraries/workflows/settings.ts";
-import { expectSteps } from "../systems/slip.ts";
+import { expectSteps } from "../system/user-code-error.ts";
 import type { FunctionSteps } from "./requests.ts";
 
 /** Arguments with their defaults; an application file may give others, which may depend on the request. */

@@ -1,9 +1,9 @@
 /** Programs that ship, for applications to name: what the libraries of the log do, in functions (docs/function-programs.md). */
 
 import { MILLISECOND, SECOND } from "../../sim/units.ts";
-import { type ObjectsOptions, RELEASED_DEFECTS } from "../libraries/objects-replay.ts";
-import { popWaiting, UNSEEN } from "../libraries/queue.ts";
-import { vacuumLeased } from "../libraries/queue-leases.ts";
+import { type ObjectsOptions, RELEASED_DEFECTS } from "../libraries/objects/replay.ts";
+import { vacuumLeased } from "../libraries/queue/leases.ts";
+import { popWaiting, UNSEEN } from "../libraries/queue/queue.ts";
 import { restart } from "../libraries/workflows/restart.ts";
 import { consumeFromLog, produceToLog } from "../workloads/log-consumers.ts";
 import { MOVIE } from "../workloads/movie.ts";

@@ -1,12 +1,12 @@
 /**
  * What function code is written with where a list of steps does not do: a generator function that asks for things and gets what they came to
- * (docs/function-programs.md). It may ask for all that a client of the log may (models/boki/log-api.ts), so that a library on the log runs in
+ * (docs/function-programs.md). It may ask for all that a client of the log may (models/boki/client/log-api.ts), so that a library on the log runs in
  * functions as well, and for what else an application has.
  */
 
 import type { Bytes, Nanos } from "../../sim/units.ts";
-import { type LogRequest, outputOf, type Reply, type RequestResult } from "../boki/log-api.ts";
-import type { CallInput } from "../boki/messages.ts";
+import { type LogRequest, outputOf, type Reply, type RequestResult } from "../boki/client/log-api.ts";
+import type { CallInput } from "../boki/protocol/messages.ts";
 import type { CallOf } from "./functions.ts";
 
 /** The request that a call is made for, and what its variables are: arguments depend on them. */

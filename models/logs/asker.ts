@@ -1,7 +1,7 @@
 /** Whoever has asked something that is answered later. */
 
 import type { Address, Effects, Tagged } from "../../sim/machine.ts";
-import { answer } from "../systems/requests.ts";
+import { answer } from "../system/requests.ts";
 
 export interface Asker {
   readonly to: Address;

@@ -5,7 +5,7 @@
  */
 
 import type { Machine } from "../../sim/machine.ts";
-import { answer } from "../systems/requests.ts";
+import { answer } from "../system/requests.ts";
 
 interface OfEpoch {
   readonly epoch: number;

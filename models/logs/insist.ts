@@ -2,7 +2,7 @@
 
 import type { Address } from "../../sim/machine.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { askAll, type Question, type Step } from "../systems/requests.ts";
+import { askAll, type Question, type Step } from "../system/requests.ts";
 
 /** Questions are asked so often within the time after which somebody has failed. */
 export const ATTEMPTS = 3;

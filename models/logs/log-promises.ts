@@ -7,7 +7,7 @@
  * position that may still be read.
  */
 
-import type { HistoryEvent } from "../../sim/recorder.ts";
+import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../sim/units.ts";
 
 export const LOG_PROMISES = {

@@ -5,8 +5,8 @@
  * It is a service, not a machine that fills: each request takes a time of its own, whatever others do, and takes effect at its end.
  */
 
-import type { Distribution } from "../../sim/distribution.ts";
 import type { Effects, Machine } from "../../sim/machine.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND } from "../../sim/units.ts";
 import type { StoreSpec } from "../applications/application.ts";
 import type { ApplicationMessage } from "../applications/messages.ts";

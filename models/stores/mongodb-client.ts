@@ -1,9 +1,9 @@
 /** What functions ask MongoDB for, as its drivers have it. */
 
-import { RequestError } from "../boki/log-api.ts";
+import { RequestError } from "../boki/client/log-api.ts";
 import { ask, type FunctionSteps, type StoreRequest } from "../functions/requests.ts";
-import { type Change, type Document, expectChange } from "../libraries/documents.ts";
-import { expectKey, expectStored } from "../systems/stored.ts";
+import { type Change, type Document, expectChange } from "../libraries/objects/documents.ts";
+import { expectKey, expectStored } from "../system/stored.ts";
 import type { MongodbAnswer, MongodbCommand, MongodbQuestions, Where } from "./mongodb-data.ts";
 
 /** Somebody else has written a document since the transaction began. Nothing of it has happened. */

@@ -5,7 +5,7 @@
  * write of one that another transaction has, or that was changed since the transaction began, is a conflict, and the transaction is over.
  */
 
-import { applyChange, type Change, type Document, type Value } from "../libraries/documents.ts";
+import { applyChange, type Change, type Document, type Value } from "../libraries/objects/documents.ts";
 
 /** Which document: the value of `_id`, or of another field of which no two documents have the same. */
 export type Where = Readonly<Record<string, string | number>>;

@@ -3,8 +3,8 @@
  * under way are written together afterwards.
  */
 
-import type { Distribution } from "../../sim/distribution.ts";
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { MICROSECOND } from "../../sim/units.ts";
 import type { ApplicationMessage } from "../applications/messages.ts";
 

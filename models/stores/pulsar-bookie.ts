@@ -5,8 +5,8 @@
  * (`journalMaxGroupWaitMSec`, as Pulsar configures it), and all that are complete when the disk is free are synced together.
  */
 
-import type { Distribution } from "../../sim/distribution.ts";
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../sim/units.ts";
 import type { ApplicationMessage } from "../applications/messages.ts";
 

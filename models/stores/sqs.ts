@@ -12,8 +12,8 @@
  * again and again.
  */
 
-import type { Distribution } from "../../sim/distribution.ts";
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { emptyFifo, type Fifo, keepOnly, push, take } from "../applications/fifo.ts";
 import type { ApplicationMessage } from "../applications/messages.ts";

@@ -8,11 +8,11 @@
  * given up: nobody knows what became of it.
  */
 
-import type { Distribution } from "../../sim/distribution.ts";
 import type { Address, Effects, Machine, OperationId, Outcome } from "../../sim/machine.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { FOREVER, MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
-import { firstNumber } from "../boki/identifiers.ts";
-import type { BokiMessage } from "../boki/messages.ts";
+import { firstNumber } from "../boki/protocol/identifiers.ts";
+import type { BokiMessage } from "../boki/protocol/messages.ts";
 import type { WorkloadConfig } from "./config.ts";
 import type { ClientArgs } from "./programs.ts";
 import { dueNanos, firstDueNanos, newProgress, type Progress, sendNanos, waitNanos } from "./timetable.ts";

@@ -1,6 +1,6 @@
 /** What clients do, as plain data: who calls when, on which LogBooks and tags, with which operations and sizes. */
 
-import type { Distribution } from "../../sim/distribution.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { OperationName, OperationSettings, Popularity } from "./operations.ts";
 

@@ -3,9 +3,8 @@
  * scenario fields, their docs and remarks follow from it.
  */
 
-import type { Distribution } from "../../sim/distribution.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import type { Bytes } from "../../sim/units.ts";
-import { positionOf, SEQNUM_MAX, type Seqnum, TAG_ALL } from "../boki/identifiers.ts";
 import {
   append,
   checkTail,
@@ -19,9 +18,10 @@ import {
   sample,
   setAuxData,
   trim,
-} from "../boki/log-api.ts";
-import type { QueueView } from "../libraries/queue.ts";
-import { firstTurn, nextTurn, type ShardTurn, shardOf } from "../libraries/queue-shards.ts";
+} from "../boki/client/log-api.ts";
+import { positionOf, SEQNUM_MAX, type Seqnum, TAG_ALL } from "../boki/protocol/identifiers.ts";
+import type { QueueView } from "../libraries/queue/queue.ts";
+import { firstTurn, nextTurn, type ShardTurn, shardOf } from "../libraries/queue/shards.ts";
 import { popMessage, pushMessage } from "./queues.ts";
 
 /** How often each of n things is chosen: exponent 0 is uniform, about 1 is the classic web skew. */

@@ -4,7 +4,7 @@
  */
 
 import type { Nanos } from "../../sim/units.ts";
-import { hashLogBook } from "../boki/identifiers.ts";
+import { hashLogBook } from "../boki/protocol/identifiers.ts";
 
 /** Who keeps a pace: the places of all clients of a workload follow from `phases`, that of one from its number or its host's. */
 export interface Pace {

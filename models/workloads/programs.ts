@@ -6,9 +6,8 @@
  * ends its round, and the loop goes on after a pause; in a call of one operation it ends the call.
  */
 
-import type { Distribution } from "../../sim/distribution.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
-import { TAG_ALL } from "../boki/identifiers.ts";
 import {
   checkTail,
   invoke,
@@ -19,7 +18,8 @@ import {
   place,
   sample,
   sleep,
-} from "../boki/log-api.ts";
+} from "../boki/client/log-api.ts";
+import { TAG_ALL } from "../boki/protocol/identifiers.ts";
 import type { WorkloadConfig } from "./config.ts";
 import {
   type Knowledge,

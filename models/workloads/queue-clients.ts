@@ -6,7 +6,7 @@
  */
 
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import { choose, measured, now, sleep } from "../boki/log-api.ts";
+import { choose, measured, now, sleep } from "../boki/client/log-api.ts";
 import { again } from "../functions/functions.ts";
 import { ask, type FunctionSteps } from "../functions/requests.ts";
 import type { PulsarMessage, PulsarQuestions } from "../stores/pulsar.ts";

@@ -4,10 +4,10 @@
  */
 
 import type { Nanos } from "../../sim/units.ts";
-import type { Seqnum } from "../boki/identifiers.ts";
-import { type LogRequest, measured, now, type RequestResult } from "../boki/log-api.ts";
-import { type Popped, pop, push, type QueueView, UNSEEN } from "../libraries/queue.ts";
-import type { QueueTags } from "../libraries/queue-replay.ts";
+import { type LogRequest, measured, now, type RequestResult } from "../boki/client/log-api.ts";
+import type { Seqnum } from "../boki/protocol/identifiers.ts";
+import { type Popped, pop, push, type QueueView, UNSEEN } from "../libraries/queue/queue.ts";
+import type { QueueTags } from "../libraries/queue/replay.ts";
 
 type Steps<Result> = Generator<LogRequest, Result, RequestResult>;
 

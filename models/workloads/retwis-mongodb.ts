@@ -1,8 +1,8 @@
 /** Retwis on MongoDB, as the published comparison with BokiStore has it (retwis.ts): one document a user, with the numbers of the newest posts. */
 
-import { choose } from "../boki/log-api.ts";
+import { choose } from "../boki/client/log-api.ts";
 import type { FunctionSteps } from "../functions/requests.ts";
-import type { Document } from "../libraries/documents.ts";
+import type { Document } from "../libraries/objects/documents.ts";
 import { DuplicateKey, mongodbTransaction, openMongodb } from "../stores/mongodb-client.ts";
 import {
   KEPT,

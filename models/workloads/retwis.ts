@@ -6,11 +6,11 @@
  * `timeline` (the newest posts of all).
  */
 
-import { choose, measured, now } from "../boki/log-api.ts";
+import { choose, measured, now } from "../boki/client/log-api.ts";
 import type { FunctionSteps } from "../functions/requests.ts";
-import type { Document, Value } from "../libraries/documents.ts";
-import { openObjects } from "../libraries/objects.ts";
-import type { ObjectsOptions } from "../libraries/objects-replay.ts";
+import type { Document, Value } from "../libraries/objects/documents.ts";
+import { openObjects } from "../libraries/objects/objects.ts";
+import type { ObjectsOptions } from "../libraries/objects/replay.ts";
 
 /** Posts that a list shows, that a user's and everybody's timeline keep, and followers who get a post at once. */
 export const SHOWN = 8;

@@ -4,8 +4,8 @@
  * how fast it may catch up, and how late its timer wakes it.
  */
 
-import type { Distribution } from "../../sim/distribution.ts";
 import type { Effects } from "../../sim/machine.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 
 /** A connection that has fallen behind goes through its timetable so many times as fast until it is on time again. */

@@ -5,7 +5,7 @@
  * As published, hotels stand on a line: half of the places that are asked for have five of them within 10 km, and the others none.
  */
 
-import { measured, now, work } from "../boki/log-api.ts";
+import { measured, now, work } from "../boki/client/log-api.ts";
 import { workflow } from "../libraries/workflows/workflow.ts";
 
 /** A place in thousandths of degrees from where clients begin to ask. */

@@ -1,14 +1,14 @@
 /** The charts of a result, in the order of reading. */
 
-import type { ScenarioResult, VariantResult } from "../../scenarios/experiments/result.ts";
+import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { anatomy } from "./anatomy.ts";
 import { beforeAfter } from "./before-after.ts";
-import type { Chart } from "./chart.ts";
 import { closeUps } from "./close-up.ts";
+import type { Chart } from "./common/chart.ts";
+import { withMore, withMostDone } from "./common/most-frequent.ts";
 import { compareLatency, compareThroughput } from "./compare.ts";
 import { latencyCdf, latencyCdfByVariant } from "./latency-cdf.ts";
 import { messagesByKind } from "./messages.ts";
-import { withMore, withMostDone } from "./most-done.ts";
 import { compareThroughputOverTime, latencyOverTime, throughputOverTime } from "./over-time.ts";
 import { measuredBesides, percentiles } from "./percentiles.ts";
 import { comparePoolSizes, poolSizes } from "./pool-sizes.ts";

@@ -1,10 +1,10 @@
 /** Where the time of an operation goes: its phases as a waterfall. */
 
-import type { AnatomyResult } from "../../scenarios/experiments/result.ts";
-import { textWidthPixels } from "../font.ts";
-import { formatCount, formatNanos, formatShare } from "../format.ts";
-import type { Chart, Row } from "./chart.ts";
-import { compact, LABEL_DETAIL, nanosExpression } from "./parts.ts";
+import type { AnatomyResult } from "../../experiments/run/result.ts";
+import { textWidthPixels } from "../render/font.ts";
+import { formatCount, formatNanos, formatShare } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { compact, LABEL_DETAIL, nanosExpression } from "./common/parts.ts";
 
 const BAR_HEIGHT = 24;
 const LABEL_PIXELS = 11;

@@ -1,11 +1,11 @@
 /** What a fault did to each operation: throughput and latency before it, while it lasted, and afterwards, as small multiples. */
 
-import type { Impact, Latencies } from "../../scenarios/experiments/fault-impact.ts";
-import type { VariantResult } from "../../scenarios/experiments/result.ts";
-import { episodeGroups, latenciesIn, STRETCHES, type StretchName } from "../faults.ts";
-import { formatNanos, formatPerSecond } from "../format.ts";
-import { type Chart, HOVER_LAYER, type Row } from "./chart.ts";
-import { compact } from "./parts.ts";
+import type { Impact, Latencies } from "../../experiments/faults/impact.ts";
+import type { VariantResult } from "../../experiments/run/result.ts";
+import { episodeGroups, latenciesIn, STRETCHES, type StretchName } from "../documents/faults.ts";
+import { formatNanos, formatPerSecond } from "../render/format.ts";
+import { type Chart, HOVER_LAYER, type Row } from "./common/chart.ts";
+import { compact } from "./common/parts.ts";
 
 function throughputIn(impact: Impact, stretch: StretchName): number | null {
   const time = impact[stretch];

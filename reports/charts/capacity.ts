@@ -1,12 +1,12 @@
 /** The load that each variant of a capacity search carries, and what limits it. */
 
-import type { CapacityResult } from "../../scenarios/experiments/capacity/capacity.ts";
-import { capacityTitle } from "../capacity.ts";
-import { limitName } from "../capacity-limit.ts";
-import { estimatePerSecond, onOneLine } from "../format.ts";
-import type { Chart, Row } from "./chart.ts";
-import { colourOf } from "./colours.ts";
-import { barLabels, compact, LABEL_DETAIL, perSecondEncoding } from "./parts.ts";
+import type { CapacityResult } from "../../experiments/capacity/capacity.ts";
+import { capacityTitle } from "../documents/capacity.ts";
+import { limitName } from "../documents/capacity-limit.ts";
+import { estimatePerSecond, onOneLine } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { colourOf } from "./common/colours.ts";
+import { barLabels, compact, LABEL_DETAIL, perSecondEncoding } from "./common/parts.ts";
 
 const ROW_HEIGHT = 30;
 

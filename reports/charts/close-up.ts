@@ -5,12 +5,12 @@ import type {
   ScenarioResult,
   VariantResult,
   ViewChangeResult,
-} from "../../scenarios/experiments/result.ts";
-import { CHANGE_PHASES, phasesOf } from "../faults.ts";
-import { formatNanos, type Unit } from "../format.ts";
-import type { Chart, Row } from "./chart.ts";
-import { colourOf, operationsOf } from "./colours.ts";
-import { faultLanes, faultsOfFirst, type Span } from "./fault-lanes.ts";
+} from "../../experiments/run/result.ts";
+import { CHANGE_PHASES, phasesOf } from "../documents/faults.ts";
+import { formatNanos, type Unit } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { colourOf, operationsOf } from "./common/colours.ts";
+import { faultLanes, faultsOfFirst, type Span } from "./common/fault-lanes.ts";
 import {
   compact,
   hoverLayer,
@@ -19,7 +19,7 @@ import {
   perSecondEncoding,
   perSecondExpression,
   timeUnit,
-} from "./parts.ts";
+} from "./common/parts.ts";
 
 const HEIGHT = 200;
 const MEASURES = ["p50", "max"] as const;

@@ -1,12 +1,12 @@
 /** Variants side by side: throughput and latency as lines along the varied quantity, or a row per variant. */
 
-import type { Estimate, ScenarioResult } from "../../scenarios/experiments/result.ts";
-import { bytesUnit, estimateNanos, estimatePerSecond, nanosUnit, onOneLine } from "../format.ts";
-import { distinctOperations } from "../variant.ts";
-import type { Chart, Row } from "./chart.ts";
-import { colourOf, operationsOf } from "./colours.ts";
-import { compact, intervalsText, latencyEncoding, logTicks, perSecondEncoding } from "./parts.ts";
-import { type VariedQuantity, variedQuantity } from "./setting.ts";
+import type { Estimate, ScenarioResult } from "../../experiments/run/result.ts";
+import { distinctOperations } from "../documents/variant.ts";
+import { bytesUnit, estimateNanos, estimatePerSecond, nanosUnit, onOneLine } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { colourOf, operationsOf } from "./common/colours.ts";
+import { compact, intervalsText, latencyEncoding, logTicks, perSecondEncoding } from "./common/parts.ts";
+import { type VariedQuantity, variedQuantity } from "./common/setting.ts";
 
 const LINE_HEIGHT = 260;
 const ROW_HEIGHT = 14;

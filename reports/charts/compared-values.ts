@@ -1,11 +1,11 @@
 /** What each variant of a comparison measured, beside each other, with how sure each difference is: the picture for a slide. */
 
-import type { ComparedValue, ComparisonResult } from "../../scenarios/experiments/comparison/comparison.ts";
+import type { ComparedValue, ComparisonResult } from "../../experiments/compare/comparison.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
-import { differenceText, metricName, shownValue, verdicts } from "../comparison.ts";
-import type { Chart, Row } from "./chart.ts";
-import { colourOf, variantsOf } from "./colours.ts";
-import { barLabels, compact } from "./parts.ts";
+import { differenceText, metricName, shownValue, verdicts } from "../documents/comparison.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { colourOf, variantsOf } from "./common/colours.ts";
+import { barLabels, compact } from "./common/parts.ts";
 
 const BAR_HEIGHT = 20;
 const GROUP_GAP = 14;

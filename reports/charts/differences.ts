@@ -1,11 +1,11 @@
 /** How far the variants of a comparison lie apart: differences with their intervals, and what each replication measured. */
 
-import type { ComparisonResult } from "../../scenarios/experiments/comparison/comparison.ts";
-import { metricName } from "../comparison.ts";
-import { formatNanos, formatPerSecond } from "../format.ts";
-import type { Chart, Row } from "./chart.ts";
-import { colourOf, variantsOf } from "./colours.ts";
-import { compact, nanosExpression, perSecondExpression } from "./parts.ts";
+import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
+import { metricName } from "../documents/comparison.ts";
+import { formatNanos, formatPerSecond } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { colourOf, variantsOf } from "./common/colours.ts";
+import { compact, nanosExpression, perSecondExpression } from "./common/parts.ts";
 
 const ROW_HEIGHT = 22;
 

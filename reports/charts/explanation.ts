@@ -1,10 +1,10 @@
 /** From the latency of ordinary operations to that of slow ones: their phases' differences as a waterfall, and what their time goes by with. */
 
 import type { Explanation } from "../../scenarios/tracing/explanation.ts";
-import { explainedRows, percentileName, signed } from "../explain.ts";
-import { formatNanos } from "../format.ts";
-import type { Chart, Row } from "./chart.ts";
-import { barLabels, compact, nanosExpression } from "./parts.ts";
+import { explainedRows, percentileName, signed } from "../documents/explain.ts";
+import { formatNanos } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { barLabels, compact, nanosExpression } from "./common/parts.ts";
 
 const BAR_HEIGHT = 24;
 const RESOURCE_BAR_HEIGHT = 16;

@@ -1,12 +1,12 @@
 /** Operations of a history as bars, a line for each client: those that show what is wrong stand out, others are grey. */
 
 import type { Clock, Operation } from "../../histories/history.ts";
-import { textWidthPixels } from "../font.ts";
 import type { Story } from "../histories/story.ts";
 import { callText, timeFormat } from "../histories/text.ts";
-import type { Chart, Row } from "./chart.ts";
-import { laneEncoding } from "./parts.ts";
-import { FAULT_COLOUR } from "./theme.ts";
+import { textWidthPixels } from "../render/font.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { laneEncoding } from "./common/parts.ts";
+import { FAULT_COLOUR } from "./common/theme.ts";
 
 const LANE_HEIGHT = 42;
 const PLOT_PIXELS = 760;

@@ -5,12 +5,19 @@ import type {
   OperationResult,
   ScenarioResult,
   VariantResult,
-} from "../../scenarios/experiments/result.ts";
-import { formatNanos } from "../format.ts";
-import { distinctOperations } from "../variant.ts";
-import type { Chart, Row } from "./chart.ts";
-import { colourOf, dashesOf, operationsOf, variantsOf } from "./colours.ts";
-import { compact, hoverLayer, latencyEncoding, nanosExpression, positiveExtent, thinned } from "./parts.ts";
+} from "../../experiments/run/result.ts";
+import { distinctOperations } from "../documents/variant.ts";
+import { formatNanos } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { colourOf, dashesOf, operationsOf, variantsOf } from "./common/colours.ts";
+import {
+  compact,
+  hoverLayer,
+  latencyEncoding,
+  nanosExpression,
+  positiveExtent,
+  thinned,
+} from "./common/parts.ts";
 
 const POINTS_PER_LINE_MAX = 240;
 /** Fewer different latencies are no distribution. */

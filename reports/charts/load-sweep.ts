@@ -1,11 +1,11 @@
 /** Latency over the load, and what was measured of the real system in the same axes. */
 
-import type { SweepResult } from "../../scenarios/experiments/sweep/sweep.ts";
+import type { SweepResult } from "../../experiments/sweep/sweep.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
-import { estimateNanos, formatNanos, onOneLine } from "../format.ts";
-import { loadLatencies, type ShownOperation } from "../load-sweep.ts";
-import type { Chart, Row } from "./chart.ts";
-import { compact, nanosExpression, perSecondEncoding } from "./parts.ts";
+import { loadLatencies, type ShownOperation } from "../documents/load-sweep.ts";
+import { estimateNanos, formatNanos, onOneLine } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { compact, nanosExpression, perSecondEncoding } from "./common/parts.ts";
 
 const HEIGHT = 320;
 const SIMULATED = "simulated";

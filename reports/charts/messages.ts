@@ -1,9 +1,9 @@
 /** Who talks how much: messages by kind. */
 
-import type { VariantResult } from "../../scenarios/experiments/result.ts";
-import { formatBytes, formatPerSecond } from "../format.ts";
-import type { Chart, Row } from "./chart.ts";
-import { barLabels, compact, perSecondEncoding } from "./parts.ts";
+import type { VariantResult } from "../../experiments/run/result.ts";
+import { formatBytes, formatPerSecond } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { barLabels, compact, perSecondEncoding } from "./common/parts.ts";
 
 const KINDS_SHOWN_MAX = 30;
 const BAR_HEIGHT = 20;

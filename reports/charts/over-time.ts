@@ -1,11 +1,11 @@
 /** What happened when: throughput and latency of each operation over virtual time. */
 
-import type { ScenarioResult, VariantResult } from "../../scenarios/experiments/result.ts";
-import type { Unit } from "../format.ts";
-import { distinctOperations } from "../variant.ts";
-import type { Chart, Row } from "./chart.ts";
-import { colourOf, operationsOf, variantsOf } from "./colours.ts";
-import { faultLanes, faultsOfFirst, faultsOfVariants } from "./fault-lanes.ts";
+import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { distinctOperations } from "../documents/variant.ts";
+import type { Unit } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { colourOf, operationsOf, variantsOf } from "./common/colours.ts";
+import { faultLanes, faultsOfFirst, faultsOfVariants } from "./common/fault-lanes.ts";
 import {
   belowWords,
   compact,
@@ -17,7 +17,7 @@ import {
   timeEncoding,
   timeUnit,
   warmupLayers,
-} from "./parts.ts";
+} from "./common/parts.ts";
 
 const FIRST_REPLICATION = "The first replication; the shaded warm-up does not count in the tables.";
 

@@ -1,10 +1,10 @@
 /** Percentiles of latencies as points with their intervals, and what was measured of the real system beside them. */
 
-import type { Estimate, ScenarioResult, VariantResult } from "../../scenarios/experiments/result.ts";
-import { estimateNanos, formatNanos, onOneLine } from "../format.ts";
-import { distinctOperations } from "../variant.ts";
-import type { Chart, Row } from "./chart.ts";
-import { compact, latencyEncoding } from "./parts.ts";
+import type { Estimate, ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { distinctOperations } from "../documents/variant.ts";
+import { estimateNanos, formatNanos, onOneLine } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { compact, latencyEncoding } from "./common/parts.ts";
 
 const PERCENTILES = [
   ["p50", "p50Nanos"],

@@ -1,10 +1,10 @@
 /** How many workers each function had over virtual time. */
 
-import type { PoolSeries, ScenarioResult, VariantResult } from "../../scenarios/experiments/result.ts";
-import type { Unit } from "../format.ts";
-import type { Chart, Row } from "./chart.ts";
-import { colourOf, variantsOf } from "./colours.ts";
-import { compact, hoverLayer, timeEncoding, timeUnit, warmupLayers } from "./parts.ts";
+import type { PoolSeries, ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import type { Unit } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { colourOf, variantsOf } from "./common/colours.ts";
+import { compact, hoverLayer, timeEncoding, timeUnit, warmupLayers } from "./common/parts.ts";
 
 /** More lines cannot be told apart: those of the functions with the largest pools are drawn. */
 const FUNCTIONS_DRAWN_MAX = 8;

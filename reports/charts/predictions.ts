@@ -3,10 +3,10 @@
  * difference, because among latencies of all sizes one that is half as long again looks right.
  */
 
-import { formatDifference, formatNanos } from "../format.ts";
-import type { Chart } from "./chart.ts";
-import { compact, latencyEncoding } from "./parts.ts";
-import { PERIOD_COLOUR, PERIOD_OPACITY } from "./theme.ts";
+import { formatDifference, formatNanos } from "../render/format.ts";
+import type { Chart } from "./common/chart.ts";
+import { compact, latencyEncoding } from "./common/parts.ts";
+import { PERIOD_COLOUR, PERIOD_OPACITY } from "./common/theme.ts";
 
 /** One latency that somebody has measured on a real system. */
 export interface Prediction {

@@ -1,11 +1,11 @@
 /** Where work waits: the mean number of waiting jobs over virtual time, at the stations where most wait. */
 
-import type { ScenarioResult, VariantResult } from "../../scenarios/experiments/result.ts";
-import { formatNumber } from "../format.ts";
-import type { Chart, Row } from "./chart.ts";
-import { colourOf, dashesOf } from "./colours.ts";
-import { faultLanes, faultsOfFirst } from "./fault-lanes.ts";
-import { belowWords, compact, hoverLayer, timeEncoding, timeUnit, warmupLayers } from "./parts.ts";
+import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { formatNumber } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { colourOf, dashesOf } from "./common/colours.ts";
+import { faultLanes, faultsOfFirst } from "./common/fault-lanes.ts";
+import { belowWords, compact, hoverLayer, timeEncoding, timeUnit, warmupLayers } from "./common/parts.ts";
 
 /** More lines cannot be told apart. */
 const STATIONS_DRAWN_MAX = 6;

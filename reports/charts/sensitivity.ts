@@ -1,11 +1,11 @@
 /** How far less and more of each constant move a result, the strongest first. */
 
-import type { SweepResult } from "../../scenarios/experiments/sweep/sweep.ts";
-import { formatDifference, formatShare } from "../format.ts";
-import { movingConstants, type Sensitivity, shareOf } from "../sensitivity.ts";
-import type { Chart, Row } from "./chart.ts";
-import { compact } from "./parts.ts";
-import { PERIOD_COLOUR, PERIOD_OPACITY } from "./theme.ts";
+import type { SweepResult } from "../../experiments/sweep/sweep.ts";
+import { movingConstants, type Sensitivity, shareOf } from "../documents/sensitivity.ts";
+import { formatDifference, formatShare } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { compact } from "./common/parts.ts";
+import { PERIOD_COLOUR, PERIOD_OPACITY } from "./common/theme.ts";
 
 const ROW_HEIGHT = 26;
 /** More are in the table. */

@@ -1,11 +1,11 @@
 /** A space-time diagram: a line for each process, time to the right, an arrow for each message. */
 
 import type { SpaceTime } from "../../scenarios/tracing/space-time.ts";
-import { formatDuration, formatNanos } from "../format.ts";
-import { LABEL_PIXELS, placeLabels } from "./arrow-labels.ts";
-import { type Chart, HOVER_LAYER, type Row } from "./chart.ts";
-import { compact, laneEncoding, timeUnit } from "./parts.ts";
-import { FAULT_COLOUR } from "./theme.ts";
+import { formatDuration, formatNanos } from "../render/format.ts";
+import { LABEL_PIXELS, placeLabels } from "./common/arrow-labels.ts";
+import { type Chart, HOVER_LAYER, type Row } from "./common/chart.ts";
+import { compact, laneEncoding, timeUnit } from "./common/parts.ts";
+import { FAULT_COLOUR } from "./common/theme.ts";
 
 const LANE_HEIGHT = 46;
 /** What a plot measures at least. */

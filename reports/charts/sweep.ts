@@ -1,12 +1,12 @@
 /** The charts of a sweep: lines along one field, a heat map over two, and which field moves the result most. */
 
-import type { Estimate } from "../../scenarios/experiments/result.ts";
-import { type Effect, effectsOf } from "../../scenarios/experiments/sweep/effects.ts";
-import { measuredAt, type SweepQuestion, type SweepResult } from "../../scenarios/experiments/sweep/sweep.ts";
-import { estimateNanos, estimatePerSecond, onOneLine } from "../format.ts";
-import type { Chart, Row } from "./chart.ts";
-import { colourOf } from "./colours.ts";
-import { compact, nanosExpression, perSecondEncoding, perSecondExpression } from "./parts.ts";
+import type { Estimate } from "../../experiments/run/result.ts";
+import { type Effect, effectsOf } from "../../experiments/sweep/effects.ts";
+import { measuredAt, type SweepQuestion, type SweepResult } from "../../experiments/sweep/sweep.ts";
+import { estimateNanos, estimatePerSecond, onOneLine } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { colourOf } from "./common/colours.ts";
+import { compact, nanosExpression, perSecondEncoding, perSecondExpression } from "./common/parts.ts";
 
 const LINE_HEIGHT = 280;
 const CELL_HEIGHT = 34;

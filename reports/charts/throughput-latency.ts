@@ -1,10 +1,10 @@
 /** Latency over throughput: how each variant of a capacity search slows down as its load grows. */
 
-import type { CapacityResult } from "../../scenarios/experiments/capacity/capacity.ts";
-import { formatNanos } from "../format.ts";
-import type { Chart, Row } from "./chart.ts";
-import { colourOf } from "./colours.ts";
-import { compact, hoverLayer, latencyEncoding, perSecondEncoding } from "./parts.ts";
+import type { CapacityResult } from "../../experiments/capacity/capacity.ts";
+import { formatNanos } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { colourOf } from "./common/colours.ts";
+import { compact, hoverLayer, latencyEncoding, perSecondEncoding } from "./common/parts.ts";
 
 const HEIGHT = 300;
 

@@ -1,10 +1,10 @@
 /** Which stations are busy: over the whole run as bars, and over time as a heat map. */
 
-import type { ScenarioResult, StationResult, VariantResult } from "../../scenarios/experiments/result.ts";
-import { estimateShare, formatNumber, onOneLine } from "../format.ts";
-import { chooseStations } from "../station-choice.ts";
-import type { Chart, Row } from "./chart.ts";
-import { compact, INTERVALS, intervalsText, shareEncoding, timeEncoding, timeUnit } from "./parts.ts";
+import type { ScenarioResult, StationResult, VariantResult } from "../../experiments/run/result.ts";
+import { chooseStations } from "../documents/station-choice.ts";
+import { estimateShare, formatNumber, onOneLine } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { compact, INTERVALS, intervalsText, shareEncoding, timeEncoding, timeUnit } from "./common/parts.ts";
 
 const STATIONS_SHOWN_MAX = 30;
 const COLUMNS_MAX = 60;

@@ -1,12 +1,19 @@
 /** The anatomy of a reconfiguration: detection, seal, next view, each on a logarithmic axis, for they differ a thousandfold. */
 
-import type { ScenarioResult, VariantResult } from "../../scenarios/experiments/result.ts";
-import { estimate } from "../../sim/statistics.ts";
-import { CHANGE_PHASES, changeGroups, phasesOf } from "../faults.ts";
-import { textWidthPixels } from "../font.ts";
-import { formatNanos } from "../format.ts";
-import type { Chart, Row } from "./chart.ts";
-import { compact, INTERVALS, intervalsText, logTicks, nanosExpression, positiveExtent } from "./parts.ts";
+import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { estimate } from "../../sim/metrics/statistics.ts";
+import { CHANGE_PHASES, changeGroups, phasesOf } from "../documents/faults.ts";
+import { textWidthPixels } from "../render/font.ts";
+import { formatNanos } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import {
+  compact,
+  INTERVALS,
+  intervalsText,
+  logTicks,
+  nanosExpression,
+  positiveExtent,
+} from "./common/parts.ts";
 
 const ROW_HEIGHT = 17;
 const LABEL_PIXELS = 11;

@@ -2,12 +2,12 @@
 
 import { join } from "node:path";
 import type { Clock } from "../../histories/history.ts";
-import { type Content, makeDirectory, writeTogether } from "../../scenarios/format/whole-file.ts";
-import type { Chart } from "../charts/chart.ts";
+import { type Content, makeDirectory, writeTogether } from "../../scenarios/format/files/whole-file.ts";
+import type { Chart } from "../charts/common/chart.ts";
 import { historyChart } from "../charts/history.ts";
-import { escaped } from "../html-text.ts";
-import { figures, renderPage } from "../page.ts";
-import { type PictureOptions, picture, removePicture } from "../pictures.ts";
+import { escaped } from "../render/html-text.ts";
+import { figures, renderPage } from "../render/page.ts";
+import { type PictureOptions, picture, removePicture } from "../render/pictures.ts";
 import type { Story } from "./story.ts";
 import { operationsTable } from "./text.ts";
 

@@ -2,7 +2,7 @@
 
 import { canonical } from "../../histories/canonical.ts";
 import type { Clock, Operation } from "../../histories/history.ts";
-import { formatCount, nanosUnit } from "../format.ts";
+import { formatCount, nanosUnit } from "../render/format.ts";
 
 export const counted = (count: number, noun: string): string =>
   `${formatCount(count)} ${noun}${count === 1 ? "" : "s"}`;

@@ -1,7 +1,7 @@
 /** What cases of all systems have in their files: plain data as the simulator has it, times in nanoseconds. */
 
 import { z } from "zod";
-import type { Setting, Settings } from "../../models/systems/settings.ts";
+import type { Setting, Settings } from "../../models/system/settings.ts";
 import type { CaseSystem } from "./case-system.ts";
 
 export const nanos = z.int().min(0);

@@ -4,9 +4,9 @@
  */
 
 import { z } from "zod";
+import { keyOf, type Path, problemAt, readSource } from "../format/files/source.ts";
+import { yamlText } from "../format/files/yaml-text.ts";
 import { type Problem, ScenarioError, shown, suggestion } from "../format/problems.ts";
-import { keyOf, type Path, problemAt, readSource } from "../format/source.ts";
-import { yamlText } from "../format/yaml-text.ts";
 import { BOKISIM_VERSION } from "../version.ts";
 import type { Case } from "./case.ts";
 import { caseFields, expectedFields } from "./case-fields.ts";

@@ -4,16 +4,16 @@
  */
 
 import type { z } from "zod";
-import type { Phases } from "../../models/phases.ts";
-import type { Bug } from "../../models/systems/bugs.ts";
+import type { Bug } from "../../models/system/bugs.ts";
+import type { Phases } from "../../models/system/phases.ts";
 import type { FaultPeriod, FaultPlan } from "../../sim/faults/fault.ts";
 import type { Address } from "../../sim/machine.ts";
-import type { HistoryEvent } from "../../sim/recorder.ts";
+import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
+import type { Violation } from "../../sim/metrics/violations.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
-import type { Violation } from "../../sim/violations.ts";
+import type { Path } from "../format/files/source.ts";
 import type { AnyScenario } from "../format/scenario.ts";
-import type { Path } from "../format/source.ts";
 import type { Case, Given } from "./case.ts";
 import type { Draw } from "./draw.ts";
 import type { Risk } from "./draw-faults.ts";

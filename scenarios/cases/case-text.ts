@@ -1,4 +1,4 @@
-import { hasTopField } from "../format/top-fields.ts";
+import { hasTopField } from "../format/files/top-fields.ts";
 
 /** Whether a text is a case rather than a scenario. */
 export const isCaseText = (text: string): boolean => hasTopField(text, "case");

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { oneLine } from "../../models/systems/slip.ts";
+import { oneLine } from "../../models/system/user-code-error.ts";
 
 /** What was thrown, in words: programs of users may throw anything. */
 export function wordsOf(thrown: unknown): string {

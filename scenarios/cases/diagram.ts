@@ -2,8 +2,8 @@
 
 import { basename } from "node:path";
 import type { OperationId } from "../../sim/machine.ts";
-import type { Tracer } from "../../sim/trace.ts";
-import type { TracedOperation } from "../../sim/trace-records.ts";
+import type { TracedOperation } from "../../sim/trace/records.ts";
+import type { Tracer } from "../../sim/trace/tracer.ts";
 import { MICROSECOND, type Nanos } from "../../sim/units.ts";
 import { diagramOf, type SpaceTime } from "../tracing/space-time.ts";
 import { processesOf, stepsOf, type TraceStep } from "../tracing/trace.ts";

@@ -7,7 +7,7 @@
  */
 
 import { numbered } from "../../sim/faults/injector.ts";
-import { streamFor } from "../../sim/random.ts";
+import { streamFor } from "../../sim/random/streams.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { type Campaign, type Case, EMPTY, hasFaults } from "./case.ts";
 import type { CaseSystem, Drawing } from "./case-system.ts";

@@ -3,8 +3,8 @@
  * case is plain data, so all of that is done to lists and fields by their names; a system says which of its own there are (`Simpler`).
  */
 
-import type { Distribution } from "../../sim/distribution.ts";
 import type { TimedFault } from "../../sim/faults/fault.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { MICROSECOND, type Nanos } from "../../sim/units.ts";
 import { valueAt } from "../format/findings.ts";
 import { type Case, hasFaults } from "./case.ts";

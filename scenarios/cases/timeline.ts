@@ -2,7 +2,7 @@
 
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { OperationId } from "../../sim/machine.ts";
-import type { HistoryEvent } from "../../sim/recorder.ts";
+import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Case } from "./case.ts";

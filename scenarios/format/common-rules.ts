@@ -1,9 +1,9 @@
 /** Rules between fields that scenarios of all systems have. */
 
 import { isFaultMetric, parseExpectation } from "./expectation-text.ts";
+import type { Path } from "./files/source.ts";
 import type { Finding } from "./findings.ts";
 import { WARMUP_AUTO } from "./schema-common.ts";
-import type { Path } from "./source.ts";
 
 interface TimedFields {
   readonly warmup: number;

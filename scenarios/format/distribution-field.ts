@@ -1,7 +1,7 @@
-/** Distributions as people write them: a bare quantity, or one of the kinds of sim/distribution.ts by its name. */
+/** Distributions as people write them: a bare quantity, or one of the kinds of sim/random/distribution.ts by its name. */
 
 import { z } from "zod";
-import type { Distribution } from "../../sim/distribution.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { choice, decimal, quantity, quantityPattern, scalar, weight, wrong } from "./fields.ts";
 import {
   formatQuantity,

@@ -1,6 +1,6 @@
 /** File formats as JSON Schema: for editors, and as the description that loaders and the reference walk through. */
 
-import type { Path } from "./source.ts";
+import type { Path } from "./files/source.ts";
 
 /** The part of JSON Schema that describes the format, with our own keywords for the reference. */
 export interface FieldSchema {

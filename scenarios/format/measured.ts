@@ -1,6 +1,6 @@
 /** Published measurements that a scenario names, such as `append.p50: 0.884ms`: results are held against them. */
 
-import { ownOf } from "../../sim/own.ts";
+import { ownOf } from "../../sim/structures/own-property.ts";
 import type { Finding } from "./findings.ts";
 import { shownMetric, withPlainMetric } from "./metric-names.ts";
 import { suggestion } from "./problems.ts";

@@ -8,17 +8,22 @@ import type {
 import type { NetworkConfig as RuntimeNetworkConfig } from "../../models/applications/network.ts";
 import type { LambdaConfig, OpenFaasConfig, RpcConfig } from "../../models/baselines/config.ts";
 import { BASELINES } from "../../models/baselines/parts.ts";
-import type { BokiConfig, ClusterConfig, DiskConfig, NetworkConfig } from "../../models/boki/config.ts";
-import type { DefectId } from "../../models/boki/defects.ts";
-import type { Reconfiguration } from "../../models/boki/operator.ts";
+import type { Reconfiguration } from "../../models/boki/control/operator.ts";
+import type {
+  BokiConfig,
+  ClusterConfig,
+  DiskConfig,
+  NetworkConfig,
+} from "../../models/boki/protocol/config.ts";
+import type { DefectId } from "../../models/boki/protocol/defects.ts";
 import type { WorkflowSettings } from "../../models/libraries/workflows/settings.ts";
-import type { NightcoreConfig } from "../../models/nightcore/config.ts";
-import type { SystemNetwork } from "../../models/systems/deployment.ts";
+import type { NightcoreConfig } from "../../models/nightcore/protocol/config.ts";
+import type { SystemNetwork } from "../../models/system/deployment.ts";
 import type { Arrival, WorkloadConfig } from "../../models/workloads/config.ts";
 import type { FaultPlan } from "../../sim/faults/fault.ts";
 import type { Nanos } from "../../sim/units.ts";
+import type { Zones } from "./faults/zones.ts";
 import type { Problem } from "./problems.ts";
-import type { Zones } from "./zones.ts";
 
 /** Systems that run applications. */
 export const RUNTIMES = ["nightcore", "nightcore-boki", ...BASELINES] as const;
@@ -190,7 +195,7 @@ export interface RuntimeScenario extends CommonScenario {
   readonly variants: readonly VariantOf<RuntimeScenario>[];
 }
 
-/** A scenario of a system that is described in one value (models/systems/system.ts). */
+/** A scenario of a system that is described in one value (models/system/system.ts). */
 export interface DefinedScenario extends CommonScenario {
   readonly kind: "defined";
   readonly system: string;

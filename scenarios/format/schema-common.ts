@@ -1,9 +1,9 @@
 /** Fields that every scenario has, whatever system it is of. */
 
 import { z } from "zod";
+import { faultFields } from "./faults/schema.ts";
 import { count, onOff, quantity, text, word } from "./fields.ts";
 import { TIME } from "./quantity.ts";
-import { faultFields } from "./schema-faults.ts";
 
 const MINUTE_NANOS = 60_000_000_000;
 /** `warmup: auto`. */

@@ -1,8 +1,8 @@
-/** Fields of scenarios that follow from the settings that a model declares (models/systems/settings.ts). */
+/** Fields of scenarios that follow from the settings that a model declares (models/system/settings.ts). */
 
 import { z } from "zod";
-import type { Setting, Settings, ValuesOf } from "../../models/systems/settings.ts";
-import type { Distribution } from "../../sim/distribution.ts";
+import type { Setting, Settings, ValuesOf } from "../../models/system/settings.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { writtenDistribution } from "./distribution-field.ts";
 import { FACTORS, TIMES } from "./distribution-fields.ts";
 import { count, decimal, type FieldDoc, onOff, quantity, share, word } from "./fields.ts";

@@ -2,8 +2,8 @@
 
 import { parseDocument } from "yaml";
 import { showable } from "./characters.ts";
+import type { Path } from "./files/source.ts";
 import { suggestion } from "./problems.ts";
-import type { Path } from "./source.ts";
 
 export type Applied =
   | { readonly ok: true; readonly path: Path }

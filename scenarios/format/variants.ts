@@ -1,8 +1,8 @@
 /** The variants of a scenario: those it lists, those its sweeps make, and each with each where it has both. */
 
+import type { Path } from "./files/source.ts";
 import { suggestion } from "./problems.ts";
 import type { AnyScenario, VariantOf } from "./scenario.ts";
-import type { Path } from "./source.ts";
 
 /** A field that a variant changes, and where the file says so. */
 export interface VariantSetting {

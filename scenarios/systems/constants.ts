@@ -3,7 +3,7 @@
  * them, so results are as good as they are. How many machines there are is no such constant: whoever writes a scenario knows it.
  */
 
-import type { Setting, Settings } from "../../models/systems/settings.ts";
+import type { Setting, Settings } from "../../models/system/settings.ts";
 import { BIT_RATE, FINE_TIME, formatQuantity, parseQuantity } from "../format/quantity.ts";
 import { amountsOf } from "../format/setting-fields.ts";
 

@@ -2,12 +2,12 @@
 
 import { basename } from "node:path";
 import { isCaseText } from "../cases/case-text.ts";
+import { keyOf, type Path, problemAt, readSource, type Source, spanAt } from "../format/files/source.ts";
 import { type Finding, overlap, unknownAmong, valueAt } from "../format/findings.ts";
 import { idleClockError } from "../format/measured.ts";
 import { type Problem, ScenarioError, shown, suggestion } from "../format/problems.ts";
 import { type AnyScenario, RUNTIMES, type Scenario, type VariantOf } from "../format/scenario.ts";
 import { applySetting, readSetting } from "../format/settings.ts";
-import { keyOf, type Path, problemAt, readSource, type Source, spanAt } from "../format/source.ts";
 import {
   countVariants,
   findNamed,

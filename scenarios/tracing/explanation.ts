@@ -1,6 +1,6 @@
 /** What `bokisim explain` finds out: where the time of slow operations went, against that of ordinary ones. */
 
-import type { Part } from "../../sim/trace-path.ts";
+import type { Part } from "../../sim/trace/critical-path.ts";
 import { InputError } from "../format/input-error.ts";
 
 /** Operations around a percentile of the latency, by rank. */
@@ -34,7 +34,7 @@ export type Resource = keyof typeof RESOURCES;
 
 /** Time of the operations that went by in one phase, with one thing, at one place; means over all operations of a group. */
 export interface ExplainedPiece {
-  /** In the model's words (models/phases.ts). */
+  /** In the model's words (models/system/phases.ts). */
   readonly phase: string;
   readonly resource: Resource;
   /** A station or a process: `storage-2`, `engine-1/io`, `storage-1 to sequencer-1`. */

@@ -1,11 +1,11 @@
 /** Critical paths of the operations of a run, kept small: what each piece is, once, and per operation its pieces' lengths. */
 
-import type { Phases } from "../../models/phases.ts";
+import type { Phases } from "../../models/system/phases.ts";
 import type { Simulation } from "../../sim/simulation.ts";
-import type { Tracer } from "../../sim/trace.ts";
-import { followPath, type Part, type Piece } from "../../sim/trace-path.ts";
-import type { TracedOperation } from "../../sim/trace-records.ts";
-import type { TakesUpOf } from "../../sim/trace-search.ts";
+import { followPath, type Part, type Piece } from "../../sim/trace/critical-path.ts";
+import type { TracedOperation } from "../../sim/trace/records.ts";
+import type { TakesUpOf } from "../../sim/trace/search.ts";
+import type { Tracer } from "../../sim/trace/tracer.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { RESOURCES, type Resource } from "./explanation.ts";
 

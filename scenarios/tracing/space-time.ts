@@ -1,7 +1,7 @@
 /** What a space-time diagram shows: of an interval of a run, or of one operation and all that it caused (docs/reports.md, "Space-time diagrams"). */
 
 import type { OperationId, TimerName } from "../../sim/machine.ts";
-import type { InputKind } from "../../sim/trace-records.ts";
+import type { InputKind } from "../../sim/trace/records.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { suggestion } from "../format/problems.ts";
 import { ExplanationError } from "./explanation.ts";

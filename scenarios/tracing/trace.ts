@@ -5,9 +5,9 @@
 
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { OperationId, Outcome } from "../../sim/machine.ts";
-import type { Tracer } from "../../sim/trace.ts";
-import { followPath } from "../../sim/trace-path.ts";
-import type { InputId, Moment, TracedInput, TracedOperation } from "../../sim/trace-records.ts";
+import { followPath } from "../../sim/trace/critical-path.ts";
+import type { InputId, Moment, TracedInput, TracedOperation } from "../../sim/trace/records.ts";
+import type { Tracer } from "../../sim/trace/tracer.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { type PhasedRun, phaseOf, takesUpIn } from "./paths.ts";
 

@@ -3,7 +3,7 @@
  * stream of its own, for every write and every read, whatever the others do to it.
  */
 
-import type { RandomState, RandomStream } from "../random.ts";
+import type { RandomState, RandomStream } from "../random/streams.ts";
 import type { DiskRule } from "./fault.ts";
 
 interface ActiveRule {

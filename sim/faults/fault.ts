@@ -5,7 +5,7 @@
  * Whom a fault strikes is worked out at the moment it strikes, so that "the primary" is the one of that moment.
  */
 
-import type { Distribution } from "../distribution.ts";
+import type { Distribution } from "../random/distribution.ts";
 import type { Nanos } from "../units.ts";
 
 /** Some processes. What is given narrows the choice; nothing given: every process that the plan may strike. */

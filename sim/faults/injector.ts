@@ -9,9 +9,9 @@
  */
 
 import type { Address } from "../machine.ts";
-import type { Host } from "../process.ts";
-import { type RandomState, type RandomStream, streamFor } from "../random.ts";
-import { compile, type Sampler } from "../sampling.ts";
+import type { Host } from "../processes/process.ts";
+import { compile, type Sampler } from "../random/sampling.ts";
+import { type RandomState, type RandomStream, streamFor } from "../random/streams.ts";
 import type { Simulation } from "../simulation.ts";
 import { FOREVER, type Nanos, toNanos } from "../units.ts";
 import { clockUnder } from "./clock.ts";

@@ -8,9 +8,9 @@
  */
 
 import type { Address } from "../machine.ts";
-import type { Endpoint, Link } from "../network.ts";
-import { type RandomState, type RandomStream, streamFor } from "../random.ts";
-import { compile, type Sampler } from "../sampling.ts";
+import type { Endpoint, Link } from "../network/network.ts";
+import { compile, type Sampler } from "../random/sampling.ts";
+import { type RandomState, type RandomStream, streamFor } from "../random/streams.ts";
 import type { Nanos } from "../units.ts";
 import type { LinkRule } from "./fault.ts";
 

@@ -1,7 +1,7 @@
 /** The shapes of partitions: which links are cut. */
 
 import type { Address } from "../machine.ts";
-import type { RandomStream } from "../random.ts";
+import type { RandomStream } from "../random/streams.ts";
 import type { Fault } from "./fault.ts";
 import type { Coverage } from "./link-rules.ts";
 

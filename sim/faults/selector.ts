@@ -1,7 +1,7 @@
 /** Whom a fault strikes: selectors, worked out at the moment at which it strikes. */
 
 import type { Address } from "../machine.ts";
-import type { RandomStream } from "../random.ts";
+import type { RandomStream } from "../random/streams.ts";
 import type { Simulation } from "../simulation.ts";
 import type { Fault, Selector } from "./fault.ts";
 

@@ -113,7 +113,7 @@ describe("bokisim", () => {
   });
 
   test("writes the trace of a case that is replayed, of the window that is asked for", async () => {
-    const found = new URL("../scenarios/experiments/campaign/found/", import.meta.url).pathname;
+    const found = new URL("../experiments/fuzz/found/", import.meta.url).pathname;
     const [name = ""] = readdirSync(found).filter((each) => each.endsWith(".yaml"));
     const run = (window: string) =>
       bokisim("run", join(found, name), "--trace", "perfetto", "--trace-window", window, "--out", "traced");

@@ -131,7 +131,7 @@ test("a journal", async () => {
   await fc.assert(property, { numRuns: 25, seed: 1 });
 });
 
-const FOUND = new URL("../scenarios/experiments/campaign/found/", import.meta.url);
+const FOUND = new URL("../experiments/fuzz/found/", import.meta.url);
 
 test.each([
   "index-that-forgot-and-did-not-know.yaml",

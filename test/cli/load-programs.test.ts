@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { PROGRAM, SCENARIO } from "../models/systems/program.ts";
+import { PROGRAM, SCENARIO } from "../models/system/program.ts";
 import { builtCommand } from "../package/built.ts";
 
 const BOKISIM = builtCommand();

@@ -16,7 +16,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { defaultDirectory } from "../../cli/output.ts";
-import { removeLeftovers, writeNew, writeWhole } from "../../scenarios/format/whole-file.ts";
+import { removeLeftovers, writeNew, writeWhole } from "../../scenarios/format/files/whole-file.ts";
 import { builtCommand } from "../package/built.ts";
 import { command } from "./command.ts";
 
@@ -126,7 +126,7 @@ describe("bokisim run", () => {
   });
 
   test("writes its files also where the folder it works in is removed meanwhile, or made anew", async () => {
-    const files = new URL("../../scenarios/format/whole-file.ts", import.meta.url).pathname;
+    const files = new URL("../../scenarios/format/files/whole-file.ts", import.meta.url).pathname;
     const program = `const { makeDirectory, writeWhole } = await import(${JSON.stringify(files)});
       const fs = await import("node:fs");
       for (const [name, isMadeAnew] of [["a", false], ["b", true]]) {

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { openHistory } from "../../cli/history-file.ts";
+import { openHistory } from "../../cli/commands/check/history-file.ts";
 import { command } from "./command.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "bokisim-own-"));

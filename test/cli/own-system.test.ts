@@ -8,7 +8,7 @@ import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { builtCommand } from "../package/built.ts";
 
 const PROGRAM = builtCommand();
-const SYSTEM = new URL("../models/systems/kit.ts", import.meta.url);
+const SYSTEM = new URL("../models/system/kit.ts", import.meta.url);
 const directory = mkdtempSync(join(tmpdir(), "bokisim-own-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 writeFileSync(join(directory, "register.ts"), `export { register as default } from "${SYSTEM}";\n`);

@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { heardOf, progressDisplay, progressFacts, progressStyle } from "../../cli/progress.ts";
-import type { Progress } from "../../scenarios/experiments/replications.ts";
+import type { Progress } from "../../experiments/run/replications.ts";
 
 const HALF: Progress = {
   variant: "cut-300us",

@@ -39,7 +39,7 @@ test("a report has its own colours, and none of a name", async () => {
 
 test("no command writes past the place that sees to this", () => {
   const cli = new URL("../../cli/", import.meta.url);
-  const writing = readdirSync(cli).filter(
+  const writing = readdirSync(cli, { recursive: true, encoding: "utf8" }).filter(
     (name) => name.endsWith(".ts") && /std(out|err)\.write\(/.test(readFileSync(new URL(name, cli), "utf8")),
   );
   expect(writing).toEqual(["output.ts"]);

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { runScenario } from "../../scenarios/experiments/run.ts";
+import { runScenario } from "../../experiments/run/run.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
 const page = readFileSync("docs/applications.md", "utf8");

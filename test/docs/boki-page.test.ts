@@ -1,6 +1,6 @@
-/** The tables of docs/models/boki.md are those of the code: invariants, flags, messages, files. */
+/** The tables of docs/models/boki.md are those of the code: invariants, flags, messages. */
 
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { INVARIANTS } from "../../models/boki/invariants/violations.ts";
@@ -48,15 +48,8 @@ describe("docs/models/boki.md", () => {
 
   test("has every kind of message once", () => {
     const documented = tableOf(page, "Messages").flatMap(([kinds]) => kinds!.split(", "));
-    const source = readFileSync("models/boki/messages.ts", "utf8");
+    const source = readFileSync("models/boki/protocol/messages.ts", "utf8");
     const kinds = [...source.matchAll(/readonly kind: "(\w+)"/g)].map(([, kind]) => kind!);
     expect(documented.sort()).toEqual(kinds.sort());
   });
-});
-
-test("models/boki/README.md has every file of the folder once", () => {
-  const rows = tableOf(readFileSync("models/boki/README.md", "utf8"), "Boki, a role a file");
-  const files = readdirSync("models/boki").filter((name) => name.endsWith(".ts") || name === "invariants");
-  const listed = rows.flatMap(([names]) => names!.split(", ")).map((name) => name.replace(/\/$/, ""));
-  expect(listed.sort()).toEqual(files.sort());
 });

@@ -2,10 +2,10 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../models/boki/config.ts";
-import { COSTS } from "../../models/boki/costs.ts";
-import { PROCESSORS } from "../../models/systems/machines.ts";
-import type { Distribution } from "../../sim/distribution.ts";
+import { COSTS } from "../../models/boki/deployment/costs.ts";
+import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../models/boki/protocol/config.ts";
+import { PROCESSORS } from "../../models/system/hardware.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 
 const page = readFileSync("docs/calibration.md", "utf8");
 

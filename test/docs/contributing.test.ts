@@ -5,7 +5,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { chartSvg } from "../../reports/svg.ts";
+import { chartSvg } from "../../reports/render/svg.ts";
 import { quickstartResult } from "../reports/fixture.ts";
 
 const page = readFileSync("docs/contributing.md", "utf8");
@@ -20,6 +20,7 @@ for (const name of [
   "histories",
   "models",
   "scenarios",
+  "experiments",
   "reports",
   "cli",
   "package.json",

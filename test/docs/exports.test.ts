@@ -4,24 +4,27 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { exportsOf } from "./exports.ts";
 
-describe.each(["index.ts", "kernel.ts", "histories.ts", "system.ts", "functions.ts"])("of %s", (entry) => {
-  const all = exportsOf(entry);
+describe.each(["api/index.ts", "api/kernel.ts", "api/histories.ts", "api/system.ts", "api/functions.ts"])(
+  "of %s",
+  (entry) => {
+    const all = exportsOf(entry);
 
-  test("every export has a comment that says what it is", () => {
-    expect(all.length).toBeGreaterThan(20);
-    expect(all.filter(({ comment }) => comment.trim().length < 10).map(({ name }) => name)).toEqual([]);
-  });
+    test("every export has a comment that says what it is", () => {
+      expect(all.length).toBeGreaterThan(20);
+      expect(all.filter(({ comment }) => comment.trim().length < 10).map(({ name }) => name)).toEqual([]);
+    });
 
-  test("names are those of one thing", () => {
-    const names = all.map(({ name }) => name);
-    expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual([]);
-  });
-});
+    test("names are those of one thing", () => {
+      const names = all.map(({ name }) => name);
+      expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual([]);
+    });
+  },
+);
 
 test.each([
-  ["docs/property-tests.md", "index.ts"],
-  ["docs/kernel.md", "kernel.ts"],
-  ["docs/histories.md", "histories.ts"],
+  ["docs/property-tests.md", "api/index.ts"],
+  ["docs/kernel.md", "api/kernel.ts"],
+  ["docs/histories.md", "api/histories.ts"],
 ])("what the tables of %s call exports are exports of %s", (page, entry) => {
   const text = readFileSync(page, "utf8");
   const table = /^\| export \|.*\n\| ?-.*\n((?:\|.*\n)+)/m.exec(text)?.[1] ?? "";

@@ -1,6 +1,7 @@
 /** What the entry points of the package export, and the comments that an editor shows of it. */
 
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 
 interface Export {
   readonly name: string;
@@ -13,7 +14,7 @@ const LIST = /^export (?:type )?\{([^}]+)\} from "(.+)";$/gm;
 const STARRED = /^export const \{([^}]+)\} = starred\((\w+)\);$/gm;
 const OWN = /^export (?:const|type) (\w+)/gm;
 
-/** `entry`: `index.ts`. */
+/** `entry`: `api/index.ts`. */
 export function exportsOf(entry: string): Export[] {
   const text = readFileSync(entry, "utf8");
   const fileOf = (module: string): string =>
@@ -27,7 +28,7 @@ export function exportsOf(entry: string): Export[] {
       .filter((each) => each !== "")
       .map((each): Export => {
         const [original, name = original] = each.split(" as ");
-        return { name: name!, comment: commentOf(original!, readFileSync(file!, "utf8")) };
+        return { name: name!, comment: commentOf(original!, readFileSync(join("api", file!), "utf8")) };
       }),
   );
   return [

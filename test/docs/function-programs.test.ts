@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { runReplication } from "../../experiments/run/replication.ts";
 import { LIBRARY } from "../../models/functions/library.ts";
-import { runReplication } from "../../scenarios/experiments/replication.ts";
 import { loadSystems } from "../../scenarios/systems/defined/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 

@@ -2,9 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { DEFECTS } from "../../models/boki/defects.ts";
-import { MUTATIONS } from "../../models/boki/mutations.ts";
-import type { Bug } from "../../models/systems/bugs.ts";
+import { DEFECTS } from "../../models/boki/protocol/defects.ts";
+import { MUTATIONS } from "../../models/boki/protocol/mutations.ts";
+import type { Bug } from "../../models/system/bugs.ts";
 import { definedNames } from "../../scenarios/systems/defined/known.ts";
 import { systemOf } from "../../scenarios/systems/targets.ts";
 

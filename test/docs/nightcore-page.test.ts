@@ -1,14 +1,13 @@
-/** The page of the Nightcore model has the costs that the code has, and the reading order has every file. */
+/** The page of the Nightcore model has the costs that the code has. */
 
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { COSTS } from "../../models/nightcore/costs.ts";
+import { COSTS } from "../../models/nightcore/deployment/costs.ts";
 import { RUNTIME_INVARIANTS } from "../../models/nightcore/invariants/violations.ts";
-import { BUGS } from "../../models/nightcore/mutations.ts";
-import type { Bug } from "../../models/systems/bugs.ts";
+import { BUGS } from "../../models/nightcore/protocol/mutations.ts";
+import type { Bug } from "../../models/system/bugs.ts";
 
 const page = readFileSync("docs/models/nightcore.md", "utf8");
-const order = readFileSync("models/nightcore/README.md", "utf8");
 
 /** Names and values of a section's rows: `a`, `b` | 1,000, 2.5 | ... */
 function rowsOf(section: string): [string, number][] {
@@ -65,11 +64,4 @@ describe("bugs", () => {
       ).toBe(true);
     }
   });
-});
-
-test("every file has its place in the reading order", () => {
-  const files = readdirSync("models/nightcore").filter((name) => name.endsWith(".ts"));
-  expect(files.filter((name) => !order.includes(`\`${name}\``))).toEqual([]);
-  const named = [...order.matchAll(/`([\w-]+\.ts)`/g)].map(([, name]) => name!);
-  expect(named.filter((name) => !files.includes(name))).toEqual([]);
 });

@@ -2,9 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { LOG_ROWS } from "../../models/boki/phases.ts";
-import { RUNTIME_PHASES, RUNTIME_ROWS } from "../../models/nightcore/phases.ts";
-import type { PhaseTable } from "../../models/phases.ts";
+import { LOG_ROWS } from "../../models/boki/deployment/phases.ts";
+import { RUNTIME_PHASES, RUNTIME_ROWS } from "../../models/nightcore/deployment/phases.ts";
+import type { PhaseTable } from "../../models/system/phases.ts";
 
 /** The last column of the table of a section. */
 function names(page: string, section: string): string[] {

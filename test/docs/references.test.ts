@@ -23,7 +23,7 @@ function sectionsOf(page: string): string[] {
 }
 
 describe("every section that the code refers to exists:", () => {
-  const references = ["sim", "models", "scenarios", "reports", "cli"]
+  const references = ["sim", "models", "scenarios", "experiments", "reports", "cli"]
     .flatMap(sourcesIn)
     .flatMap((path) =>
       [...unwrapped(path).matchAll(REFERENCE)].map(([, page, title]) => ({ path, page, title })),

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { runBatch } from "../../scenarios/experiments/campaign/batch.ts";
-import { runReplication } from "../../scenarios/experiments/replication.ts";
+import { runBatch } from "../../experiments/fuzz/batch.ts";
+import { runReplication } from "../../experiments/run/replication.ts";
 import { useSystem } from "../../scenarios/systems/defined/known.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 

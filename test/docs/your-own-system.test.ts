@@ -4,13 +4,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { renderTimeline } from "../../reports/timeline.ts";
+import { runBatch } from "../../experiments/fuzz/batch.ts";
+import { runReplication } from "../../experiments/run/replication.ts";
+import { renderTimeline } from "../../reports/documents/timeline.ts";
 import type { Campaign } from "../../scenarios/cases/case.ts";
 import { drawCase } from "../../scenarios/cases/draw-case.ts";
 import { shrinkCase } from "../../scenarios/cases/shrink.ts";
 import { tellCase } from "../../scenarios/cases/timeline.ts";
-import { runBatch } from "../../scenarios/experiments/campaign/batch.ts";
-import { runReplication } from "../../scenarios/experiments/replication.ts";
 import { useSystem } from "../../scenarios/systems/defined/known.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { systemOf } from "../../scenarios/systems/targets.ts";

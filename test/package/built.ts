@@ -39,7 +39,7 @@ function build(): string {
     symlinkSync(join(ROOT, "node_modules", name), join(made, name));
   const exports = Object.entries(manifest.exports).map(([name, file]) => [
     name,
-    file.replace(/^\.\/(.*)\.ts$/, "./dist/$1.js"),
+    file.replace(/^\.\/api\/(.*)\.ts$/, "./dist/$1.js"),
   ]);
   writeFileSync(
     join(package_, "package.json"),

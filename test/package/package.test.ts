@@ -3,10 +3,10 @@
 import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { codeVersion } from "../../scenarios/experiments/code-version.ts";
-import type { ScenarioResult } from "../../scenarios/experiments/result.ts";
+import { codeVersion } from "../../experiments/run/code-version.ts";
+import type { ScenarioResult } from "../../experiments/run/result.ts";
 import { programsOfPages } from "../docs/programs.ts";
-import { PROGRAM, PROGRAM_IN_JAVASCRIPT, SCENARIO } from "../models/systems/program.ts";
+import { PROGRAM, PROGRAM_IN_JAVASCRIPT, SCENARIO } from "../models/system/program.ts";
 import { type Ended, type Installed, install, run, sizeOf } from "./installed.ts";
 
 const ROOT = new URL("../..", import.meta.url).pathname;

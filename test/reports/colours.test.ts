@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { operationDomain } from "../../reports/charts/colours.ts";
-import { COLOURS_COUNT } from "../../reports/charts/theme.ts";
+import { operationDomain } from "../../reports/charts/common/colours.ts";
+import { COLOURS_COUNT } from "../../reports/charts/common/theme.ts";
 
 const KNOWN = ["append", "readPrev", "readNext", "checkTail", "trim", "request"];
 

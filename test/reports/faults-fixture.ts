@@ -1,7 +1,7 @@
 /** What faults did, built by formula, for the tests of what is shown of it. */
 
-import type { Impact, Stretch } from "../../scenarios/experiments/fault-impact.ts";
-import type { FaultPeriodResult, FaultsResult, ScenarioResult } from "../../scenarios/experiments/result.ts";
+import type { Impact, Stretch } from "../../experiments/faults/impact.ts";
+import type { FaultPeriodResult, FaultsResult, ScenarioResult } from "../../experiments/run/result.ts";
 import { quickstartResult } from "./fixture.ts";
 
 const MILLISECOND = 1_000_000;

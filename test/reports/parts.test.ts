@@ -1,6 +1,6 @@
 import { parse, View } from "vega";
 import { expect, test } from "vitest";
-import { nanosExpression } from "../../reports/charts/parts.ts";
+import { nanosExpression } from "../../reports/charts/common/parts.ts";
 
 test.each([
   [999_400, "999 us"],

@@ -1,9 +1,9 @@
 /** What comparisons, sweeps and capacity searches find, built by hand, for the tests of what is shown of it. */
 
-import type { CapacityResult, CapacityVariant } from "../../scenarios/experiments/capacity/capacity.ts";
-import type { ComparisonResult } from "../../scenarios/experiments/comparison/comparison.ts";
-import type { Estimate } from "../../scenarios/experiments/result.ts";
-import type { SweepResult, SweepRun } from "../../scenarios/experiments/sweep/sweep.ts";
+import type { CapacityResult, CapacityVariant } from "../../experiments/capacity/capacity.ts";
+import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
+import type { Estimate } from "../../experiments/run/result.ts";
+import type { SweepResult, SweepRun } from "../../experiments/sweep/sweep.ts";
 
 /** Two replications of A and of a variant for each difference to it. */
 export function comparisonOf(...differences: Estimate[]): ComparisonResult {

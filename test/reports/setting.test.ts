@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { readQuantity, variedQuantity } from "../../reports/charts/setting.ts";
+import { readQuantity, variedQuantity } from "../../reports/charts/common/setting.ts";
 import { namedVariantsResult, quantityVariantsResult, quickstartResult } from "./fixture.ts";
 
 describe("a setting's value is read as scenarios write it", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { placeLabels } from "../../reports/charts/arrow-labels.ts";
+import { placeLabels } from "../../reports/charts/common/arrow-labels.ts";
 
 const LANE = 46;
 const arrow = (label: string, x: number, fromLane = 0, toLane = 1) => ({

@@ -1,6 +1,6 @@
 /** Traces of a short run in which things fail, recorded once for all tests of what is made of them. */
 
-import { runTraced } from "../../scenarios/experiments/replication.ts";
+import { runTraced } from "../../experiments/run/replication.ts";
 import { loadScenario } from "../../scenarios/systems/load.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 

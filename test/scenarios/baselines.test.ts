@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { runReplication } from "../../experiments/run/replication.ts";
 import { BASELINES } from "../../models/baselines/parts.ts";
-import { runReplication } from "../../scenarios/experiments/replication.ts";
 import type { RuntimeScenario } from "../../scenarios/format/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { runtimePool } from "../../scenarios/systems/runtime/application.ts";

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
-import type { System } from "../../models/systems/system.ts";
-import { runReplication } from "../../scenarios/experiments/replication.ts";
+import { runReplication } from "../../experiments/run/replication.ts";
+import type { System } from "../../models/system/system.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { hasInvariants } from "../../scenarios/systems/about.ts";
 import { useSystem } from "../../scenarios/systems/defined/known.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { systemOf } from "../../scenarios/systems/targets.ts";
-import { register } from "../models/systems/kit.ts";
+import { register } from "../models/system/kit.ts";
 
 useSystem(register);
 

@@ -1,7 +1,7 @@
 /** What a result says of several replications. */
 
 import { expect, test } from "vitest";
-import { runScenario } from "../../scenarios/experiments/run.ts";
+import { runScenario } from "../../experiments/run/run.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
 const TEXT = `

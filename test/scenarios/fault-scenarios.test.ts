@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { type ReplicationResult, runReplication } from "../../scenarios/experiments/replication.ts";
+import { type ReplicationResult, runReplication } from "../../experiments/run/replication.ts";
 import type { Scenario } from "../../scenarios/format/scenario.ts";
 import { loadScenario } from "../../scenarios/systems/load.ts";
 

@@ -1,10 +1,10 @@
 /** Faults, orders and defects in scenario files: what is read, and what is refused with which words. */
 
 import { describe, expect, test } from "vitest";
-import { createDeployment } from "../../models/boki/cluster.ts";
-import { DEFECT_IDS, PUBLISHED_DEFECTS } from "../../models/boki/defects.ts";
-import { isWorkerName, processNames } from "../../models/boki/parts.ts";
-import { parseSelector } from "../../scenarios/format/selector-field.ts";
+import { createDeployment } from "../../models/boki/deployment/cluster.ts";
+import { isWorkerName, processNames } from "../../models/boki/deployment/role-selectors.ts";
+import { DEFECT_IDS, PUBLISHED_DEFECTS } from "../../models/boki/protocol/defects.ts";
+import { parseSelector } from "../../scenarios/format/faults/selector-field.ts";
 import { loadScenario } from "../../scenarios/systems/load.ts";
 import { EXAMPLE, mistakes } from "./example.ts";
 

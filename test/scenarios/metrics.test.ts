@@ -1,10 +1,10 @@
 /** Percentiles by the names that people write, wherever one is asked for. */
 
 import { expect, test } from "vitest";
-import { findCapacity } from "../../scenarios/experiments/capacity/capacity.ts";
-import { compareScenarios } from "../../scenarios/experiments/comparison/comparison.ts";
-import { runScenario } from "../../scenarios/experiments/run.ts";
-import { questionOf, type SweepResult } from "../../scenarios/experiments/sweep/sweep.ts";
+import { findCapacity } from "../../experiments/capacity/capacity.ts";
+import { compareScenarios } from "../../experiments/compare/comparison.ts";
+import { runScenario } from "../../experiments/run/run.ts";
+import { questionOf, type SweepResult } from "../../experiments/sweep/sweep.ts";
 import { parseExpectation } from "../../scenarios/format/expectation-text.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 

@@ -5,11 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { choose, measured, now } from "../../models/boki/log-api.ts";
+import { runReplication } from "../../experiments/run/replication.ts";
+import { choose, measured, now } from "../../models/boki/client/log-api.ts";
 import { defineFunctions } from "../../models/functions/functions.ts";
-import { openObjects } from "../../models/libraries/objects.ts";
-import type { ObjectsOptions } from "../../models/libraries/objects-replay.ts";
-import { runReplication } from "../../scenarios/experiments/replication.ts";
+import { openObjects } from "../../models/libraries/objects/objects.ts";
+import type { ObjectsOptions } from "../../models/libraries/objects/replay.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { useFunctions } from "../../scenarios/systems/runtime/functions.ts";
 

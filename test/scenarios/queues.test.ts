@@ -2,9 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import { beforeAll, expect, test } from "vitest";
-import { type FunctionSteps, measured, now, readNext } from "../../functions.ts";
+import { type FunctionSteps, measured, now, readNext } from "../../api/functions.ts";
+import { runReplication } from "../../experiments/run/replication.ts";
 import { vacuumedTags } from "../../models/workloads/queues.ts";
-import { runReplication } from "../../scenarios/experiments/replication.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { useFunctions } from "../../scenarios/systems/runtime/functions.ts";
 

@@ -2,8 +2,8 @@
 
 import { expect, test } from "vitest";
 import { showable } from "../../scenarios/format/characters.ts";
+import { readSource } from "../../scenarios/format/files/source.ts";
 import { readSetting } from "../../scenarios/format/settings.ts";
-import { readSource } from "../../scenarios/format/source.ts";
 import { loadAny, loadScenario } from "../../scenarios/systems/load.ts";
 import { EXAMPLE, edited, mistakes } from "./example.ts";
 

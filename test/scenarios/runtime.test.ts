@@ -3,9 +3,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { NIGHTCORE_DEFAULTS, RELEASED } from "../../models/nightcore/config.ts";
-import { missedFaults } from "../../scenarios/experiments/fault-results.ts";
-import { type ReplicationResult, runReplication } from "../../scenarios/experiments/replication.ts";
+import { missedFaults } from "../../experiments/faults/results.ts";
+import { type ReplicationResult, runReplication } from "../../experiments/run/replication.ts";
+import { NIGHTCORE_DEFAULTS, RELEASED } from "../../models/nightcore/protocol/config.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import type { RuntimeScenario } from "../../scenarios/format/scenario.ts";
 import { loadAny, loadScenario } from "../../scenarios/systems/load.ts";

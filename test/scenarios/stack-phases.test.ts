@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import type { RuntimeScenario } from "../../scenarios/format/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { startStack } from "../../scenarios/systems/runtime/stack.ts";
-import { followPath } from "../../sim/trace-path.ts";
+import { followPath } from "../../sim/trace/critical-path.ts";
 import { SECOND } from "../../sim/units.ts";
 
 const FILE = "scenarios/functions-on-log.yaml";

@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { RELEASED_WITH_BOKI } from "../../models/nightcore/config.ts";
-import { runReplication } from "../../scenarios/experiments/replication.ts";
+import { runReplication } from "../../experiments/run/replication.ts";
+import { RELEASED_WITH_BOKI } from "../../models/nightcore/protocol/config.ts";
 import type { RuntimeScenario } from "../../scenarios/format/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 

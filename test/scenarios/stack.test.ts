@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { runReplication } from "../../experiments/run/replication.ts";
 import { createInvariants } from "../../models/boki/invariants/invariants.ts";
-import { createStack, type StackDeployment } from "../../models/stack/cluster.ts";
-import { isOfLog, logPart } from "../../models/stack/inspect.ts";
-import { runReplication } from "../../scenarios/experiments/replication.ts";
+import { createStack, type StackDeployment } from "../../models/nightcore-boki/cluster.ts";
+import { isOfLog, logPart } from "../../models/nightcore-boki/inspect.ts";
 import type { RuntimeScenario } from "../../scenarios/format/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { loadApplication } from "../../scenarios/systems/runtime/applications/load.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { runAll } from "../../scenarios/experiments/replications.ts";
-import { runScenario } from "../../scenarios/experiments/run.ts";
+import { runAll } from "../../experiments/run/replications.ts";
+import { runScenario } from "../../experiments/run/run.ts";
 import { loadScenario } from "../../scenarios/systems/load.ts";
 
 const scenario = loadScenario(

@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { faultSentences } from "../../reports/fault-costs.ts";
-import { runScenario } from "../../scenarios/experiments/run.ts";
+import { runScenario } from "../../experiments/run/run.ts";
+import { faultSentences } from "../../reports/documents/fault-costs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
 const FILE = join(import.meta.dirname, "../../scenarios/warned.yaml");

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { DISK_READ } from "../../sim/effects.ts";
 import type { Effects, Machine } from "../../sim/machine.ts";
+import { DISK_READ } from "../../sim/processes/effects.ts";
 import { add, constant, costs, kindsOf, link, logging, logOf, type Note, note, simulate } from "./kit.ts";
 
 const silent = logging({});

@@ -1,9 +1,9 @@
 /** What the tests of the kernel build their small systems from. */
 
-import type { Distribution } from "../../sim/distribution.ts";
 import type { Address, CostModel, Effects, Machine, TimerName } from "../../sim/machine.ts";
-import type { LinkProfile } from "../../sim/network.ts";
-import type { ProcessOptions } from "../../sim/process.ts";
+import type { LinkProfile } from "../../sim/network/network.ts";
+import type { ProcessOptions } from "../../sim/processes/process.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import type { SimulationOptions } from "../../sim/simulation-options.ts";
 

@@ -4,12 +4,11 @@
  */
 
 import fc from "fast-check";
-import type { Distribution } from "../../sim/distribution.ts";
 import { damageOf } from "../../sim/faults/damage.ts";
 import type { FaultPeriod, FaultPlan } from "../../sim/faults/fault.ts";
 import { installFaults } from "../../sim/faults/injector.ts";
 import type { Address, Effects, Machine, TimerName } from "../../sim/machine.ts";
-import type { LinkProfile } from "../../sim/network.ts";
+import type { LinkProfile } from "../../sim/network/network.ts";
 import {
   type Program,
   type ProgramRun,
@@ -17,6 +16,7 @@ import {
   resumeProgram,
   startProgram,
 } from "../../sim/program.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import { append, type List, list } from "../../sim/structures/list.ts";
 import { faultPlans } from "./faults/plans.ts";

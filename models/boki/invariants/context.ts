@@ -1,7 +1,7 @@
 /** What the families of checks share. */
 
 import type { Simulation } from "../../../sim/simulation.ts";
-import type { Deployment } from "../cluster.ts";
+import type { Deployment } from "../deployment/cluster.ts";
 import type { Reference } from "./reference.ts";
 import type { Violations } from "./violations.ts";
 

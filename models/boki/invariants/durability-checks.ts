@@ -14,12 +14,12 @@ import { damageOf } from "../../../sim/faults/damage.ts";
 import { get } from "../../../sim/structures/grow-map.ts";
 import { find } from "../../../sim/structures/in-flight.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { formatSeqnum, highOf, join, type LogspaceId, positionOf, viewOf } from "../identifiers.ts";
-import { journalTable, type LogStorageState } from "../log-storage.ts";
-import type { LogRecord } from "../messages.ts";
-import type { Observation } from "../observations.ts";
-import type { StorageState } from "../storage-state.ts";
-import { isMember } from "../view.ts";
+import { formatSeqnum, highOf, join, type LogspaceId, positionOf, viewOf } from "../protocol/identifiers.ts";
+import type { LogRecord } from "../protocol/messages.ts";
+import type { Observation } from "../protocol/observations.ts";
+import { isMember } from "../protocol/view.ts";
+import { journalTable, type LogStorageState } from "../storage/shards.ts";
+import type { StorageState } from "../storage/state.ts";
 import type { CheckContext } from "./context.ts";
 import { describeRecord, isGivenUp, type LogReference, sameRecord, viewOfLog } from "./reference.ts";
 

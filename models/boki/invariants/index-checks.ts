@@ -13,11 +13,18 @@ import type { Address } from "../../../sim/machine.ts";
 import { entries, get } from "../../../sim/structures/grow-map.ts";
 import { at, type IntList, type IntStore, lowerBound } from "../../../sim/structures/int-list.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { EngineState } from "../engine-state.ts";
-import { highOf, type LogBookId, type LogspaceId, type NodeId, TAG_ALL, type Tag } from "../identifiers.ts";
-import type { IndexState } from "../index-state.ts";
-import type { Observation } from "../observations.ts";
-import { isMember } from "../view.ts";
+import type { EngineState } from "../engine/state.ts";
+import type { IndexState } from "../index/state.ts";
+import {
+  highOf,
+  type LogBookId,
+  type LogspaceId,
+  type NodeId,
+  TAG_ALL,
+  type Tag,
+} from "../protocol/identifiers.ts";
+import type { Observation } from "../protocol/observations.ts";
+import { isMember } from "../protocol/view.ts";
 import type { CheckContext } from "./context.ts";
 import { endBefore, type LogReference, viewOfLog } from "./reference.ts";
 

@@ -23,8 +23,8 @@
 
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { ViewEvent } from "../messages.ts";
-import type { Observation } from "../observations.ts";
+import type { ViewEvent } from "../protocol/messages.ts";
+import type { Observation } from "../protocol/observations.ts";
 import type { CheckContext, Inspected } from "./context.ts";
 import { createDurabilityChecks } from "./durability-checks.ts";
 import { createIndexChecks } from "./index-checks.ts";

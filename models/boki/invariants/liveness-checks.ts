@@ -11,7 +11,8 @@
 import type { Address, OperationId } from "../../../sim/machine.ts";
 import { has, oldestFirst } from "../../../sim/structures/in-flight.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
-import type { EngineState } from "../engine-state.ts";
+import type { WorkerState } from "../client/worker.ts";
+import type { EngineState } from "../engine/state.ts";
 import {
   highOf,
   join,
@@ -20,10 +21,9 @@ import {
   positionOf,
   type Seqnum,
   viewOf,
-} from "../identifiers.ts";
-import type { Observation } from "../observations.ts";
-import { logspaceOfLogBook } from "../view.ts";
-import type { WorkerState } from "../worker.ts";
+} from "../protocol/identifiers.ts";
+import type { Observation } from "../protocol/observations.ts";
+import { logspaceOfLogBook } from "../protocol/view.ts";
 import type { CheckContext } from "./context.ts";
 import type { OpenRead, OpenReads } from "./open-reads.ts";
 import { describeQuestion } from "./read-checks.ts";

@@ -12,12 +12,12 @@
 
 import { has } from "../../../sim/structures/in-flight.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { join, type LogspaceId, type NodeId } from "../identifiers.ts";
-import type { FinalLog } from "../messages.ts";
-import { type CutEntry, vectorAt } from "../metalog.ts";
-import type { Observation } from "../observations.ts";
-import type { StorageState } from "../storage-state.ts";
-import { isMember, type View } from "../view.ts";
+import { type CutEntry, vectorAt } from "../metalog/entry.ts";
+import { join, type LogspaceId, type NodeId } from "../protocol/identifiers.ts";
+import type { FinalLog } from "../protocol/messages.ts";
+import type { Observation } from "../protocol/observations.ts";
+import { isMember, type View } from "../protocol/view.ts";
+import type { StorageState } from "../storage/state.ts";
 import type { CheckContext } from "./context.ts";
 import { viewOfLog } from "./reference.ts";
 

@@ -1,8 +1,8 @@
 /** Reads under way, as the checks of reads and of liveness follow them. */
 
 import type { Nanos } from "../../../sim/units.ts";
-import type { NodeId } from "../identifiers.ts";
-import type { Observation } from "../observations.ts";
+import type { NodeId } from "../protocol/identifiers.ts";
+import type { Observation } from "../protocol/observations.ts";
 import type { Session } from "./read-checks.ts";
 
 type Of<Kind> = Extract<Observation, { kind: Kind }>;

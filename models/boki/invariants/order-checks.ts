@@ -7,8 +7,8 @@
  */
 
 import type { Nanos } from "../../../sim/units.ts";
-import { formatSeqnum, highOf, join, positionOf } from "../identifiers.ts";
-import type { Observation } from "../observations.ts";
+import { formatSeqnum, highOf, join, positionOf } from "../protocol/identifiers.ts";
+import type { Observation } from "../protocol/observations.ts";
 import type { CheckContext } from "./context.ts";
 import { describeRecord, type EachOrdered } from "./reference.ts";
 

@@ -22,9 +22,9 @@ import {
   type Seqnum,
   TAG_ALL,
   viewOfJoined,
-} from "../identifiers.ts";
-import type { AuxData, CallId } from "../messages.ts";
-import type { Observation } from "../observations.ts";
+} from "../protocol/identifiers.ts";
+import type { AuxData, CallId } from "../protocol/messages.ts";
+import type { Observation } from "../protocol/observations.ts";
 import type { CheckContext } from "./context.ts";
 import type { OpenRead } from "./open-reads.ts";
 import { answerOf, boundAt, describeRecord, entryOf, logspaceIn, type Question } from "./reference.ts";

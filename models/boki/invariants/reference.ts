@@ -12,6 +12,7 @@
  */
 
 import { append, at, type IntList, intList, lowerBound } from "../../../sim/structures/int-list.ts";
+import { type CutEntry, type Trim, vectorAt } from "../metalog/entry.ts";
 import {
   highOf,
   join,
@@ -26,10 +27,9 @@ import {
   type ViewId,
   viewOf,
   viewOfJoined,
-} from "../identifiers.ts";
-import type { FinalLog, LogRecord, ReadDirection } from "../messages.ts";
-import { type CutEntry, type Trim, vectorAt } from "../metalog.ts";
-import { logspaceOfLogBook, type View } from "../view.ts";
+} from "../protocol/identifiers.ts";
+import type { FinalLog, LogRecord, ReadDirection } from "../protocol/messages.ts";
+import { logspaceOfLogBook, type View } from "../protocol/view.ts";
 
 /** A record that has been issued and has no place yet. */
 export interface Issued {

@@ -15,9 +15,16 @@
  */
 
 import type { Nanos } from "../../../sim/units.ts";
-import { formatSeqnum, type LogBookId, SEQNUM_MAX, type Seqnum, TAG_ALL, type Tag } from "../identifiers.ts";
-import type { CallId } from "../messages.ts";
-import type { Observation } from "../observations.ts";
+import {
+  formatSeqnum,
+  type LogBookId,
+  SEQNUM_MAX,
+  type Seqnum,
+  TAG_ALL,
+  type Tag,
+} from "../protocol/identifiers.ts";
+import type { CallId } from "../protocol/messages.ts";
+import type { Observation } from "../protocol/observations.ts";
 import type { CheckContext } from "./context.ts";
 
 type Of<Kind> = Extract<Observation, { kind: Kind }>;

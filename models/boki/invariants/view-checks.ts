@@ -11,9 +11,9 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { type LogspaceId, positionOf, type ViewId, viewOf } from "../identifiers.ts";
-import type { FinalLog } from "../messages.ts";
-import type { Observation } from "../observations.ts";
+import { type LogspaceId, positionOf, type ViewId, viewOf } from "../protocol/identifiers.ts";
+import type { FinalLog } from "../protocol/messages.ts";
+import type { Observation } from "../protocol/observations.ts";
 import type { CheckContext } from "./context.ts";
 
 type Of<Kind> = Extract<Observation, { kind: Kind }>;

@@ -1,6 +1,6 @@
 /** The invariants of docs/models/boki.md, "Invariants", and what each says in a line. */
 
-import * as kernel from "../../../sim/violations.ts";
+import * as kernel from "../../../sim/metrics/violations.ts";
 
 export const INVARIANTS = {
   A1: "any two applied metalog entries with the same position are equal",

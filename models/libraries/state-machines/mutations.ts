@@ -1,6 +1,6 @@
 /** Bugs of servers that can be switched on to see the checks fire. */
 
-import type { Bug } from "../../systems/bugs.ts";
+import type { Bug } from "../../system/bugs.ts";
 
 /** What must hold. */
 export const PROMISES = {

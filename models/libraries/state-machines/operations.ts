@@ -14,8 +14,8 @@ import {
   remember,
   type Step,
   unknown,
-} from "../../systems/requests.ts";
-import type { ClientArgs, InputDraw, Operation } from "../../systems/system.ts";
+} from "../../system/requests.ts";
+import type { ClientArgs, InputDraw, Operation } from "../../system/system.ts";
 import type { Message, ServerMessage } from "./messages.ts";
 import { type AnyStateMachine, staleName } from "./state-machine.ts";
 

@@ -4,7 +4,7 @@ import type { Address, Effects, Tagged } from "../../../sim/machine.ts";
 import { nothingInFlight } from "../../../sim/structures/in-flight.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { Asker } from "../../logs/asker.ts";
-import type { Several } from "../../systems/several.ts";
+import type { Several } from "../../system/coroutines.ts";
 import type { Command, Copy, Item, Saved, Snapshot } from "./commands.ts";
 import type { Message } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";

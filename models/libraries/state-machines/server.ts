@@ -9,11 +9,11 @@
  */
 
 import type { Machine, Tagged } from "../../../sim/machine.ts";
-import { firstNumber } from "../../boki/identifiers.ts";
+import { firstNumber } from "../../boki/protocol/identifiers.ts";
 import { type Asker, askerOf } from "../../logs/asker.ts";
 import type { LogRecord } from "../../logs/records.ts";
-import type { Ended } from "../../systems/requests.ts";
-import { runSeveral } from "../../systems/several.ts";
+import { runSeveral } from "../../system/coroutines.ts";
+import type { Ended } from "../../system/requests.ts";
 import {
   apply,
   copyOf,

@@ -4,8 +4,8 @@
  */
 
 import { cloneState } from "../../../sim/structures/clone.ts";
-import { slip } from "../../systems/slip.ts";
-import type { InputDraw } from "../../systems/system.ts";
+import type { InputDraw } from "../../system/system.ts";
+import { slip } from "../../system/user-code-error.ts";
 
 /** What `defineStateMachine` is given. */
 export interface StateMachine<State> {

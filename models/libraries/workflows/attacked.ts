@@ -1,7 +1,7 @@
 /** Workflows whose effects can be counted afterwards, for whoever attacks them: what must hold is in attacked-checks.ts. */
 
 import { MILLISECOND } from "../../../sim/units.ts";
-import { sleep } from "../../boki/log-api.ts";
+import { sleep } from "../../boki/client/log-api.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
 import type { Body, Workflow } from "./api.ts";
 import { type Id, TransactionAborted } from "./invocation.ts";

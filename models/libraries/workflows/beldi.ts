@@ -8,7 +8,7 @@
  * What transactions will write is in an item of each execution that takes part, and comes to its place when the root commits.
  */
 
-import { now } from "../../boki/log-api.ts";
+import { now } from "../../boki/client/log-api.ts";
 import type { CallOf } from "../../functions/functions.ts";
 import { all, type Cause, call, callAsync, type FunctionSteps } from "../../functions/requests.ts";
 import type { Condition, Item, Update } from "../../stores/items.ts";

@@ -11,8 +11,8 @@
  *   that it logs for its caller is the one that counts for good.
  */
 
-import type { Seqnum } from "../../boki/identifiers.ts";
-import { choose, now, readNext } from "../../boki/log-api.ts";
+import { choose, now, readNext } from "../../boki/client/log-api.ts";
+import type { Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { CallOf } from "../../functions/functions.ts";
 import { all, call, callAsync, type FunctionSteps } from "../../functions/requests.ts";
 import type { Update } from "../../stores/items.ts";

@@ -1,8 +1,8 @@
 /** What a workflow asks for is looked at when it asks, so that a slip is told with its place. */
 
 import type { FunctionSteps } from "../../functions/requests.ts";
-import { expectSteps, oneLine, slip } from "../../systems/slip.ts";
-import { expectKey, expectStored, wordOf } from "../../systems/stored.ts";
+import { expectKey, expectStored, wordOf } from "../../system/stored.ts";
+import { expectSteps, oneLine, slip } from "../../system/user-code-error.ts";
 import type { ItemChange, Key, Workflow } from "./api.ts";
 
 /** The same, which throws where it is given what cannot be meant. */

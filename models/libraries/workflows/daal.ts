@@ -6,7 +6,7 @@
  * the last one counts.
  */
 
-import { choose } from "../../boki/log-api.ts";
+import { choose } from "../../boki/client/log-api.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
 import type { Condition, Item, Update } from "../../stores/items.ts";
 import type { ItemName } from "./invocation.ts";

@@ -1,9 +1,9 @@
 /** How workflows call each other: which execution of which function this is, and whose step it is. */
 
-import { choose } from "../../boki/log-api.ts";
+import { choose } from "../../boki/client/log-api.ts";
 import type { CallOf } from "../../functions/functions.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
-import { slip } from "../../systems/slip.ts";
+import { slip } from "../../system/user-code-error.ts";
 
 /** Numbers an execution of a function, or a transaction: the same however often it is run again. Below 2^49. */
 export type Id = number;

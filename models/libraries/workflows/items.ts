@@ -2,7 +2,7 @@
 
 import { ask, type FunctionSteps } from "../../functions/requests.ts";
 import type { Condition, Item, Questions } from "../../stores/items.ts";
-import { slip } from "../../systems/slip.ts";
+import { slip } from "../../system/user-code-error.ts";
 import type { ItemChange, OnlyIf } from "./api.ts";
 
 /** Carries out a command of the application's DynamoDB. */

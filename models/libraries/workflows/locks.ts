@@ -8,8 +8,8 @@
  * back no further than that.
  */
 
-import { SEQNUM_MAX, type Seqnum } from "../../boki/identifiers.ts";
-import { type LogEntry, readPrev } from "../../boki/log-api.ts";
+import { type LogEntry, readPrev } from "../../boki/client/log-api.ts";
+import { SEQNUM_MAX, type Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
 import { type Id, type ItemName, idOf } from "./invocation.ts";
 import type { WorkflowBug } from "./mutations.ts";

@@ -1,6 +1,6 @@
 /** What workflows promise, whoever crashes, and the bugs of their libraries that can be switched on to prove that it is tested (system.ts). */
 
-import type { Bug } from "../../systems/bugs.ts";
+import type { Bug } from "../../system/bugs.ts";
 
 export const WORKFLOW_PROMISES = {
   once: "no effect of a workflow takes place twice",

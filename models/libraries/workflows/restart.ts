@@ -5,7 +5,7 @@
  * One that is only slow is then run twice at the same time, which does no harm.
  */
 
-import { now, readNext, trim } from "../../boki/log-api.ts";
+import { now, readNext, trim } from "../../boki/client/log-api.ts";
 import type { FunctionProgram } from "../../functions/functions.ts";
 import { callAgain, type FunctionSteps } from "../../functions/requests.ts";
 import { INTENT_TABLE } from "./beldi.ts";

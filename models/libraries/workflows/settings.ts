@@ -1,7 +1,7 @@
 /** What workflows run on, and in which points the released code departs from its design (docs/models/workflows.md). */
 
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { count, defaultsOf, onOff, time, type ValuesOf, word } from "../../systems/settings.ts";
+import { count, defaultsOf, onOff, time, type ValuesOf, word } from "../../system/settings.ts";
 import type { WorkflowBug } from "./mutations.ts";
 
 export const WORKFLOW_SETTINGS = {

@@ -6,10 +6,10 @@
  * what has been done.
  */
 
-import type { Seqnum, Tag } from "../../boki/identifiers.ts";
-import { append, LogError, readNext } from "../../boki/log-api.ts";
+import { append, LogError, readNext } from "../../boki/client/log-api.ts";
+import type { Seqnum, Tag } from "../../boki/protocol/identifiers.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
-import { slip } from "../../systems/slip.ts";
+import { slip } from "../../system/user-code-error.ts";
 import { expectSame, type Id, type Invocation, type Returned } from "./invocation.ts";
 import type { WorkflowBug } from "./mutations.ts";
 

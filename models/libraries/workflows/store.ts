@@ -2,7 +2,7 @@
 
 import type { Machine } from "../../../sim/machine.ts";
 import { answerOfTables, type Item, type Tables, type Update } from "../../stores/items.ts";
-import { answer } from "../../systems/requests.ts";
+import { answer } from "../../system/requests.ts";
 import type { WorkerMessage } from "./worker.ts";
 
 /** Lets checks know of an item that was changed; `before`: as it was. */

@@ -1,10 +1,10 @@
 /** Watches workflows that are attacked (system.ts): what their functions ask for and return, and what they have left behind when all is over. */
 
 import type { Address } from "../../../sim/machine.ts";
-import type { LogRecord } from "../../boki/messages.ts";
+import type { LogRecord } from "../../boki/protocol/messages.ts";
 import type { Tables } from "../../stores/items.ts";
-import type { Checks } from "../../systems/system.ts";
-import type { Appended } from "../queue-log.ts";
+import type { Checks } from "../../system/system.ts";
+import type { Appended } from "../queue/log.ts";
 import {
   type Broken,
   checkAge,

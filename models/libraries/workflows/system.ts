@@ -6,12 +6,12 @@
 
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import { type Functions, programsOf } from "../../functions/functions.ts";
-import type { Bug } from "../../systems/bugs.ts";
-import { ask, choose, type Ended, ok, pause, type Step, unknown } from "../../systems/requests.ts";
-import { sequentialRole } from "../../systems/sequential-role.ts";
-import { count, time, type ValuesOf } from "../../systems/settings.ts";
-import { defineSystem } from "../../systems/system.ts";
-import { type LogState, log } from "../queue-log.ts";
+import type { Bug } from "../../system/bugs.ts";
+import { ask, choose, type Ended, ok, pause, type Step, unknown } from "../../system/requests.ts";
+import { sequentialRole } from "../../system/sequential-role.ts";
+import { count, time, type ValuesOf } from "../../system/settings.ts";
+import { defineSystem } from "../../system/system.ts";
+import { type LogState, log } from "../queue/log.ts";
 import { ACCOUNTS, ATTACKED, type Move } from "./attacked.ts";
 import { type Id, idOf, inEnvelope } from "./invocation.ts";
 import {

@@ -3,8 +3,8 @@
  * streams of their own. Nothing of it takes place before the transaction's root has come to its end with all locks.
  */
 
-import type { Seqnum } from "../../boki/identifiers.ts";
-import { readNext } from "../../boki/log-api.ts";
+import { readNext } from "../../boki/client/log-api.ts";
+import type { Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
 import type { ItemChange, OnlyIf } from "./api.ts";
 import type { Id, ItemName } from "./invocation.ts";

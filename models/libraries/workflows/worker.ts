@@ -7,19 +7,19 @@ import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import { type ProgramRun, type Progress, resumeProgram, startProgram } from "../../../sim/program.ts";
 import { add, find, type InFlight, nothingInFlight, remove } from "../../../sim/structures/in-flight.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { firstNumber } from "../../boki/identifiers.ts";
 import {
   type LogRequest,
   type LogResult,
   type Reply,
   RequestError,
   type RequestResult,
-} from "../../boki/log-api.ts";
-import { answerAtOnce } from "../../boki/log-client.ts";
+} from "../../boki/client/log-api.ts";
+import { answerAtOnce } from "../../boki/client/log-client.ts";
+import { firstNumber } from "../../boki/protocol/identifiers.ts";
 import type { RunArguments } from "../../functions/functions.ts";
 import type { FunctionRequest } from "../../functions/requests.ts";
 import type { Command } from "../../stores/items.ts";
-import { answer } from "../../systems/requests.ts";
+import { answer } from "../../system/requests.ts";
 
 export interface WorkerConfig {
   readonly log: Address;

@@ -7,8 +7,8 @@
 
 import type { Arguments, CallOf, FunctionProgram } from "../../functions/functions.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
-import { expectSteps, slip } from "../../systems/slip.ts";
-import { starred } from "../../systems/stars.ts";
+import { starred } from "../../system/missing-yield.ts";
+import { expectSteps, slip } from "../../system/user-code-error.ts";
 import type { Body, Library, Workflow } from "./api.ts";
 import { runOnBeldi } from "./beldi.ts";
 import { runOnBokiFlow } from "./bokiflow.ts";

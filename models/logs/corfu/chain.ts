@@ -7,7 +7,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
-import { ask, askAll, type Step } from "../../systems/requests.ts";
+import { ask, askAll, type Step } from "../../system/requests.ts";
 import { questions } from "../insist.ts";
 import type { Content, Reply, StorageMessage } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";

@@ -4,9 +4,9 @@
  */
 
 import type { Address, Observed } from "../../../sim/machine.ts";
-import type { HistoryEvent } from "../../../sim/recorder.ts";
+import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { Checks } from "../../systems/system.ts";
+import type { Checks } from "../../system/system.ts";
 import { checkLog, contentsTold, LOG_PROMISES } from "../log-promises.ts";
 import type { Content } from "./messages.ts";
 import { chainOf, type Projection } from "./projection.ts";

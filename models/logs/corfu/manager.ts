@@ -8,7 +8,7 @@
 
 import type { Address, Tagged } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { ask, askAll, pause, type Question, recall, remember, type Step } from "../../systems/requests.ts";
+import { ask, askAll, pause, type Question, recall, remember, type Step } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
 import { ATTEMPTS, insist, questions } from "../insist.ts";
 import { fill, type WriterConfig } from "./chain.ts";

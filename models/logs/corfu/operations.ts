@@ -18,8 +18,8 @@ import {
   remember,
   type Step,
   unknown,
-} from "../../systems/requests.ts";
-import type { ClientArgs } from "../../systems/system.ts";
+} from "../../system/requests.ts";
+import type { ClientArgs } from "../../system/system.ts";
 import { positionOf, type Reading } from "../log-clients.ts";
 import { recordOf } from "../records.ts";
 import { fill, trimUnits, type WriterConfig, writeChain } from "./chain.ts";

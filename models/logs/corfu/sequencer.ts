@@ -6,7 +6,7 @@
  */
 
 import type { Machine } from "../../../sim/machine.ts";
-import { answer } from "../../systems/requests.ts";
+import { answer } from "../../system/requests.ts";
 import type { SequencerMessage } from "./messages.ts";
 
 export interface SequencerState {

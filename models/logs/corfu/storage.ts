@@ -10,7 +10,7 @@
 import { damageOf } from "../../../sim/faults/damage.ts";
 import type { Address, Effects, Machine, Observed } from "../../../sim/machine.ts";
 import type { Bytes } from "../../../sim/units.ts";
-import { answer } from "../../systems/requests.ts";
+import { answer } from "../../system/requests.ts";
 import { type Syncing, takeSynced, whenSynced } from "../after-sync.ts";
 import { type Content, nameOf, type StorageMessage } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";

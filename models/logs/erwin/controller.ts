@@ -8,7 +8,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { ask, askAll, pause, recall, remember, type Step } from "../../systems/requests.ts";
+import { ask, askAll, pause, recall, remember, type Step } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
 import { ATTEMPTS, insist, questions } from "../insist.ts";
 import type { ErwinMessage, Message, View } from "./messages.ts";

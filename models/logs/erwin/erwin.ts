@@ -9,12 +9,12 @@
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { COSTS } from "../../boki/costs.ts";
-import type { PhaseTable } from "../../phases.ts";
-import { MESSAGE_COSTS } from "../../systems/costs.ts";
-import { sequentialRole } from "../../systems/sequential-role.ts";
-import { count, onOff, size, time } from "../../systems/settings.ts";
-import { defineSystem } from "../../systems/system.ts";
+import { COSTS } from "../../boki/deployment/costs.ts";
+import { MESSAGE_COSTS } from "../../system/costs.ts";
+import type { PhaseTable } from "../../system/phases.ts";
+import { sequentialRole } from "../../system/sequential-role.ts";
+import { count, onOff, size, time } from "../../system/settings.ts";
+import { defineSystem } from "../../system/system.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
 import { latestInput, readInput, trimInput } from "../log-clients.ts";
 import { ERWIN_PROMISES, erwinChecks } from "./checks.ts";

@@ -15,8 +15,8 @@ import {
   remember,
   type Step,
   unknown,
-} from "../../systems/requests.ts";
-import type { ClientArgs } from "../../systems/system.ts";
+} from "../../system/requests.ts";
+import type { ClientArgs } from "../../system/system.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
 import { questions } from "../insist.ts";
 import { positionOf, type Reading } from "../log-clients.ts";

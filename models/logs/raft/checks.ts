@@ -1,9 +1,9 @@
 /** What must hold inside the log on a replicated leader, so that it keeps what every log promises. Nodes let observe what they add, commit and make durable. */
 
 import type { Address, Observed } from "../../../sim/machine.ts";
-import type { HistoryEvent } from "../../../sim/recorder.ts";
+import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { Checks } from "../../systems/system.ts";
+import type { Checks } from "../../system/system.ts";
 import { checkLog, checkOnce, contentsTold, LOG_PROMISES, ONCE } from "../log-promises.ts";
 import type { Entry } from "./messages.ts";
 

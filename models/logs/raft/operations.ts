@@ -15,8 +15,8 @@ import {
   remember,
   type Step,
   unknown,
-} from "../../systems/requests.ts";
-import type { ClientArgs } from "../../systems/system.ts";
+} from "../../system/requests.ts";
+import type { ClientArgs } from "../../system/system.ts";
 import { answering, positionOf, type Reading, type Silent, withSilent } from "../log-clients.ts";
 import { contentsOf } from "../records.ts";
 import type { Message, RaftMessage } from "./messages.ts";

@@ -9,11 +9,11 @@
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { COSTS } from "../../boki/costs.ts";
-import type { PhaseTable } from "../../phases.ts";
-import { MESSAGE_COSTS } from "../../systems/costs.ts";
-import { count, onOff, size, time } from "../../systems/settings.ts";
-import { defineSystem } from "../../systems/system.ts";
+import { COSTS } from "../../boki/deployment/costs.ts";
+import { MESSAGE_COSTS } from "../../system/costs.ts";
+import type { PhaseTable } from "../../system/phases.ts";
+import { count, onOff, size, time } from "../../system/settings.ts";
+import { defineSystem } from "../../system/system.ts";
 import { latestInput, readInput, trimInput } from "../log-clients.ts";
 import { RAFT_PROMISES, raftChecks } from "./checks.ts";
 import { ON_DISK } from "./log.ts";

@@ -1,6 +1,6 @@
 /** Slips that can be switched on in Scalog, one at a time, to see its checks fire. Each is a patch at one place, marked there by its name. */
 
-import type { Bug } from "../../systems/bugs.ts";
+import type { Bug } from "../../system/bugs.ts";
 import type { SCALOG_PROMISES } from "./checks.ts";
 
 // biome-ignore format: a bug a line, as the table that it is.

@@ -13,8 +13,8 @@ import {
   recall,
   type Step,
   unknown,
-} from "../../systems/requests.ts";
-import type { ClientArgs } from "../../systems/system.ts";
+} from "../../system/requests.ts";
+import type { ClientArgs } from "../../system/system.ts";
 import { positionOf } from "../log-clients.ts";
 import {
   tail as askForTail,

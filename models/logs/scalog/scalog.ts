@@ -10,11 +10,11 @@
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { COSTS } from "../../boki/costs.ts";
-import type { PhaseTable } from "../../phases.ts";
-import { MESSAGE_COSTS } from "../../systems/costs.ts";
-import { count, onOff, size, time } from "../../systems/settings.ts";
-import { defineSystem } from "../../systems/system.ts";
+import { COSTS } from "../../boki/deployment/costs.ts";
+import { MESSAGE_COSTS } from "../../system/costs.ts";
+import type { PhaseTable } from "../../system/phases.ts";
+import { count, onOff, size, time } from "../../system/settings.ts";
+import { defineSystem } from "../../system/system.ts";
 import { latestInput, readInput, trimInput } from "../log-clients.ts";
 import { ON_DISK as NODE_ON_DISK } from "../raft/log.ts";
 import { SCALOG_PROMISES, scalogChecks } from "./checks.ts";

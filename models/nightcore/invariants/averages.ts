@@ -3,7 +3,7 @@
  * their definition alone: what I13 is held against.
  */
 
-import type { NightcoreConfig } from "../config.ts";
+import type { NightcoreConfig } from "../protocol/config.ts";
 
 const MICROS_PER_SECOND = 1e6;
 

@@ -1,8 +1,8 @@
 /** I2, I3 and I15: calls between functions, by what workers say of them. */
 
 import type { Nanos } from "../../../sim/units.ts";
-import { type CallId, type ClientId, clientOf } from "../messages.ts";
-import type { EngineObservation, WorkerObservation } from "../observations.ts";
+import { type CallId, type ClientId, clientOf } from "../protocol/messages.ts";
+import type { EngineObservation, WorkerObservation } from "../protocol/observations.ts";
 import { QUIET_NANOS, STUCK_NANOS } from "./gateway-checks.ts";
 import type { Violations } from "./violations.ts";
 

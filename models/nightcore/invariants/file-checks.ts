@@ -1,8 +1,8 @@
 /** I12: files of payloads that do not fit a message. */
 
 import type { Nanos } from "../../../sim/units.ts";
-import { type ClientId, clientOf, INLINE_BYTES_MAX } from "../messages.ts";
-import type { EngineObservation, FileObservation } from "../observations.ts";
+import { type ClientId, clientOf, INLINE_BYTES_MAX } from "../protocol/messages.ts";
+import type { EngineObservation, FileObservation } from "../protocol/observations.ts";
 import { QUIET_NANOS } from "./gateway-checks.ts";
 import type { Violations } from "./violations.ts";
 

@@ -1,8 +1,8 @@
 /** I1 and I9: what the gateway makes of calls from outside, and whether their clients hear of it. */
 
 import { type Nanos, SECOND } from "../../../sim/units.ts";
-import { type CallId, clientOf } from "../messages.ts";
-import type { GatewayObservation } from "../observations.ts";
+import { type CallId, clientOf } from "../protocol/messages.ts";
+import type { GatewayObservation } from "../protocol/observations.ts";
 import type { Violations } from "./violations.ts";
 
 /** A call that is open for longer than this while others are answered, and with nothing wrong, is taken to be lost. */

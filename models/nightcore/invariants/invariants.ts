@@ -13,8 +13,8 @@
 
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { NightcoreConfig } from "../config.ts";
-import type { Observation } from "../observations.ts";
+import type { NightcoreConfig } from "../protocol/config.ts";
+import type { Observation } from "../protocol/observations.ts";
 import { createCallChecks } from "./call-checks.ts";
 import { createFileChecks } from "./file-checks.ts";
 import { createGatewayChecks, type PendingOperation } from "./gateway-checks.ts";

@@ -4,9 +4,9 @@
  */
 
 import type { Nanos } from "../../../sim/units.ts";
-import type { NightcoreConfig } from "../config.ts";
-import type { CallId, ClientId } from "../messages.ts";
-import type { EngineObservation } from "../observations.ts";
+import type { NightcoreConfig } from "../protocol/config.ts";
+import type { CallId, ClientId } from "../protocol/messages.ts";
+import type { EngineObservation } from "../protocol/observations.ts";
 import {
   delayOf,
   type ExpectedAverages,

@@ -1,6 +1,6 @@
 /** The invariants of docs/models/nightcore.md, "Invariants", and what each says in a line. */
 
-import * as kernel from "../../../sim/violations.ts";
+import * as kernel from "../../../sim/metrics/violations.ts";
 
 export const RUNTIME_INVARIANTS = {
   I1: "every call from outside is answered, and answered once",

@@ -1,7 +1,7 @@
 /** What experiments want to know of scenarios of the log. */
 
-import { CLUSTER_SETTINGS, NETWORK_SETTINGS } from "../../../models/boki/config.ts";
-import { COSTS } from "../../../models/boki/costs.ts";
+import { COSTS } from "../../../models/boki/deployment/costs.ts";
+import { CLUSTER_SETTINGS, NETWORK_SETTINGS } from "../../../models/boki/protocol/config.ts";
 import type { Arrival } from "../../../models/workloads/config.ts";
 import { operationsOfClients } from "../../format/operation-names.ts";
 import type { Scenario } from "../../format/scenario.ts";

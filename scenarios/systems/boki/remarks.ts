@@ -6,9 +6,9 @@ import {
   type Operation,
   type OperationField,
 } from "../../../models/workloads/operations.ts";
+import type { Path } from "../../format/files/source.ts";
 import type { Finding } from "../../format/findings.ts";
 import { rarelyDue } from "../../format/rarely-due.ts";
-import type { Path } from "../../format/source.ts";
 import { loopingClients } from "./rules.ts";
 import type { ScenarioFields } from "./schema.ts";
 

@@ -1,7 +1,7 @@
 /** From the fields of a file, which are right, to what the models take. */
 
-import { DEFECT_IDS, type DefectId, PUBLISHED_DEFECTS } from "../../../models/boki/defects.ts";
-import { Mutation } from "../../../models/boki/mutations.ts";
+import { DEFECT_IDS, type DefectId, PUBLISHED_DEFECTS } from "../../../models/boki/protocol/defects.ts";
+import { Mutation } from "../../../models/boki/protocol/mutations.ts";
 import type { WorkloadConfig } from "../../../models/workloads/config.ts";
 import type { ReadPosition } from "../../../models/workloads/operations.ts";
 import {
@@ -10,10 +10,10 @@ import {
   resolveWarmup,
   withoutUndefined,
 } from "../../format/common-resolve.ts";
+import { resolveFaults } from "../../format/faults/resolve.ts";
+import { resolveZones } from "../../format/faults/zones.ts";
 import { resolveMeasured } from "../../format/measured.ts";
-import { resolveFaults } from "../../format/resolve-faults.ts";
 import type { Scenario } from "../../format/scenario.ts";
-import { resolveZones } from "../../format/zones.ts";
 import { operationsOf } from "./measured-operations.ts";
 import type { ScenarioFields } from "./schema.ts";
 

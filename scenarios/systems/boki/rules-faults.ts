@@ -1,7 +1,8 @@
 /** Rules about faults: that they strike what exists, in time, and what can suffer them. */
 
-import { isWorkerName, processNames, readPart } from "../../../models/boki/parts.ts";
+import { isWorkerName, processNames, readPart } from "../../../models/boki/deployment/role-selectors.ts";
 import type { Selector } from "../../../sim/faults/fault.ts";
+import type { FaultFields } from "../../format/faults/resolve.ts";
 import {
   END_TEXT,
   endOf,
@@ -11,15 +12,14 @@ import {
   type Target,
   targetsOf,
   time,
-} from "../../format/fault-rules.ts";
+} from "../../format/faults/rules.ts";
+import { SELECTOR_WORDS } from "../../format/faults/selector-field.ts";
+import { zoneRulesBroken } from "../../format/faults/zone-rules.ts";
+import type { ZonesFields } from "../../format/faults/zone-schema.ts";
+import { zoneNames, zoneWith } from "../../format/faults/zones.ts";
+import type { Path } from "../../format/files/source.ts";
 import type { Finding } from "../../format/findings.ts";
 import { suggestion } from "../../format/problems.ts";
-import type { FaultFields } from "../../format/resolve-faults.ts";
-import { zoneRulesBroken } from "../../format/rules-zones.ts";
-import type { ZonesFields } from "../../format/schema-zones.ts";
-import { SELECTOR_WORDS } from "../../format/selector-field.ts";
-import type { Path } from "../../format/source.ts";
-import { zoneNames, zoneWith } from "../../format/zones.ts";
 import type { ScenarioFields } from "./schema.ts";
 
 type Names = ReturnType<typeof processNames>;

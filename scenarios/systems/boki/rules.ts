@@ -1,12 +1,12 @@
 /** Rules between the fields of a scenario: each field is right by itself, but not all of them together. */
 
-import { AUX_BYTES_MAX } from "../../../models/boki/config.ts";
+import { AUX_BYTES_MAX } from "../../../models/boki/protocol/config.ts";
 import { expectationsBroken, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
 import { largest } from "../../format/distribution-field.ts";
+import type { Path } from "../../format/files/source.ts";
 import type { Finding } from "../../format/findings.ts";
 import { measuredExist } from "../../format/measured.ts";
 import { formatQuantity, SIZE, TIME } from "../../format/quantity.ts";
-import type { Path } from "../../format/source.ts";
 import { operationsOf } from "./measured-operations.ts";
 import { tagsPerRecordOf } from "./resolve.ts";
 import { faultRulesBroken } from "./rules-faults.ts";

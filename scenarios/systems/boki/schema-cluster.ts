@@ -8,9 +8,9 @@ import {
   CLUSTER_SETTINGS,
   DISK_SETTINGS,
   NETWORK_SETTINGS,
-} from "../../../models/boki/config.ts";
-import type { Settings } from "../../../models/systems/settings.ts";
-import { zonesFields } from "../../format/schema-zones.ts";
+} from "../../../models/boki/protocol/config.ts";
+import type { Settings } from "../../../models/system/settings.ts";
+import { zonesFields } from "../../format/faults/zone-schema.ts";
 import { sectionOf } from "../../format/setting-fields.ts";
 
 export const clusterFields = sectionOf(

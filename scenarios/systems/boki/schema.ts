@@ -4,12 +4,12 @@
  */
 
 import { z } from "zod";
-import { COST_SETTINGS } from "../../../models/boki/costs.ts";
-import { DEFECT_IDS } from "../../../models/boki/defects.ts";
-import { Mutation, type MutationName } from "../../../models/boki/mutations.ts";
+import { COST_SETTINGS } from "../../../models/boki/deployment/costs.ts";
+import { DEFECT_IDS } from "../../../models/boki/protocol/defects.ts";
+import { Mutation, type MutationName } from "../../../models/boki/protocol/mutations.ts";
+import { reconfigureFields } from "../../format/faults/schema.ts";
 import { word } from "../../format/fields.ts";
 import { commonFields } from "../../format/schema-common.ts";
-import { reconfigureFields } from "../../format/schema-faults.ts";
 import { allOpen, sectionOf } from "../../format/setting-fields.ts";
 import { bokiFields, clusterFields, diskFields, networkFields, withReplicas } from "./schema-cluster.ts";
 import { workloadFields } from "./schema-workload.ts";
@@ -44,7 +44,7 @@ export const scenarioFields = z
     disk: diskFields.prefault({}),
     costs: sectionOf(
       COST_SETTINGS,
-      "CPU times of single steps, instead of the calibrated ones of `models/boki/costs.ts`, which docs/calibration.md gives the reasons of.",
+      "CPU times of single steps, instead of the calibrated ones of `models/boki/deployment/costs.ts`, which docs/calibration.md gives the reasons of.",
       { open: allOpen(COST_SETTINGS) },
     ).prefault({}),
     workload: z

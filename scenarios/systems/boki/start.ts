@@ -1,13 +1,17 @@
 /** Running a scenario of the log. */
 
-import { APPEND_PHASES, createAppendAnatomy } from "../../../models/boki/append-anatomy.ts";
-import { createDeployment, type Deployment, START_UP_NANOS } from "../../../models/boki/cluster.ts";
+import { APPEND_PHASES, createAppendAnatomy } from "../../../models/boki/deployment/append-anatomy.ts";
+import {
+  createDeployment,
+  type Deployment,
+  START_UP_NANOS,
+} from "../../../models/boki/deployment/cluster.ts";
+import { LOG_PHASES } from "../../../models/boki/deployment/phases.ts";
+import { placesOf } from "../../../models/boki/deployment/resource-pools.ts";
+import { playersOf } from "../../../models/boki/deployment/role-selectors.ts";
+import { createViewChanges } from "../../../models/boki/deployment/view-changes.ts";
 import { createInvariants } from "../../../models/boki/invariants/invariants.ts";
 import { INVARIANTS } from "../../../models/boki/invariants/violations.ts";
-import { playersOf } from "../../../models/boki/parts.ts";
-import { LOG_PHASES } from "../../../models/boki/phases.ts";
-import { placesOf } from "../../../models/boki/places.ts";
-import { createViewChanges } from "../../../models/boki/view-changes.ts";
 import { hasFaults, type Scenario } from "../../format/scenario.ts";
 import { observerOf, type Running, type RunOptions } from "../running.ts";
 

@@ -1,6 +1,6 @@
 /** What experiments want to know of scenarios of systems that are described in one value. */
 
-import { NETWORK_SETTINGS } from "../../../models/boki/config.ts";
+import { NETWORK_SETTINGS } from "../../../models/boki/protocol/config.ts";
 import { operationsOfClients } from "../../format/operation-names.ts";
 import type { DefinedScenario } from "../../format/scenario.ts";
 import type { Answers } from "../answers.ts";

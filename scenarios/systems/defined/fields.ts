@@ -1,11 +1,11 @@
 /**
- * Fields of scenarios of a system that is described in one value (models/systems/system.ts): those that every scenario has, its settings under
+ * Fields of scenarios of a system that is described in one value (models/system/system.ts): those that every scenario has, its settings under
  * its name, and clients that carry out its operations.
  */
 
 import { z } from "zod";
-import { CLUSTER_DEFAULTS, NETWORK_SETTINGS } from "../../../models/boki/config.ts";
-import type { System } from "../../../models/systems/system.ts";
+import { CLUSTER_DEFAULTS, NETWORK_SETTINGS } from "../../../models/boki/protocol/config.ts";
+import type { System } from "../../../models/system/system.ts";
 import { arrivalFields } from "../../format/arrival-fields.ts";
 import { count, quantity, text, weight, word } from "../../format/fields.ts";
 import { TIME } from "../../format/quantity.ts";

@@ -1,7 +1,7 @@
 /** Reading scenarios of a system that is described in one value: what is wrong between their fields, and what a deployment takes of them. */
 
 import { z } from "zod";
-import { SLIP } from "../../../models/systems/slip.ts";
+import { SLIP } from "../../../models/system/user-code-error.ts";
 import { wordsOf } from "../../cases/describe-error.ts";
 import {
   resolveArrival,
@@ -10,18 +10,18 @@ import {
   withoutUndefined,
 } from "../../format/common-resolve.ts";
 import { expectationsBroken, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
-import { faultTimesBroken } from "../../format/fault-rules.ts";
+import { resolveFaults } from "../../format/faults/resolve.ts";
+import { faultTimesBroken } from "../../format/faults/rules.ts";
+import type { WrittenSelector } from "../../format/faults/selector-field.ts";
+import { zoneRulesBroken } from "../../format/faults/zone-rules.ts";
+import { resolveZones, zoneNames } from "../../format/faults/zones.ts";
+import type { Path } from "../../format/files/source.ts";
 import type { Finding } from "../../format/findings.ts";
 import { createFormat } from "../../format/json-schema.ts";
 import { measuredExist, resolveMeasured } from "../../format/measured.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
 import { rarelyDue } from "../../format/rarely-due.ts";
-import { resolveFaults } from "../../format/resolve-faults.ts";
-import { zoneRulesBroken } from "../../format/rules-zones.ts";
 import type { DefinedScenario } from "../../format/scenario.ts";
-import type { WrittenSelector } from "../../format/selector-field.ts";
-import type { Path } from "../../format/source.ts";
-import { resolveZones, zoneNames } from "../../format/zones.ts";
 import type { SystemForm } from "../forms.ts";
 import { type DefinedFields, definedFields } from "./fields.ts";
 import type { AnySystem } from "./known.ts";

@@ -3,8 +3,8 @@
  * stays data; the program comes from who runs it.
  */
 
-import { bokiStore } from "../../../models/libraries/objects-system.ts";
-import { bokiQueue } from "../../../models/libraries/queue-system.ts";
+import { bokiStore } from "../../../models/libraries/objects/system.ts";
+import { bokiQueue } from "../../../models/libraries/queue/system.ts";
 import { counter } from "../../../models/libraries/state-machines/counter.ts";
 import { keyValues } from "../../../models/libraries/state-machines/key-values.ts";
 import { beldi, bokiFlow } from "../../../models/libraries/workflows/system.ts";
@@ -12,9 +12,9 @@ import { corfu } from "../../../models/logs/corfu/corfu.ts";
 import { erwin } from "../../../models/logs/erwin/erwin.ts";
 import { raft } from "../../../models/logs/raft/raft.ts";
 import { scalog } from "../../../models/logs/scalog/scalog.ts";
-import type { Settings } from "../../../models/systems/settings.ts";
-import { expectStars } from "../../../models/systems/stars.ts";
-import type { System } from "../../../models/systems/system.ts";
+import { expectStars } from "../../../models/system/missing-yield.ts";
+import type { Settings } from "../../../models/system/settings.ts";
+import type { System } from "../../../models/system/system.ts";
 import { RUNTIMES } from "../../format/scenario.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: systems with settings of every kind side by side.

@@ -1,6 +1,6 @@
 /** What pieces of an operation's time are called in a system that is described in one value. */
 
-import { createPhases, type Phases } from "../../../models/phases.ts";
+import { createPhases, type Phases } from "../../../models/system/phases.ts";
 import type { Tagged } from "../../../sim/machine.ts";
 import type { AnySystem } from "./known.ts";
 

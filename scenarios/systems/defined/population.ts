@@ -1,7 +1,7 @@
 /** Who there is in a deployment of a system that is described in one value: only the system knows, so it is built once for that. */
 
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../models/boki/config.ts";
-import { createSystem } from "../../../models/systems/deployment.ts";
+import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
+import { createSystem } from "../../../models/system/deployment.ts";
 import type { AnySystem } from "./known.ts";
 
 /** Names of processes by their role, without clients. What the system throws when it is built comes out of this. */

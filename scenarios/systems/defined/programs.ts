@@ -9,7 +9,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { isMainThread } from "node:worker_threads";
 import { workerData } from "piscina";
 import type { defineFunctions } from "../../../models/functions/functions.ts";
-import { slip } from "../../../models/systems/slip.ts";
+import { slip } from "../../../models/system/user-code-error.ts";
 import { useFunctions } from "../runtime/functions.ts";
 import { type AnySystem, useSystem } from "./known.ts";
 import { prepareModules } from "./modules.ts";

@@ -1,8 +1,8 @@
 /** Whom faults strike in a system that is described in one value: its roles and processes, by the names that it gives them. */
 
 import type { Selector } from "../../../sim/faults/fault.ts";
+import type { WrittenSelector } from "../../format/faults/selector-field.ts";
 import { suggestion } from "../../format/problems.ts";
-import type { WrittenSelector } from "../../format/selector-field.ts";
 
 export interface Population {
   /** Names of processes by their role. */

@@ -1,6 +1,6 @@
 /** Running a scenario of a system that is described in one value. */
 
-import { createSystem } from "../../../models/systems/deployment.ts";
+import { createSystem } from "../../../models/system/deployment.ts";
 import { FOREVER } from "../../../sim/units.ts";
 import type { DefinedScenario } from "../../format/scenario.ts";
 import type { Running, RunOptions } from "../running.ts";

@@ -54,7 +54,7 @@ function asking<T>(answer: (variables: object, name: string | symbol) => T): typ
 }
 
 /** Not all of a checkout: people keep their programs in it as well. */
-const OWN = ["dist", "node_modules", "cli", "scenarios", "models", "sim"].map((each) =>
+const OWN = ["dist", "node_modules", "api", "cli", "experiments", "scenarios", "models", "sim"].map((each) =>
   join(BOKISIM, each, "/"),
 );
 

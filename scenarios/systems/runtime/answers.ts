@@ -4,8 +4,8 @@ import { COSTS as APPLICATION_COSTS } from "../../../models/applications/costs.t
 import { CLUSTER_SETTINGS, type ClientsConfig } from "../../../models/applications/deployment.ts";
 import { NETWORK_SETTINGS } from "../../../models/applications/network.ts";
 import { COSTS as BASELINE_COSTS } from "../../../models/baselines/costs.ts";
-import { COSTS as LOG_COSTS } from "../../../models/boki/costs.ts";
-import { COSTS } from "../../../models/nightcore/costs.ts";
+import { COSTS as LOG_COSTS } from "../../../models/boki/deployment/costs.ts";
+import { COSTS } from "../../../models/nightcore/deployment/costs.ts";
 import { ALL_REQUESTS, isHandler } from "../../format/operation-names.ts";
 import { isNightcore, type Runtime, type RuntimeScenario } from "../../format/scenario.ts";
 import type { Answers } from "../answers.ts";

@@ -1,7 +1,7 @@
 /** What running a scenario of an application needs, on Nightcore with a log or without, and on its rivals. */
 
 import type { DeploymentConfig } from "../../../models/applications/deployment.ts";
-import type { Observation } from "../../../models/nightcore/observations.ts";
+import type { Observation } from "../../../models/nightcore/protocol/observations.ts";
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";

@@ -1,9 +1,9 @@
 /** Reading scenarios of applications, whatever runs them. */
 
+import type { Path } from "../../format/files/source.ts";
 import type { Finding } from "../../format/findings.ts";
 import { suggestion } from "../../format/problems.ts";
 import type { RuntimeScenario } from "../../format/scenario.ts";
-import type { Path } from "../../format/source.ts";
 import { runtimeFormat } from "../formats.ts";
 import type { SystemForm } from "../forms.ts";
 import { compileRead, type ReadApplication } from "./applications/load.ts";

@@ -4,7 +4,7 @@ import type { Application } from "../../../models/applications/application.ts";
 import type { Functions, Surroundings } from "../../../models/functions/functions.ts";
 import { programsOf } from "../../../models/functions/functions.ts";
 import { LIBRARY } from "../../../models/functions/library.ts";
-import { expectStars } from "../../../models/systems/stars.ts";
+import { expectStars } from "../../../models/system/missing-yield.ts";
 import type { Programs } from "../../../sim/machine.ts";
 
 const WORD = /^[A-Za-z][\w-]*$/;

@@ -3,7 +3,7 @@
 import type { Application } from "../../../models/applications/application.ts";
 import type { ClientsConfig } from "../../../models/applications/deployment.ts";
 import type { Load, Rate } from "../../../models/applications/load.ts";
-import { PUBLISHED_DEFECTS } from "../../../models/boki/defects.ts";
+import { PUBLISHED_DEFECTS } from "../../../models/boki/protocol/defects.ts";
 import {
   WORKFLOW_DEFAULTS,
   WORKFLOWS_RELEASED,
@@ -15,15 +15,15 @@ import {
   type NightcoreConfig,
   RELEASED,
   RELEASED_WITH_BOKI,
-} from "../../../models/nightcore/config.ts";
-import { SWITCHED } from "../../../models/nightcore/mutations.ts";
+} from "../../../models/nightcore/protocol/config.ts";
+import { SWITCHED } from "../../../models/nightcore/protocol/mutations.ts";
 import { TIMETABLE_THREADS } from "../../../models/workloads/timetable.ts";
-import { ownOf } from "../../../sim/own.ts";
+import { ownOf } from "../../../sim/structures/own-property.ts";
 import { resolveExpectations, resolveWarmup } from "../../format/common-resolve.ts";
+import { resolveFaults } from "../../format/faults/resolve.ts";
+import { resolveZones } from "../../format/faults/zones.ts";
 import { resolveMeasured } from "../../format/measured.ts";
-import { resolveFaults } from "../../format/resolve-faults.ts";
 import type { LogBesideScenario, Runtime, RuntimeScenario } from "../../format/scenario.ts";
-import { resolveZones } from "../../format/zones.ts";
 import { measurableOperations } from "./measured-operations.ts";
 import { withRestarter } from "./restarter.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";

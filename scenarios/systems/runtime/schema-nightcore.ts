@@ -1,6 +1,6 @@
 /** The part of the format of scenarios of applications that describes Nightcore: every flag, and every departure from the design. */
 
-import { NIGHTCORE_SETTINGS, RELEASED } from "../../../models/nightcore/config.ts";
+import { NIGHTCORE_SETTINGS, RELEASED } from "../../../models/nightcore/protocol/config.ts";
 import { allOpen, sectionOf, writtenAs } from "../../format/setting-fields.ts";
 
 const released: Readonly<Record<string, unknown>> = RELEASED;

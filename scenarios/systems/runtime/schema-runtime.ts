@@ -9,8 +9,8 @@ import { NETWORK_SETTINGS } from "../../../models/applications/network.ts";
 import {
   CLUSTER_SETTINGS as LOG_CLUSTER_SETTINGS,
   NETWORK_SETTINGS as LOG_NETWORK_SETTINGS,
-} from "../../../models/boki/config.ts";
-import { bugNumber } from "../../../models/nightcore/mutations.ts";
+} from "../../../models/boki/protocol/config.ts";
+import { bugNumber } from "../../../models/nightcore/protocol/mutations.ts";
 import { timetableThreads } from "../../format/arrival-fields.ts";
 import { TIMES } from "../../format/distribution-fields.ts";
 import {

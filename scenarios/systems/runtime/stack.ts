@@ -1,20 +1,23 @@
 /** Running a scenario of functions that use the shared log, on Nightcore. */
 
 import { applicationPlacesOf } from "../../../models/applications/places.ts";
+import {
+  playersOf as logPlayersOf,
+  readPart as readLogPart,
+} from "../../../models/boki/deployment/role-selectors.ts";
+import { createViewChanges } from "../../../models/boki/deployment/view-changes.ts";
 import { createInvariants } from "../../../models/boki/invariants/invariants.ts";
 import { INVARIANTS } from "../../../models/boki/invariants/violations.ts";
-import { playersOf as logPlayersOf, readPart as readLogPart } from "../../../models/boki/parts.ts";
-import { createViewChanges } from "../../../models/boki/view-changes.ts";
+import { poolSizes } from "../../../models/nightcore/deployment/pools.ts";
+import { placesOf } from "../../../models/nightcore/deployment/resource-pools.ts";
+import { playersOf } from "../../../models/nightcore/deployment/role-selectors.ts";
 import { createRuntimeInvariants } from "../../../models/nightcore/invariants/invariants.ts";
 import { RUNTIME_INVARIANTS } from "../../../models/nightcore/invariants/violations.ts";
-import { loopingSince } from "../../../models/nightcore/loops.ts";
-import { playersOf } from "../../../models/nightcore/parts.ts";
-import { placesOf } from "../../../models/nightcore/places.ts";
-import { poolSizes } from "../../../models/nightcore/pools.ts";
-import { createStack, type StackDeployment, stackStartUpOf } from "../../../models/stack/cluster.ts";
-import { hasForgotten, isOfLog, logPart, runtimePart } from "../../../models/stack/inspect.ts";
-import { STACK_PHASES } from "../../../models/stack/phases.ts";
-import type { Violation } from "../../../sim/violations.ts";
+import { loopingSince } from "../../../models/nightcore/worker/loops.ts";
+import { createStack, type StackDeployment, stackStartUpOf } from "../../../models/nightcore-boki/cluster.ts";
+import { hasForgotten, isOfLog, logPart, runtimePart } from "../../../models/nightcore-boki/inspect.ts";
+import { STACK_PHASES } from "../../../models/nightcore-boki/phases.ts";
+import type { Violation } from "../../../sim/metrics/violations.ts";
 import { hasFaults, type RuntimeScenario } from "../../format/scenario.ts";
 import { observerOf, type Running, type RunOptions } from "../running.ts";
 import { deploymentOf, measureHandlers, type Observer, runtimePool } from "./application.ts";

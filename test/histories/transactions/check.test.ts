@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { MEANINGS } from "../../../histories/transactions/anomalies.ts";
-import { levelsWith, SEVERITY } from "../../../histories/transactions/consistency-models.ts";
 import {
   checkTransactions,
   type MicroOperation,
   type Transaction,
   type TransactionOptions,
-} from "../../../histories.ts";
+} from "../../../api/histories.ts";
+import { MEANINGS } from "../../../histories/transactions/anomalies.ts";
+import { levelsWith, SEVERITY } from "../../../histories/transactions/consistency-models.ts";
 
 type Step = MicroOperation;
 const r = (key: string, value: unknown): Step => ["r", key, value];

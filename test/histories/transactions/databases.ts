@@ -4,7 +4,7 @@
  */
 
 import fc from "fast-check";
-import type { MicroOperation, Transaction } from "../../../histories.ts";
+import type { MicroOperation, Transaction } from "../../../api/histories.ts";
 
 /** A step before it is done: a key, and whether it is read. */
 interface Planned {

@@ -1,6 +1,6 @@
 /** Decides by definition whether transactions are serializable: tries all orders. */
 
-import type { Transaction } from "../../../histories.ts";
+import type { Transaction } from "../../../api/histories.ts";
 
 /** `strict`: one that had returned before another was invoked comes before it. */
 export function isSerializable(transactions: readonly Transaction[], strict: boolean): boolean {

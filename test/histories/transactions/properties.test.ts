@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { checkTransactions, type Transaction } from "../../../histories.ts";
+import { checkTransactions, type Transaction } from "../../../api/histories.ts";
 import { type Level, plans, run, withOldReads } from "./databases.ts";
 import { isSerializable } from "./oracle.ts";
 

@@ -4,9 +4,9 @@ import { type ClientConfig, type ClientState, client } from "../../../models/app
 import { REQUESTS_PER_COLLECTION } from "../../../models/applications/go-generator.ts";
 import type { Load } from "../../../models/applications/load.ts";
 import type { ApplicationMessage, HttpStatus } from "../../../models/applications/messages.ts";
-import { clientCosts } from "../../../models/boki/costs.ts";
-import type { Distribution } from "../../../sim/distribution.ts";
-import type { ProcessOptions } from "../../../sim/process.ts";
+import { clientCosts } from "../../../models/boki/deployment/costs.ts";
+import type { ProcessOptions } from "../../../sim/processes/process.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import { addProbe, agree, bareNetwork, LATENCY_NANOS, type Received, receivedBy } from "./probe.ts";
 import { fixed, times } from "./structured.ts";

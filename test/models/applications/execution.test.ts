@@ -11,8 +11,8 @@ import {
   startExecution,
 } from "../../../models/applications/execution.ts";
 import type { Execution } from "../../../models/applications/tasks.ts";
-import type { Distribution } from "../../../sim/distribution.ts";
 import type { Effects } from "../../../sim/machine.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
 import { fakeEffects } from "../boki/fake-effects.ts";
 import { type Body, call, compile, evaluation, fixed, type Step, work } from "./structured.ts";
 

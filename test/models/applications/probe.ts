@@ -1,8 +1,8 @@
 /** A process that sends what a test wants it to, keeps what it gets, and answers it if it is told how; and a bare network. */
 
 import type { ApplicationMessage } from "../../../models/applications/messages.ts";
-import type { Distribution } from "../../../sim/distribution.ts";
 import type { Address, Machine } from "../../../sim/machine.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
 import { Simulation } from "../../../sim/simulation.ts";
 import type { SimulationOptions } from "../../../sim/simulation-options.ts";
 import { MICROSECOND, type Nanos } from "../../../sim/units.ts";

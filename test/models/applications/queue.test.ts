@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { ApplicationMessage } from "../../../models/applications/messages.ts";
 import { type QueueState, queue } from "../../../models/applications/queue.ts";
-import type { Distribution } from "../../../sim/distribution.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { addProbe, bareNetwork, ofKind } from "./probe.ts";
 

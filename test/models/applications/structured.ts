@@ -6,7 +6,7 @@ import {
   type Instruction,
   variableOf,
 } from "../../../models/applications/application.ts";
-import type { Distribution } from "../../../sim/distribution.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
 
 export type Step =
   | { readonly op: "work"; readonly work: string; readonly amount: Amount }

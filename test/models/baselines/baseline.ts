@@ -7,7 +7,7 @@ import { createLambda } from "../../../models/baselines/lambda.ts";
 import { createOpenFaas } from "../../../models/baselines/openfaas.ts";
 import type { Baseline } from "../../../models/baselines/parts.ts";
 import { createRpc } from "../../../models/baselines/rpc.ts";
-import { defaultsOf } from "../../../models/systems/settings.ts";
+import { defaultsOf } from "../../../models/system/settings.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { noopApplication, ONE_AT_A_TIME } from "../nightcore/noop.ts";

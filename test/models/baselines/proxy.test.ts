@@ -4,7 +4,7 @@ import type { ApplicationMessage } from "../../../models/applications/messages.t
 import { proxy } from "../../../models/baselines/proxy.ts";
 import { installFaults } from "../../../sim/faults/injector.ts";
 import type { Address, Machine } from "../../../sim/machine.ts";
-import type { LinkProfile } from "../../../sim/network.ts";
+import type { LinkProfile } from "../../../sim/network/network.ts";
 import { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 

@@ -1,7 +1,7 @@
 /** Generated deployments: every shape of a small cluster, network and configuration that the protocol is made for. */
 
 import fc from "fast-check";
-import type { Distribution } from "../../../sim/distribution.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 import type { Setup } from "./deployment.ts";
 import { callsOf } from "./programs.ts";

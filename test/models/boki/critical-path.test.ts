@@ -2,16 +2,16 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { APPEND_PHASES, createAppendAnatomy } from "../../../models/boki/append-anatomy.ts";
-import { createDeployment, START_UP_NANOS } from "../../../models/boki/cluster.ts";
-import { BOKI_DEFAULTS, DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../models/boki/config.ts";
-import { LOG_PHASES } from "../../../models/boki/phases.ts";
+import { APPEND_PHASES, createAppendAnatomy } from "../../../models/boki/deployment/append-anatomy.ts";
+import { createDeployment, START_UP_NANOS } from "../../../models/boki/deployment/cluster.ts";
+import { LOG_PHASES } from "../../../models/boki/deployment/phases.ts";
+import { BOKI_DEFAULTS, DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
 import type { WorkloadConfig } from "../../../models/workloads/config.ts";
 import { OPERATION_NAMES } from "../../../models/workloads/operations.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
-import type { Tracer } from "../../../sim/trace.ts";
-import { followPath, type Path } from "../../../sim/trace-path.ts";
-import type { TracedOperation } from "../../../sim/trace-records.ts";
+import { followPath, type Path } from "../../../sim/trace/critical-path.ts";
+import type { TracedOperation } from "../../../sim/trace/records.ts";
+import type { Tracer } from "../../../sim/trace/tracer.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 import { generatedSetup } from "./arbitrary.ts";
 import { run, type Setup } from "./deployment.ts";

@@ -5,7 +5,16 @@
  * milliseconds is a few thousand events.
  */
 
-import { createDeployment, type Deployment, START_UP_NANOS } from "../../../models/boki/cluster.ts";
+import type { LogProgram } from "../../../models/boki/client/log-api.ts";
+import type { Reconfiguration } from "../../../models/boki/control/operator.ts";
+import {
+  createDeployment,
+  type Deployment,
+  START_UP_NANOS,
+} from "../../../models/boki/deployment/cluster.ts";
+import { playersOf } from "../../../models/boki/deployment/role-selectors.ts";
+import { createInvariants, type Invariants } from "../../../models/boki/invariants/invariants.ts";
+import type { InvariantName } from "../../../models/boki/invariants/violations.ts";
 import {
   BOKI_DEFAULTS,
   type BokiConfig,
@@ -13,14 +22,9 @@ import {
   DISK_DEFAULTS,
   NETWORK_DEFAULTS,
   type NetworkConfig,
-} from "../../../models/boki/config.ts";
-import type { DefectId } from "../../../models/boki/defects.ts";
-import { createInvariants, type Invariants } from "../../../models/boki/invariants/invariants.ts";
-import type { InvariantName } from "../../../models/boki/invariants/violations.ts";
-import type { LogProgram } from "../../../models/boki/log-api.ts";
-import type { BokiMessage } from "../../../models/boki/messages.ts";
-import type { Reconfiguration } from "../../../models/boki/operator.ts";
-import { playersOf } from "../../../models/boki/parts.ts";
+} from "../../../models/boki/protocol/config.ts";
+import type { DefectId } from "../../../models/boki/protocol/defects.ts";
+import type { BokiMessage } from "../../../models/boki/protocol/messages.ts";
 import type { WorkloadConfig } from "../../../models/workloads/config.ts";
 import type { FaultPlan } from "../../../sim/faults/fault.ts";
 import { installFaults } from "../../../sim/faults/injector.ts";

@@ -1,12 +1,16 @@
 import { expect, test } from "vitest";
-import { createDeployments, type Deployment, START_UP_NANOS } from "../../../models/boki/cluster.ts";
+import {
+  createDeployments,
+  type Deployment,
+  START_UP_NANOS,
+} from "../../../models/boki/deployment/cluster.ts";
 import {
   BOKI_DEFAULTS,
   CLUSTER_DEFAULTS,
   DISK_DEFAULTS,
   NETWORK_DEFAULTS,
-} from "../../../models/boki/config.ts";
-import type { StorageState } from "../../../models/boki/storage-state.ts";
+} from "../../../models/boki/protocol/config.ts";
+import type { StorageState } from "../../../models/boki/storage/state.ts";
 import type { WorkloadConfig } from "../../../models/workloads/config.ts";
 import { stateDifference } from "../../../sim/structures/clone.ts";
 import { MILLISECOND } from "../../../sim/units.ts";

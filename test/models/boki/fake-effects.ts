@@ -3,9 +3,9 @@
  * a script, and time stands where the test puts it. So a test calls `receive` and `timeout` like any function, and looks.
  */
 
-import type { BokiMessage } from "../../../models/boki/messages.ts";
-import type { Distribution } from "../../../sim/distribution.ts";
+import type { BokiMessage } from "../../../models/boki/protocol/messages.ts";
 import type { Address, Effects, Observed, OperationId, Outcome, TimerName } from "../../../sim/machine.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
 import type { Nanos } from "../../../sim/units.ts";
 
 interface Sent {

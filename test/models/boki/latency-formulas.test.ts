@@ -12,10 +12,10 @@ import {
   type LogRequest,
   readPrev,
   sleep,
-} from "../../../models/boki/log-api.ts";
-import type { SequencerState } from "../../../models/boki/sequencer.ts";
-import type { StorageState } from "../../../models/boki/storage-state.ts";
-import { estimate } from "../../../sim/statistics.ts";
+} from "../../../models/boki/client/log-api.ts";
+import type { SequencerState } from "../../../models/boki/sequencer/sequencer.ts";
+import type { StorageState } from "../../../models/boki/storage/state.ts";
+import { estimate } from "../../../sim/metrics/statistics.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { type Run, run, type Setup } from "./deployment.ts";
 

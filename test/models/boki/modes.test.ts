@@ -5,7 +5,7 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { Mutation } from "../../../models/boki/mutations.ts";
+import { Mutation } from "../../../models/boki/protocol/mutations.ts";
 import type { WorkloadConfig } from "../../../models/workloads/config.ts";
 import { OPERATION_NAMES } from "../../../models/workloads/operations.ts";
 import type { Fault } from "../../../sim/faults/fault.ts";

@@ -1,22 +1,22 @@
 /** Nodes, views, records and cuts for tests of single roles. */
 
-import { type Births, withBirth } from "../../../models/boki/births.ts";
-import { join, type NodeId } from "../../../models/boki/identifiers.ts";
-import type {
-  Birth,
-  BokiMessage,
-  Directory,
-  LogRecord,
-  ZooKeeperEvent,
-} from "../../../models/boki/messages.ts";
 import {
   type CutEntry,
   cutEntry,
   type ShardVector,
   vectorOfZeros,
   vectorPlus,
-} from "../../../models/boki/metalog.ts";
-import { createView, type View, type ViewSpec } from "../../../models/boki/view.ts";
+} from "../../../models/boki/metalog/entry.ts";
+import { join, type NodeId } from "../../../models/boki/protocol/identifiers.ts";
+import { type Births, withBirth } from "../../../models/boki/protocol/incarnations.ts";
+import type {
+  Birth,
+  BokiMessage,
+  Directory,
+  LogRecord,
+  ZooKeeperEvent,
+} from "../../../models/boki/protocol/messages.ts";
+import { createView, type View, type ViewSpec } from "../../../models/boki/protocol/view.ts";
 import type { Address } from "../../../sim/machine.ts";
 
 export const ZOOKEEPER: Address = 0;

@@ -16,7 +16,7 @@ import {
   readPrev,
   setAuxData,
   sleep,
-} from "../../../models/boki/log-api.ts";
+} from "../../../models/boki/client/log-api.ts";
 import { MICROSECOND } from "../../../sim/units.ts";
 
 type Steps<Result> = Generator<LogRequest, Result, RequestResult>;

@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { ControllerState } from "../../../models/boki/controller.ts";
+import type { ControllerState } from "../../../models/boki/control/controller.ts";
 import type { Fault } from "../../../sim/faults/fault.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { brokenBy, type Run, run, type Setup } from "./deployment.ts";

@@ -2,17 +2,17 @@
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { highOf, join, type Seqnum, viewOfJoined } from "../../../models/boki/identifiers.ts";
 import { answerOf, createReference, type Question } from "../../../models/boki/invariants/reference.ts";
-import type { LogRecord } from "../../../models/boki/messages.ts";
 import {
   cutEntry,
   type ShardVector,
   type Trim,
   vectorOfZeros,
   vectorPlus,
-} from "../../../models/boki/metalog.ts";
-import { logspaceOfLogBook } from "../../../models/boki/view.ts";
+} from "../../../models/boki/metalog/entry.ts";
+import { highOf, join, type Seqnum, viewOfJoined } from "../../../models/boki/protocol/identifiers.ts";
+import type { LogRecord } from "../../../models/boki/protocol/messages.ts";
+import { logspaceOfLogBook } from "../../../models/boki/protocol/view.ts";
 import { recordOf, viewWith } from "./nodes.ts";
 
 const ENGINES = [1, 2];

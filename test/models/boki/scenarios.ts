@@ -1,6 +1,6 @@
 /** Deployments and calls that the tests of the invariants share: each brings out other paths of the protocol. */
 
-import type { NetworkConfig } from "../../../models/boki/config.ts";
+import type { NetworkConfig } from "../../../models/boki/protocol/config.ts";
 import type { WorkloadConfig } from "../../../models/workloads/config.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 import type { Setup } from "./deployment.ts";

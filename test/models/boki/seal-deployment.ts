@@ -3,14 +3,14 @@
  * lost or doubled when the test says so. So a list of actions is a schedule.
  */
 
-import { controller } from "../../../models/boki/controller.ts";
-import { NO_DEFECTS } from "../../../models/boki/defects.ts";
-import { type NodeId, sequencerOf } from "../../../models/boki/identifiers.ts";
-import type { BokiMessage, FinalLog, ZooKeeperEvent } from "../../../models/boki/messages.ts";
-import type { CutEntry, MetalogEntry } from "../../../models/boki/metalog.ts";
-import { slice } from "../../../models/boki/metalog-window.ts";
-import { type SequencerState, sequencer } from "../../../models/boki/sequencer.ts";
-import type { View } from "../../../models/boki/view.ts";
+import { controller } from "../../../models/boki/control/controller.ts";
+import type { CutEntry, MetalogEntry } from "../../../models/boki/metalog/entry.ts";
+import { slice } from "../../../models/boki/metalog/window.ts";
+import { NO_DEFECTS } from "../../../models/boki/protocol/defects.ts";
+import { type NodeId, sequencerOf } from "../../../models/boki/protocol/identifiers.ts";
+import type { BokiMessage, FinalLog, ZooKeeperEvent } from "../../../models/boki/protocol/messages.ts";
+import type { View } from "../../../models/boki/protocol/view.ts";
+import { type SequencerState, sequencer } from "../../../models/boki/sequencer/sequencer.ts";
 import type { Address } from "../../../sim/machine.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { type FakeEffects, fakeEffects, takeSent } from "./fake-effects.ts";

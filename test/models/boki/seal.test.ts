@@ -5,7 +5,7 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { Mutation, type MutationName } from "../../../models/boki/mutations.ts";
+import { Mutation, type MutationName } from "../../../models/boki/protocol/mutations.ts";
 import { type Action, type SealOptions, sealDeployment } from "./seal-deployment.ts";
 
 interface Schedule extends Omit<SealOptions, "mutation"> {

@@ -3,7 +3,7 @@
  * same scenarios without a bug break nothing (invariants-views-clean.test.ts).
  */
 
-import type { NetworkConfig } from "../../../models/boki/config.ts";
+import type { NetworkConfig } from "../../../models/boki/protocol/config.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 import type { Call, Setup } from "./deployment.ts";
 import { callsOf, type TurnoverArgs } from "./programs.ts";

@@ -1,12 +1,12 @@
 /** How the log's servers send: in turns, and to pipes by a worker of the kernel (docs/models/boki.md, "The deployment"). */
 
 import { expect, test } from "vitest";
-import { COSTS, storageCosts } from "../../../models/boki/costs.ts";
-import { append } from "../../../models/boki/log-api.ts";
-import type { BokiMessage } from "../../../models/boki/messages.ts";
+import { append } from "../../../models/boki/client/log-api.ts";
+import { COSTS, storageCosts } from "../../../models/boki/deployment/costs.ts";
+import type { BokiMessage } from "../../../models/boki/protocol/messages.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
-import type { Tracer } from "../../../sim/trace.ts";
-import type { TracedInput } from "../../../sim/trace-records.ts";
+import type { TracedInput } from "../../../sim/trace/records.ts";
+import type { Tracer } from "../../../sim/trace/tracer.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 import { run } from "./deployment.ts";
 

@@ -17,7 +17,7 @@ import {
   sample,
   sleep,
   work,
-} from "../../../models/boki/log-api.ts";
+} from "../../../models/boki/client/log-api.ts";
 import { again, type FunctionProgram, programsOf } from "../../../models/functions/functions.ts";
 import {
   all,

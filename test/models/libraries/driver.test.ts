@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { append, RequestError, readNext } from "../../../models/boki/log-api.ts";
+import { append, RequestError, readNext } from "../../../models/boki/client/log-api.ts";
 import { all, ask, call, callAsync, type FunctionSteps } from "../../../models/functions/requests.ts";
 import type { Questions } from "../../../models/stores/items.ts";
 import { createWorld, itemStore } from "./driver.ts";

@@ -9,9 +9,9 @@
  *     expect(order.output).toBe(true);
  */
 
-import { join, logspaceId, type Seqnum, type Tag } from "../../../models/boki/identifiers.ts";
-import { type LogResult, RequestError, type RequestResult } from "../../../models/boki/log-api.ts";
-import type { AuxData, LogRecord } from "../../../models/boki/messages.ts";
+import { type LogResult, RequestError, type RequestResult } from "../../../models/boki/client/log-api.ts";
+import { join, logspaceId, type Seqnum, type Tag } from "../../../models/boki/protocol/identifiers.ts";
+import type { AuxData, LogRecord } from "../../../models/boki/protocol/messages.ts";
 import type { FunctionRequest, FunctionSteps } from "../../../models/functions/requests.ts";
 import { answerOfTables, type Command, type Tables } from "../../../models/stores/items.ts";
 

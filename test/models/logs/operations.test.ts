@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { DISK_DEFAULTS } from "../../../models/boki/config.ts";
+import { DISK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
 import { corfu } from "../../../models/logs/corfu/corfu.ts";
 import { erwin } from "../../../models/logs/erwin/erwin.ts";
 import { raft } from "../../../models/logs/raft/raft.ts";

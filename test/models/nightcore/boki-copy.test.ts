@@ -1,14 +1,14 @@
 /** In what the runtime that was released with Boki departs from Nightcore's, and from the design: a switch each. */
 
 import { describe, expect, test } from "vitest";
+import { RECONNECT } from "../../../models/nightcore/engine/state.ts";
 import {
   NIGHTCORE_DEFAULTS,
   type NightcoreConfig,
   RELEASED,
   RELEASED_WITH_BOKI,
-} from "../../../models/nightcore/config.ts";
-import { RECONNECT } from "../../../models/nightcore/engine-state.ts";
-import { callIdOf } from "../../../models/nightcore/messages.ts";
+} from "../../../models/nightcore/protocol/config.ts";
+import { callIdOf } from "../../../models/nightcore/protocol/messages.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 import {
   callFromGateway,

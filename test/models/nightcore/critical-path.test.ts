@@ -2,11 +2,11 @@
 
 import { describe, expect, test } from "vitest";
 import type { Load } from "../../../models/applications/load.ts";
-import type { NightcoreConfig } from "../../../models/nightcore/config.ts";
-import { RUNTIME_PHASES } from "../../../models/nightcore/phases.ts";
-import { START_UP_NANOS } from "../../../models/nightcore/start-up.ts";
-import { followPath } from "../../../sim/trace-path.ts";
-import type { TracedOperation } from "../../../sim/trace-records.ts";
+import { RUNTIME_PHASES } from "../../../models/nightcore/deployment/phases.ts";
+import { START_UP_NANOS } from "../../../models/nightcore/deployment/start-up.ts";
+import type { NightcoreConfig } from "../../../models/nightcore/protocol/config.ts";
+import { followPath } from "../../../sim/trace/critical-path.ts";
+import type { TracedOperation } from "../../../sim/trace/records.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 import { busyApplication, deploy, mixedApplication, noopApplication } from "./noop.ts";
 

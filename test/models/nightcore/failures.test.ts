@@ -1,12 +1,12 @@
 /** What becomes of calls when parts of a whole deployment end, as designed and as released. */
 
 import { describe, expect, test } from "vitest";
-import type { NightcoreDeployment } from "../../../models/nightcore/cluster.ts";
-import { type NightcoreConfig, RELEASED } from "../../../models/nightcore/config.ts";
-import type { GatewayState } from "../../../models/nightcore/gateway.ts";
-import { playersOf } from "../../../models/nightcore/parts.ts";
-import { START_UP_NANOS } from "../../../models/nightcore/start-up.ts";
-import type { WorkerState } from "../../../models/nightcore/worker-state.ts";
+import type { NightcoreDeployment } from "../../../models/nightcore/deployment/cluster.ts";
+import { playersOf } from "../../../models/nightcore/deployment/role-selectors.ts";
+import { START_UP_NANOS } from "../../../models/nightcore/deployment/start-up.ts";
+import type { GatewayState } from "../../../models/nightcore/gateway/gateway.ts";
+import { type NightcoreConfig, RELEASED } from "../../../models/nightcore/protocol/config.ts";
+import type { WorkerState } from "../../../models/nightcore/worker/state.ts";
 import type { Address } from "../../../sim/machine.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import { busyApplication, deploy } from "./noop.ts";

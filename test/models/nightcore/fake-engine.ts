@@ -4,16 +4,16 @@
  */
 
 import type { Application, FunctionSpec } from "../../../models/applications/application.ts";
-import { NIGHTCORE_DEFAULTS, type NightcoreConfig } from "../../../models/nightcore/config.ts";
-import { engine } from "../../../models/nightcore/engine.ts";
+import { engine } from "../../../models/nightcore/engine/engine.ts";
 import type {
   EngineConfig,
   EngineEffects,
   EngineState,
   EngineTimer,
-} from "../../../models/nightcore/engine-state.ts";
-import type { CallId, ClientId, NightcoreMessage } from "../../../models/nightcore/messages.ts";
-import type { Observation } from "../../../models/nightcore/observations.ts";
+} from "../../../models/nightcore/engine/state.ts";
+import { NIGHTCORE_DEFAULTS, type NightcoreConfig } from "../../../models/nightcore/protocol/config.ts";
+import type { CallId, ClientId, NightcoreMessage } from "../../../models/nightcore/protocol/messages.ts";
+import type { Observation } from "../../../models/nightcore/protocol/observations.ts";
 import type { Address } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 

@@ -4,15 +4,15 @@
  */
 
 import type { HttpMessage } from "../../../models/applications/messages.ts";
-import { NIGHTCORE_DEFAULTS, type NightcoreConfig } from "../../../models/nightcore/config.ts";
 import {
   CALL_TIMEOUT,
   followMembership,
   type GatewayState,
   gateway,
-} from "../../../models/nightcore/gateway.ts";
-import type { CallId, NightcoreMessage } from "../../../models/nightcore/messages.ts";
-import type { Observation } from "../../../models/nightcore/observations.ts";
+} from "../../../models/nightcore/gateway/gateway.ts";
+import { NIGHTCORE_DEFAULTS, type NightcoreConfig } from "../../../models/nightcore/protocol/config.ts";
+import type { CallId, NightcoreMessage } from "../../../models/nightcore/protocol/messages.ts";
+import type { Observation } from "../../../models/nightcore/protocol/observations.ts";
 import type { Address, Effects } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 

@@ -4,18 +4,18 @@
  */
 
 import type { Amount, Application, Code, Language } from "../../../models/applications/application.ts";
-import { NIGHTCORE_DEFAULTS, type NightcoreConfig } from "../../../models/nightcore/config.ts";
+import { NIGHTCORE_DEFAULTS, type NightcoreConfig } from "../../../models/nightcore/protocol/config.ts";
 import {
   type CallId,
   type ClientId,
   callIdOf,
   type NightcoreMessage,
-} from "../../../models/nightcore/messages.ts";
-import type { Observation } from "../../../models/nightcore/observations.ts";
-import { worker } from "../../../models/nightcore/worker.ts";
-import { WORKER_WORK, type WorkerConfig, type WorkerState } from "../../../models/nightcore/worker-state.ts";
-import { type AnyMachine, bind, type Mode } from "../../../sim/interpreter.ts";
+} from "../../../models/nightcore/protocol/messages.ts";
+import type { Observation } from "../../../models/nightcore/protocol/observations.ts";
+import { WORKER_WORK, type WorkerConfig, type WorkerState } from "../../../models/nightcore/worker/state.ts";
+import { worker } from "../../../models/nightcore/worker/worker.ts";
 import type { Address, Effects, TimerName } from "../../../sim/machine.ts";
+import { type AnyMachine, bind, type Mode } from "../../../sim/processes/interpreter.ts";
 import { settled } from "../../../sim/structures/settled.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { Sent } from "./fake-engine.ts";

@@ -1,12 +1,12 @@
 /** Every checker fires: in a run with a bug that breaks its invariant, or on observations that do. */
 
 import { describe, expect, test } from "vitest";
-import { NIGHTCORE_DEFAULTS } from "../../../models/nightcore/config.ts";
 import { createRuntimeInvariants } from "../../../models/nightcore/invariants/invariants.ts";
 import { RUNTIME_INVARIANTS } from "../../../models/nightcore/invariants/violations.ts";
-import { callIdOf } from "../../../models/nightcore/messages.ts";
-import type { BugName } from "../../../models/nightcore/mutations.ts";
-import type { Observation } from "../../../models/nightcore/observations.ts";
+import { NIGHTCORE_DEFAULTS } from "../../../models/nightcore/protocol/config.ts";
+import { callIdOf } from "../../../models/nightcore/protocol/messages.ts";
+import type { BugName } from "../../../models/nightcore/protocol/mutations.ts";
+import type { Observation } from "../../../models/nightcore/protocol/observations.ts";
 import { drawCase } from "../../../scenarios/cases/draw-case.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
 import { RUNTIME } from "../../../scenarios/systems/runtime/campaign/system.ts";

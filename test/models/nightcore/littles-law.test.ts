@@ -4,8 +4,8 @@
  */
 
 import { expect, test } from "vitest";
-import { RELEASED } from "../../../models/nightcore/config.ts";
-import type { Observation } from "../../../models/nightcore/observations.ts";
+import { RELEASED } from "../../../models/nightcore/protocol/config.ts";
+import type { Observation } from "../../../models/nightcore/protocol/observations.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { deploy, mixedApplication } from "./noop.ts";
 

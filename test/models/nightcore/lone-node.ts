@@ -4,22 +4,22 @@
  */
 
 import type { FunctionSpec } from "../../../models/applications/application.ts";
+import { engine } from "../../../models/nightcore/engine/engine.ts";
+import type { EngineConfig, EngineState } from "../../../models/nightcore/engine/state.ts";
 import {
   CHANNELS_PER_PROCESS,
   NIGHTCORE_DEFAULTS,
   type NightcoreConfig,
-} from "../../../models/nightcore/config.ts";
-import { engine } from "../../../models/nightcore/engine.ts";
-import type { EngineConfig, EngineState } from "../../../models/nightcore/engine-state.ts";
+} from "../../../models/nightcore/protocol/config.ts";
 import {
   type CallId,
   type ClientId,
   callIdOf,
   type NightcoreMessage,
-} from "../../../models/nightcore/messages.ts";
-import type { Observation } from "../../../models/nightcore/observations.ts";
-import type { Distribution } from "../../../sim/distribution.ts";
+} from "../../../models/nightcore/protocol/messages.ts";
+import type { Observation } from "../../../models/nightcore/protocol/observations.ts";
 import type { Address, Effects, Machine, OperationId } from "../../../sim/machine.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
 import { Simulation } from "../../../sim/simulation.ts";
 import { FOREVER, MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 

@@ -8,8 +8,8 @@ import {
   createNightcore,
   type NightcoreDeployment,
   type NightcoreDeploymentConfig,
-} from "../../../models/nightcore/cluster.ts";
-import { NIGHTCORE_DEFAULTS, type NightcoreConfig } from "../../../models/nightcore/config.ts";
+} from "../../../models/nightcore/deployment/cluster.ts";
+import { NIGHTCORE_DEFAULTS, type NightcoreConfig } from "../../../models/nightcore/protocol/config.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 
 const NOTHING = { factor: 0, variables: [] };

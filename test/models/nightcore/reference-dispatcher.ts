@@ -3,7 +3,7 @@
  * samples and no care for speed: what the real one is compared with. Calls are from outside or from workers that never die.
  */
 
-import type { NightcoreConfig } from "../../../models/nightcore/config.ts";
+import type { NightcoreConfig } from "../../../models/nightcore/protocol/config.ts";
 
 export type Decision =
   | readonly ["dispatch", number, number]

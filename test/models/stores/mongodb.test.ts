@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { checkTransactions, type MicroOperation, type Transaction } from "../../../histories.ts";
+import { checkTransactions, type MicroOperation, type Transaction } from "../../../api/histories.ts";
 import type { FunctionSteps } from "../../../models/functions/requests.ts";
-import type { Document } from "../../../models/libraries/documents.ts";
+import type { Document } from "../../../models/libraries/objects/documents.ts";
 import { type MongodbState, mongodb } from "../../../models/stores/mongodb.ts";
 import {
   DuplicateKey,

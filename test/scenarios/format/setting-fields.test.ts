@@ -14,7 +14,7 @@ import {
   time,
   times,
   word,
-} from "../../../models/systems/settings.ts";
+} from "../../../models/system/settings.ts";
 import { allOpen, sectionOf } from "../../../scenarios/format/setting-fields.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 

@@ -4,9 +4,9 @@ import {
   CLUSTER_DEFAULTS,
   DISK_DEFAULTS,
   NETWORK_DEFAULTS,
-} from "../../../models/boki/config.ts";
+} from "../../../models/boki/protocol/config.ts";
+import { readSource } from "../../../scenarios/format/files/source.ts";
 import { formatProblems, type ScenarioError } from "../../../scenarios/format/problems.ts";
-import { readSource } from "../../../scenarios/format/source.ts";
 import { loadScenario } from "../../../scenarios/systems/load.ts";
 import { EXAMPLE, edited, mistakes } from "../example.ts";
 

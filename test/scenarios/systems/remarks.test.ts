@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { runScenario } from "../../../scenarios/experiments/run.ts";
+import { runScenario } from "../../../experiments/run/run.ts";
 import type { RuntimeScenario } from "../../../scenarios/format/scenario.ts";
 import { loadAny, loadScenario } from "../../../scenarios/systems/load.ts";
 

@@ -1,8 +1,8 @@
 /** Generated fault plans: every kind of fault, aimed at the processes of a toy system, overlapping in any way. */
 
 import fc from "fast-check";
-import type { Distribution } from "../../../sim/distribution.ts";
 import type { DiskRule, Fault, FaultPlan, LinkRule, Selector } from "../../../sim/faults/fault.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
 
 const flag = fc.boolean();
 const share = fc.constantFrom(0.1, 0.5, 1);

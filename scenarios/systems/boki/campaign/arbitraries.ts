@@ -5,8 +5,7 @@
  */
 
 import fc from "fast-check";
-import type { BokiConfig } from "../../../../models/boki/config.ts";
-import type { Distribution } from "../../../../sim/distribution.ts";
+import type { BokiConfig } from "../../../../models/boki/protocol/config.ts";
 import type {
   DiskRule,
   Fault,
@@ -16,6 +15,7 @@ import type {
   TimedFault,
 } from "../../../../sim/faults/fault.ts";
 import { numbered } from "../../../../sim/faults/injector.ts";
+import type { Distribution } from "../../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../../sim/units.ts";
 import { CASE_CLUSTER, type CaseCall, type LogOperation, type Operation, type Place } from "./case.ts";
 import { budgetOf } from "./fault-budget.ts";

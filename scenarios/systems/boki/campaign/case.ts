@@ -3,17 +3,17 @@
  * relative to what their call knows ("the newest"), so that they keep their sense when others are left out.
  */
 
+import type { Reconfiguration } from "../../../../models/boki/control/operator.ts";
+import { processNames } from "../../../../models/boki/deployment/role-selectors.ts";
 import {
   BOKI_DEFAULTS,
   type BokiConfig,
   CLUSTER_DEFAULTS,
   type ClusterConfig,
   type NetworkConfig,
-} from "../../../../models/boki/config.ts";
-import type { DefectId } from "../../../../models/boki/defects.ts";
-import type { Reconfiguration } from "../../../../models/boki/operator.ts";
-import { processNames } from "../../../../models/boki/parts.ts";
-import type { Processors } from "../../../../models/systems/machines.ts";
+} from "../../../../models/boki/protocol/config.ts";
+import type { DefectId } from "../../../../models/boki/protocol/defects.ts";
+import type { Processors } from "../../../../models/system/hardware.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../../sim/units.ts";
 import { type Case, EMPTY, LATENCY } from "../../../cases/case.ts";
 

@@ -1,12 +1,16 @@
 /** Builds the deployment of a case of the log, with a client that makes its calls, and all that watches it. */
 
-import { createDeployment, type Deployment, START_UP_NANOS } from "../../../../models/boki/cluster.ts";
-import { CLUSTER_DEFAULTS, DISK_DEFAULTS } from "../../../../models/boki/config.ts";
+import type { WorkerState } from "../../../../models/boki/client/worker.ts";
+import {
+  createDeployment,
+  type Deployment,
+  START_UP_NANOS,
+} from "../../../../models/boki/deployment/cluster.ts";
+import { playersOf } from "../../../../models/boki/deployment/role-selectors.ts";
 import { createInvariants } from "../../../../models/boki/invariants/invariants.ts";
-import { Mutation } from "../../../../models/boki/mutations.ts";
-import type { Observation } from "../../../../models/boki/observations.ts";
-import { playersOf } from "../../../../models/boki/parts.ts";
-import type { WorkerState } from "../../../../models/boki/worker.ts";
+import { CLUSTER_DEFAULTS, DISK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
+import { Mutation } from "../../../../models/boki/protocol/mutations.ts";
+import type { Observation } from "../../../../models/boki/protocol/observations.ts";
 import type { Simulation } from "../../../../sim/simulation.ts";
 import { oldestFirst } from "../../../../sim/structures/in-flight.ts";
 import { MILLISECOND, type Nanos } from "../../../../sim/units.ts";

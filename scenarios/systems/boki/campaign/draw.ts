@@ -1,8 +1,8 @@
 /** Draws deployments of the log, what is asked of them, and orders to move on to a new view. */
 
-import type { BokiConfig, NetworkConfig } from "../../../../models/boki/config.ts";
-import type { Reconfiguration } from "../../../../models/boki/operator.ts";
-import type { Distribution } from "../../../../sim/distribution.ts";
+import type { Reconfiguration } from "../../../../models/boki/control/operator.ts";
+import type { BokiConfig, NetworkConfig } from "../../../../models/boki/protocol/config.ts";
+import type { Distribution } from "../../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../../../../sim/units.ts";
 import type { Drawing } from "../../../cases/case-system.ts";
 import type { Draw } from "../../../cases/draw.ts";

@@ -1,6 +1,6 @@
 /** What a campaign takes from a scenario: its deployment. Timetables, loads and costs have no meaning where steps take no time. */
 
-import { BOKI_DEFAULTS } from "../../../../models/boki/config.ts";
+import { BOKI_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import type { AnyScenario, Scenario } from "../../../format/scenario.ts";
 import { CASE_BOKI } from "./case.ts";
 import type { LogGiven } from "./draw.ts";

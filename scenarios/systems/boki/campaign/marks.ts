@@ -9,8 +9,8 @@ import {
   type ViewId,
   viewOf,
   viewOfJoined,
-} from "../../../../models/boki/identifiers.ts";
-import type { Observation } from "../../../../models/boki/observations.ts";
+} from "../../../../models/boki/protocol/identifiers.ts";
+import type { Observation } from "../../../../models/boki/protocol/observations.ts";
 import type { FaultPeriod } from "../../../../sim/faults/fault.ts";
 import type { Nanos } from "../../../../sim/units.ts";
 import type { CaseCluster } from "./case.ts";

@@ -3,7 +3,7 @@
  */
 
 import type { LogFailure } from "../../../../models/boki/invariants/violations.ts";
-import { Mutation } from "../../../../models/boki/mutations.ts";
+import { Mutation } from "../../../../models/boki/protocol/mutations.ts";
 import type { CommonCase } from "../../../cases/case.ts";
 import { type Expected, formatCase as formatAny, readCase } from "../../../cases/case-file.ts";
 import { drawCase } from "../../../cases/draw-case.ts";

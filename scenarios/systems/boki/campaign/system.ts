@@ -1,12 +1,12 @@
 /** Boki's log, as campaigns and cases know it. */
 
 import { z } from "zod";
-import { START_UP_NANOS } from "../../../../models/boki/cluster.ts";
-import { BOKI_SETTINGS, NETWORK_SETTINGS } from "../../../../models/boki/config.ts";
-import { DEFECT_IDS, DEFECTS, PUBLISHED_DEFECTS } from "../../../../models/boki/defects.ts";
+import { START_UP_NANOS } from "../../../../models/boki/deployment/cluster.ts";
+import { LOG_PHASES } from "../../../../models/boki/deployment/phases.ts";
 import { INVARIANTS } from "../../../../models/boki/invariants/violations.ts";
-import { MUTATIONS } from "../../../../models/boki/mutations.ts";
-import { LOG_PHASES } from "../../../../models/boki/phases.ts";
+import { BOKI_SETTINGS, NETWORK_SETTINGS } from "../../../../models/boki/protocol/config.ts";
+import { DEFECT_IDS, DEFECTS, PUBLISHED_DEFECTS } from "../../../../models/boki/protocol/defects.ts";
+import { MUTATIONS } from "../../../../models/boki/protocol/mutations.ts";
 import { count, nanos, population, settingsOf } from "../../../cases/case-fields.ts";
 import type { CaseSystem } from "../../../cases/case-system.ts";
 import { LOG_1 } from "../../../cases/layouts/log-1.ts";

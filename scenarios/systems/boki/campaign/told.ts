@@ -1,14 +1,14 @@
 /** Operations of the log as a person follows them. */
 
+import type { LogResult } from "../../../../models/boki/client/log-api.ts";
 import {
   formatSeqnum,
   SEQNUM_MAX,
   type Seqnum,
   TAG_ALL,
   type Tag,
-} from "../../../../models/boki/identifiers.ts";
-import type { LogResult } from "../../../../models/boki/log-api.ts";
-import type { HistoryEvent } from "../../../../sim/recorder.ts";
+} from "../../../../models/boki/protocol/identifiers.ts";
+import type { HistoryEvent } from "../../../../sim/metrics/recorder.ts";
 
 /** What a worker puts down of an operation. */
 interface Asked {

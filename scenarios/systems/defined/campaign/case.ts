@@ -1,6 +1,6 @@
 /** What cases of a system that is described in one value add to those of all systems. */
 
-import type { Distribution } from "../../../../sim/distribution.ts";
+import type { Distribution } from "../../../../sim/random/distribution.ts";
 import type { Nanos } from "../../../../sim/units.ts";
 import type { Case } from "../../../cases/case.ts";
 

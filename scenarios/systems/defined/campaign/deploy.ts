@@ -1,7 +1,7 @@
 /** Builds the deployment of a case of a system that is described in one value, with its own checks. */
 
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../../models/boki/config.ts";
-import { createSystem } from "../../../../models/systems/deployment.ts";
+import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
+import { createSystem } from "../../../../models/system/deployment.ts";
 import type { FaultPeriod } from "../../../../sim/faults/fault.ts";
 import { FOREVER, type Nanos, SECOND } from "../../../../sim/units.ts";
 import { LATENCY } from "../../../cases/case.ts";

@@ -1,8 +1,8 @@
 /** Draws cases of a system that is described in one value, from what it says of itself. */
 
-import { defaultsOf, type Settings } from "../../../../models/systems/settings.ts";
-import type { Distribution } from "../../../../sim/distribution.ts";
+import { defaultsOf, type Settings } from "../../../../models/system/settings.ts";
 import type { Selector } from "../../../../sim/faults/fault.ts";
+import type { Distribution } from "../../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../../sim/units.ts";
 import type { Drawing } from "../../../cases/case-system.ts";
 import type { Draw } from "../../../cases/draw.ts";

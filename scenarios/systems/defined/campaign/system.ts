@@ -1,9 +1,9 @@
 /** Systems that are described in one value, as campaigns and cases know them: all of it follows from what they say of themselves. */
 
 import { z } from "zod";
-import type { Bug } from "../../../../models/systems/bugs.ts";
-import { defaultsOf, type Setting, type Settings } from "../../../../models/systems/settings.ts";
-import { onOneLine, SLIP } from "../../../../models/systems/slip.ts";
+import type { Bug } from "../../../../models/system/bugs.ts";
+import { defaultsOf, type Setting, type Settings } from "../../../../models/system/settings.ts";
+import { onOneLine, SLIP } from "../../../../models/system/user-code-error.ts";
 import { EMPTY } from "../../../cases/case.ts";
 import { distribution, nanos } from "../../../cases/case-fields.ts";
 import type { CaseSystem, Mistake } from "../../../cases/case-system.ts";

@@ -1,6 +1,6 @@
 /** Tells applications from scenarios without reading either. */
 
-import { hasTopField } from "../../../format/top-fields.ts";
+import { hasTopField } from "../../../format/files/top-fields.ts";
 
 /** Whether a text is an application rather than a scenario that names one. */
 export const isApplicationText = (text: string): boolean =>

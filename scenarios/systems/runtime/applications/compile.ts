@@ -21,10 +21,10 @@ import {
 } from "../../../../models/applications/application.ts";
 import { COMMANDS, WORKS } from "../../../../models/applications/costs.ts";
 import { AMOUNT_MAX } from "../../../../models/applications/execution.ts";
-import { ownOf } from "../../../../sim/own.ts";
+import { ownOf } from "../../../../sim/structures/own-property.ts";
+import type { Path } from "../../../format/files/source.ts";
 import type { Finding } from "../../../format/findings.ts";
 import { suggestion } from "../../../format/problems.ts";
-import type { Path } from "../../../format/source.ts";
 import { knownFunctions } from "../functions.ts";
 import type { ApplicationFields, WrittenAmount, WrittenCall, WrittenStep } from "./schema.ts";
 

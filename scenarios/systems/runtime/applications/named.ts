@@ -4,8 +4,8 @@
  */
 
 import { dirname, isAbsolute, join } from "node:path";
+import { readTextFileSync } from "../../../format/files/text-file.ts";
 import { ScenarioError } from "../../../format/problems.ts";
-import { readTextFileSync } from "../../../format/text-file.ts";
 import { type ReadApplication, readApplication } from "./load.ts";
 
 /** The text of each application by the name that the scenario has for it. */

@@ -14,7 +14,7 @@ import {
   STORE_KINDS,
   VARIABLE_MAX,
 } from "../../../../models/applications/application.ts";
-import type { Distribution } from "../../../../sim/distribution.ts";
+import type { Distribution } from "../../../../sim/random/distribution.ts";
 import {
   distributionFrom,
   distributionKinds,

@@ -8,7 +8,7 @@ import type {
 } from "../../../../models/applications/application.ts";
 import type { ClientsConfig } from "../../../../models/applications/deployment.ts";
 import { NETWORK_DEFAULTS, type NetworkConfig } from "../../../../models/applications/network.ts";
-import { NIGHTCORE_DEFAULTS, type NightcoreConfig } from "../../../../models/nightcore/config.ts";
+import { NIGHTCORE_DEFAULTS, type NightcoreConfig } from "../../../../models/nightcore/protocol/config.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../../sim/units.ts";
 import { type Case, LATENCY } from "../../../cases/case.ts";
 

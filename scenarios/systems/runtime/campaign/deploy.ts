@@ -1,12 +1,12 @@
 /** Builds the deployment of a case of the runtime, with all that watches it. */
 
 import { CLUSTER_DEFAULTS } from "../../../../models/applications/deployment.ts";
-import { createNightcore } from "../../../../models/nightcore/cluster.ts";
+import { createNightcore } from "../../../../models/nightcore/deployment/cluster.ts";
+import { playersOf } from "../../../../models/nightcore/deployment/role-selectors.ts";
 import { QUIET_NANOS } from "../../../../models/nightcore/invariants/gateway-checks.ts";
 import { createRuntimeInvariants } from "../../../../models/nightcore/invariants/invariants.ts";
-import { Bug, SWITCHED } from "../../../../models/nightcore/mutations.ts";
-import type { Observation } from "../../../../models/nightcore/observations.ts";
-import { playersOf } from "../../../../models/nightcore/parts.ts";
+import { Bug, SWITCHED } from "../../../../models/nightcore/protocol/mutations.ts";
+import type { Observation } from "../../../../models/nightcore/protocol/observations.ts";
 import type { FaultPeriod } from "../../../../sim/faults/fault.ts";
 import { type Nanos, SECOND } from "../../../../sim/units.ts";
 import type { Deployed, RunOfCase } from "../../../cases/case-system.ts";

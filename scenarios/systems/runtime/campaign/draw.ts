@@ -2,8 +2,8 @@
 
 import { LANGUAGES, type Language } from "../../../../models/applications/application.ts";
 import type { NetworkConfig } from "../../../../models/applications/network.ts";
-import { NIGHTCORE_SETTINGS, type NightcoreConfig } from "../../../../models/nightcore/config.ts";
-import { INLINE_BYTES_MAX } from "../../../../models/nightcore/messages.ts";
+import { NIGHTCORE_SETTINGS, type NightcoreConfig } from "../../../../models/nightcore/protocol/config.ts";
+import { INLINE_BYTES_MAX } from "../../../../models/nightcore/protocol/messages.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../../sim/units.ts";
 import type { Drawing } from "../../../cases/case-system.ts";
 import type { Draw } from "../../../cases/draw.ts";

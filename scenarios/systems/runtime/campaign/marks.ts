@@ -3,7 +3,7 @@
  * has shown little. Each is noticed in what roles observe and count anyway.
  */
 
-import type { Observation } from "../../../../models/nightcore/observations.ts";
+import type { Observation } from "../../../../models/nightcore/protocol/observations.ts";
 import type { FaultPeriod } from "../../../../sim/faults/fault.ts";
 
 /** By name, what it means. */

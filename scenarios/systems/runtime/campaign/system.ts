@@ -3,12 +3,12 @@
 import { z } from "zod";
 import { LANGUAGES } from "../../../../models/applications/application.ts";
 import { NETWORK_SETTINGS } from "../../../../models/applications/network.ts";
-import { NIGHTCORE_SETTINGS, RELEASED } from "../../../../models/nightcore/config.ts";
+import { RUNTIME_PHASES } from "../../../../models/nightcore/deployment/phases.ts";
+import { readPart } from "../../../../models/nightcore/deployment/role-selectors.ts";
+import { START_UP_NANOS } from "../../../../models/nightcore/deployment/start-up.ts";
 import { RUNTIME_INVARIANTS } from "../../../../models/nightcore/invariants/violations.ts";
-import { BUGS } from "../../../../models/nightcore/mutations.ts";
-import { readPart } from "../../../../models/nightcore/parts.ts";
-import { RUNTIME_PHASES } from "../../../../models/nightcore/phases.ts";
-import { START_UP_NANOS } from "../../../../models/nightcore/start-up.ts";
+import { NIGHTCORE_SETTINGS, RELEASED } from "../../../../models/nightcore/protocol/config.ts";
+import { BUGS } from "../../../../models/nightcore/protocol/mutations.ts";
 import { EMPTY } from "../../../cases/case.ts";
 import { count, distribution, nanos, population, settingsOf } from "../../../cases/case-fields.ts";
 import type { CaseSystem, Mistake } from "../../../cases/case-system.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../../models/boki/config.ts";
+import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import { counter } from "../../../../models/libraries/state-machines/counter.ts";
 import { keyValues } from "../../../../models/libraries/state-machines/key-values.ts";
 import { MUTATIONS_OF_LISTS } from "../../../../models/libraries/state-machines/mutations.ts";

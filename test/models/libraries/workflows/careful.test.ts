@@ -1,7 +1,7 @@
 /** What cannot be meant is told to whoever writes a workflow, where it is asked for. */
 
 import { expect, test } from "vitest";
-import { openObjects } from "../../../../models/libraries/objects.ts";
+import { openObjects } from "../../../../models/libraries/objects/objects.ts";
 import type { Workflow } from "../../../../models/libraries/workflows/api.ts";
 import { careful } from "../../../../models/libraries/workflows/careful.ts";
 import { openMongodb } from "../../../../models/stores/mongodb-client.ts";

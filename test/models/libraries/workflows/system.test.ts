@@ -1,8 +1,8 @@
 /** Workflows as campaigns attack them: on a simulated network, with workers and clients that crash, pause and are cut off. */
 
 import { expect, test } from "vitest";
+import { hunt } from "../../../../experiments/fuzz/hunt.ts";
 import { beldi, bokiFlow } from "../../../../models/libraries/workflows/system.ts";
-import { hunt } from "../../../../scenarios/experiments/campaign/hunt.ts";
 import { MILLISECOND } from "../../../../sim/units.ts";
 import { runLog } from "../../logs/log-run.ts";
 

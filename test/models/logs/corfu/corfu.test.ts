@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../../models/boki/config.ts";
+import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import type { AuxiliaryState } from "../../../../models/logs/auxiliary.ts";
 import { corfu } from "../../../../models/logs/corfu/corfu.ts";
 import type { Projection } from "../../../../models/logs/corfu/projection.ts";
 import type { SequencerState } from "../../../../models/logs/corfu/sequencer.ts";
-import { createPhases } from "../../../../models/phases.ts";
-import type { Script } from "../../../../models/systems/client.ts";
+import type { Script } from "../../../../models/system/client.ts";
+import { createPhases } from "../../../../models/system/phases.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
-import { followPath } from "../../../../sim/trace-path.ts";
+import { followPath } from "../../../../sim/trace/critical-path.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
 import { type RunOptions, runLog } from "../log-run.ts";
 import { QUICK } from "./runs.ts";

@@ -3,7 +3,7 @@
 import { corfu } from "../../../../models/logs/corfu/corfu.ts";
 import type { Mutation } from "../../../../models/logs/corfu/mutations.ts";
 import type { Fault, TimedFault } from "../../../../sim/faults/fault.ts";
-import { type RandomStream, streamFor } from "../../../../sim/random.ts";
+import { type RandomStream, streamFor } from "../../../../sim/random/streams.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
 import { runLog } from "../log-run.ts";
 

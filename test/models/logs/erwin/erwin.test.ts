@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../../models/boki/config.ts";
+import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import type { AuxiliaryState } from "../../../../models/logs/auxiliary.ts";
 import { erwinChecks } from "../../../../models/logs/erwin/checks.ts";
 import { erwin } from "../../../../models/logs/erwin/erwin.ts";

@@ -14,8 +14,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
-import { keptWork } from "../../../../scenarios/experiments/workers/kept.ts";
-import type { Workers } from "../../../../scenarios/experiments/workers/workers.ts";
+import { keptWork } from "../../../../experiments/runner/kept.ts";
+import type { Workers } from "../../../../experiments/runner/workers.ts";
 import {
   changedOf,
   forgetOldReads,

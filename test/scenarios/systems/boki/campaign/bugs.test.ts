@@ -4,12 +4,12 @@
  */
 
 import { describe, expect, test } from "vitest";
-import { MUTATIONS } from "../../../../../models/boki/mutations.ts";
-import type { Bug } from "../../../../../models/systems/bugs.ts";
+import { runBatch } from "../../../../../experiments/fuzz/batch.ts";
+import { hunt } from "../../../../../experiments/fuzz/hunt.ts";
+import { MUTATIONS } from "../../../../../models/boki/protocol/mutations.ts";
+import type { Bug } from "../../../../../models/system/bugs.ts";
 import type { Campaign } from "../../../../../scenarios/cases/case.ts";
 import { describeFailure } from "../../../../../scenarios/cases/verdict.ts";
-import { runBatch } from "../../../../../scenarios/experiments/campaign/batch.ts";
-import { hunt } from "../../../../../scenarios/experiments/campaign/hunt.ts";
 import { MARKS } from "../../../../../scenarios/systems/boki/campaign/marks.ts";
 
 const DESIGNED: Campaign = { system: "boki", seed: 1, mutation: "none", calm: false, given: {} };

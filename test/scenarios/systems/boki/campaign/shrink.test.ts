@@ -1,7 +1,7 @@
 /** A failing case is made small and still fails, in the same way. */
 
 import { describe, expect, test } from "vitest";
-import type { MutationName } from "../../../../../models/boki/mutations.ts";
+import type { MutationName } from "../../../../../models/boki/protocol/mutations.ts";
 import { drawCase } from "../../../../../scenarios/cases/draw-case.ts";
 import { runCase as run } from "../../../../../scenarios/cases/run-case.ts";
 import {

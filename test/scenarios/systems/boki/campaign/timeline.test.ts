@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { renderTimeline } from "../../../../../reports/timeline.ts";
+import { renderTimeline } from "../../../../../reports/documents/timeline.ts";
 import { runCase } from "../../../../../scenarios/cases/run-case.ts";
 import type { Happening } from "../../../../../scenarios/cases/seen.ts";
 import { tellCase } from "../../../../../scenarios/cases/timeline.ts";

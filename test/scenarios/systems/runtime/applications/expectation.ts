@@ -4,7 +4,7 @@
  */
 
 import type { Amount, Application, Code } from "../../../../../models/applications/application.ts";
-import type { Distribution } from "../../../../../sim/distribution.ts";
+import type { Distribution } from "../../../../../sim/random/distribution.ts";
 
 /** Means per request, by the names in the application's file; what does not happen has no entry. */
 interface Expectation {

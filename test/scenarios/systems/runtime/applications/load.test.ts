@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { ScenarioError } from "../../../../../scenarios/format/problems.ts";
 import { loadApplication } from "../../../../../scenarios/systems/runtime/applications/load.ts";
-import type { Distribution } from "../../../../../sim/distribution.ts";
+import type { Distribution } from "../../../../../sim/random/distribution.ts";
 
 const GUESTBOOK = readFileSync("scenarios/apps/guestbook.yaml", "utf8");
 

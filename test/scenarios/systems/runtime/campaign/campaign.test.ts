@@ -1,13 +1,13 @@
 /** A slice of the runtime's campaign: the design keeps every promise, and what breaks one is found and made small. */
 
 import { describe, expect, test } from "vitest";
+import { runBatch } from "../../../../../experiments/fuzz/batch.ts";
+import { hunt } from "../../../../../experiments/fuzz/hunt.ts";
 import { formatCase } from "../../../../../scenarios/cases/case-file.ts";
 import { caseDiagram } from "../../../../../scenarios/cases/diagram.ts";
 import { drawCase } from "../../../../../scenarios/cases/draw-case.ts";
 import { runCase as run } from "../../../../../scenarios/cases/run-case.ts";
 import { shrinkCase } from "../../../../../scenarios/cases/shrink.ts";
-import { runBatch } from "../../../../../scenarios/experiments/campaign/batch.ts";
-import { hunt } from "../../../../../scenarios/experiments/campaign/hunt.ts";
 import { ScenarioError } from "../../../../../scenarios/format/problems.ts";
 import { applicationOf, type RuntimeCase } from "../../../../../scenarios/systems/runtime/campaign/case.ts";
 import { RUNTIME_MARKS } from "../../../../../scenarios/systems/runtime/campaign/marks.ts";

@@ -1,0 +1,56 @@
+/** What code of functions is written with, for applications to run by its name, as `bokisim/functions` (docs/function-programs.md). */
+
+import * as log from "../models/boki/client/log-api.ts";
+import * as requests from "../models/functions/requests.ts";
+import * as objects from "../models/libraries/objects/objects.ts";
+import * as leases from "../models/libraries/queue/leases.ts";
+import * as queue from "../models/libraries/queue/queue.ts";
+import * as shards from "../models/libraries/queue/shards.ts";
+import * as vacuuming from "../models/libraries/queue/vacuum.ts";
+import * as mongodb from "../models/stores/mongodb-client.ts";
+import { starred } from "../models/system/missing-yield.ts";
+
+export { LogError, RequestError } from "../models/boki/client/log-api.ts";
+export {
+  type Arguments,
+  again,
+  type CallOf,
+  defineFunctions,
+  type FunctionProgram,
+} from "../models/functions/functions.ts";
+export type { FunctionSteps, StoreRequest } from "../models/functions/requests.ts";
+export type { Change, Document, Value } from "../models/libraries/objects/documents.ts";
+export type { Objects, Snapshot, Transaction } from "../models/libraries/objects/objects.ts";
+export { type LeasedView, NOTHING_LEASED, type Taken } from "../models/libraries/queue/leases.ts";
+export { type Popped, type QueueView, UNSEEN } from "../models/libraries/queue/queue.ts";
+export type { QueueTags } from "../models/libraries/queue/replay.ts";
+export { type PoppedFrom, type ShardedQueue, shardTags } from "../models/libraries/queue/shards.ts";
+export type { VacuumOptions } from "../models/libraries/queue/vacuum.ts";
+export type { ItemChange, Key, OnlyIf, Workflow } from "../models/libraries/workflows/api.ts";
+export { TransactionAborted } from "../models/libraries/workflows/invocation.ts";
+export { type WorkflowProgram, workflow } from "../models/libraries/workflows/workflow.ts";
+export { DuplicateKey, type MongodbSession, WriteConflict } from "../models/stores/mongodb-client.ts";
+
+/** What programs ask for, with `yield*`. */
+export const {
+  append,
+  checkTail,
+  choose,
+  measured,
+  now,
+  readNext,
+  readNextBlock,
+  readPrev,
+  sample,
+  setAuxData,
+  sleep,
+  trim,
+  work,
+} = starred(log);
+export const { all, ask, call, callAsync, cpu, publish, store } = starred(requests);
+export const { openObjects } = starred(objects);
+export const { pop, popWaiting, push } = starred(queue);
+export const { confirm, takeLeased, vacuumLeased } = starred(leases);
+export const { openQueue, popFrom, pushTo } = starred(shards);
+export const { trimBook, vacuum } = starred(vacuuming);
+export const { mongodbTransaction, openMongodb } = starred(mongodb);

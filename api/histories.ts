@@ -1,0 +1,52 @@
+/** Whether what clients saw of a system is right, as `bokisim/histories`: for histories of any system (docs/histories.md). */
+
+export {
+  type CheckOptions,
+  type CheckResult,
+  check,
+  type ObjectResult,
+  type Verdict,
+} from "../histories/check.ts";
+export type {
+  Anomaly,
+  AnomalyCase,
+  Checker,
+  CheckerOption,
+  Judgement,
+  Settings,
+} from "../histories/checker.ts";
+export {
+  type Explanation,
+  explainHistory as explain,
+  type PossibleState,
+  type Violation,
+} from "../histories/explain.ts";
+export type { Meaning } from "../histories/format/meaning.ts";
+export { historyOf, parseHistory } from "../histories/format/read.ts";
+export type { Clock, Ending, Format, History, Operation } from "../histories/history.ts";
+export { judge } from "../histories/judge.ts";
+export type { Model, OperationProblem, Trace } from "../histories/model.ts";
+export { MODELS, type ModelName } from "../histories/models/models.ts";
+export { formatProblems, HistoryError, type HistoryProblem } from "../histories/problems.ts";
+export { isChecker, type Judge, recognise } from "../histories/recognise.ts";
+export type { Sample } from "../histories/sample.ts";
+export type { SearchResult } from "../histories/search.ts";
+export {
+  ANY,
+  IMPOSSIBLE,
+  NONE,
+  type Specification,
+  type Values,
+} from "../histories/specification.ts";
+export type { Timeline } from "../histories/timeline.ts";
+export type { AnomalyName } from "../histories/transactions/anomalies.ts";
+export {
+  checkTransactions,
+  type TransactionAnomaly,
+  type TransactionCase,
+  type TransactionOptions,
+  type TransactionResult,
+} from "../histories/transactions/check.ts";
+export type { ConsistencyModel, Levels } from "../histories/transactions/consistency-models.ts";
+export type { MicroOperation, Transaction } from "../histories/transactions/transaction.ts";
+export type { VersionOrder } from "../histories/transactions/version-order.ts";

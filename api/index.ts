@@ -1,0 +1,67 @@
+/**
+ * What programs import from "bokisim". For test suites: arbitraries for cases, the simulation of a case under all checkers, and shrinking
+ * (docs/property-tests.md). For experiments: running, comparing, sweeping and explaining scenarios, and reports (docs/experiments.md, "From TypeScript").
+ */
+
+import type { SweepResult as Swept } from "../experiments/sweep/sweep.ts";
+import { INVARIANTS as ofTheLog } from "../models/boki/invariants/violations.ts";
+
+export { CapacityError, type CapacityResult } from "../experiments/capacity/capacity.ts";
+export { ComparisonError, type ComparisonResult } from "../experiments/compare/comparison.ts";
+export type { States } from "../experiments/explain/states.ts";
+export {
+  capacity,
+  compare,
+  explain,
+  load,
+  type ScenarioSource,
+  simulate,
+  spaceTime,
+  states,
+  sweep,
+} from "../experiments/run/programs.ts";
+export type { ScenarioResult } from "../experiments/run/result.ts";
+export { SweepError } from "../experiments/sweep/sweep-error.ts";
+export { Mutation } from "../models/boki/protocol/mutations.ts";
+export { type Reported, type ReportOptions, report } from "../reports/documents/report.ts";
+export { describeFailure } from "../scenarios/cases/verdict.ts";
+export { ScenarioError } from "../scenarios/format/problems.ts";
+export {
+  type CaseOptions,
+  type ClusterOptions,
+  cases,
+  clusters,
+  type DrawnCluster,
+  FAULT_KINDS,
+  type FaultOptions,
+  faultSchedules,
+  latencies,
+  type WorkloadOptions,
+  workloads,
+} from "../scenarios/systems/boki/campaign/arbitraries.ts";
+export type { CaseCall, LogOperation, Operation, Place } from "../scenarios/systems/boki/campaign/case.ts";
+export {
+  type Campaign,
+  type Case,
+  EMPTY_CASE,
+  type Failure,
+  type FailureName,
+  formatCase,
+  generateCase,
+  isWithinBudget,
+  parseCase,
+  promiseOf,
+  shrink,
+  sizeOf,
+  type Verdict,
+} from "../scenarios/systems/boki/campaign/released.ts";
+export { ProgramError } from "../scenarios/systems/defined/program-error.ts";
+export { loadSystems } from "../scenarios/systems/defined/programs.ts";
+export { type Explanation, ExplanationError } from "../scenarios/tracing/explanation.ts";
+export type { SpaceTime } from "../scenarios/tracing/space-time.ts";
+
+/** What the log promises, by the names that failures have: a sentence each (docs/models/boki.md, "Invariants"). */
+export const INVARIANTS: typeof ofTheLog = ofTheLog;
+
+/** What was measured at each point of a sweep, seed by seed. */
+export type SweepResult = Swept;

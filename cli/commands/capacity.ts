@@ -1,0 +1,163 @@
+/** `bokisim capacity`: the highest load that still meets a latency target, and what limits it. */
+
+import type { Command } from "@commander-js/extra-typings";
+import type { CapacityOptions, CapacityResult } from "../../experiments/capacity/capacity.ts";
+import { formatPerSecond } from "../../reports/render/format.ts";
+import { PRECISION, SEEDS } from "../../scenarios/format/defaults.ts";
+import { InputError } from "../../scenarios/format/input-error.ts";
+import { BOKISIM_VERSION } from "../../scenarios/version.ts";
+import { ahead } from "../ahead.ts";
+import { CAPACITY_EXIT_CODES_HELP, EXIT_FAILED, EXIT_INTERRUPTED } from "../exit-codes.ts";
+import { withInterrupt } from "../interrupt.ts";
+import { invariantStatus } from "../invariants.ts";
+import { keptRuns, writeBeside } from "../kept-runs.ts";
+import { hasAllRuns, staysText } from "../opened.ts";
+import { prepareReport, print, printJson, printReport } from "../output.ts";
+import { runLines } from "../run-lines.ts";
+import { scenarioFile } from "../scenario-file.ts";
+import type { Services } from "../services.ts";
+import { readInput } from "../text.ts";
+import { collectSetting, parseDirectory, parseShare, parseWhole } from "../values.ts";
+import { JOBS_HELP, ON_HELP, withWorkers } from "../workers.ts";
+
+interface Options {
+  readonly slo: readonly string[];
+  readonly precision: number;
+  readonly seeds: number;
+  readonly seed?: number | undefined;
+  readonly set?: readonly string[] | undefined;
+  readonly variant?: string | undefined;
+  readonly jobs?: number | undefined;
+  readonly on?: string | true | undefined;
+  readonly out?: string | undefined;
+  readonly png?: true | undefined;
+  readonly json?: true | undefined;
+  readonly quiet?: true | undefined;
+}
+
+const HELP = `
+Scales the rates of all workloads together and searches for the highest load that still meets every condition. A condition without an
+operation, such as p99<20ms, applies to requests, or to every operation if there are no requests. At least 95 % of the calls must be
+answered, and no backlog of messages or asynchronous calls may keep growing.
+Each seed is a separate search; the interval comes from their spread.
+
+Also names what limits the system, and tries twice as much of the setting that may lift it.
+
+Examples:
+  bokisim capacity nightcore-quickstart --slo "p99<20ms"
+  bokisim capacity nightcore-against-rpc --slo "p99<20ms" --out out/against-rpc
+  bokisim capacity my-scenario.yaml --slo "append.p99 < 3ms" --slo "append.p50 < 1.5ms" --seeds 10
+${CAPACITY_EXIT_CODES_HELP}`;
+
+export function addCapacity(program: Command, services: Services, finish: (status: number) => void): void {
+  program
+    .command("capacity")
+    .summary("find the highest load that still meets a latency target, and what limits it")
+    .description(
+      "Find the highest load at which a scenario, or each of its variants, meets a latency target, and what limits it.",
+    )
+    .argument("<file>", "scenario file, or a name of the catalogue")
+    .requiredOption("--slo <condition>", 'the target, such as "p99<20ms"; may be repeated', collect)
+    .option("--precision <share>", "how closely to search, such as 2%", parseShare(0.001, 0.5), PRECISION)
+    .option("--seeds <number>", "searches, each with its own seed; intervals need two", parseWhole(1), SEEDS)
+    .option("--seed <number>", "the first seed instead of the scenario's", parseWhole(0))
+    .option("--set <path=value>", "change a field of the scenario; may be repeated", collectSetting)
+    .option("--variant <name>", "search only this variant of the scenario")
+    .option("--jobs <number>", JOBS_HELP, parseWhole(1))
+    .option("--on [address]", ON_HELP)
+    .option(
+      "--out <directory>",
+      "also measure latency over throughput, and write a page with charts",
+      parseDirectory,
+    )
+    .option("--png", "write the charts as PNG as well")
+    .option("--json", "print the result as JSON to standard output and nothing else")
+    .option("--quiet", "show no progress")
+    .addHelpText("after", HELP)
+    .action(async (file, options) => finish(await capacity(services, file, options)));
+}
+
+async function capacity(services: Services, name: string, options: Options): Promise<number> {
+  if (options.png && options.out === undefined) {
+    throw new InputError("--png writes files: --out says where to");
+  }
+  const file = await scenarioFile(services, name);
+  const text = await readInput(file);
+  const { findCapacity } = await import("../../experiments/capacity/capacity.ts");
+  if (options.out !== undefined) await prepareReport(options.out, ["capacity.json", "capacity.html"], [file]);
+  const kept = await keptRuns(options, () => options.out);
+  const result = await withInterrupt((signal) =>
+    withWorkers(options, ({ jobs, workers, atATime }) => {
+      const searching = findCapacity(text, file, BOKISIM_VERSION, {
+        slo: options.slo,
+        precision: options.precision,
+        seeds: options.seeds,
+        seed: options.seed,
+        set: options.set ?? [],
+        variant: options.variant,
+        ...{ jobs, workers: kept?.workers ?? workers },
+        curve: options.out !== undefined,
+        signal,
+        ...(options.quiet === true ? {} : tellRuns(atATime)),
+      });
+      void loadReports();
+      return searching;
+    }),
+  );
+  if (result === "interrupted") return EXIT_INTERRUPTED;
+  // Printed first: a full disk costs the files, and not what was found.
+  if (options.json) {
+    await printJson(`${JSON.stringify(result, undefined, 2)}\n`);
+  } else {
+    const { renderCapacity } = await loadReports();
+    await printReport((colour) => renderCapacity(result, colour));
+  }
+  if (options.out !== undefined) {
+    const { out } = options;
+    const told = await writeBeside(kept, () => writePage(result, out, options));
+    if (!options.json) await print(told);
+  }
+  if (result.stopped === true) return EXIT_INTERRUPTED;
+  await kept?.remove();
+  const status = invariantStatus(result.variants);
+  return result.variants.every(({ perSecond }) => perSecond !== null) ? status : EXIT_FAILED;
+}
+
+/** The drawing libraries take a third of a second to load. */
+const loadReports = ahead(async () => {
+  const [{ renderCapacity }, { writeCapacity }] = await Promise.all([
+    import("../../reports/documents/capacity.ts"),
+    import("../../reports/documents/capacity-page.ts"),
+  ]);
+  return { renderCapacity, writeCapacity };
+});
+
+/** Returns what to tell of it. */
+async function writePage(result: CapacityResult, directory: string, { png }: Options): Promise<string> {
+  const runs = result.variants.flatMap(({ searches, curve }) => [...searches, ...curve]);
+  if (result.stopped === true && (await hasAllRuns(directory, "capacity.json", runs))) {
+    return staysText(directory);
+  }
+  const { writeCapacity } = await loadReports();
+  return `\nReport: ${await writeCapacity(result, directory, { png })}\n`;
+}
+
+function tellRuns(jobs: () => number): Pick<CapacityOptions, "onProbe" | "onCurve"> {
+  const tell = runLines(jobs);
+  // The curve begins where the searches end.
+  let tellCurve = tell;
+  return {
+    onProbe: ({ variant, seed, perSecond, held, runsDone, runsExpected }) => {
+      tell(`${variant}, seed ${seed}: ${formatPerSecond(perSecond)} ${held ? "holds" : "fails"}`, {
+        ...{ runsDone, runs: runsExpected, about: true },
+      });
+      tellCurve = runLines(jobs);
+    },
+    onCurve: ({ variant, seed, perSecond, runsDone, runs }) =>
+      tellCurve(`${variant}, seed ${seed}: ${formatPerSecond(perSecond)} for the curve`, { runsDone, runs }),
+  };
+}
+
+function collect(text: string, previous: readonly string[] | undefined): readonly string[] {
+  return [...(previous ?? []), text];
+}

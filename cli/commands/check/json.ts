@@ -1,0 +1,83 @@
+/** The result of `bokisim check` as data (docs/histories.md, "The result as data"). */
+
+import type { AnomalyCase, Judgement } from "../../../histories/checker.ts";
+import type { Operation } from "../../../histories/history.ts";
+import { type Checked, type Decided, isJudged } from "./file.ts";
+
+/** For all verdicts: Jepsen's `:valid?`. */
+const VALID = {
+  linearizable: true,
+  valid: true,
+  violated: false,
+  invalid: false,
+  unknown: "unknown",
+} as const;
+
+/** `isLine`: without line ends within, as one of many. */
+export function checkJson(checked: Checked, isLine = false): string {
+  const { file, model, history, isTested, notes, found } = checked;
+  const { clock, format } = history;
+  const judged = isJudged(found) ? found.judgement : found.result;
+  const verdict = isTested ? judged.verdict : "unknown";
+  const result = {
+    format: "bokisim-check-1",
+    file,
+    model,
+    source: format,
+    verdict,
+    valid: VALID[verdict],
+    tested: isTested,
+    clock,
+    operations: history.operations.length,
+    notes,
+    ...(isJudged(found) ? judgementJson(found.judgement) : decidedJson(found)),
+  };
+  return `${JSON.stringify(result, undefined, isLine ? undefined : 2)}\n`;
+}
+
+function decidedJson({ result: { visited, objects }, violation }: Decided) {
+  return {
+    visited,
+    objects: objects.map(({ key = null, ...rest }) => ({ key, ...rest })),
+    ...(violation !== undefined && {
+      violation: {
+        key: violation.key ?? null,
+        operation: operationJson(violation.explanation.operation),
+        returnedBefore: violation.explanation.returnedBefore,
+        linearization: violation.explanation.linearization.map(({ index }) => index),
+        part: violation.explanation.part.map(operationJson),
+        states: violation.explanation.states ?? null,
+      },
+    }),
+  };
+}
+
+function judgementJson({ anomalies, details }: Judgement) {
+  return {
+    anomalies: anomalies.map(({ name, count, harmless = false, cases }) => ({
+      name,
+      count,
+      harmless,
+      cases: cases.map(({ operations, ...rest }: AnomalyCase) => ({
+        ...rest,
+        operations: operations.map(operationJson),
+      })),
+    })),
+    ...details,
+  };
+}
+
+/** As in a history file, and with the place in the history it comes from. */
+function operationJson({ index, process, name, key, input, output, outcome, invoked, returned }: Operation) {
+  return {
+    index,
+    process,
+    operation: name,
+    key,
+    input,
+    output,
+    outcome,
+    invokedNanos: invoked,
+    ...(Number.isFinite(returned) && { returnedNanos: returned }),
+  };
+}

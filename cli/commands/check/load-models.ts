@@ -1,0 +1,39 @@
+/** Models and checkers of one's own, for `bokisim check --load` (docs/histories.md, "A model of your own"). */
+
+import type { Checker } from "../../../histories/checker.ts";
+import type { Model } from "../../../histories/model.ts";
+import type { Judge } from "../../../histories/recognise.ts";
+import { ProgramError } from "../../../scenarios/systems/defined/program-error.ts";
+import { defaultExport } from "../../../scenarios/systems/defined/programs.ts";
+
+const FORM = '"export default" of a Model or a Checker, or of a list of them';
+
+export async function loadModels(files: readonly string[]): Promise<readonly Judge[]> {
+  const loaded: Judge[] = [];
+  for (const path of files) {
+    const given = await defaultExport(path, FORM);
+    const judges = (Array.isArray(given) ? given : [given]) as readonly unknown[];
+    for (const each of judges) {
+      const problem = problemOf(each);
+      if (problem !== undefined) throw new ProgramError(`${path}: ${problem}`);
+      loaded.push(each as Judge);
+    }
+  }
+  return loaded;
+}
+
+/** What types would have said, for programs that nobody has checked them in. */
+function problemOf(given: unknown): string | undefined {
+  if (typeof given !== "object" || given === null) return `its default export is no model; it needs ${FORM}`;
+  const { name, check, operations, initial, step, identify, isReadOnly } = given as Partial<
+    Model<unknown> & Checker
+  >;
+  if (typeof name !== "string" || name === "") return "a model has a name";
+  if (check !== undefined)
+    return typeof check === "function" ? undefined : `${name}: the check of a checker is a function`;
+  if (!Array.isArray(operations)) return `${name}: the operations of a model are a list of names`;
+  const functions = { initial, step, identify, isReadOnly };
+  const missing = Object.entries(functions).filter(([, each]) => typeof each !== "function");
+  if (missing.length === 0) return undefined;
+  return `${name}: a model has the functions ${Object.keys(functions).join(", ")}; ${missing.map(([each]) => each).join(" and ")} ${missing.length === 1 ? "is" : "are"} missing`;
+}

@@ -1,0 +1,42 @@
+/** Options of `bokisim check` that belong to checkers: each says what it has (histories/checker.ts). */
+
+import { InvalidArgumentError, Option } from "@commander-js/extra-typings";
+import type { CheckerOption, Settings } from "../../../histories/checker.ts";
+import { CHECKERS } from "../../../histories/checkers.ts";
+import type { Judge } from "../../../histories/recognise.ts";
+import { InputError } from "../../../scenarios/format/input-error.ts";
+
+/** Checkers may share one. */
+const byName = (): Map<string, CheckerOption> =>
+  new Map(CHECKERS.flatMap(({ options = [] }) => options.map((option) => [option.name, option])));
+
+const flagOf = (name: string): string =>
+  `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+
+export const checkerOptions = (): Option[] =>
+  [...byName().values()].map(({ name, value, about, parse }) => {
+    const owners = CHECKERS.filter(({ options = [] }) => options.some((each) => each.name === name));
+    const of = owners.map((checker) => checker.name).join(", ");
+    const flag = value === undefined ? flagOf(name) : `${flagOf(name)} <${value}>`;
+    const option = new Option(flag, `${about} (${of})`);
+    return parse === undefined ? option : option.argParser((text) => parsed(parse, text));
+  });
+
+function parsed(parse: (text: string) => unknown, text: string): unknown {
+  try {
+    return parse(text);
+  } catch (error) {
+    throw new InvalidArgumentError(error instanceof Error ? error.message : String(error));
+  }
+}
+
+/** What was given of them. One that the chosen model does not have is a slip. */
+export function settingsOf(options: object, judge: Judge | undefined): Settings {
+  const given = Object.entries(options).filter(([name, value]) => value !== undefined && byName().has(name));
+  const [stray] =
+    judge === undefined
+      ? []
+      : given.filter(([name]) => !("options" in judge && judge.options?.some((each) => each.name === name)));
+  if (stray !== undefined) throw new InputError(`${flagOf(stray[0])}: ${judge!.name} has no such option`);
+  return Object.fromEntries(given);
+}

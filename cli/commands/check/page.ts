@@ -1,0 +1,24 @@
+/** `bokisim check --out`: what was found as a page with a diagram. */
+
+import { writeHistoryReport } from "../../../reports/histories/page.ts";
+import { anomalyStory, type Story, violationStory, wholeStory } from "../../../reports/histories/story.ts";
+import type { PictureOptions } from "../../../reports/render/pictures.ts";
+import { type Checked, isJudged } from "./file.ts";
+import { checkJson } from "./json.ts";
+import { summaryLine } from "./text.ts";
+
+export function writeCheck(checked: Checked, directory: string, pictures: PictureOptions): Promise<string> {
+  const { file, history, notes } = checked;
+  const verdict = summaryLine(checked).slice(`${file}: `.length);
+  const report = { file, verdict, clock: history.clock, stories: storiesOf(checked, verdict), notes };
+  return writeHistoryReport({ ...report, json: checkJson(checked) }, directory, pictures);
+}
+
+function storiesOf({ history, found }: Checked, verdict: string): readonly Story[] {
+  const stories = isJudged(found)
+    ? found.judgement.anomalies.flatMap((anomaly) => anomalyStory(history, anomaly) ?? [])
+    : found.violation === undefined
+      ? []
+      : [violationStory(history, found.violation.explanation)];
+  return stories.length > 0 ? stories : [wholeStory(history, verdict) ?? []].flat();
+}

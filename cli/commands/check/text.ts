@@ -1,0 +1,159 @@
+/** The result of `bokisim check` for a person. */
+
+import { canonical } from "../../../histories/canonical.ts";
+import type { Explanation, PossibleState } from "../../../histories/explain.ts";
+import type { Clock, Format, History, Operation } from "../../../histories/history.ts";
+import {
+  callText,
+  counted,
+  LINES_MAX,
+  more,
+  operationsTable,
+  tells,
+  timeFormat,
+} from "../../../reports/histories/text.ts";
+import { formatCount } from "../../../reports/render/format.ts";
+import { type Checked, type Decided, isJudged, type Judged } from "./file.ts";
+import { judgementText } from "./verdict.ts";
+
+const VERDICTS = {
+  linearizable: "linearizable",
+  violated: "not linearizable",
+  unknown: "undecided, the limit was reached",
+  valid: "valid",
+  invalid: "invalid",
+} as const;
+const JUDGED_UNKNOWN = "unknown";
+const UNTESTED = "nothing was tested, because no operation succeeded";
+
+const FORMATS: Readonly<Record<Format, string>> = {
+  operations: "operations",
+  events: "events",
+  jepsen: "history of Jepsen",
+  "jepsen-log": "log of Jepsen",
+  "porcupine-kv": "key-value log of Porcupine",
+};
+
+/** The verdict in a line. */
+export function summaryLine({ file, model, isRecognised, history, isTested, found }: Checked): string {
+  const facts = [model, sizeText(history, found)];
+  // What the user did not say is said first.
+  if (isRecognised && history.format !== undefined) facts.unshift(FORMATS[history.format]);
+  if (!isTested) return `${file}: ${UNTESTED} (${facts.join(", ")})`;
+  if (!isJudged(found)) {
+    const { verdict, visited } = found.result;
+    return `${file}: ${VERDICTS[verdict]} (${facts.join(", ")}, ${counted(visited, "configuration")} visited)`;
+  }
+  const { verdict, anomalies } = found.judgement;
+  const names = anomalies.filter(({ harmless }) => !harmless).map(({ name }) => name);
+  const why = names.length === 0 ? "" : `: ${names.join(", ")}`;
+  return `${file}: ${verdict === "unknown" ? JUDGED_UNKNOWN : VERDICTS[verdict]}${why} (${facts.join(", ")})`;
+}
+
+function sizeText({ operations }: History, found: Decided | Judged): string {
+  const keys = isJudged(found)
+    ? new Set(operations.map(({ key }) => key))
+    : new Set(found.result.objects.map(({ key }) => key));
+  const size = counted(operations.length, "operation");
+  return keys.size > 1 || (keys.size === 1 && !keys.has(undefined))
+    ? `${size} on ${counted(keys.size, "key")}`
+    : size;
+}
+
+/** All that there is to say about one history. */
+export function checkText(checked: Checked): string {
+  const { isTested, isRecognised, model, notes, found } = checked;
+  const summary = `${summaryLine(checked)}\n`;
+  const why = !isTested
+    ? ""
+    : isJudged(found)
+      ? judgementText(found.judgement, checked.history.clock)
+      : violationText(checked, found);
+  const hint = isRecognised ? [`Recognised as ${model}; --model chooses another.`] : [];
+  const remarks = [...(isTested ? notes : []), ...hint].map((note) => `${note}\n`).join("");
+  return `${summary}${why}${why === "" || remarks === "" ? "" : "\n"}${remarks}`;
+}
+
+/** What makes a history hard is how much of it is possible. */
+const ADVICE =
+  "A higher --limit searches longer. What a test can do: write every value only once, let fewer clients work on a key, and have fewer time-outs.";
+
+function violationText({ model, history }: Checked, { result, violation }: Decided): string {
+  const { objects } = result;
+  const isKeyed = objects.some(({ key }) => key !== undefined);
+  const undecided = objects.filter((object) => object.verdict === "unknown");
+  const which = isKeyed ? `Undecided: ${keysText(undecided.map(({ key }) => key))}. ` : "";
+  const isSettled = objects.some(({ verdict }) => verdict === "violated");
+  const advice = isSettled ? "It would not change the verdict." : ADVICE;
+  const unknown = undecided.length === 0 ? "" : `${which}${advice}\n`;
+  if (violation === undefined) return unknown;
+  const violated = objects.filter((object) => object.verdict === "violated");
+  const others = violated.slice(1).map(({ key }) => key);
+  const also = others.length === 0 ? "" : `Also not linearizable: ${keysText(others)}.\n`;
+  const what = violation.key === undefined ? `The ${model}` : `Key ${violation.key}`;
+  return `\n${explanationText(what, violation.explanation, history.clock)}${also}${unknown}`;
+}
+
+const KEYS_MAX = 10;
+
+function keysText(keys: readonly (string | undefined)[]): string {
+  const shown = keys.slice(0, KEYS_MAX).join(", ");
+  return keys.length > KEYS_MAX
+    ? `keys ${shown} and ${keys.length - KEYS_MAX} more`
+    : `${keys.length === 1 ? "key" : "keys"} ${shown}`;
+}
+
+function explanationText(what: string, explanation: Explanation, clock: Clock): string {
+  const { operation, returnedBefore, part, isPartLarge = false, states } = explanation;
+  const timeOf = timeFormat(part, clock);
+  const fits =
+    returnedBefore === 0
+      ? `${what}: the first operation to return is already impossible.`
+      : `${what}: the first ${returnedBefore === 1 ? "operation to return has" : `${formatCount(returnedBefore)} operations to return have`} a valid order; with the next one there is none.`;
+  return [
+    fits,
+    "",
+    `  operation ${operation.index}: ${callText(operation)}`,
+    `  process ${operation.process}, from ${timeOf(operation.invoked)} to ${timeOf(operation.returned)}`,
+    "",
+    ...whyText(operation, states, part.length === 1),
+    "",
+    part.length === 1
+      ? "This operation alone proves it."
+      : isPartLarge
+        ? `These ${counted(part.length, "operation")} prove it. A smaller part may do, but the history is too hard to look for it.`
+        : `These ${counted(part.length, "operation")} prove it. Without any one of them, and the reads of it, the rest has a valid order.`,
+    "",
+    ...operationsTable(part, clock),
+    "",
+  ].join("\n");
+}
+
+/** What the operation returned and what it could have returned. */
+function whyText(
+  operation: Operation,
+  states: readonly PossibleState[] | undefined,
+  isAlone: boolean,
+): string[] {
+  const returned = tells(operation) ? `It returned ${canonical(operation.output)}. ` : "";
+  if (states === undefined)
+    return [
+      isAlone
+        ? `${returned}Nothing that the other operations did accounts for that.`
+        : "It could have seen too many states to list.",
+    ];
+  if (states.length === 0) {
+    return [
+      "It has no valid place in any order: other operations would have to come both before and after it.",
+    ];
+  }
+  const lines = states.map(({ state, expected, possible }) => {
+    if (possible) return `  ${state}: possible, but then the other operations have no valid order`;
+    return `  ${state}${expected === undefined ? "" : `: it should return ${expected}`}`;
+  });
+  return [
+    `${returned}In any valid order of the others, it sees one of these states:`,
+    ...lines.slice(0, LINES_MAX),
+    ...more(lines),
+  ];
+}

@@ -1,0 +1,181 @@
+/** `bokisim compare`: variants, or scenarios, side by side, with what may be said about their differences. */
+
+import type { Command } from "@commander-js/extra-typings";
+import type { ComparisonProgress, ComparisonResult } from "../../experiments/compare/comparison.ts";
+import { PRECISION, REPLICATIONS } from "../../scenarios/format/defaults.ts";
+import { InputError } from "../../scenarios/format/input-error.ts";
+import { BOKISIM_VERSION } from "../../scenarios/version.ts";
+import { ahead } from "../ahead.ts";
+import { EXIT_INTERRUPTED, NUMBERS_EXIT_CODES_HELP } from "../exit-codes.ts";
+import { withInterrupt } from "../interrupt.ts";
+import { invariantStatus } from "../invariants.ts";
+import { keptRuns, writeBeside } from "../kept-runs.ts";
+import { hasAllRuns, staysText, tellOfNamesake } from "../opened.ts";
+import { checkPictures, defaultDirectory, prepareReport, print, printJson, printReport } from "../output.ts";
+import { runLines } from "../run-lines.ts";
+import { scenarioFile } from "../scenario-file.ts";
+import type { Services } from "../services.ts";
+import { readInput } from "../text.ts";
+import { collectSetting, parseDirectory, parseShare, parseWhole } from "../values.ts";
+import { JOBS_HELP, ON_HELP, withWorkers } from "../workers.ts";
+
+interface Options {
+  readonly metric?: string | undefined;
+  readonly precision: number;
+  readonly minReplications: number;
+  readonly maxReplications: number;
+  readonly seed?: number | undefined;
+  readonly set?: readonly string[] | undefined;
+  readonly jobs?: number | undefined;
+  readonly on?: string | true | undefined;
+  readonly out?: string | undefined;
+  readonly png?: true | undefined;
+  readonly json?: true | undefined;
+  readonly quiet?: true | undefined;
+}
+
+const HELP = `
+All variants run with the same seeds, so they see the same arrivals, sizes and delays, and are compared pair by pair. Replications are
+added until the interval of each difference is narrow enough, or the maximum is reached.
+
+Writes comparison.json, comparison.html (one page that opens offline) and charts/*.svg.
+
+Examples:
+  bokisim compare cut-interval --metric append.p99
+  bokisim compare quickstart my-scenario.yaml --metric append.p50 --precision 1%
+  bokisim compare nightcore-ideas --max-replications 10
+${NUMBERS_EXIT_CODES_HELP}`;
+
+export function addCompare(program: Command, services: Services, finish: (status: number) => void): void {
+  program
+    .command("compare")
+    .summary("compare variants or scenarios, and tell how sure the difference is")
+    .description(
+      "Compare the variants of a scenario, or several scenarios, and tell how sure each difference is.",
+    )
+    .argument("<files...>", "a scenario with variants, or several; files, or names of the catalogue")
+    .option(
+      "--metric <metric>",
+      "the metric to compare first, such as append.p99 (default: p99 of requests or appends)",
+    )
+    .option(
+      "--precision <share>",
+      "add replications until the interval is within ± this share",
+      parseShare(0.001, 0.5),
+      PRECISION,
+    )
+    .option(
+      "--min-replications <number>",
+      "fewest replications of each variant",
+      parseWhole(2),
+      REPLICATIONS.replicationsMin,
+    )
+    .option(
+      "--max-replications <number>",
+      "most replications of each variant",
+      parseWhole(2),
+      REPLICATIONS.replicationsMax,
+    )
+    .option("--seed <number>", "the first seed instead of the scenario's", parseWhole(0))
+    .option("--set <path=value>", "change a field of all scenarios; may be repeated", collectSetting)
+    .option("--jobs <number>", JOBS_HELP, parseWhole(1))
+    .option("--on [address]", ON_HELP)
+    .option("--out <directory>", "where to write (default: out/compare-<scenario name>)", parseDirectory)
+    .option("--png", "write the charts as PNG as well")
+    .option("--json", "print the result as JSON to standard output and nothing else; files only with --out")
+    .option("--quiet", "show no progress")
+    .addHelpText("after", HELP)
+    .action(async (files, options) => finish(await compare(services, files, options)));
+}
+
+async function compare(services: Services, names: readonly string[], options: Options): Promise<number> {
+  const { minReplications, maxReplications } = options;
+  if (maxReplications < minReplications) {
+    throw new InputError(
+      `--max-replications ${maxReplications} is less than --min-replications ${minReplications}`,
+    );
+  }
+  checkPictures(options);
+  const texts = await Promise.all(
+    names.map(async (name) => {
+      const file = await scenarioFile(services, name);
+      return { file, text: await readInput(file) };
+    }),
+  );
+  const { compareScenarios } = await import("../../experiments/compare/comparison.ts");
+  const directoryOf = (scenario: string) => options.out ?? defaultDirectory(`compare-${scenario}`);
+  let report: string | undefined;
+  const kept = await keptRuns(options, () => report);
+  const result = await withInterrupt((signal) =>
+    withWorkers(options, ({ jobs, workers, atATime }) =>
+      compareScenarios(texts, BOKISIM_VERSION, {
+        metric: options.metric,
+        precision: options.precision,
+        replicationsMin: minReplications,
+        replicationsMax: maxReplications,
+        ...{ jobs, workers: kept?.workers ?? workers },
+        set: options.set ?? [],
+        seed: options.seed,
+        signal,
+        onStart: async (scenario) => {
+          void loadReports();
+          if (options.json && options.out === undefined) return;
+          const directory = directoryOf(scenario);
+          const files = texts.map(({ file }) => file);
+          await prepareReport(directory, ["comparison.json", "comparison.html"], files);
+          report = directory;
+          if (options.out === undefined) await tellOfNamesake(directory, "comparison.json", files);
+        },
+        onRun: options.quiet === true ? undefined : tellRuns(atATime),
+      }),
+    ),
+  );
+  if (result === "interrupted") return EXIT_INTERRUPTED;
+  const finish = async (): Promise<number> => {
+    if (result.stopped === true) return EXIT_INTERRUPTED;
+    await kept?.remove();
+    return invariantStatus(result.variants);
+  };
+  const write = (directory: string) => writeBeside(kept, () => writePage(result, directory, options));
+  // Printed first: a full disk costs the files, and not what was found.
+  if (options.json) {
+    await printJson(`${JSON.stringify(result, undefined, 2)}\n`);
+    if (options.out !== undefined) await write(options.out);
+    return finish();
+  }
+  const { renderComparison } = await loadReports();
+  await printReport((colour) => renderComparison(result, colour));
+  await print(await write(directoryOf(result.scenario)));
+  return finish();
+}
+
+/** The drawing libraries take a third of a second to load. */
+const loadReports = ahead(async () => {
+  const [{ renderComparison }, { writeComparison }] = await Promise.all([
+    import("../../reports/documents/comparison.ts"),
+    import("../../reports/documents/comparison-page.ts"),
+  ]);
+  return { renderComparison, writeComparison };
+});
+
+/** Returns what to tell of it. */
+async function writePage(result: ComparisonResult, directory: string, { png }: Options): Promise<string> {
+  const digests = result.variants.flatMap((variant) => variant.digests);
+  if (result.stopped === true && (await hasAllRuns(directory, "comparison.json", digests))) {
+    return staysText(directory);
+  }
+  const { writeComparison } = await loadReports();
+  return `Report: ${await writeComparison(result, directory, { png })}\n`;
+}
+
+/** More rounds may follow: whether they do, only the intervals tell. */
+function tellRuns(jobs: () => number): (run: ComparisonProgress) => void {
+  let tell = runLines(jobs);
+  let round = 1;
+  return ({ variant, seed, runsDone, runs }) => {
+    tell(`${variant}, seed ${seed}${round === 1 ? "" : `, round ${round}`}`, { runsDone, runs });
+    if (runsDone < runs) return;
+    tell = runLines(jobs);
+    round++;
+  };
+}

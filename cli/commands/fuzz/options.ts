@@ -1,0 +1,46 @@
+/** What `bokisim fuzz` is told, and the command that tells it the same again. */
+
+import { shellWord } from "../../../scenarios/format/shell-word.ts";
+
+export interface FuzzOptions {
+  /** Default: that of the scenario, or `boki`. */
+  readonly system?: string | undefined;
+  readonly runs?: number | undefined;
+  readonly jobs?: number | undefined;
+  readonly on?: string | true | undefined;
+  readonly time?: number | undefined;
+  readonly seed: number;
+  readonly profile?: string | undefined;
+  readonly mutation?: string | undefined;
+  readonly defect?: readonly string[] | undefined;
+  readonly calm?: true | undefined;
+  readonly out: string;
+  readonly shrink?: number | undefined;
+  readonly json?: true | undefined;
+  readonly quiet?: true | undefined;
+  readonly set?: readonly string[] | undefined;
+  readonly variant?: string | undefined;
+  /** Programs that describe systems (load-programs.ts). */
+  readonly load?: readonly string[];
+}
+
+/** What anybody needs to see the same. `system`: where the scenario does not say it. */
+export function commandOf(scenario: string | undefined, options: FuzzOptions, system = "boki"): string {
+  const { seed, set = [], variant, profile, mutation, calm, defect = [] } = options;
+  return [
+    "bokisim fuzz",
+    ...(system === "boki" ? [] : [`--system ${system}`]),
+    ...(scenario === undefined ? [] : [shellWord(scenario)]),
+    `--seed ${seed}`,
+    ...set.map((each) => `--set ${shellWord(each)}`),
+    ...(variant === undefined ? [] : [`--variant ${shellWord(variant)}`]),
+    ...(profile === undefined ? [] : [`--profile ${profile}`]),
+    ...(mutation === undefined ? [] : [`--mutation ${mutation}`]),
+    ...(calm ? ["--calm"] : []),
+    ...defect.map((id) => `--defect ${id}`),
+    ...loadWords(options),
+  ].join(" ");
+}
+
+export const loadWords = ({ load = [] }: Pick<FuzzOptions, "load">): string[] =>
+  load.map((file) => `--load ${shellWord(file)}`);

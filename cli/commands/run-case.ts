@@ -1,0 +1,90 @@
+/** `bokisim run` of a case that a campaign found: runs it again and says whether it does what it did. */
+
+import { parse } from "node:path";
+import { formatDuration } from "../../reports/render/format.ts";
+import { describeFailure, type Verdict } from "../../scenarios/cases/verdict.ts";
+import { InputError } from "../../scenarios/format/input-error.ts";
+import type { TraceRequest } from "../../scenarios/tracing/trace.ts";
+import { BOKISIM_VERSION } from "../../scenarios/version.ts";
+import { EXIT_FAILED, EXIT_HELD } from "../exit-codes.ts";
+import { defaultDirectory, print, printAside, printJson } from "../output.ts";
+import { type TraceFormat, writeTrace } from "./trace-options.ts";
+
+/** Failures of one name that are shown. */
+const SHOWN_MAX = 3;
+
+export interface ReplayOptions {
+  readonly json: boolean;
+  /** `directory`: default one of the name of the case. */
+  readonly trace:
+    | {
+        readonly request: TraceRequest;
+        readonly format: TraceFormat;
+        readonly directory: string | undefined;
+      }
+    | undefined;
+}
+
+/** Replays the case in `text`; returns the exit status. */
+export async function replay(text: string, file: string, options: ReplayOptions): Promise<number> {
+  const { json } = options;
+  const request = options.trace?.request;
+  const [{ openCase }, { tellCase }, { traceCase }, { renderTimeline }] = await Promise.all([
+    import("../../scenarios/systems/targets.ts"),
+    import("../../scenarios/cases/timeline.ts"),
+    import("../../scenarios/cases/trace.ts"),
+    import("../../reports/documents/timeline.ts"),
+  ]);
+  const { system, case: subject, expected } = openCase(text, file);
+  if (expected?.program !== undefined && expected.program !== system.program?.())
+    printAside(`The program that describes ${subject.system} has changed since ${file} was written.\n`);
+  const tracing = request && traceCase(system, subject, nameOf(file), request);
+  const { verdict, timeline } = tellCase(system, subject, tracing ?? {});
+  if (request?.window !== undefined && request.window.fromNanos >= verdict.simulatedNanos) {
+    const length = formatDuration(verdict.simulatedNanos);
+    throw new InputError(`--trace-window: the run of the case is over before that, after ${length}`);
+  }
+  const names = Object.keys(verdict.counts).sort();
+  const reproduced =
+    expected && verdict.digest === expected.digest && names.join() === [...expected.failures].sort().join();
+  if (json) {
+    await printJson(
+      `${JSON.stringify({ file, reproduced: reproduced ?? null, ...verdict, timeline }, undefined, 2)}\n`,
+    );
+  } else {
+    const lines = [
+      ...failuresText(verdict, system.promises),
+      ...["", renderTimeline(timeline), "", `digest ${verdict.digest}`],
+    ];
+    if (reproduced === true) lines.push("Reproduced: same digest and same failures as in the file.");
+    if (reproduced === false) {
+      const was = expected!.failures.join(", ") || "no failures";
+      lines.push(
+        `Not reproduced: with version ${expected!.version}, the digest was ${expected!.digest}, with ${was}.`,
+      );
+    }
+    await print(`${lines.join("\n")}\n`);
+  }
+  if (options.trace !== undefined) {
+    const { format, directory = defaultDirectory(nameOf(file)) } = options.trace;
+    const run = { digest: verdict.digest, bokisimVersion: BOKISIM_VERSION };
+    const written = await writeTrace(format, tracing!.trace(), run, directory);
+    if (!json) await print(`Trace: ${written.file} (${written.note})\n`);
+  }
+  return verdict.failures.length === 0 ? EXIT_HELD : EXIT_FAILED;
+}
+
+const nameOf = (file: string): string => parse(file).name;
+
+function failuresText({ failures, counts }: Verdict, promises: Readonly<Record<string, string>>): string[] {
+  if (failures.length === 0) return ["No failures."];
+  return Object.keys(counts).flatMap((name) => {
+    const of = failures.filter((failure) => failure.name === name);
+    const more = counts[of[0]!.name]! - Math.min(of.length, SHOWN_MAX);
+    return [
+      `${name}: ${promises[name]}`,
+      ...of.slice(0, SHOWN_MAX).map((failure) => `  ${describeFailure(failure)}`),
+      ...(more > 0 ? [`  and ${more} more`] : []),
+    ];
+  });
+}

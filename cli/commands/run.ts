@@ -1,0 +1,267 @@
+/** `bokisim run`: simulates a scenario, shows what came out and writes the report. */
+
+import type { Command } from "@commander-js/extra-typings";
+import type { ScenarioResult } from "../../experiments/run/result.ts";
+import { resultJson } from "../../reports/export/result-json.ts";
+import { formatDuration } from "../../reports/render/format.ts";
+import { isCaseText } from "../../scenarios/cases/case-text.ts";
+import { InputError } from "../../scenarios/format/input-error.ts";
+import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
+import { ahead } from "../ahead.ts";
+import { EXIT_CODES_HELP, EXIT_FAILED, EXIT_HELD, EXIT_INTERRUPTED } from "../exit-codes.ts";
+import { withInterrupt } from "../interrupt.ts";
+import { keptRuns, writeBeside } from "../kept-runs.ts";
+import { programFiles } from "../load-programs.ts";
+import { hasAllRuns, staysText, tellOfNamesake } from "../opened.ts";
+import {
+  checkPictures,
+  defaultDirectory,
+  prepareReport,
+  print,
+  printAside,
+  printJson,
+  printReport,
+} from "../output.ts";
+import { heardOf, progressDisplay, progressStyle } from "../progress.ts";
+import { scenarioFile } from "../scenario-file.ts";
+import type { Services } from "../services.ts";
+import { readInput } from "../text.ts";
+import { collectSetting, parseDirectory, parseWhole } from "../values.ts";
+import { JOBS_HELP, ON_HELP, withWorkers } from "../workers.ts";
+import { openHistory } from "./check/history-file.ts";
+import {
+  loadTraceWriters,
+  type TraceFormat,
+  type TraceWindow,
+  traceFormat,
+  traceRequest,
+  traceSample,
+  traceWindow,
+  writeTrace,
+} from "./trace-options.ts";
+
+interface Options {
+  readonly seed?: number | undefined;
+  readonly set?: readonly string[] | undefined;
+  readonly variant?: string | undefined;
+  readonly out?: string | undefined;
+  readonly history?: string | undefined;
+  readonly png?: true | undefined;
+  readonly json?: true | undefined;
+  readonly quiet?: true | undefined;
+  readonly checked?: true | undefined;
+  readonly details?: true | undefined;
+  readonly jobs?: number | undefined;
+  readonly on?: string | true | undefined;
+  readonly trace?: TraceFormat | undefined;
+  readonly traceSample?: TraceRequest["sample"] | undefined;
+  readonly traceWindow?: TraceWindow | undefined;
+}
+
+const HELP = `
+Prints the answer and the main figures; --details prints everything that was measured.
+
+Writes to the output directory:
+  report.html                        a page with all tables and charts; opens offline
+  result.json                        everything, for programs
+  operations.csv, operations.parquet one row per operation
+  charts/*.svg                       the charts
+
+--trace also writes trace.perfetto.json (every step after the warm-up, or within --trace-window, up to 65,535
+messages and timers) or trace.otlp.json (a sample of operations). Both cover the first replication of one
+variant: the first, or the one given by --variant.
+
+Examples:
+  bokisim run quickstart
+  bokisim run scenarios/quickstart.yaml --seed 7 --out out/seed-7
+  bokisim run quickstart --set boki.globalCut=100us --set cluster.storages=5
+  bokisim run cut-interval --variant "cuts=1ms" --set cluster.storages=5
+  bokisim run out/fuzz/R1-seed1-run17.yaml       replay a failure found by "bokisim fuzz"; --trace works too
+  bokisim run append-clients --history seen.jsonl && bokisim check seen.jsonl --model log
+  bokisim run quickstart --trace perfetto --trace-window 1s..1.02s
+  bokisim run quickstart --json --quiet | jq '.variants[0].operations[0].p99Nanos.mean'
+${EXIT_CODES_HELP}`;
+
+/** Adds the command; `finish` takes the exit status. */
+export function addRun(program: Command, services: Services, finish: (status: number) => void): void {
+  program
+    .command("run")
+    .summary("simulate a scenario and report the results")
+    .description("Simulate a scenario and report the results.")
+    .argument("<file>", 'scenario file, name from the catalogue, or failure saved by "bokisim fuzz"')
+    .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseWhole(0))
+    .option("--set <path=value>", "change a field of the scenario; can be repeated", collectSetting)
+    .option("--variant <name>", "run only this variant of the scenario")
+    .option("--out <directory>", "where to write the report (default: out/<scenario name>)", parseDirectory)
+    .option(
+      "--history <file>",
+      'record all log operations of the first run as JSON Lines, for "bokisim check"',
+    )
+    .option("--trace <format>", "write a trace: perfetto (for ui.perfetto.dev) or otlp", traceFormat)
+    .option(
+      "--trace-sample <number|share>",
+      "how many operations to trace, such as 50 or 1% (default: 100)",
+      traceSample,
+    )
+    .option(
+      "--trace-window <from..to>",
+      "when to trace, counted from the start of the warm-up, such as 1s..1.2s",
+      traceWindow,
+    )
+    .option("--png", "also write the charts as PNG")
+    .option("--json", "print only result.json, to standard output; write files only with --out")
+    .option("--quiet", "hide the progress bar")
+    .option("--checked", "run with immutable states: same result, much slower")
+    .option("--details", "print everything that was measured, for each variant")
+    .option("--jobs <number>", JOBS_HELP, parseWhole(1))
+    .option("--on [address]", ON_HELP)
+    .addHelpText("after", HELP)
+    .action(async (file, options) => finish(await run(services, file, options)));
+}
+
+async function run(services: Services, name: string, options: Options): Promise<number> {
+  const file = await scenarioFile(services, name);
+  const text = await readInput(file);
+  const trace = traceRequest(options);
+  if (trace !== undefined && options.json && options.out === undefined) {
+    throw new InputError("--trace writes a file, and --json writes none: --out says where to");
+  }
+  if (isCaseText(text)) {
+    const { replay } = await import("./run-case.ts");
+    refuseSettings(name, options);
+    return replay(text, name, {
+      json: options.json === true,
+      trace: trace && { request: trace, format: options.trace!, directory: options.out },
+    });
+  }
+  checkPictures(options);
+  if (options.on === undefined) await services.prepareRun();
+  const scenario = await services.load(text, file, {
+    set: options.set ?? [],
+    ...(options.seed !== undefined && { seed: options.seed }),
+    ...(options.variant !== undefined && { variant: options.variant }),
+  });
+  if (options.history !== undefined && !scenario.hasHistory) {
+    throw new InputError(`--history: there is no log in ${scenario.name}, so nothing is seen of one`);
+  }
+  const { lengthNanos = Infinity } = scenario;
+  if ((options.traceWindow?.fromNanos ?? 0) >= lengthNanos) {
+    throw new InputError(
+      `--trace-window: the run is over before that, after ${formatDuration(lengthNanos)}, warm-up included`,
+    );
+  }
+  const reads = [...(scenario.reads ?? []), ...programFiles()];
+  const report = options.json ? options.out : (options.out ?? defaultDirectory(scenario.name));
+  if (report !== undefined) {
+    const traces = options.trace === undefined ? [] : [`trace.${options.trace}.json`];
+    await prepareReport(
+      report,
+      ["result.json", "report.html", "operations.csv", "operations.parquet", ...traces],
+      [file, ...reads],
+    );
+    if (options.out === undefined) await tellOfNamesake(report, "result.json", [file]);
+  }
+  let traced: Trace | undefined;
+  const history =
+    options.history === undefined
+      ? undefined
+      : await openHistory(options.history, { scenario: file, reads, report });
+  // A history or a trace may be longer than what can be kept.
+  const isKept = scenario.runs > 1 && options.history === undefined && trace === undefined;
+  const kept = isKept ? await keptRuns(options, () => report) : undefined;
+  const style = progressStyle(options.quiet === true, process.stderr);
+  const display = heardOf(progressDisplay(style, process.stderr), programFiles(), process.stderr);
+  const result = await withInterrupt((signal) =>
+    withWorkers(options, ({ jobs, workers }) =>
+      scenario.run({
+        ...{ jobs, workers: kept?.workers ?? workers },
+        checked: options.checked === true,
+        onProgress: (progress) => {
+          display.update(progress);
+          // Other threads are busy with the run by now, and this one has time.
+          if (!options.json || options.out !== undefined) void loadReports();
+          if (trace !== undefined) void loadTraceWriters();
+        },
+        onHistory: history?.take,
+        trace,
+        onTrace: (its) => {
+          traced = its;
+        },
+        signal,
+      }),
+    ).finally(() => display.stop()),
+  );
+  if (result === "interrupted") return EXIT_INTERRUPTED;
+  // Printed first: a full disk costs the files, and not what was found.
+  if (options.json) {
+    for (const part of resultJson(result)) await printJson(part);
+  } else {
+    const { renderTable } = await loadReports();
+    await printReport((colour) => renderTable(result, { colour, details: options.details === true }));
+  }
+  try {
+    if (!options.json || options.out !== undefined)
+      await writeBeside(kept, () => writeFiles(result, traced, options));
+  } finally {
+    await history?.close();
+  }
+  // Who checks it would otherwise take the verdict for that of all.
+  if (history !== undefined && scenario.runs > 1)
+    printAside(`The history is of the first of ${scenario.runs} runs; --variant and --seed choose another\n`);
+  if (result.stopped !== undefined) return EXIT_INTERRUPTED;
+  await kept?.remove();
+  return result.held ? EXIT_HELD : EXIT_FAILED;
+}
+
+/** A case is replayed as it is: what would change it belongs into the file. */
+function refuseSettings(
+  file: string,
+  { seed, set, variant, out, history, checked, details, trace, png }: Options,
+): void {
+  // All that a replay writes is its trace.
+  const settings = {
+    seed,
+    set,
+    variant,
+    out: trace && out ? undefined : out,
+    history,
+    checked,
+    details,
+    png,
+  };
+  const given = Object.entries(settings).find(([, value]) => value !== undefined);
+  if (given === undefined) return;
+  throw new InputError(
+    `${file} is a case of a campaign, which --${given[0]} does not apply to: change the file instead`,
+  );
+}
+
+/** The report, and the trace where there is one, also if the report has no place. */
+async function writeFiles(result: ScenarioResult, traced: Trace | undefined, options: Options) {
+  const directory = options.out ?? defaultDirectory(result.scenario);
+  const digests = result.variants.flatMap((variant) => variant.digests);
+  try {
+    if (result.stopped !== undefined && (await hasAllRuns(directory, "result.json", digests))) {
+      if (!options.json) await print(staysText(directory));
+    } else {
+      const { writeReport } = await loadReports();
+      const { reportHtml } = await writeReport(result, directory, { png: options.png });
+      if (!options.json) await print(`\nReport: ${reportHtml}\n`);
+    }
+  } finally {
+    if (traced !== undefined) {
+      const run = { digest: digests[0]!, bokisimVersion: result.bokisimVersion };
+      const { file, note } = await writeTrace(options.trace!, traced, run, directory);
+      if (!options.json) await print(`Trace: ${file} (${note})\n`);
+    }
+  }
+}
+
+/** What draws takes a tenth of a second to load, and most commands need none of it. */
+const loadReports = ahead(async () => {
+  const [{ renderTable }, { writeReport }] = await Promise.all([
+    import("../../reports/render/table.ts"),
+    import("../../reports/render/write.ts"),
+  ]);
+  return { renderTable, writeReport };
+});

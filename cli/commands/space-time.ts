@@ -1,0 +1,131 @@
+/** `bokisim spacetime`: who sent what to whom, drawn over time. */
+
+import type { Command } from "@commander-js/extra-typings";
+import { InputError } from "../../scenarios/format/input-error.ts";
+import { ahead } from "../ahead.ts";
+import { EXIT_HELD, EXIT_INTERRUPTED, SHOWING_EXIT_CODES_HELP } from "../exit-codes.ts";
+import { withInterrupt } from "../interrupt.ts";
+import { openRun, tellOfReportBeside, tellOfVersion } from "../opened.ts";
+import { checkPictures, prepareDirectory, print, printJson } from "../output.ts";
+import { progressDisplay, progressStyle } from "../progress.ts";
+import type { Services } from "../services.ts";
+import { collectSetting, parseDirectory, parseWhole } from "../values.ts";
+import { percent } from "./explain.ts";
+import { type TraceWindow, traceWindow } from "./trace-options.ts";
+
+interface Options {
+  readonly op?: string | undefined;
+  readonly percentile: number;
+  readonly window?: TraceWindow | undefined;
+  readonly nodes?: string | undefined;
+  readonly variant?: string | undefined;
+  readonly replication: number;
+  readonly seed?: number | undefined;
+  readonly set?: readonly string[] | undefined;
+  readonly out?: string | undefined;
+  readonly png?: true | undefined;
+  readonly json?: true | undefined;
+  readonly quiet?: true | undefined;
+}
+
+const HELP = `
+Runs the scenario again and draws either one operation with all messages it caused (--op), or all messages of an interval (--window).
+Processes are lines, messages are arrows, faults are shaded. Draws up to 400 messages; pick processes with --nodes to see fewer.
+
+Writes space-time.json, space-time.html (opens offline; drag and scroll to move and zoom) and space-time.svg.
+
+Examples:
+  bokisim spacetime quickstart --op append
+  bokisim spacetime out/quickstart/result.json --op readPrev --percentile 99.9
+  bokisim spacetime quickstart --window 1s..1.0005s --nodes "sequencer-*,storage-*"
+  bokisim spacetime primary-crash --window 3.802s..3.818s --nodes "sequencer-*,controller,zookeeper"
+${SHOWING_EXIT_CODES_HELP}`;
+
+export function addSpaceTime(program: Command, services: Services, finish: (status: number) => void): void {
+  program
+    .command("spacetime")
+    .summary("draw who sent what to whom, for one operation or an interval")
+    .description("Draw who sent what to whom: processes as lines, messages as arrows, over time.")
+    .argument(
+      "<file>",
+      "result.json of a run or its directory; or a scenario file, or a name of the catalogue",
+    )
+    .option("--op <operation>", "draw one operation, such as append")
+    .option(
+      "--percentile <percent>",
+      "pick it by its latency: the median, or another percentile",
+      percent,
+      50,
+    )
+    .option("--window <from..to>", "draw all messages of an interval, such as 1s..1.0005s", traceWindow)
+    .option("--nodes <names>", "only these processes, separated by commas; * matches anything")
+    .option("--variant <name>", "which variant, where the scenario has several")
+    .option("--replication <number>", "which replication, from 0", parseWhole(0), 0)
+    .option("--seed <number>", "seed of the first replication instead of the scenario's", parseWhole(0))
+    .option("--set <path=value>", "change a field of the scenario; may be repeated", collectSetting)
+    .option(
+      "--out <directory>",
+      "where to write (default: beside the result, or out/<scenario name>)",
+      parseDirectory,
+    )
+    .option("--png", "write the charts as PNG as well")
+    .option("--json", "print space-time.json to standard output and nothing else; files only with --out")
+    .option("--quiet", "show no progress")
+    .addHelpText("after", HELP)
+    .action(async (file, options) => finish(await spaceTime(services, file, options)));
+}
+
+async function spaceTime(services: Services, name: string, options: Options): Promise<number> {
+  const { op, window, percentile, variant, replication, nodes = "" } = options;
+  if ((op === undefined) === (window === undefined)) {
+    throw new InputError(
+      "choose what to draw: an operation (--op append) or an interval (--window 1s..1.0005s)",
+    );
+  }
+  checkPictures(options);
+  const opened = await openRun(services, name, options);
+  const { scenario, result, directory } = opened;
+  const [{ runSpaceTime }, { ExplanationError }] = await Promise.all([
+    import("../../experiments/explain/run-space-time.ts"),
+    import("../../scenarios/tracing/explanation.ts"),
+  ]);
+  if (!options.json || options.out !== undefined)
+    await prepareDirectory(
+      options.out ?? directory,
+      ["space-time.json", "space-time.html", "space-time.svg"],
+      [opened.file],
+    );
+  const display = progressDisplay(progressStyle(options.quiet === true, process.stderr), process.stderr);
+  const request = {
+    of: op === undefined ? window! : { operation: op, percentile },
+    nodes: nodes
+      .split(",")
+      .map((each) => each.trim())
+      .filter((each) => each !== ""),
+    ...{ variant, replication },
+  };
+  const diagram = await withInterrupt((signal) =>
+    runSpaceTime(scenario, request, result, {
+      onProgress: (progress) => {
+        display.update(progress);
+        void loadReports();
+      },
+      signal,
+    }).finally(() => display.stop()),
+  ).catch((error: unknown) => {
+    if (error instanceof ExplanationError) throw new InputError(`${name}: ${error.message}`);
+    throw error;
+  });
+  if (diagram === "interrupted") return EXIT_INTERRUPTED;
+  tellOfVersion(name, opened, diagram);
+  const { spaceTimeJson, spaceTimeSentence, writeSpaceTime } = await loadReports();
+  if (options.json) await printJson(spaceTimeJson(diagram));
+  if (options.json && options.out === undefined) return EXIT_HELD;
+  const page = await writeSpaceTime(diagram, options.out ?? directory, { png: options.png });
+  if (!options.json) await print(`${spaceTimeSentence(diagram)}\n\nPage: ${page}\n`);
+  await tellOfReportBeside(options.out ?? directory, diagram.digest, result);
+  return EXIT_HELD;
+}
+
+/** The drawing libraries take a third of a second to load. */
+const loadReports = ahead(() => import("../../reports/documents/space-time-page.ts"));

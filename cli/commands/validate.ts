@@ -1,0 +1,84 @@
+/** `bokisim validate`: checks scenario and application files without running them. */
+
+import type { Command } from "@commander-js/extra-typings";
+import { isCaseText } from "../../scenarios/cases/case-text.ts";
+import { InputError } from "../../scenarios/format/input-error.ts";
+import type { Problem } from "../../scenarios/format/problems.ts";
+import { isApplicationText } from "../../scenarios/systems/runtime/applications/application-text.ts";
+import { EXIT_HELD, EXIT_INPUT_WRONG } from "../exit-codes.ts";
+import { print, printAside, printJson } from "../output.ts";
+import { scenarioFile } from "../scenario-file.ts";
+import type { Services } from "../services.ts";
+import { readInput } from "../text.ts";
+
+const HELP = `
+Shows every mistake with its file, line and column, what was found and what to write instead.
+
+Examples:
+  bokisim validate my-scenario.yaml
+  bokisim validate scenarios/*.yaml
+  bokisim validate apps/my-application.yaml
+  bokisim validate my-scenario.yaml --json | jq '.[].problems[] | {line, column, path, message}'
+
+Exit status:
+  0    all files are valid
+  2    at least one is not`;
+
+export function addValidate(program: Command, services: Services, finish: (status: number) => void): void {
+  program
+    .command("validate")
+    .summary("check scenario and application files without running them")
+    .description("Check scenario files and the applications they use, without running them.")
+    .argument("<files...>", "scenario files, application files, or names from the catalogue")
+    .option("--json", "print JSON: the problems of each file by line, column and field")
+    .addHelpText("after", HELP)
+    .action(async (files, { json }) => finish(await validate(services, files, json === true)));
+}
+
+/**
+ * A scenario, an application, or a case that a campaign wrote; an `InputError` says what is wrong with it. What is right and may not be
+ * meant is returned.
+ */
+async function readOne(services: Services, name: string): Promise<readonly Problem[]> {
+  const file = await scenarioFile(services, name);
+  const text = await readInput(file);
+  if (isCaseText(text)) {
+    const { openCase } = await import("../../scenarios/systems/targets.ts");
+    openCase(text, file);
+  } else if (isApplicationText(text)) {
+    await services.checkApplication(text, file);
+  } else {
+    const { remarks = [] } = await services.load(text, file, { set: [] });
+    return remarks;
+  }
+  return [];
+}
+
+/** Goes through all files, so that one look shows all mistakes. */
+async function validate(services: Services, files: readonly string[], json: boolean): Promise<number> {
+  const found: {
+    file: string;
+    right: boolean;
+    message?: string;
+    problems: readonly Problem[];
+    warnings?: readonly Problem[];
+  }[] = [];
+  for (const file of files) {
+    try {
+      const warnings = await readOne(services, file);
+      found.push({ file, right: true, problems: [], ...(warnings.length === 0 ? {} : { warnings }) });
+      if (!json && warnings.length > 0) {
+        const { formatProblems } = await import("../../scenarios/format/problems.ts");
+        await print(`${formatProblems(warnings, "warning: ")}\n`);
+      }
+      if (!json) await print(`${file}: valid\n`);
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+      const { message, problems } = error;
+      found.push({ file, right: false, message, problems });
+      if (!json) printAside(`${message}\n`);
+    }
+  }
+  if (json) await printJson(`${JSON.stringify(found, undefined, 2)}\n`);
+  return found.every(({ right }) => right) ? EXIT_HELD : EXIT_INPUT_WRONG;
+}

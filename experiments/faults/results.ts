@@ -1,0 +1,283 @@
+/** What a replication with faults leaves behind: each fault and what it did, the ends of views, and close-ups. */
+
+import type { Reconfiguration } from "../../models/boki/control/operator.ts";
+import type { ViewChange } from "../../models/boki/deployment/view-changes.ts";
+import { largest } from "../../scenarios/format/distribution-field.ts";
+import { formatQuantity, TIME } from "../../scenarios/format/quantity.ts";
+import { type AnyScenario, ordersOf } from "../../scenarios/format/scenario.ts";
+import type { FaultPeriod } from "../../sim/faults/fault.ts";
+import type { OperationId } from "../../sim/machine.ts";
+import type { Recorder } from "../../sim/metrics/recorder.ts";
+import type { Process } from "../../sim/processes/process.ts";
+import { exp } from "../../sim/random/deterministic-math.ts";
+import type { Distribution } from "../../sim/random/distribution.ts";
+import { groupBy } from "../../sim/structures/group-by.ts";
+import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
+import { activeWithin } from "../bottlenecks/demand.ts";
+import { demandSeen } from "../bottlenecks/observed-demand.ts";
+import type { CloseUpResult, FaultPeriodResult, ViewChangeResult } from "../run/result.ts";
+import { attribute, type Period } from "./attribution.ts";
+import { type Completions, firstAtOrAfter, longestOutage, percentile } from "./impact.ts";
+import { missesOf } from "./unserved.ts";
+
+export interface ReplicationFaults {
+  readonly periods: readonly FaultPeriodResult[];
+  readonly viewChanges: readonly ViewChangeResult[];
+  readonly outages: readonly { readonly operation: string; readonly longestNanos: Nanos }[];
+  readonly closeUps: readonly CloseUpResult[];
+}
+
+const CLOSE_UPS_MAX = 3;
+const CLOSE_UP_POINTS = 120;
+/** Fewer completions in an interval show chance, not the fault. */
+const CLOSE_UP_COMPLETIONS = 50;
+/** Of a close-up's length, before and after what it is about. */
+const CLOSE_UP_MARGIN = 0.2;
+const CLOSE_UP_MARGIN_NANOS_MIN = 20 * MILLISECOND;
+
+export interface FaultsSeen {
+  readonly recorder: Recorder;
+  /** In virtual time, as `changes`. */
+  readonly periods: readonly FaultPeriod[];
+  readonly changes: readonly ViewChange[];
+  /** When the warm-up began. */
+  readonly startNanos: Nanos;
+  /** Those of the run: their threads take so long to wake that now and then all waits for one. */
+  readonly processes: readonly Process[];
+  /** Operations that are open at the end because a fault has killed their function. */
+  readonly killed: ReadonlySet<OperationId>;
+}
+
+export function faultsOf(scenario: AnyScenario, replication: number, seen: FaultsSeen): ReplicationFaults {
+  const { warmupNanos, durationNanos } = scenario;
+  const endNanos = warmupNanos + durationNanos;
+  const completions = completionsOf(seen);
+  const demandFor = demandSeen(scenario, completions, seen.recorder);
+  const periods = [
+    ...seen.periods.map((period) => spanOf(scenario, period, seen.startNanos)),
+    ...ordersOf(scenario).map(orderOf),
+  ].sort((a, b) => a.fromNanos - b.fromNanos);
+  const pending = groupBy(seen.recorder.pending(), ({ name }) => name);
+  const observed = seen.recorder.results().map(({ name, failures }, i) => ({
+    completions: completions[i]!,
+    demand: demandFor(name),
+    misses: missesOf(
+      completions[i]!,
+      [
+        ...failures.map((each) => ({ ...each, endNanos: each.endNanos - seen.startNanos })),
+        ...(pending.get(name) ?? []).map(({ startNanos, operation }) => ({
+          outcome: "unanswered" as const,
+          isKilled: seen.killed.has(operation),
+          startNanos,
+        })),
+      ].map((each) => ({ ...each, startNanos: each.startNanos - seen.startNanos })),
+      { fromNanos: warmupNanos, untilNanos: periods[0]?.fromNanos ?? endNanos },
+      endNanos,
+    ),
+  }));
+  const results = attribute(periods, observed, { fromNanos: warmupNanos, untilNanos: endNanos }).map(
+    (period): FaultPeriodResult => ({ replication, ...period }),
+  );
+  const viewChanges = viewChangesOf(replication, results, seen);
+  return {
+    periods: results,
+    viewChanges,
+    outages: completions.map((each) => {
+      // Where nothing is asked for, nothing is missing.
+      const active = activeWithin(demandFor(each.operation), warmupNanos, endNanos);
+      const lengths = active.map(
+        (stretch) => longestOutage(each, stretch.fromNanos, stretch.untilNanos).lengthNanos,
+      );
+      return { operation: each.operation, longestNanos: Math.max(0, ...lengths) };
+    }),
+    closeUps: replication === 0 ? closeUpsOf(results, viewChanges, completions, endNanos) : [],
+  };
+}
+
+/** From each fault on until it was over and its operations had recovered. */
+export function disturbedBy(
+  faults: ReplicationFaults | undefined,
+): { readonly fromNanos: Nanos; readonly untilNanos: Nanos }[] {
+  return (faults?.periods ?? []).map(({ fromNanos, untilNanos, operations }) => ({
+    fromNanos,
+    untilNanos: Math.max(
+      untilNanos ?? Number.POSITIVE_INFINITY,
+      ...operations.map(({ during }) => during.untilNanos),
+    ),
+  }));
+}
+
+/** Faults that found nobody to strike, such as a running worker while all were idle: a result must not pass for one with them. */
+export function missedFaults(
+  { faults: { plan, labels } }: AnyScenario,
+  replications: readonly { readonly faults?: ReplicationFaults | undefined }[],
+): string[] {
+  return plan.timed.flatMap(({ atNanos }, i) => {
+    const missed = replications.filter(
+      ({ faults }) =>
+        faults?.periods.some(({ fault, fromNanos }) => fault === labels[i] && fromNanos === atNanos) ===
+        false,
+    ).length;
+    if (missed === 0) return [];
+    const where = replications.length === 1 ? "" : ` in ${missed} of ${replications.length} replications`;
+    return [`"${labels[i]}" at ${formatQuantity(TIME, atNanos)} found nobody to strike${where}.`];
+  });
+}
+
+/** A delay that hardly any draw is above, even of the rarest part of a mixture: one in some 700 of that part. */
+function longest(delay: Distribution): Nanos {
+  if (delay.kind === "exponential") return (delay.floor ?? 0) + 6.5 * delay.mean;
+  if (delay.kind === "lognormal") return (delay.floor ?? 0) + delay.median * exp(3 * delay.sigma);
+  if (delay.kind !== "mixture") return largest(delay);
+  return Math.max(0, ...delay.parts.filter((_, i) => delay.weights[i]! > 0).map(longest));
+}
+
+/** Completions are recorded in the order of steps, which is nearly that of time. */
+function completionsOf({ recorder, startNanos, processes, changes }: FaultsSeen): Completions[] {
+  const wakes = new Set(processes.flatMap(({ options }) => (options.costs && options.wakeLatency) ?? []));
+  const stallNanos = Math.max(0, ...Array.from(wakes, longest));
+  const viewChangesNanos = changes.map(({ frozenNanos }) => frozenNanos - startNanos);
+  return recorder.results().map(({ name, completedAtNanos, latenciesNanos }) => {
+    const order = Uint32Array.from(completedAtNanos.keys()).sort(
+      (a, b) => completedAtNanos[a]! - completedAtNanos[b]! || a - b,
+    );
+    return {
+      operation: name,
+      atNanos: Array.from(order, (i) => completedAtNanos[i]! - startNanos),
+      latenciesNanos: Array.from(order, (i) => latenciesNanos[i]!),
+      stallNanos,
+      viewChangesNanos,
+    };
+  });
+}
+
+function spanOf(
+  { faults }: AnyScenario,
+  { index, fault, struck, fromNanos, untilNanos }: FaultPeriod,
+  startNanos: Nanos,
+): Period {
+  return {
+    fault: faults.labels[index]!,
+    kind: fault.kind,
+    struck: withoutOwnWorkers(struck),
+    fromNanos: fromNanos - startNanos,
+    untilNanos: untilNanos === undefined ? null : untilNanos - startNanos,
+  };
+}
+
+/** An order of the operator is no fault, but does the same to the clients. */
+function orderOf({ atNanos }: Reconfiguration): Period {
+  return {
+    fault: "reconfiguration",
+    kind: "reconfigure",
+    struck: [],
+    fromNanos: atNanos,
+    untilNanos: atNanos,
+  };
+}
+
+/** The workers of an engine go with it: to name them all would say nothing. */
+function withoutOwnWorkers(struck: readonly string[]): string[] {
+  const engines = new Set(struck.filter((name) => name.startsWith("engine-")));
+  return struck.filter((name) => {
+    const [, engine] = /^worker-(\d+)\./.exec(name) ?? [];
+    return engine === undefined || !engines.has(`engine-${engine}`);
+  });
+}
+
+function viewChangesOf(
+  replication: number,
+  periods: readonly FaultPeriodResult[],
+  { changes, startNanos }: FaultsSeen,
+): ViewChangeResult[] {
+  const since = (nanos: Nanos | undefined): Nanos | null => (nanos === undefined ? null : nanos - startNanos);
+  return changes.map((change) => {
+    const frozenNanos = change.frozenNanos - startNanos;
+    const cause = periods.findLast(({ fromNanos }) => fromNanos <= frozenNanos);
+    return {
+      replication,
+      viewId: change.viewId,
+      cause: cause?.fault ?? null,
+      causeNanos: cause?.fromNanos ?? null,
+      frozenNanos,
+      sealedNanos: since(change.sealedNanos),
+      nextViewNanos: since(change.nextViewNanos),
+      firstAppendNanos: since(change.firstAppendNanos),
+    };
+  });
+}
+
+/** The first faults that were not in the picture of the one before. */
+function closeUpsOf(
+  periods: readonly FaultPeriodResult[],
+  changes: readonly ViewChangeResult[],
+  completions: readonly Completions[],
+  endNanos: Nanos,
+): CloseUpResult[] {
+  const closeUps: CloseUpResult[] = [];
+  let seenNanos = 0;
+  for (const period of periods) {
+    if (closeUps.length === CLOSE_UPS_MAX) break;
+    if (period.fromNanos < seenNanos) continue;
+    const recovered = period.operations.map(({ recovery }) =>
+      recovery.kind === "recovered" ? period.fromNanos + recovery.nanos : 0,
+    );
+    const followed = changes
+      .filter(({ causeNanos }) => causeNanos === period.fromNanos)
+      .map((each) => each.firstAppendNanos ?? each.frozenNanos);
+    const overNanos = Math.max(
+      period.untilNanos ?? 0,
+      period.fromNanos + CLOSE_UP_MARGIN_NANOS_MIN,
+      ...recovered,
+      ...followed,
+    );
+    const marginNanos = Math.max(
+      CLOSE_UP_MARGIN_NANOS_MIN,
+      Math.ceil((overNanos - period.fromNanos) * CLOSE_UP_MARGIN),
+    );
+    const fromNanos = Math.max(0, period.fromNanos - marginNanos);
+    const untilNanos = Math.min(endNanos, overNanos + marginNanos);
+    closeUps.push(closeUpOf(period, completions, fromNanos, untilNanos));
+    seenNanos = untilNanos;
+  }
+  return closeUps;
+}
+
+function closeUpOf(
+  { fault, fromNanos: atNanos }: FaultPeriodResult,
+  completions: readonly Completions[],
+  fromNanos: Nanos,
+  untilNanos: Nanos,
+): CloseUpResult {
+  const busiest = Math.max(
+    0,
+    ...completions.map(
+      ({ atNanos: each }) => firstAtOrAfter(each, untilNanos) - firstAtOrAfter(each, fromNanos),
+    ),
+  );
+  const points = Math.min(
+    CLOSE_UP_POINTS,
+    Math.max(CLOSE_UP_POINTS / 4, Math.floor(busiest / CLOSE_UP_COMPLETIONS)),
+  );
+  const intervalNanos = Math.ceil((untilNanos - fromNanos) / points);
+  return {
+    fault,
+    atNanos,
+    fromNanos,
+    intervalNanos,
+    operations: completions.map(({ operation, atNanos, latenciesNanos }) => {
+      const completedPerSecond: number[] = [];
+      const p50Nanos: (number | null)[] = [];
+      const maxNanos: (number | null)[] = [];
+      for (let i = 0; i < points; i++) {
+        const begin = firstAtOrAfter(atNanos, fromNanos + i * intervalNanos);
+        const end = firstAtOrAfter(atNanos, fromNanos + (i + 1) * intervalNanos);
+        const latencies = Float64Array.from(latenciesNanos.slice(begin, end)).sort();
+        completedPerSecond.push((latencies.length * SECOND) / intervalNanos);
+        p50Nanos.push(percentile(latencies, 0.5));
+        maxNanos.push(latencies.at(-1) ?? null);
+      }
+      return { operation, completedPerSecond, p50Nanos, maxNanos };
+    }),
+  };
+}

@@ -1,0 +1,27 @@
+/** What threads do for campaigns. */
+
+import type { Campaign } from "../../scenarios/cases/case.ts";
+import type { Work } from "../runner/workers.ts";
+import type { Hunt } from "./hunt.ts";
+
+export type CampaignTask =
+  | {
+      readonly kind: "batch";
+      readonly campaign: Campaign;
+      readonly from: number;
+      readonly count: number;
+    }
+  | {
+      /** Of the case of a run. */
+      readonly kind: "shrink";
+      readonly campaign: Campaign;
+      readonly run: number;
+      readonly failure: string;
+      readonly attempts: number;
+    }
+  | ({ readonly kind: "hunt" } & Hunt);
+
+export const CAMPAIGN: Work<CampaignTask, unknown> = {
+  name: "campaign",
+  module: new URL("./campaign-worker.ts", import.meta.url),
+};

@@ -1,0 +1,23 @@
+/** A thread of a campaign: runs batches, makes failing cases small, hunts for single bugs. */
+
+import { drawCase } from "../../scenarios/cases/draw-case.ts";
+import { shrinkCase } from "../../scenarios/cases/shrink.ts";
+import { systemOf } from "../../scenarios/systems/targets.ts";
+import { onThread } from "../runner/on-thread.ts";
+import { runBatch } from "./batch.ts";
+import type { CampaignTask } from "./campaign-work.ts";
+import { hunt } from "./hunt.ts";
+
+export default onThread<CampaignTask, unknown>((task) => {
+  switch (task.kind) {
+    case "batch":
+      return runBatch(task.campaign, task.from, task.count);
+    case "shrink": {
+      const { campaign, run, failure } = task;
+      const system = systemOf(campaign);
+      return shrinkCase(system, drawCase(system, campaign, run), failure, task);
+    }
+    case "hunt":
+      return hunt(task);
+  }
+});

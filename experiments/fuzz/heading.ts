@@ -1,0 +1,28 @@
+/** What stands above a case in its file, for people. */
+
+import type { Campaign } from "../../scenarios/cases/case.ts";
+import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
+import { describeFailure } from "../../scenarios/cases/verdict.ts";
+import { systemOf } from "../../scenarios/systems/targets.ts";
+import type { Finding } from "./campaign.ts";
+
+/** The lines of prose above a case in its file. `command`: what found it. */
+export function headingOf(
+  campaign: Campaign,
+  { name, original, run, verdict, ...finding }: Finding,
+  command: string,
+): string[] {
+  const system = systemOf(campaign);
+  const sizeIn = (subject: typeof original) => describeSize(sizeOf(system, subject));
+  const shown = verdict.failures.filter((failure) => failure.name === name).slice(0, 3);
+  const others = Object.keys(verdict.counts).filter((each) => each !== name);
+  return [
+    `${name}: ${system.promises[name]}.`,
+    "",
+    ...shown.map(describeFailure),
+    ...(others.length === 0 ? [] : [`It breaks ${others.join(", ")} as well.`]),
+    "",
+    `Found by \`${command}\`, run ${run}: ${sizeIn(original)}; ${finding.attempts === 0 ? "not made small yet" : `made small: ${sizeIn(finding.case)}`}.`,
+    "Replay it with `bokisim run` and the name of this file. Times are in nanoseconds, from the moment the deployment is up.",
+  ];
+}

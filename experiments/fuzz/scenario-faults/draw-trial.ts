@@ -1,0 +1,38 @@
+/** Draws runs of a search. Run i of a seed is the same wherever it is drawn, and for all variants that the same may happen to. */
+
+import { type Draw, drawFrom } from "../../../scenarios/cases/draw.ts";
+import { formatQuantity, TIME } from "../../../scenarios/format/quantity.ts";
+import { streamFor } from "../../../sim/random/streams.ts";
+import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
+import type { Happening, Sought, Trial } from "./sought.ts";
+
+const FAULTS_MAX = 12;
+/** Times are read by people, and nothing here is over in less. */
+const GRAIN_NANOS: Nanos = MILLISECOND / 10;
+
+/** The first run has no faults: what fails there needs none. */
+export function drawTrial(sought: Sought, seed: number, run: number): Trial {
+  const draw = drawFrom(streamFor(seed, `fault search run ${run}`));
+  const simulation = { seed: draw.between(1, 1_000_000_000), load: 1 };
+  if (run === 0) return { ...simulation, faults: [] };
+  const count = draw.between(1, FAULTS_MAX);
+  const faults = Array.from({ length: count }, () => drawFault(draw, sought));
+  return { ...simulation, faults: faults.sort((a, b) => a.atNanos - b.atNanos).map(({ fault }) => fault) };
+}
+
+function drawFault(
+  draw: Draw,
+  { mayFail, fromNanos, healNanos }: Sought,
+): { readonly atNanos: Nanos; readonly fault: Happening } {
+  const happening = draw.pick(mayFail);
+  const spanNanos = healNanos - fromNanos;
+  const atNanos = fromNanos + draw.between(0, Math.floor((spanNanos - 1) / GRAIN_NANOS)) * GRAIN_NANOS;
+  const mostNanos = Math.max(2 * MILLISECOND, Math.min(SECOND, spanNanos / 2));
+  const lastsNanos = Math.round(draw.spread(MILLISECOND, mostNanos) / GRAIN_NANOS) * GRAIN_NANOS;
+  const times = {
+    at: formatQuantity(TIME, atNanos),
+    // A reset takes no time.
+    ...("reset" in happening ? {} : { for: formatQuantity(TIME, lastsNanos) }),
+  };
+  return { atNanos, fault: { ...times, ...happening } };
+}

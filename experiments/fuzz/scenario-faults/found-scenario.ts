@@ -1,0 +1,29 @@
+/** What a search has found, as a scenario: the one that it was given, as one variant, with the faults that break it. */
+
+import { relative } from "node:path";
+import { readSource } from "../../../scenarios/format/files/source.ts";
+import { yamlText } from "../../../scenarios/format/files/yaml-text.ts";
+import { applySetting, readSetting } from "../../../scenarios/format/settings.ts";
+import { loadAny } from "../../../scenarios/systems/load.ts";
+import { fileNamed } from "../../../scenarios/systems/runtime/applications/named.ts";
+import type { FoundTrial } from "./search.ts";
+import { settingsOf } from "./sought.ts";
+
+/** `directory`: where its file will be, from which the application is named. */
+export function scenarioText(
+  { sought, trial }: Pick<FoundTrial, "sought" | "trial">,
+  name: string,
+  directory: string,
+  heading: readonly string[],
+): string {
+  const { text, file, overrides } = sought;
+  const content = structuredClone(readSource(text, file).source.value) as Record<string, unknown>;
+  for (const setting of settingsOf(sought, loadAny(text, file, overrides), trial)) {
+    const read = readSetting(setting);
+    if (read.ok) applySetting(content, read.path, read.value);
+  }
+  const { variants, sweep, replications, seed, faults, heal, application, ...rest } = content;
+  const applicationFile = relative(directory, fileNamed(String(application), file));
+  const broken = trial.faults.length === 0 ? {} : { faults, heal };
+  return yamlText({ ...rest, name, seed, application: applicationFile, ...broken }, heading);
+}

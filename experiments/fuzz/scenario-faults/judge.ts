@@ -1,0 +1,93 @@
+/** Runs a scenario with drawn faults once, and says what did not hold. */
+
+import { describeError } from "../../../scenarios/cases/describe-error.ts";
+import {
+  type AnyScenario,
+  type Expectation,
+  FAULT_METRICS,
+  type Metric,
+} from "../../../scenarios/format/scenario.ts";
+import { episodesOf, hasNotRecovered } from "../../faults/episodes.ts";
+import { faultsResult, operationResults } from "../../run/aggregate.ts";
+import { evaluateExpectation } from "../../run/expectations.ts";
+import { type ReplicationResult, runReplication } from "../../run/replication.ts";
+import type { ExpectationResult, FaultsResult } from "../../run/result.ts";
+
+/** Something that did not hold. */
+export type Broken =
+  /** `number`: its place among those that the scenario has with faults, from 1. */
+  | { readonly kind: "expectation"; readonly number: number; readonly expectation: ExpectationResult }
+  | { readonly kind: "invariant"; readonly name: string; readonly rule: string; readonly message: string }
+  /** The run came to no end: a program threw, or bokisim has a defect. */
+  | { readonly kind: "error"; readonly message: string }
+  /** The same run took another course when it was made again. */
+  | { readonly kind: "unsteady"; readonly message: string };
+
+export interface Judgement {
+  readonly broken: readonly Broken[];
+  /** Each fault by its label, and whether there was anybody to strike. */
+  readonly faults: readonly { readonly label: string; readonly struck: boolean }[];
+  readonly digest: string;
+  readonly events: number;
+}
+
+/** What failures of several runs have in common; a part of the names of files. */
+export function kindOf(broken: Broken): string {
+  switch (broken.kind) {
+    case "expectation":
+      return `expect${broken.number}`;
+    case "invariant":
+      return broken.name;
+    default:
+      return broken.kind;
+  }
+}
+
+/** `all`: what the scenario expects where there are faults. */
+export function judge(
+  scenario: AnyScenario,
+  { expectations: all }: Pick<AnyScenario, "expectations"> = scenario,
+): Judgement {
+  const { plan, labels } = scenario.faults;
+  let result: ReplicationResult;
+  try {
+    result = runReplication({ scenario, seed: scenario.seed, replication: 0, mode: "fast" });
+  } catch (error) {
+    const broken = [{ kind: "error", message: describeError(error) } as const];
+    return { broken, faults: [], digest: "", events: 0 };
+  }
+  const operations = operationResults([result], scenario.durationNanos / 1e9);
+  const faults = faultsResult([result]);
+  const seen = new Set<string>();
+  return {
+    broken: [
+      ...result.violations.flatMap(({ invariant: name, rule, message }): Broken[] => {
+        if (seen.has(name)) return [];
+        seen.add(name);
+        return [{ kind: "invariant", name, rule, message }];
+      }),
+      ...scenario.expectations.flatMap((each): Broken[] => {
+        const expectation = evaluateExpectation(each, operations, faults);
+        if (expectation.held || isUntold(each, expectation, faults)) return [];
+        const number = 1 + all.findIndex(({ expression }) => expression === each.expression);
+        return [{ kind: "expectation", number, expectation }];
+      }),
+    ],
+    faults: plan.timed.map(({ atNanos }, i) => ({
+      label: labels[i]!,
+      struck: faults?.periods.some((each) => each.fault === labels[i] && each.fromNanos === atNanos) === true,
+    })),
+    digest: result.digest,
+    events: result.events,
+  };
+}
+
+/** Where no fault has struck, nothing is to be said of outages and recoveries. */
+const isUntold = (
+  { metric }: Expectation,
+  { measured }: ExpectationResult,
+  faults: FaultsResult | undefined,
+): boolean =>
+  (FAULT_METRICS as readonly Metric[]).includes(metric) &&
+  measured === null &&
+  !episodesOf(faults?.periods ?? []).some(({ operations }) => operations.some(hasNotRecovered));

@@ -1,0 +1,363 @@
+/** From replications to what a result says of a variant: estimates with intervals, distributions, verdicts, warnings. */
+
+import { CRASH_CAUSES, type CrashCause, crashCounter } from "../../models/nightcore/protocol/observations.ts";
+import { readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
+import { estimate } from "../../sim/metrics/statistics.ts";
+import { inOrder, inOrderOf } from "./operation-order.ts";
+import type { ReplicationResult } from "./replication.ts";
+import type {
+  AnatomyResult,
+  CacheResult,
+  Estimate,
+  FaultsResult,
+  MessageResult,
+  OperationResult,
+  SeriesResult,
+  StationResult,
+} from "./result.ts";
+
+const HIT = ".hit";
+const MISS = ".miss";
+/** Points of a distribution that reach a chart; more cannot be told apart. */
+const CDF_POINTS = 400;
+
+export function operationResults(
+  replications: readonly ReplicationResult[],
+  seconds: number,
+): OperationResult[] {
+  const names = namesInOrder(
+    replications.map(({ operations }) => operations.map(({ operation }) => operation)),
+  );
+  return inOrder(names).map((operation) => {
+    const runs = replications.map((each) => each.operations.find((one) => one.operation === operation));
+    const measured = runs.filter((run) => run !== undefined && run.count > 0) as NonNullable<
+      (typeof runs)[number]
+    >[];
+    const of = (value: (run: (typeof measured)[number]) => number): Estimate =>
+      measured.length === 0 ? { mean: 0, low: null, high: null } : measuredOver(measured.map(value));
+    return {
+      operation,
+      count: sum(runs.map((run) => run?.count ?? 0)),
+      failed: sum(runs.map((run) => run?.failed ?? 0)),
+      unknown: sum(runs.map((run) => run?.unknown ?? 0)),
+      throughputPerSecond: measuredOver(runs.map((run) => (run?.count ?? 0) / seconds)),
+      meanNanos: of((run) => run.meanNanos),
+      p50Nanos: of((run) => run.p50Nanos),
+      p75Nanos: of((run) => run.p75Nanos),
+      p90Nanos: of((run) => run.p90Nanos),
+      p95Nanos: of((run) => run.p95Nanos),
+      p99Nanos: of((run) => run.p99Nanos),
+      p999Nanos: of((run) => run.p999Nanos),
+      maxNanos: of((run) => run.maxNanos),
+      cdf: distribution(measured),
+    };
+  });
+}
+
+/** The pooled distribution at points that keep the tail: every value of the rarest percent, and steps below. */
+function distribution(
+  runs: readonly { latencies: readonly number[]; counts: readonly number[] }[],
+): { latencyNanos: number; share: number }[] {
+  const pooled = new Map<number, number>();
+  for (const { latencies, counts } of runs) {
+    latencies.forEach((latency, i) => {
+      pooled.set(latency, (pooled.get(latency) ?? 0) + counts[i]!);
+    });
+  }
+  const ascending = [...pooled].sort((a, b) => a[0] - b[0]);
+  const total = sum(ascending.map(([, count]) => count));
+  const points: { latencyNanos: number; share: number }[] = [];
+  let below = 0;
+  let shown = -1;
+  for (const [latencyNanos, count] of ascending) {
+    below += count;
+    const share = below / total;
+    // Equal steps on the axis of the chart, which shows 1 - share on a logarithmic scale.
+    const place = share === 1 ? Number.POSITIVE_INFINITY : -Math.log10(1 - share) * (CDF_POINTS / 6);
+    if (points.length > 0 && Math.floor(place) === Math.floor(shown)) {
+      points[points.length - 1] = { latencyNanos, share };
+    } else {
+      points.push({ latencyNanos, share });
+      shown = place;
+    }
+  }
+  return points;
+}
+
+export function stationResults(replications: readonly ReplicationResult[]): StationResult[] {
+  const names = namesInOrder(replications.map(({ stations }) => stations.map(({ station }) => station)));
+  // A large deployment has hundreds of thousands.
+  const byName = new Map(names.map((name) => [name, [] as ReplicationResult["stations"][number][]]));
+  for (const { stations } of replications) for (const row of stations) byName.get(row.station)!.push(row);
+  return names.map((name) => {
+    const runs = byName.get(name)!;
+    const { station, role, kind, servers } = runs[0]!;
+    return {
+      station,
+      role,
+      kind,
+      servers,
+      utilisation: measuredOver(runs.map((run) => run.utilisation)),
+      queueLength: measuredOver(runs.map((run) => run.queueLength)),
+      queueLengthMax: Math.max(...runs.map((run) => run.queueLengthMax)),
+      waitMeanNanos: measuredOver(runs.map((run) => run.waitMeanNanos)),
+      jobsPerSecond: measuredOver(runs.map((run) => run.jobsPerSecond)),
+    };
+  });
+}
+
+export function messageResults(replications: readonly ReplicationResult[], seconds: number): MessageResult[] {
+  const kinds = namesInOrder(replications.map(({ messages }) => messages.map(({ kind }) => kind)));
+  const measuredSeconds = seconds * replications.length;
+  return kinds.map((kind) => {
+    const rows = replications.flatMap(({ messages }) => messages.filter((each) => each.kind === kind));
+    const count = sum(rows.map((row) => row.count));
+    const bytes = Math.round(sum(rows.map((row) => row.bytes)));
+    return {
+      kind,
+      count,
+      bytes,
+      countPerSecond: count / measuredSeconds,
+      bytesPerSecond: bytes / measuredSeconds,
+    };
+  });
+}
+
+/** Counters named `<cache>.hit` and `<cache>.miss` are caches; the others are reported as they are. */
+export function cacheResults(replications: readonly ReplicationResult[]): CacheResult[] {
+  const counters = counterSums(replications);
+  const caches = new Set(
+    [...counters.keys()]
+      .filter((name) => name.endsWith(HIT) || name.endsWith(MISS))
+      .map((name) => name.slice(0, name.lastIndexOf("."))),
+  );
+  return [...caches].sort().map((cache) => {
+    const hits = counters.get(cache + HIT) ?? 0;
+    const misses = counters.get(cache + MISS) ?? 0;
+    return { cache, hits, misses, hitRate: hits + misses === 0 ? null : hits / (hits + misses) };
+  });
+}
+
+export function otherCounters(replications: readonly ReplicationResult[]): Record<string, number> {
+  const others = [...counterSums(replications)].filter(
+    ([name]) => !name.endsWith(HIT) && !name.endsWith(MISS),
+  );
+  return Object.fromEntries(others.sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+function counterSums(replications: readonly ReplicationResult[]): Map<string, number> {
+  return sumsByName(replications.map(({ counters }) => counters));
+}
+
+/** How often each invariant was broken, in all replications together. */
+export function violationCounts(replications: readonly ReplicationResult[]): Record<string, number> {
+  return Object.fromEntries(sumsByName(replications.map((each) => each.violationCounts)));
+}
+
+function sumsByName(lists: readonly Readonly<Record<string, number>>[]): Map<string, number> {
+  const sums = new Map<string, number>();
+  for (const list of lists) {
+    for (const [name, amount] of Object.entries(list)) sums.set(name, (sums.get(name) ?? 0) + amount);
+  }
+  return sums;
+}
+
+/** What faults did in all replications; undefined where there were none to come. */
+export function faultsResult(replications: readonly ReplicationResult[]): FaultsResult | undefined {
+  const runs = replications.flatMap(({ faults }) => (faults === undefined ? [] : [faults]));
+  if (runs.length === 0) return undefined;
+  const operations = inOrder(
+    namesInOrder(runs.map(({ outages }) => outages.map(({ operation }) => operation))),
+  );
+  return {
+    periods: runs.flatMap(({ periods }) => periods),
+    viewChanges: runs.flatMap(({ viewChanges }) => viewChanges),
+    outages: operations.map((operation) => {
+      const longest = runs.flatMap(({ outages }) =>
+        outages.filter((each) => each.operation === operation).map((each) => each.longestNanos),
+      );
+      return { operation, longestNanos: measuredOver(longest), maxNanos: Math.max(...longest) };
+    }),
+    closeUps: runs[0]!.closeUps,
+  };
+}
+
+export function seriesResult({ series }: ReplicationResult): SeriesResult {
+  const { intervalNanos, operations, stations, pools } = series;
+  const perSecond = 1e9 / intervalNanos;
+  return {
+    intervalNanos,
+    operations: inOrderOf(operations).map(({ operation, completed, p50Nanos, p99Nanos }) => ({
+      operation,
+      completedPerSecond: completed.map((count) => count * perSecond),
+      p50Nanos,
+      p99Nanos,
+    })),
+    stations,
+    ...(pools === undefined ? {} : { pools }),
+  };
+}
+
+export function anatomyResults(replications: readonly ReplicationResult[]): AnatomyResult[] {
+  const phases = replications[0]?.anatomy?.phases;
+  const appends = replications.flatMap(({ anatomy }) => anatomy?.appends ?? []);
+  if (phases === undefined || appends.length === 0) return [];
+  return [
+    {
+      operation: "append",
+      sampled: appends.length,
+      phases: phases.map((phase, i) => {
+        const ascending = appends.map((each) => each[i]!).sort((a, b) => a - b);
+        return {
+          phase,
+          meanNanos: sum(ascending) / ascending.length,
+          p99Nanos: ascending[Math.min(ascending.length - 1, Math.floor(ascending.length * 0.99))]!,
+        };
+      }),
+    },
+  ];
+}
+
+/** The median of an operation may differ by this between the halves of the measured part of a steady run. */
+const DRIFT_MAX = 0.25;
+/** More than that, in standard errors, is none of chance; with fewer completions nothing is said. */
+const DRIFT_ERRORS_MIN = 3;
+const DRIFT_COMPLETIONS_MIN = 100;
+/** The operation that has all requests of an application; that of one kind is `request NAME`. */
+const ALL_REQUESTS = "request";
+
+/** What a reader must know before believing the figures. */
+export function warningsOf(replications: readonly ReplicationResult[], warmupNanos: number): string[] {
+  // What another replication has done right is seldom, and no slip.
+  const [first, ...others] = replications.map(({ slips = [] }) => slips);
+  return [
+    ...first!.filter((slip) => others.every((each) => each.includes(slip))),
+    // With faults nobody expects a steady state.
+    ...(replications[0]!.faults === undefined ? driftOf(replications[0]!.series, warmupNanos) : []),
+    ...undeliveredOf(replications),
+    ...crashesOf(replications),
+    ...unfinishedOf(replications),
+  ];
+}
+
+/** Operations whose latency changed in the measured part. Where all requests together did, their kinds say nothing more. */
+function driftOf({ intervalNanos, operations }: ReplicationResult["series"], warmupNanos: number): string[] {
+  const from = Math.ceil(warmupNanos / intervalNanos);
+  const drifting = operations.flatMap(({ operation, p50Nanos, completed }) => {
+    const medians = p50Nanos.slice(from).filter((value) => value !== null);
+    // A handful of requests has no state, steady or not.
+    if (medians.length < 8 || sum(completed.slice(from)) < DRIFT_COMPLETIONS_MIN) return [];
+    const half = Math.floor(medians.length / 2);
+    const halves = [medians.slice(0, half), medians.slice(half)] as const;
+    const [before, after] = [mean(halves[0]), mean(halves[1])];
+    const error = Math.sqrt(sum(halves.map((each) => variance(each) / each.length)));
+    const isDrift =
+      Math.abs(after - before) > Math.max(DRIFT_MAX * Math.min(before, after), DRIFT_ERRORS_MIN * error);
+    return isDrift ? [{ operation, before, after }] : [];
+  });
+  const allDrift = drifting.some(({ operation }) => operation === ALL_REQUESTS);
+  return drifting
+    .filter(({ operation }) => !allDrift || !operation.startsWith(`${ALL_REQUESTS} `))
+    .map(
+      ({ operation, before, after }) =>
+        `${operation} did not reach a steady state: its median latency ${after > before ? "rose" : "fell"} from ` +
+        `${readable(TIME, before)} in the first half of the run to ${readable(TIME, after)} in the second.`,
+    );
+}
+
+/** With so many messages left, and this share of all, a queue is behind and not only under way. */
+const UNDELIVERED_MIN = 100;
+const UNDELIVERED_SHARE_MIN = 0.1;
+
+/** Consumers that cannot keep up wait for answers most of the time, so no station shows it. */
+function undeliveredOf(replications: readonly ReplicationResult[]): string[] {
+  const [pushed, delivered] = ["push", "delivery"].map((name) =>
+    sum(replications.map(({ operations }) => operations.find((each) => each.operation === name)?.count ?? 0)),
+  ) as [number, number];
+  const isBehind = pushed - delivered >= Math.max(UNDELIVERED_MIN, UNDELIVERED_SHARE_MIN * pushed);
+  if (delivered === 0 || !isBehind) return [];
+  return [
+    `Consumers fell behind: ${readableCount(pushed)} messages were pushed and ${readableCount(delivered)} delivered. The latency of delivery is of these only.`,
+  ];
+}
+
+/** Engines that no fault has ended: their release does that itself, and whatever they had is lost. */
+function crashesOf(replications: readonly ReplicationResult[]): string[] {
+  const counters = counterSums(replications);
+  return Object.entries(CRASH_CAUSES).flatMap(([cause, text]) => {
+    const count = counters.get(crashCounter(cause as CrashCause)) ?? 0;
+    if (count === 0) return [];
+    return [`An engine stopped itself ${count === 1 ? "once" : `${count} times`}, because ${text}.`];
+  });
+}
+
+function unfinishedOf(replications: readonly ReplicationResult[]): string[] {
+  const sums = (list: "stuck" | "lost") =>
+    sumsByName(
+      replications.map((each) =>
+        Object.fromEntries(each[list].map(({ operation, count }) => [operation, count])),
+      ),
+    );
+  const ended = (how: "unknown" | "failed") =>
+    sumsByName(
+      replications.map(({ operations }) =>
+        Object.fromEntries(operations.map((each) => [each.operation, each[how]])),
+      ),
+    );
+  const lines = (counts: ReadonlyMap<string, number>, said: (amount: string, isOne: boolean) => string) =>
+    [...counts].flatMap(([operation, count]) => {
+      // What became of all requests says nothing more when it is told kind by kind.
+      const isToldBefore = operation.startsWith(`${ALL_REQUESTS} `) && (counts.get(ALL_REQUESTS) ?? 0) > 0;
+      return count === 0 || isToldBefore ? [] : [said(amountOf(count, operation), count === 1)];
+    });
+  return [
+    ...lines(
+      sums("stuck"),
+      (them, isOne) =>
+        `${them} ${isOne ? "was" : "were"} still unanswered after a second when the run ended.`,
+    ),
+    ...lines(
+      sums("lost"),
+      (them, isOne) =>
+        `${them} ${isOne ? "was in flight when a fault killed its function" : "were in flight when a fault killed their functions"}.`,
+    ),
+    ...lines(ended("unknown"), (them) => `${them} ended without a known result.`),
+    ...lines(ended("failed"), (them) => `${them} failed.`),
+  ];
+}
+
+/** `7 appends`, `1 readPrev operation`, `574 calls of writers`. */
+function amountOf(count: number, operation: string): string {
+  const [kind = "", ...rest] = operation.split(" ");
+  const ending = count === 1 ? "" : "s";
+  const amount = readableCount(count);
+  const name = rest.join(" ");
+  if (name !== "")
+    return kind === "call" ? `${amount} call${ending} of ${name}` : `${amount} ${name} ${kind}${ending}`;
+  const isNoun = ["append", "trim", "request", "push", "pop"].includes(kind);
+  return `${amount} ${isNoun ? `${kind}${kind === "push" && count !== 1 ? "es" : ending}` : `${kind} operation${ending}`}`;
+}
+
+export function measuredOver(values: readonly number[]): Estimate {
+  const { mean, low, high } = estimate(values);
+  return { mean, low: low === null ? null : Math.max(0, low), high };
+}
+
+function namesInOrder(lists: readonly (readonly string[])[]): string[] {
+  return [...new Set(lists.flat())];
+}
+
+function variance(values: readonly number[]): number {
+  const middle = mean(values);
+  return mean(values.map((value) => (value - middle) ** 2));
+}
+
+function mean(values: readonly number[]): number {
+  return sum(values) / values.length;
+}
+
+function sum(values: readonly number[]): number {
+  let total = 0;
+  for (const value of values) total += value;
+  return total;
+}

@@ -1,0 +1,70 @@
+/** What was measured of the real system, beside what the run had of the same operations. */
+
+import type { Measurement } from "../../scenarios/format/scenario.ts";
+import { exp } from "../../sim/random/deterministic-math.ts";
+import type { Nanos } from "../../sim/units.ts";
+import { measuredOver } from "./aggregate.ts";
+import type { ReplicationResult } from "./replication.ts";
+import type { MeasurementResult, OperationResult } from "./result.ts";
+
+type Histogram = Pick<ReplicationResult["operations"][number], "latencies" | "counts">;
+
+const SHARES = { p50: 0.5, p75: 0.75, p90: 0.9, p95: 0.95, p99: 0.99, p999: 0.999 } as const;
+
+export function measurementResults(
+  measurements: readonly Measurement[],
+  operations: readonly OperationResult[],
+  replications: readonly Pick<ReplicationResult, "operations">[],
+): MeasurementResult[] {
+  return measurements.flatMap(({ operation, metric, nanos, clockErrorNanos }) => {
+    const result = operations.find((each) => each.operation === operation);
+    if (result === undefined || result.count === 0) return [];
+    const runs = replications.flatMap((each) =>
+      each.operations.filter((run) => run.operation === operation && run.count > 0),
+    );
+    const simulatedNanos =
+      clockErrorNanos === undefined || metric === "mean"
+        ? result[`${metric}Nanos`]!
+        : measuredOver(runs.map((run) => percentileByClocks(run, SHARES[metric], clockErrorNanos)));
+    const difference = simulatedNanos.mean / nanos - 1;
+    const how = clockErrorNanos === undefined ? {} : { clockErrorNanos };
+    return [{ operation, metric, measuredNanos: nanos, simulatedNanos, difference, ...how }];
+  });
+}
+
+/** No percentile moves by more standard deviations. */
+const REACH = 5;
+
+/** A percentile of latencies that begin by one clock and end by another, each of which is off by a normal error with this standard deviation. */
+export function percentileByClocks(
+  { latencies, counts }: Histogram,
+  share: number,
+  errorNanos: Nanos,
+): Nanos {
+  const deviation = Math.SQRT2 * errorNanos;
+  const wanted = share * counts.reduce((sum, count) => sum + count, 0);
+  let low = Math.floor(latencies[0]! - REACH * deviation);
+  let high = Math.ceil(latencies.at(-1)! + REACH * deviation);
+  while (high - low > 1) {
+    const middle = Math.floor((low + high) / 2);
+    const below = counts.reduce(
+      (sum, count, i) => sum + count * normalBelow((middle - latencies[i]!) / deviation),
+      0,
+    );
+    if (below < wanted) low = middle;
+    else high = middle;
+  }
+  return high;
+}
+
+/**
+ * The standard normal distribution within 1e-7 (Abramowitz and Stegun, 26.2.17). That of a library would take `Math.exp`, and results would
+ * depend on the version of Node.
+ */
+function normalBelow(z: number): number {
+  const t = 1 / (1 + 0.2316419 * Math.abs(z));
+  const series =
+    t * (0.31938153 + t * (-0.356563782 + t * (1.781477937 + t * (-1.821255978 + t * 1.330274429))));
+  const tail = (exp((-z * z) / 2) / Math.sqrt(2 * Math.PI)) * series;
+  return z < 0 ? tail : 1 - tail;
+}

@@ -1,0 +1,419 @@
+/**
+ * One replication: a scenario run once with one seed, and what it leaves behind as plain data that crosses threads.
+ */
+
+import type { PlaceTraits } from "../../models/system/resource-pools.ts";
+import { wasStruck } from "../../scenarios/cases/settling.ts";
+import { installZones } from "../../scenarios/format/faults/zones.ts";
+import { type AnyScenario, hasFaults } from "../../scenarios/format/scenario.ts";
+import type { Running } from "../../scenarios/systems/running.ts";
+import { startSystem } from "../../scenarios/systems/start.ts";
+import { type Trace, type TraceRequest, traceRecorder } from "../../scenarios/tracing/trace.ts";
+import type { FaultPeriod, FaultPlan } from "../../sim/faults/fault.ts";
+import { installFaults } from "../../sim/faults/injector.ts";
+import type { OperationId } from "../../sim/machine.ts";
+import { latencyBuckets } from "../../sim/metrics/recorder.ts";
+import type { Simulation } from "../../sim/simulation.ts";
+import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
+import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
+import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
+import { historyLines } from "./history.ts";
+import type { PoolSeries, ViolationResult } from "./result.ts";
+
+/** @internal */
+export interface ReplicationSpec {
+  readonly scenario: AnyScenario;
+  readonly seed: number;
+  readonly replication: number;
+  readonly mode: "fast" | "checked";
+  /** Keep the history of what functions asked of the log and were given. */
+  readonly history?: boolean;
+  /** Record what causes what; carried out by whoever runs it (`runTraced`). */
+  readonly trace?: TraceRequest | undefined;
+  /** About how many intervals the series have; as many as charts need if absent. */
+  readonly points?: number;
+}
+
+export interface ReplicationProgress {
+  readonly simulatedNanos: Nanos;
+  readonly events: number;
+}
+
+/** Looked at once in each interval, from the start of the warm-up on. @internal */
+export interface PlacesSeries {
+  readonly intervalNanos: Nanos;
+  /** Those that others wait for come first. */
+  readonly places: (PlaceTraits & {
+    readonly count: number[];
+    readonly busy: number[];
+    readonly waiting: number[];
+  })[];
+}
+
+/** @internal */
+export interface ReplicationResult {
+  readonly seed: number;
+  readonly digest: string;
+  readonly events: number;
+  readonly operations: readonly {
+    readonly operation: string;
+    readonly count: number;
+    readonly failed: number;
+    readonly unknown: number;
+    readonly meanNanos: number;
+    readonly maxNanos: number;
+    readonly p50Nanos: number;
+    readonly p75Nanos: number;
+    readonly p90Nanos: number;
+    readonly p95Nanos: number;
+    readonly p99Nanos: number;
+    readonly p999Nanos: number;
+    /** The whole distribution as ascending latencies and how many had each; parallel. */
+    readonly latencies: readonly number[];
+    readonly counts: readonly number[];
+  }[];
+  readonly stations: readonly StationRow[];
+  readonly messages: readonly { readonly kind: string; readonly count: number; readonly bytes: number }[];
+  readonly counters: Readonly<Record<string, number>>;
+  readonly series: {
+    readonly intervalNanos: Nanos;
+    readonly operations: readonly {
+      readonly operation: string;
+      readonly completed: readonly number[];
+      readonly p50Nanos: readonly (number | null)[];
+      readonly p99Nanos: readonly (number | null)[];
+    }[];
+    readonly stations: readonly {
+      readonly station: string;
+      readonly role: string;
+      readonly utilisation: readonly number[];
+      readonly queueLength: readonly number[];
+    }[];
+    readonly pools: PoolSeries | undefined;
+  };
+  /** Where calls waited that were at no station. */
+  readonly places: PlacesSeries;
+  /** Phases of sampled appends, in nanoseconds. */
+  readonly anatomy:
+    | { readonly phases: readonly string[]; readonly appends: readonly (readonly number[])[] }
+    | undefined;
+  readonly violations: readonly ViolationResult[];
+  /** How many there were in all, by invariant. */
+  readonly violationCounts: Readonly<Record<string, number>>;
+  /** Undefined where nothing was to go wrong and nothing to be reconfigured. */
+  readonly faults: ReplicationFaults | undefined;
+  /** Operations that began more than a second before the end and have no result. */
+  readonly stuck: readonly { readonly operation: string; readonly count: number }[];
+  /** Operations whose function died before their result came. */
+  readonly lost: readonly { readonly operation: string; readonly count: number }[];
+  /** What programs have done that nobody can have meant. Absent in replications of earlier versions. */
+  readonly slips?: readonly string[];
+  /** A line an operation (history.ts); undefined unless asked for. */
+  readonly history: readonly string[] | undefined;
+  /** What `ReplicationSpec.trace` asks for. */
+  readonly trace?: Trace;
+}
+
+/** Steps of the clock between two reports of progress: often enough to see it move, seldom enough to cost nothing. */
+const SLICES = 200;
+/** Places are looked at so much of a slice earlier each time (the golden ratio): in step with a constant rate, every look would see the same. */
+const LOOK_SHIFT = (Math.sqrt(5) - 1) / 2;
+/** Intervals of the series, up to what a warm-up and a run of seven days each need. */
+const INTERVALS_MILLIS = [
+  ...[1, 2, 5, 10, 20, 50, 100, 200, 400, 600, 1_200, 2_400, 6_000, 12_000, 30_000, 60_000, 120_000],
+  ...[300_000, 600_000, 1_200_000, 3_600_000, 7_200_000, 18_000_000],
+];
+/** Longer ones are put together of these, whose ends are events of the run: without them it would have another digest. */
+const STEP_NANOS_MAX = 1_200 * MILLISECOND;
+const POINTS_WANTED = 80;
+/** A fault is short beside the run. */
+const POINTS_WANTED_WITH_FAULTS = 300;
+const STUCK_NANOS: Nanos = SECOND;
+
+/** A replication that is built and has not begun: its simulation is to be started, and run from `startUpNanos` on. @internal */
+export interface Replication {
+  readonly running: Running;
+  readonly periods: readonly FaultPeriod[];
+  readonly intervalNanos: Nanos;
+}
+
+/** @internal */
+export function buildReplication(spec: ReplicationSpec): Replication {
+  const { scenario, seed, mode, history = false } = spec;
+  if (scenario.detectWarmup) throw new Error("the scenario runs before anybody found its warm-up");
+  const withFaults = hasFaults(scenario);
+  const { points = withFaults ? POINTS_WANTED_WITH_FAULTS : POINTS_WANTED } = spec;
+  const intervalNanos = intervalFor(scenario.warmupNanos + scenario.durationNanos, points);
+  const running = startSystem(scenario, {
+    seed,
+    mode,
+    completions: withFaults,
+    history,
+    seriesIntervalNanos: Math.min(intervalNanos, STEP_NANOS_MAX),
+    calmFromNanos: calmFrom(scenario),
+  });
+  running.simulation.seriesSteps = Math.max(1, intervalNanos / STEP_NANOS_MAX);
+  const plan = installZones(running.simulation, scenario.zones, scenario.faults.plan);
+  const { periods } = installFaults(running.simulation, later(plan, running.startUpNanos), {
+    resolve: (part) => running.playersOf(part),
+  });
+  return { running, periods, intervalNanos };
+}
+
+/** `prepare` may look at what was built before it starts, and attach a tracer. @internal */
+export function runReplication(
+  spec: ReplicationSpec,
+  report: (progress: ReplicationProgress) => void = () => {},
+  prepare: (running: Running, periods: readonly FaultPeriod[]) => void = () => {},
+): ReplicationResult {
+  const { scenario, seed, replication, history = false } = spec;
+  const { warmupNanos, durationNanos } = scenario;
+  const totalNanos = warmupNanos + durationNanos;
+  const withFaults = hasFaults(scenario);
+  const { running, periods, intervalNanos } = buildReplication(spec);
+  const { simulation, startUpNanos, invariants, viewChanges, anatomy } = running;
+  prepare(running, periods);
+  simulation.start();
+  simulation.run(startUpNanos);
+  const pools = watchPools(running, Math.floor(totalNanos / SLICES));
+  const places = watchPlaces(running, Math.floor(totalNanos / SLICES));
+  for (let slice = 1; slice <= SLICES; slice++) {
+    simulation.run(startUpNanos + Math.floor((totalNanos * (slice - ((slice * LOOK_SHIFT) % 1))) / SLICES));
+    places.look();
+    simulation.run(startUpNanos + Math.floor((totalNanos * slice) / SLICES));
+    pools?.look();
+    report({ simulatedNanos: simulation.nowNanos - startUpNanos, events: simulation.events });
+  }
+  invariants?.finish(simulation.nowNanos);
+  const killed = killedIn(running, periods);
+  return {
+    seed,
+    digest: simulation.digest.toString(),
+    events: simulation.events,
+    operations: operationsOf(simulation),
+    stations: stationRows(running, durationNanos),
+    messages: simulation.messageCounts(),
+    counters: Object.fromEntries(simulation.recorder.counts()),
+    series: { ...seriesOf(running, intervalNanos), pools: pools?.series },
+    places: places.series,
+    anatomy,
+    violations: (invariants?.violations ?? []).map(({ invariant, atNanos, message }) => ({
+      invariant,
+      rule: invariants!.rules[invariant]!,
+      replication,
+      atNanos: atNanos - startUpNanos,
+      message,
+    })),
+    violationCounts: Object.fromEntries(invariants?.counts ?? []),
+    faults: withFaults
+      ? faultsOf(scenario, replication, {
+          recorder: simulation.recorder,
+          periods,
+          changes: viewChanges,
+          startNanos: startUpNanos,
+          processes: simulation.processes,
+          killed,
+        })
+      : undefined,
+    ...unfinished(running, killed),
+    slips: running.slips?.() ?? [],
+    history: history ? linesOf(running) : undefined,
+  };
+}
+
+/** The same, with the trace that the spec asks for. @internal */
+export function runTraced(
+  spec: ReplicationSpec,
+  report?: (progress: ReplicationProgress) => void,
+): ReplicationResult {
+  if (spec.trace === undefined) return runReplication(spec, report);
+  const { name, warmupNanos, durationNanos, faults } = spec.scenario;
+  const labelOf = ({ index }: FaultPeriod) => faults.labels[index]!;
+  const recorder = traceRecorder({ name, warmupNanos, durationNanos, labelOf }, spec.seed, spec.trace);
+  const result = runReplication(spec, report, recorder.attach);
+  return { ...result, trace: recorder.trace() };
+}
+
+function linesOf({ simulation: { recorder, processes }, startUpNanos }: Running): string[] {
+  return [...historyLines(recorder.history, startUpNanos, (process) => processes[process]!.name)];
+}
+
+/** Pools of workers from now on, as often as one looks at them; undefined where there are none. */
+function watchPools({ pools }: Running, intervalNanos: Nanos) {
+  if (pools === undefined) return undefined;
+  const functions = pools.functions.map((name) => ({
+    name,
+    workers: [] as number[],
+    running: [] as number[],
+    waiting: [] as number[],
+  }));
+  const look = (): void => {
+    pools.sizes().forEach(({ workers, running, waiting }, fn) => {
+      const seen = functions[fn]!;
+      seen.workers.push(workers);
+      seen.running.push(running);
+      seen.waiting.push(waiting);
+    });
+  };
+  look();
+  return { look, series: { intervalNanos, functions } };
+}
+
+/** The same of other places that calls wait for. */
+function watchPlaces({ places }: Running, intervalNanos: Nanos) {
+  const seen = new Map<string, PlacesSeries["places"][number]>();
+  const series: PlacesSeries = { intervalNanos, places: [] };
+  const look = (): void => {
+    for (const place of places()) {
+      const { name, count, busy, waiting } = place;
+      let one = seen.get(name);
+      if (one === undefined) {
+        one = { ...place, count: [], busy: [], waiting: [] };
+        seen.set(name, one);
+        series.places.push(one);
+      }
+      one.count.push(count);
+      one.busy.push(busy);
+      one.waiting.push(waiting);
+    }
+  };
+  return { look, series };
+}
+
+/** A plan whose times are later by so much. */
+function later({ timed, repeated = [], healAtNanos }: FaultPlan, byNanos: Nanos): FaultPlan {
+  return {
+    timed: timed.map((each) => ({ ...each, atNanos: each.atNanos + byNanos })),
+    repeated: repeated.map((each) => ({
+      ...each,
+      fromNanos: each.fromNanos + byNanos,
+      ...(each.untilNanos === undefined ? {} : { untilNanos: each.untilNanos + byNanos }),
+    })),
+    ...(healAtNanos === undefined ? {} : { healAtNanos: healAtNanos + byNanos }),
+  };
+}
+
+/** From when on everything is whole, in time since the start-up: what the model promises of liveness holds from there on. */
+function calmFrom({ faults: { plan } }: AnyScenario): Nanos {
+  const { timed, repeated = [], healAtNanos = Number.POSITIVE_INFINITY } = plan;
+  if (timed.length + repeated.length === 0) return 0;
+  const ends = [
+    ...timed.map(({ atNanos, forNanos = Number.POSITIVE_INFINITY, fault }) =>
+      fault.kind === "reset" ? atNanos : atNanos + forNanos,
+    ),
+    ...repeated.map(() => Number.POSITIVE_INFINITY),
+  ];
+  return Math.min(healAtNanos, Math.max(...ends));
+}
+
+function intervalFor(totalNanos: Nanos, points: number): Nanos {
+  const millis = INTERVALS_MILLIS.find((each) => totalNanos / (each * MILLISECOND) <= points);
+  return (millis ?? INTERVALS_MILLIS.at(-1)!) * MILLISECOND;
+}
+
+function operationsOf(simulation: Simulation): ReplicationResult["operations"] {
+  return simulation.recorder.results().map((stats) => {
+    const { latency } = stats;
+    const { latencies, counts } = latencyBuckets(latency);
+    // A histogram answers with the end of a bucket, which may lie beyond the largest value.
+    const percentile = (percent: number) => Math.min(latency.getValueAtPercentile(percent), stats.maxNanos);
+    return {
+      operation: stats.name,
+      count: stats.count,
+      failed: stats.failed,
+      unknown: stats.unknown,
+      meanNanos: stats.count === 0 ? 0 : stats.sumNanos / stats.count,
+      maxNanos: stats.maxNanos,
+      p50Nanos: percentile(50),
+      p75Nanos: percentile(75),
+      p90Nanos: percentile(90),
+      p95Nanos: percentile(95),
+      p99Nanos: percentile(99),
+      p999Nanos: percentile(99.9),
+      latencies,
+      counts,
+    };
+  });
+}
+
+/** Of more stations only those have series that did anything: a zero for each interval of the others would be most of a result. */
+const QUIET_SERIES_MAX = 10_000;
+
+function seriesOf(
+  { simulation, startUpNanos, poolOf }: Running,
+  intervalNanos: Nanos,
+): Omit<ReplicationResult["series"], "pools"> {
+  // The start-up is an interval of its own.
+  const startUp = startUpNanos > 0 ? 1 : 0;
+  const pools = new Map<string, { role: string; members: number; busy: number[]; queued: number[] }>();
+  const isPooled = (station: string, role: string) => poolOf(station, role) !== undefined;
+  for (const [{ station, role, busyShare, queueAreaNanos }, alike] of simulation.stationReport.series(
+    isPooled,
+  )) {
+    const name = poolOf(station, role) ?? station;
+    const pool = pools.get(name);
+    if (pool === undefined) {
+      const [busy, queued] = [busyShare.slice(startUp), queueAreaNanos.slice(startUp)];
+      pools.set(name, { role, members: alike, busy, queued });
+      continue;
+    }
+    pool.members += alike;
+    for (let i = 0; i < pool.busy.length; i++) {
+      pool.busy[i]! += busyShare[startUp + i]!;
+      pool.queued[i]! += queueAreaNanos[startUp + i]!;
+    }
+  }
+  const isQuiet = ({
+    busy,
+    queued,
+  }: {
+    readonly busy: readonly number[];
+    readonly queued: readonly number[];
+  }) => busy.every((each) => each === 0) && queued.every((each) => each === 0);
+  const shown = [...pools].filter(([, pool]) => pools.size <= QUIET_SERIES_MAX || !isQuiet(pool));
+  return {
+    intervalNanos,
+    operations: simulation.recorder.results().map((stats) => ({
+      operation: stats.name,
+      completed: stats.completed.slice(startUp),
+      p50Nanos: stats.p50Nanos.slice(startUp),
+      p99Nanos: stats.p99Nanos.slice(startUp),
+    })),
+    stations: shown.map(([station, { role, members, busy, queued }]) => ({
+      station,
+      role,
+      utilisation: busy.map((share) => share / members),
+      queueLength: queued.map((areaNanos) => areaNanos / intervalNanos),
+    })),
+  };
+}
+
+/** Operations that are open because a fault has ended their function. */
+function killedIn({ simulation, hasForgotten }: Running, periods: readonly FaultPeriod[]): Set<OperationId> {
+  const killed = simulation.recorder
+    .pending()
+    .filter(
+      ({ process, stepNanos, operation }) =>
+        wasStruck(periods, simulation.processes[process]!.name, stepNanos) ||
+        hasForgotten?.(process, operation),
+    );
+  return new Set(killed.map(({ operation }) => operation));
+}
+
+/** What is still open at the end: with a function that waits for it, or with one that a fault has ended. */
+function unfinished(
+  { simulation, loopingSince }: Running,
+  killed: ReadonlySet<OperationId>,
+): Pick<ReplicationResult, "stuck" | "lost"> {
+  const stuck = new Map<string, number>();
+  const lost = new Map<string, number>();
+  const looping = new Set(loopingSince?.(simulation.nowNanos - STUCK_NANOS));
+  for (const { name, startNanos, operation } of simulation.recorder.pending()) {
+    if (looping.has(operation)) continue;
+    if (killed.has(operation)) lost.set(name, (lost.get(name) ?? 0) + 1);
+    else if (simulation.nowNanos - startNanos > STUCK_NANOS) stuck.set(name, (stuck.get(name) ?? 0) + 1);
+  }
+  const rows = (counts: ReadonlyMap<string, number>) =>
+    [...counts].map(([operation, count]) => ({ operation, count }));
+  return { stuck: rows(stuck), lost: rows(lost) };
+}

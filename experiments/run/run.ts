@@ -1,0 +1,163 @@
+/** Runs a scenario: every variant, every replication, on as many threads as asked for, to one result. */
+
+import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
+import { variantsOf } from "../../scenarios/format/variants.ts";
+import { hasInvariants } from "../../scenarios/systems/about.ts";
+import { programsHash } from "../../scenarios/systems/defined/programs.ts";
+import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
+import { BOKISIM_VERSION } from "../../scenarios/version.ts";
+import { limitSentence } from "../bottlenecks/bottleneck.ts";
+import { shortfall } from "../bottlenecks/demand.ts";
+import { disturbedBy, missedFaults } from "../faults/results.ts";
+import {
+  anatomyResults,
+  cacheResults,
+  faultsResult,
+  messageResults,
+  operationResults,
+  otherCounters,
+  seriesResult,
+  stationResults,
+  violationCounts,
+  warningsOf,
+} from "./aggregate.ts";
+import { builtVersion } from "./code-version.ts";
+import { evaluateExpectations } from "./expectations.ts";
+import { measurementResults } from "./measurements.ts";
+import type { PlacesSeries, ReplicationResult } from "./replication.ts";
+import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
+import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
+import { settleWarmup, unsettled } from "./warmup.ts";
+
+export interface RunOptions extends ThreadOptions {
+  /** Run in checked mode: slower by a factor of twenty or more, and every state is immutable. */
+  readonly checked: boolean;
+  /** Takes the history of the first replication of the first variant, a line an operation, once everything has run. */
+  readonly onHistory?: ((lines: readonly string[]) => void) | undefined;
+  /** What is traced of the first replication of the first variant; `onTrace` takes it once everything has run. */
+  readonly trace?: TraceRequest | undefined;
+  readonly onTrace?: ((trace: Trace) => void) | undefined;
+}
+
+/** For experiments that judge a run by more than its result has. @internal */
+export interface LookingOptions extends RunOptions {
+  /** Takes what waited for workers and the like in the first replication of the first variant, once everything has run. */
+  readonly onPlaces?: ((places: PlacesSeries) => void) | undefined;
+}
+
+/** Whether what it does may depend on programs that were loaded. */
+const runsPrograms = (scenario: AnyScenario): boolean =>
+  scenario.kind === "defined" ||
+  (scenario.kind === "runtime" &&
+    scenario.application.methods.some(({ code }) => code.some(({ op }) => op === "program")));
+
+/**
+ * Variants see the same seeds, so that their arrivals and link delays are the same and differences are paired. Where the signal comes in
+ * between, the result is made of the runs that are over; without any it throws.
+ * @internal
+ */
+export async function runScenario(given: AnyScenario, options: LookingOptions): Promise<ScenarioResult> {
+  // Whoever waits for a run may change them meanwhile.
+  const programs = runsPrograms(given) ? programsHash() : undefined;
+  const code = builtVersion();
+  const { scenario, found } = await settleWarmup(given, options);
+  const variants = variantsOf(scenario);
+  const isCheckable = hasInvariants(scenario);
+  const mode = options.checked ? "checked" : "fast";
+  const runs: Run[] = variants.flatMap((variant, i) =>
+    Array.from({ length: variant.scenario.replications }, (_, replication) => {
+      // The variants of a scenario are not sent along with each of them.
+      const alone: AnyScenario = { ...variant.scenario, variants: [] };
+      const seed = variant.scenario.seed + replication;
+      const isFirst = i === 0 && replication === 0;
+      const history = isFirst && options.onHistory !== undefined;
+      const trace = isFirst ? options.trace : undefined;
+      const spec = { scenario: alone, seed, replication, mode, history, trace } as const;
+      return { variant: variant.name, spec, source: scenario.source };
+    }),
+  );
+  const results = await runUntilStopped(runs, options);
+  const runsDone = results.filter((each) => each !== undefined).length;
+  if (runsDone === 0) throw options.signal!.reason;
+  const [first] = results;
+  if (first?.history !== undefined) options.onHistory?.(first.history);
+  if (first?.trace !== undefined) options.onTrace?.(first.trace);
+  if (first !== undefined) options.onPlaces?.(first.places);
+  const variantResults = variants.flatMap((variant) => {
+    const own = results.flatMap((each, i) =>
+      each === undefined || runs[i]!.variant !== variant.name ? [] : [each],
+    );
+    if (own.length === 0) return [];
+    return [variantResult(variant, own, found)];
+  });
+  return {
+    format: "bokisim-result-1",
+    bokisimVersion: BOKISIM_VERSION,
+    scenario: scenario.name,
+    summary: scenario.summary,
+    file: scenario.file,
+    ...(scenario.source && {
+      source: { ...scenario.source, ...(programs && { programs }), ...(code && { code }) },
+    }),
+    seed: scenario.seed,
+    warmupNanos: scenario.warmupNanos,
+    ...(found === undefined ? {} : { settled: found }),
+    durationNanos: scenario.durationNanos,
+    checked: options.checked,
+    invariantsChecked: scenario.check && isCheckable,
+    ...(isCheckable ? {} : { withoutInvariants: true }),
+    variants: variantResults,
+    ...(runsDone === runs.length ? {} : { stopped: { runsDone, runs: runs.length } }),
+    held: variantResults.every(
+      ({ expectations, violations }) => violations.length === 0 && expectations.every(({ held }) => held),
+    ),
+  };
+}
+
+function variantResult(
+  { name: variant, settings, ignored = [], scenario }: VariantOf<AnyScenario>,
+  replications: readonly ReplicationResult[],
+  found: readonly SettledSeries[] | undefined,
+): VariantResult {
+  const seconds = scenario.durationNanos / 1e9;
+  const operations = operationResults(replications, seconds);
+  const stations = stationResults(replications);
+  const faults = faultsResult(replications);
+  const first = replications[0]!;
+  const short = shortfall(scenario, operations, replications.length);
+  return {
+    variant,
+    settings,
+    replications: replications.length,
+    digests: replications.map(({ digest }) => digest),
+    seeds: replications.map(({ seed }) => seed),
+    events: replications.reduce((sum, { events }) => sum + events, 0),
+    operations,
+    stations,
+    bottleneck: limitSentence({
+      ...{ stations, warmupNanos: scenario.warmupNanos },
+      ...{ series: first.series, places: first.places, disturbed: disturbedBy(first.faults) },
+      short,
+    }),
+    ...(short === undefined ? {} : { shortfall: short }),
+    messages: messageResults(replications, seconds),
+    caches: cacheResults(replications),
+    counters: otherCounters(replications),
+    series: seriesResult(first),
+    anatomy: anatomyResults(replications),
+    ...(faults === undefined ? {} : { faults }),
+    ...(scenario.measurements.length > 0 && {
+      measurements: measurementResults(scenario.measurements, operations, replications),
+    }),
+    expectations: evaluateExpectations(scenario.expectations, operations, faults),
+    violations: replications.flatMap(({ violations }) => violations),
+    violationCounts: violationCounts(replications),
+    warnings: [
+      ...(scenario.remarks ?? []).map(({ path, message }) => `${path} ${message}`),
+      ...ignored.map((given) => `${given} has no effect here: the variant sets this field itself.`),
+      ...unsettled(variant, scenario, found ?? []),
+      ...missedFaults(scenario, replications),
+      ...warningsOf(replications, scenario.warmupNanos),
+    ],
+  };
+}

@@ -1,0 +1,54 @@
+/** A `result.json` that is read again: of all that it holds, what the run needs that is to be had once more. */
+
+import { z } from "zod";
+import { storedAs } from "../../scenarios/format/files/stored.ts";
+import { InputError } from "../../scenarios/format/input-error.ts";
+
+const texts = z.array(z.string()).readonly();
+
+const variant = z.object({
+  variant: z.string(),
+  seeds: z.array(z.int()).readonly(),
+  digests: texts,
+  operations: z.array(z.object({ operation: z.string() })).readonly(),
+});
+
+const result = z.object({
+  format: z.literal("bokisim-result-1"),
+  bokisimVersion: z.string(),
+  file: z.string(),
+  source: z.object({
+    text: z.string(),
+    set: texts,
+    seed: z.int().exactOptional(),
+    variant: z.string().exactOptional(),
+    applications: z.record(z.string(), z.string()).exactOptional(),
+    programs: z.string().exactOptional(),
+    code: z.string().exactOptional(),
+  }),
+  variants: z.array(variant).readonly(),
+});
+
+export type StoredResult = Readonly<z.output<typeof result>>;
+/** What runs are held against; a `ScenarioResult` has it as well. */
+export type RunsBefore = Pick<StoredResult, "bokisimVersion" | "variants">;
+
+/** Throws an `InputError` that names the file and what is wrong with it. */
+export function readResult(text: string, file: string): StoredResult {
+  let found: unknown;
+  try {
+    found = JSON.parse(text);
+  } catch (error) {
+    throw new InputError(`${file} is not JSON: ${(error as Error).message}`);
+  }
+  const { format, source } = (found ?? {}) as { readonly format?: unknown; readonly source?: unknown };
+  if (format !== "bokisim-result-1") {
+    throw new InputError(`${file} is not the result.json of a run: its format is ${JSON.stringify(format)}`);
+  }
+  if (source === undefined) {
+    throw new InputError(`${file} does not hold its scenario, as results of earlier versions; run it again`);
+  }
+  const stored = storedAs(result, found);
+  if (stored.ok) return stored.content;
+  throw new InputError(`${file} is not as bokisim wrote it: ${stored.mistake}; run its scenario again`);
+}

@@ -1,0 +1,74 @@
+/** What a module is that threads load: its default export does one piece of work. */
+
+import { setTimeout } from "node:timers/promises";
+import type { MessagePort } from "node:worker_threads";
+import { type Reads, readsSoFar } from "../../scenarios/systems/defined/program-reads.ts";
+import { type LoadedPrograms, loadGivenPrograms } from "../../scenarios/systems/defined/programs.ts";
+import { builtVersion } from "../run/code-version.ts";
+
+/** As it comes to the thread. */
+export interface Handed<Task> {
+  readonly task: Task;
+  /** The code that asks, of an installed package. */
+  readonly code: string | undefined;
+  /** What the user had loaded when this was asked for: the thread may have been started before. */
+  readonly programs: LoadedPrograms;
+  /** Undefined: nobody asks for progress. */
+  readonly port: MessagePort | undefined;
+}
+
+/** As it goes back. */
+export interface Made<Result> {
+  readonly result: Result;
+  /** What programs have read on this thread, now or before: they keep it. */
+  readonly reads: Reads;
+}
+
+/** What a thread or process says that was started when another package had taken the place of the one that asks: runs of both would pass for one's. */
+export const UPDATED = "bokisim has been updated since this began: begin again";
+
+export function onThread<Task, Result, Progress = never>(
+  perform: (task: Task, report: (progress: Progress) => void) => Result | Promise<Result>,
+): (handed: Handed<Task>) => Promise<Made<Result>> {
+  return async ({ task, code, programs, port }) => {
+    try {
+      if (code !== builtVersion()) throw new Error(UPDATED);
+      await loadGivenPrograms(programs);
+      const result = await perform(task, port === undefined ? () => {} : throttled(port));
+      if (programs.files.length > 0 && isWaitedFor) await allWritten();
+      return { result, reads: readsSoFar() };
+    } finally {
+      port?.close();
+    }
+  };
+}
+
+/** A program may have something to do with files all the time. */
+const WRITING_MILLIS_MAX = 5_000;
+/** Or nobody reads what it prints: to wait in vain once is enough. */
+let isWaitedFor = true;
+
+/** What programs have printed or given to streams is written only while the thread waits, and a thread without work is asleep or ended. */
+async function allWritten(): Promise<void> {
+  const until = performance.now() + WRITING_MILLIS_MAX;
+  const isWriting = () =>
+    process.stdout.writableLength + process.stderr.writableLength > 0 ||
+    process.getActiveResourcesInfo().some((each) => each.startsWith("FSReq"));
+  do await setTimeout(1);
+  while (isWriting() && performance.now() < until);
+  isWaitedFor = performance.now() < until;
+}
+
+/** Wall time between two messages, in milliseconds; it draws no more often. */
+const REPORT_EVERY_MILLIS = 50;
+
+/** Progress is shown to people; nothing in the simulation sees this clock. */
+function throttled<Progress>(port: MessagePort): (progress: Progress) => void {
+  let reportedAt = 0;
+  return (progress) => {
+    const now = performance.now();
+    if (now - reportedAt < REPORT_EVERY_MILLIS) return;
+    reportedAt = now;
+    port.postMessage(progress);
+  };
+}

@@ -1,0 +1,39 @@
+/** What a process does that works for another one (processes.ts). */
+
+import type { MessagePort } from "node:worker_threads";
+import { watchPrograms } from "../../scenarios/systems/defined/program-slips.ts";
+import { watchReads } from "../../scenarios/systems/defined/program-watch.ts";
+import type { Handed, Made } from "./on-thread.ts";
+import type { Answer, Order } from "./processes.ts";
+import { pack } from "./queue/parcel.ts";
+
+const parent = process.ppid;
+/** Where nobody is left to hear it, `disconnect` ends this. */
+const answer = (what: Answer): void => void process.send!(what, () => {});
+
+const port = {
+  postMessage(progress: unknown) {
+    // While it works it hears of nothing, also not that nobody is left who would take the result.
+    if (process.ppid !== parent) process.exit();
+    answer({ progress });
+  },
+  close() {},
+} as unknown as MessagePort;
+
+process.on("message", async ({ module, ...handed }: Order) => {
+  if (handed.programs.files.length > 0) {
+    watchPrograms();
+    watchReads();
+  }
+  try {
+    const loaded = (await import(module)) as { default: (handed: Handed<unknown>) => Promise<Made<unknown>> };
+    const { result, reads } = await loaded.default({ ...handed, port });
+    answer({ result: pack(result), reads });
+  } catch (error) {
+    const { message, stack, code } = error as NodeJS.ErrnoException;
+    answer({ thrown: { message, stack, code } });
+  }
+});
+// A terminal sends it to all of its processes, and this one is told by its parent what to do.
+process.on("SIGINT", () => {});
+process.on("disconnect", () => process.exit());

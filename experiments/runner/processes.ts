@@ -1,0 +1,94 @@
+/**
+ * Work in processes of their own: nobody knows what it may do to the process that it is in. One that runs out of memory ends alone, and nobody wonders
+ * which of several it was.
+ */
+
+import { type ChildProcess, fork } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { isAsRead, type Reads } from "../../scenarios/systems/defined/program-reads.ts";
+import { loadedPrograms } from "../../scenarios/systems/defined/programs.ts";
+import { builtVersion } from "../run/code-version.ts";
+import type { Product, Thrown } from "./queue/parcel.ts";
+import { compiledEnvironment } from "./start-thread.ts";
+import type { Asked } from "./workers.ts";
+
+/** What a process is asked for. */
+export interface Order {
+  readonly module: string;
+  readonly task: unknown;
+  readonly code: string | undefined;
+  readonly programs: ReturnType<typeof loadedPrograms>;
+}
+
+/** What it says of it: at last a result, or what was thrown. */
+export type Answer = { readonly progress: unknown } | Product | { readonly thrown: Thrown };
+
+/** It ended in the middle of its work, and nobody had asked it to. */
+export class ProcessLost extends Error {
+  override readonly name = "ProcessLost";
+}
+
+export interface Processes {
+  /** What comes of a task of the module. Throws what the module throws, or that the process was lost, or the signal's reason. */
+  make(module: URL, task: unknown, asked: Asked<unknown>): Promise<Product>;
+  /** Ends those that wait for more to do. */
+  close(): void;
+}
+
+export function processes(): Processes {
+  const waiting: { readonly child: ChildProcess; readonly reads: Reads }[] = [];
+  /** Programs keep what they have read. */
+  const take = (): ChildProcess => {
+    for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+      if (isAsRead(next.reads)) return next.child;
+      next.child.disconnect();
+    }
+    return startProcess();
+  };
+  return {
+    make: (module, task, { signal, onProgress }) =>
+      new Promise((resolve, reject) => {
+        const child = take();
+        const end = (): void => {
+          child.removeAllListeners();
+          signal?.removeEventListener("abort", stop);
+        };
+        const fail = (error: unknown): void => {
+          end();
+          child.on("error", () => {}).kill("SIGKILL");
+          reject(error);
+        };
+        const stop = (): void => fail(signal!.reason);
+        child.on("message", (answer: Answer) => {
+          if ("progress" in answer) return onProgress?.(answer.progress);
+          end();
+          if ("result" in answer) {
+            waiting.push({ child, reads: answer.reads });
+            return resolve(answer);
+          }
+          child.disconnect();
+          reject(Object.assign(new Error(answer.thrown.message), answer.thrown));
+        });
+        child.on("error", fail);
+        child.on("exit", (status, reason) =>
+          fail(new ProcessLost(`its process ended with ${reason ?? `status ${status}`}`)),
+        );
+        if (signal?.aborted) return stop();
+        signal?.addEventListener("abort", stop);
+        const order: Order = { module: module.href, task, code: builtVersion(), programs: loadedPrograms() };
+        child.send(order, (error) => error && fail(error));
+      }),
+    close() {
+      for (const { child } of waiting.splice(0)) child.disconnect();
+    },
+  };
+}
+
+function startProcess(): ChildProcess {
+  return fork(fileURLToPath(new URL("./process.ts", import.meta.url)), {
+    env: compiledEnvironment(),
+    serialization: "advanced",
+    // What programs of users print is nothing that anybody waits for here.
+    stdio: ["ignore", "ignore", "inherit", "ipc"],
+  });
+}

@@ -1,0 +1,136 @@
+/**
+ * The loads of a sweep that is told nothing else to vary: from a tenth of the highest to that itself. Where the variants of a scenario
+ * differ in their load, as those of published experiments do, each load has the settings of the variant nearest to it.
+ */
+
+import { isDeepStrictEqual } from "node:util";
+import { formatQuantity, parseQuantity, RATE, TIME } from "../../scenarios/format/quantity.ts";
+import type { AnyScenario, Measurement, VariantOf } from "../../scenarios/format/scenario.ts";
+import { variantsOf, whichVariant } from "../../scenarios/format/variants.ts";
+
+/** What a point of such a sweep offers. */
+export interface PointLoad {
+  /** Of all workloads whose load is varied. */
+  readonly offeredPerSecond: number;
+  /** Whose other settings it has; absent in a scenario without variants. */
+  readonly variant?: string;
+  /** What was measured of the real system at this load. */
+  readonly measured: readonly Measurement[];
+}
+
+export interface LoadPoint {
+  readonly load: PointLoad;
+  /** What changes the load of the variant, as `--set` takes it; nothing at its own. */
+  readonly settings: readonly string[];
+}
+
+export type LoadPoints =
+  | { readonly ok: true; readonly points: readonly LoadPoint[] }
+  | { readonly ok: false; readonly reason: string };
+
+/** Of the highest load. */
+const SHARES = [0.1, 0.25, 0.4, 0.55, 0.7, 0.85, 1];
+/** A load this near to that of a variant, as a share of the highest, would show the same. */
+const NEAR_SHARE = 0.07;
+
+/** A field that sets how many calls a workload makes. */
+interface LoadField {
+  readonly perSecond: number;
+  /** What makes it so many, as `--set` takes it. */
+  setting(perSecond: number): string;
+}
+
+interface Loaded {
+  readonly variant: VariantOf<AnyScenario>;
+  readonly fields: readonly LoadField[];
+  readonly perSecond: number;
+}
+
+export function loadPoints(scenario: AnyScenario): LoadPoints {
+  const variants = variantsOf(scenario);
+  const varied = variedWorkloads(variants);
+  if (varied.size === 0) return { ok: false, reason: whichVariant(variants) };
+  const loaded: Loaded[] = [];
+  for (const variant of variants) {
+    const found = loadFields(workloadsOf(variant).filter(({ name }) => varied.has(name)));
+    if (typeof found === "string") return { ok: false, reason: found };
+    const perSecond = found.reduce((sum, each) => sum + each.perSecond, 0);
+    loaded.push({ variant, fields: found, perSecond });
+  }
+  loaded.sort((a, b) => a.perSecond - b.perSecond);
+  if (loaded.some(({ perSecond }, i) => perSecond === loaded[i - 1]?.perSecond))
+    return { ok: false, reason: whichVariant(variants) };
+  const highest = loaded.at(-1)!.perSecond;
+  const between = SHARES.map((share) => Number((share * highest).toPrecision(2))).filter((perSecond) =>
+    loaded.every((own) => Math.abs(own.perSecond - perSecond) > NEAR_SHARE * highest),
+  );
+  const hasVariants = scenario.variants.length > 0;
+  const points = [...loaded.map((own) => own.perSecond), ...between]
+    .sort((a, b) => a - b)
+    .map((perSecond): LoadPoint => {
+      const { variant, fields, perSecond: own } = nearest(loaded, perSecond);
+      const isOwn = own === perSecond;
+      return {
+        load: {
+          offeredPerSecond: perSecond,
+          ...(hasVariants && { variant: variant.name }),
+          measured: isOwn ? variant.scenario.measurements : [],
+        },
+        settings: isOwn ? [] : fields.map((field) => field.setting((field.perSecond * perSecond) / own)),
+      };
+    });
+  return { ok: true, points };
+}
+
+const nearest = (loaded: readonly Loaded[], perSecond: number): Loaded =>
+  loaded.reduce((best, each) =>
+    Math.abs(each.perSecond - perSecond) < Math.abs(best.perSecond - perSecond) ? each : best,
+  );
+
+interface Workload {
+  readonly name: string;
+  readonly arrival: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+}
+
+/** With defaults filled in, so that what is the same is written the same. */
+const workloadsOf = ({ scenario }: VariantOf<AnyScenario>): readonly Workload[] =>
+  scenario.written.workload as readonly Workload[];
+
+/** Those that the variants give different arrivals; all where there is nothing to compare. */
+function variedWorkloads(variants: readonly VariantOf<AnyScenario>[]): ReadonlySet<string> {
+  const [first, ...others] = variants.map(workloadsOf);
+  const isVaried = ({ name, arrival }: Workload): boolean =>
+    others.some((each) => !isDeepStrictEqual(each.find((other) => other.name === name)?.arrival, arrival));
+  return new Set(first!.filter((each) => others.length === 0 || isVaried(each)).map(({ name }) => name));
+}
+
+/** Or why there are none. Clients that wait for their answers have no load of their own, and stay as they are. */
+function loadFields(workloads: readonly Workload[]): LoadField[] | string {
+  const fields: LoadField[] = [];
+  for (const { name, arrival } of workloads) {
+    const [[kind, { rate, clients, interval }]] = Object.entries(arrival) as [
+      [string, Readonly<Record<string, unknown>>],
+    ];
+    const path = `workload.${name}.arrival.${kind}`;
+    if (typeof rate === "string") {
+      const setting = (perSecond: number) =>
+        `${path}.rate=${formatQuantity(RATE, Number(perSecond.toPrecision(5)))}`;
+      fields.push({ perSecond: numberOf(RATE, rate), setting });
+    } else if (rate !== undefined) {
+      return `the rate of workload "${name}" changes over time`;
+    } else if (typeof interval === "string") {
+      const perNano = Number(clients) * 1e9;
+      const setting = (perSecond: number) =>
+        `${path}.interval=${formatQuantity(TIME, Math.round(perNano / perSecond))}`;
+      fields.push({ perSecond: perNano / numberOf(TIME, interval), setting });
+    }
+  }
+  return fields.length > 0 ? fields : "all clients wait for their answers, so that the system decides it";
+}
+
+/** Of a field that has been checked. */
+function numberOf(kind: typeof RATE, text: string): number {
+  const parsed = parseQuantity(kind, text);
+  if (!parsed.ok) throw new Error(`${text} ${parsed.reason}`);
+  return parsed.value;
+}

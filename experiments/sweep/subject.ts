@@ -1,0 +1,86 @@
+/** What is swept, and a single run of it. */
+
+import { createHash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
+import { readSource } from "../../scenarios/format/files/source.ts";
+import { ScenarioError } from "../../scenarios/format/problems.ts";
+import type { AnyScenario } from "../../scenarios/format/scenario.ts";
+import { programsHash } from "../../scenarios/systems/defined/programs.ts";
+import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
+import { runScenario } from "../run/run.ts";
+import { violatedIn } from "../run/violated.ts";
+import { measuredHandlers, whatRuns } from "../run/what-runs.ts";
+import type { FinishedRun, JournalHead, RunOf } from "./journal-lines.ts";
+import type { SweepOptions, SweepRun } from "./sweep.ts";
+
+/** A scenario without variants, and what makes it of a text. */
+export interface Subject {
+  readonly text: string;
+  readonly file: string;
+  readonly set: readonly string[];
+  readonly scenario: AnyScenario;
+}
+
+/** Whether a journal's runs are of this: its text may have other comments, or say the same in other words. */
+export function isJournalOf({ text, set }: JournalHead, subject: Subject): boolean {
+  if (text === subject.text && isDeepStrictEqual(set, subject.set)) return true;
+  try {
+    const before = loadAny(text, subject.file, { set });
+    const measured = measuredHandlers(before);
+    return (
+      isDeepStrictEqual(whatRuns(before), whatRuns(subject.scenario)) &&
+      measuredHandlers(subject.scenario).every((each) => measured.includes(each))
+    );
+  } catch (error) {
+    if (error instanceof ScenarioError) return false;
+    throw error;
+  }
+}
+
+/**
+ * Of what the applications say that a scenario names, whatever their comments, or of the program that describes its system; undefined: there is
+ * none.
+ */
+export function applicationsHash({ kind, source }: AnyScenario): string | undefined {
+  const ofPrograms = programsHash();
+  if (kind === "defined") return ofPrograms;
+  if (source?.applications === undefined) return undefined;
+  const hash = createHash("sha256").update(ofPrograms ?? "");
+  for (const text of Object.values(source.applications))
+    hash.update(JSON.stringify(readSource(text, "").source.value));
+  return hash.digest("hex").slice(0, 16);
+}
+
+/** With the applications as they were when the sweep began. Throws where the signal comes before the end. */
+export async function runOnce(
+  { text, file, set, scenario: begun }: Subject,
+  { variant: ofVariant, settings, seed }: RunOf,
+  { workers, signal }: Pick<SweepOptions, "workers" | "signal">,
+): Promise<SweepRun & Pick<FinishedRun, "applications">> {
+  const scenario = loadAny(text, file, {
+    set: [...set, ...settings, "replications=1"],
+    ...(ofVariant !== undefined && { variant: ofVariant }),
+    seed,
+    ...applicationsOf(begun),
+  });
+  const result = await runScenario(scenario, { jobs: 1, workers, checked: false, ...(signal && { signal }) });
+  const [variant] = result.variants;
+  return {
+    applications: applicationsHash(scenario),
+    digest: variant!.digests[0]!,
+    ...violatedIn(result.variants),
+    ...(variant!.shortfall && { shortfall: variant!.shortfall }),
+    operations: variant!.operations.map(({ operation, count, failed, unknown, ...each }) => ({
+      ...{ operation, count, failed, unknown },
+      throughputPerSecond: each.throughputPerSecond.mean,
+      meanNanos: each.meanNanos.mean,
+      p50Nanos: each.p50Nanos.mean,
+      ...(each.p75Nanos && { p75Nanos: each.p75Nanos.mean }),
+      p90Nanos: each.p90Nanos.mean,
+      ...(each.p95Nanos && { p95Nanos: each.p95Nanos.mean }),
+      p99Nanos: each.p99Nanos.mean,
+      p999Nanos: each.p999Nanos.mean,
+      maxNanos: each.maxNanos.mean,
+    })),
+  };
+}

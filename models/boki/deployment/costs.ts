@@ -1,0 +1,366 @@
+/**
+ * What Boki's work costs, beside the model and never in it (docs/calibration.md gives the reason of each number).
+ *
+ * The costs are micro-costs of one machine type, c5d.2xlarge: what it takes to receive one message, to send one, to insert
+ * one tuple. None is fitted to a data point of its own. A scenario may override any of them by name.
+ */
+
+import type { CostModel, TimerName } from "../../../sim/machine.ts";
+import type { Bytes, Nanos } from "../../../sim/units.ts";
+import { JSON_GO_NANOS, MACHINE_COSTS } from "../../system/hardware.ts";
+import { cost, defaultsOf, type ValuesOf } from "../../system/settings.ts";
+import { entryBytes } from "../metalog/entry.ts";
+import type { BokiMessage } from "../protocol/messages.ts";
+import { recordBytes } from "../protocol/observations.ts";
+import { PING } from "../protocol/zookeeper-session.ts";
+import { COLLECT, FLUSH } from "../storage/state.ts";
+
+/** CPU times in nanoseconds. */
+export const COST_SETTINGS = {
+  // Completion, parse, dispatch under the node's view lock.
+  tcpReceive: cost(MACHINE_COSTS.tcpReceive, "Take one message off a TCP connection."),
+  // Copy into the egress buffer, submit, kernel transmit path with the overlay's encapsulation.
+  tcpSend: cost(MACHINE_COSTS.tcpSend, "Put one message on a TCP connection."),
+  // Two user copies and one kernel copy at about 5 GB/s each.
+  perByte: cost(MACHINE_COSTS.perByte, "Each byte received or sent."),
+  // A pipe message has 2,560 bytes.
+  pipeWrite: cost(2_500, "Write one message to a pipe."),
+  pipeRead: cost(2_500, "Read one message from a pipe."),
+  // Queue, eventfd, its wake-up's system call.
+  handOff: cost(1_500, "Give a message to another I/O thread."),
+  // Build and submit the request, queue it, interrupt an idle processor, and take the completion.
+  kernelWorker: cost(2_000, "Leave a read, or a write to a pipe, to a worker of the kernel."),
+  operation: cost(1_000, "Look up a call and create an operation."),
+  append: cost(1_500, "Engine: number an append and build its message."),
+  // Context update, encode into the cache.
+  complete: cost(2_000, "Engine: complete an append or a read."),
+  storeRecord: cost(1_500, "Storage: take in a record."),
+  orderRecord: cost(1_000, "Storage: give a record its place in the order and build its index data."),
+  storeAux: cost(2_500, "Storage: take in auxiliary data."),
+  readRecord: cost(1_000, "Storage: look a record up in memory."),
+  // With its write-ahead log.
+  flushRecord: cost(6_000, "Storage: write a record to the database, on the flush thread."),
+  databaseRead: cost(10_000, "Storage: get a record from the database when its block is cached."),
+  // A system call, a copy of 4 KiB and its checksum, and an insertion into the block cache.
+  pageCacheRead: cost(4_000, "Storage: get a block of the database that the system has in memory."),
+  progressCount: cost(200, "Primary: take in one count of a progress report."),
+  cutPerShard: cost(300, "Primary: build a cut, for each shard."),
+  applyPerShard: cost(100, "Apply a metalog entry, for each shard."),
+  indexTuple: cost(350, "Index: parse one record of one storage node's index data."),
+  // Counted on the first replica's copy.
+  indexInsert: cost(600, "Index: insert a record."),
+  indexSearch: cost(1_500, "Index: search for a record."),
+  cacheLookup: cost(1_000, "Engine: look into the record cache."),
+  blockedReadCheck: cost(300, "Index: look at one blocked read again, at every message for the index."),
+  // Worker library and Go runtime.
+  workerRequest: cost(2_500, "Function: encode a request."),
+  workerSerialisePerByte: cost(4, "Function: encode each byte of a record."),
+  workerResult: cost(2_500, "Function: decode a result."),
+  jsonGo: cost(JSON_GO_NANOS, "Function: each byte of JSON that a library decodes, in Go."),
+  wakeRuntime: cost(MACHINE_COSTS.wakeRuntime, "Function: what Go's scheduler does when a message wakes it."),
+  leaveRuntime: cost(MACHINE_COSTS.leaveRuntime, "Function: Go's scheduler looks for more work in vain."),
+  // HTTP on the client's side.
+  gatewayRequest: cost(15_000, "Gateway: take in a call."),
+  gatewayReply: cost(12_000, "Gateway: return a result."),
+  zooKeeperEvent: cost(20_000, "Take in a change from ZooKeeper."),
+};
+
+export type Costs = ValuesOf<typeof COST_SETTINGS>;
+export type CostName = keyof Costs;
+
+export const COSTS: Costs = defaultsOf(COST_SETTINGS);
+
+const HEADER_BYTES: Bytes = 64;
+const GATEWAY_HEADER_BYTES: Bytes = 16;
+/** A pipe message has one size whatever it carries; appends beyond it travel in shared memory. */
+const PIPE_BYTES: Bytes = 2_560;
+
+/** Size of a message on the wire (docs/models/boki.md, "Sizes"). */
+function sizeBytes(message: BokiMessage): Bytes {
+  switch (message.kind) {
+    case "replicate":
+      return HEADER_BYTES + recordBytes(message.record);
+    case "shardProgress":
+      return HEADER_BYTES + 4 * message.counts.length;
+    case "metalogReplicate":
+    case "metalogs":
+      return HEADER_BYTES + entryBytes(message.entry);
+    case "indexData":
+      // Varints: about 10 bytes for position, engine, LogBook and tag count, 9 a tag.
+      return HEADER_BYTES + 10 * message.records.length + 9 * message.tagCount;
+    case "readResult":
+      return (
+        HEADER_BYTES +
+        (message.record === undefined ? 0 : recordBytes(message.record)) +
+        (message.aux === undefined ? 0 : message.aux.sizeBytes)
+      );
+    case "storeAux":
+      return HEADER_BYTES + message.aux.sizeBytes;
+    case "metalogFetched":
+      return HEADER_BYTES + message.entries.reduce((sum, entry) => sum + entryBytes(entry), 0);
+    case "metalogProgress":
+    case "metalogFetch":
+    case "indexFetch":
+    case "trimRequest":
+    case "trimResult":
+    case "remoteRead":
+    case "readAt":
+      return HEADER_BYTES;
+    case "append":
+      return Math.max(PIPE_BYTES, HEADER_BYTES + 8 * message.tags.length + message.dataBytes);
+    case "read":
+    case "setAux":
+    case "trim":
+    case "invoke":
+    case "callDone":
+    case "workerStarted":
+    case "call":
+    case "invokeResult":
+    case "engineStarted":
+      return PIPE_BYTES;
+    case "opResult":
+      return Math.max(
+        PIPE_BYTES,
+        message.record === undefined ? 0 : HEADER_BYTES + recordBytes(message.record),
+      );
+    case "request":
+    case "dispatch":
+    case "complete":
+    case "reply":
+      return GATEWAY_HEADER_BYTES + 128;
+    case "zkConnect":
+    case "zkCreate":
+    case "zkNotified":
+    case "zkListed":
+    case "zkEvents":
+    case "zkCreated":
+    case "zkPing":
+    case "zkExpired":
+    case "zkList":
+    case "zkRead":
+      return 256;
+  }
+}
+
+/** CPU time to send a message over TCP or a pipe. */
+function sendNanos(costs: Costs, message: BokiMessage): Nanos {
+  switch (message.kind) {
+    case "append":
+      return costs.pipeWrite + costs.workerRequest + costs.workerSerialisePerByte * message.dataBytes;
+    case "read":
+    case "setAux":
+    case "trim":
+    case "invoke":
+    case "callDone":
+      return costs.pipeWrite + costs.workerRequest;
+    case "workerStarted":
+    case "call":
+    case "invokeResult":
+    case "engineStarted":
+      return costs.pipeWrite;
+    case "opResult":
+      return (
+        (1 - KERNEL_SHARE) * costs.pipeWrite +
+        costs.kernelWorker +
+        costs.perByte * (sizeBytes(message) - PIPE_BYTES)
+      );
+    default:
+      return costs.tcpSend + costs.perByte * sizeBytes(message);
+  }
+}
+
+/** Thread pools of a node: 0 is its I/O threads, 1 its ZooKeeper thread, and of a storage node 2 its flush thread. */
+const ZOOKEEPER_POOL = 1;
+const FLUSH_POOL = 2;
+
+/**
+ * What of taking a message in is not the I/O thread's. The released servers read asynchronously (io_uring), and the kernel of the experiments
+ * leaves each read of a socket or a pipe to a worker of its own: the way through the network stack and the copy out of it. The I/O thread is
+ * woken for the rest: it parses and dispatches. That kernel leaves writes to the engine's pipes to a worker too, since they may block.
+ */
+const KERNEL_SHARE = 2 / 3;
+/** One copy of three. */
+const KERNEL_SHARE_OF_BYTES = 1 / 3;
+
+function kernelNanos(costs: Costs, message: BokiMessage): Nanos {
+  switch (message.kind) {
+    case "append":
+    case "read":
+    case "setAux":
+    case "trim":
+    case "invoke":
+    case "callDone":
+    case "workerStarted":
+      return KERNEL_SHARE * costs.pipeRead;
+    // Read by ZooKeeper's own client.
+    case "zkEvents":
+    case "zkCreated":
+    case "zkExpired":
+      return 0;
+    default:
+      return KERNEL_SHARE * costs.tcpReceive + KERNEL_SHARE_OF_BYTES * costs.perByte * sizeBytes(message);
+  }
+}
+
+/** Of a server, whose I/O threads are event loops and whose messages the kernel's workers read; `receive`: what a message takes in all. */
+function serverCosts(costs: Costs, receive: (message: BokiMessage) => Nanos): CostModel<BokiMessage> {
+  return {
+    ...nodeCosts(costs, (message) => {
+      const readNanos = kernelNanos(costs, message);
+      return Math.max(0, receive(message) - readNanos) + (readNanos > 0 ? costs.kernelWorker : 0);
+    }),
+    writeNanos: () => Math.round(costs.tcpSend),
+    writerNanos: (message) => (message.kind === "opResult" ? Math.round(KERNEL_SHARE * costs.pipeWrite) : 0),
+    readNanos: (message) => Math.round(kernelNanos(costs, message)),
+  };
+}
+
+function nodeCosts(costs: Costs, receive: (message: BokiMessage) => Nanos): CostModel<BokiMessage> {
+  return {
+    receiveNanos: (message) => Math.round(receive(message)),
+    sendNanos: (message) => Math.round(sendNanos(costs, message)),
+    timerNanos: () => costs.operation,
+    workNanos: (kind, amount) => Math.round((costs[kind as CostName] ?? 0) * amount),
+    sizeBytes,
+    pool: (message: BokiMessage | undefined, timer: TimerName | undefined) => {
+      if (message !== undefined) return isZooKeepers(message) ? ZOOKEEPER_POOL : 0;
+      if (timer === PING) return ZOOKEEPER_POOL;
+      return timer === FLUSH || timer === COLLECT ? FLUSH_POOL : 0;
+    },
+  };
+}
+
+function isZooKeepers({ kind }: BokiMessage): boolean {
+  switch (kind) {
+    case "zkNotified":
+    case "zkListed":
+    case "zkEvents":
+    case "zkCreated":
+    case "zkExpired":
+      return true;
+    default:
+      return false;
+  }
+}
+
+/** All nodes of a role share one model: in a large deployment an event costs what it touches. */
+function shared(create: (costs: Costs) => CostModel<BokiMessage>): (costs: Costs) => CostModel<BokiMessage> {
+  const models = new WeakMap<Costs, CostModel<BokiMessage>>();
+  return (costs) => {
+    const model = models.get(costs) ?? create(costs);
+    models.set(costs, model);
+    return model;
+  };
+}
+
+export const engineCosts = shared((costs) =>
+  serverCosts(costs, (message) => {
+    const tcp = costs.tcpReceive + costs.perByte * sizeBytes(message);
+    switch (message.kind) {
+      case "zkNotified":
+      case "zkListed":
+      case "zkEvents":
+      case "zkCreated":
+      case "zkExpired":
+        return costs.zooKeeperEvent;
+      case "append":
+        return costs.pipeRead + costs.operation + costs.append + costs.perByte * message.dataBytes;
+      case "read":
+        return costs.pipeRead + costs.operation + costs.indexSearch + costs.cacheLookup;
+      case "setAux":
+      case "trim":
+      case "invoke":
+      case "callDone":
+      case "workerStarted":
+        return costs.pipeRead + costs.operation;
+      case "metalogs":
+        return tcp + costs.applyPerShard * message.entry.shardCount;
+      case "indexData":
+        // Every replica's copy is parsed; one in three is inserted.
+        return tcp + message.records.length * (costs.indexTuple + costs.indexInsert / 3);
+      case "remoteRead":
+        return tcp + costs.indexSearch + costs.cacheLookup;
+      case "readResult":
+        return tcp + costs.complete;
+      default:
+        return tcp + costs.operation;
+    }
+  }),
+);
+
+export const storageCosts = shared((costs) =>
+  serverCosts(costs, (message) => {
+    const tcp = costs.tcpReceive + costs.perByte * sizeBytes(message);
+    switch (message.kind) {
+      case "zkNotified":
+      case "zkListed":
+      case "zkEvents":
+      case "zkCreated":
+      case "zkExpired":
+        return costs.zooKeeperEvent;
+      case "replicate":
+        return tcp + costs.storeRecord;
+      case "metalogs":
+        return tcp + costs.applyPerShard * message.entry.shardCount + costs.orderRecord * message.entry.total;
+      case "readAt":
+        return tcp + costs.readRecord;
+      case "storeAux":
+        return tcp + costs.storeAux;
+      default:
+        return tcp;
+    }
+  }),
+);
+
+export const sequencerCosts = shared((costs) =>
+  serverCosts(costs, (message) => {
+    const tcp = costs.tcpReceive + costs.perByte * sizeBytes(message);
+    switch (message.kind) {
+      case "zkNotified":
+      case "zkListed":
+      case "zkEvents":
+      case "zkCreated":
+      case "zkExpired":
+        return costs.zooKeeperEvent;
+      case "shardProgress":
+        return tcp + costs.progressCount * message.counts.length;
+      case "metalogReplicate":
+        return tcp + costs.applyPerShard * message.entry.shardCount;
+      default:
+        return tcp;
+    }
+  }),
+);
+
+export const gatewayCosts = shared((costs) =>
+  serverCosts(costs, (message) => {
+    switch (message.kind) {
+      case "zkNotified":
+      case "zkListed":
+      case "zkEvents":
+      case "zkCreated":
+      case "zkExpired":
+        return costs.zooKeeperEvent;
+      case "request":
+        return costs.gatewayRequest;
+      default:
+        return costs.gatewayReply;
+    }
+  }),
+);
+
+/** The workers of an engine are goroutines of one process. */
+export const workerCosts = shared((costs) => ({
+  ...nodeCosts(costs, () => costs.pipeRead + costs.workerResult),
+  workNanos: (kind, amount) => (kind === "json" ? Math.round(costs.jsonGo * amount) : 0),
+  idle: { wakeNanos: costs.wakeRuntime, leaveNanos: costs.leaveRuntime, shared: true },
+}));
+
+/** The load generator's own CPU time is no part of the system; its messages have a size all the same. */
+export function clientCosts(): CostModel<BokiMessage> {
+  return { receiveNanos: nothing, sendNanos: nothing, timerNanos: nothing, workNanos: nothing, sizeBytes };
+}
+
+function nothing(): Nanos {
+  return 0;
+}

@@ -1,0 +1,44 @@
+/** Places that calls of the log's functions take: workers, and connections of the published load generator. */
+
+import { SECOND } from "../../../sim/units.ts";
+import type { Places } from "../../system/resource-pools.ts";
+import type { ClientState } from "../../workloads/client.ts";
+import { dueNanos, overdue } from "../../workloads/timetable.ts";
+import type { EngineState } from "../engine/state.ts";
+import type { Deployment } from "./cluster.ts";
+
+/** Workers of all engines that are up, and the connections of clients that have so many. */
+export function placesOf({ simulation, engines, clients }: Deployment): Places[] {
+  const workers = { name: "function workers", kind: "workers" as const, count: 0, busy: 0, waiting: 0 };
+  for (const address of engines) {
+    const engine = simulation.stateOf(address) as EngineState | undefined;
+    if (engine === undefined) continue;
+    const { config, idleWorkers, queuedCalls } = engine;
+    workers.count += config.workers.length;
+    workers.busy += config.workers.length - idleWorkers.length;
+    workers.waiting += queuedCalls.length;
+  }
+  const connections = clients.flatMap((address): Places[] => {
+    const client = simulation.stateOf(address) as ClientState | undefined;
+    if (client === undefined) return [];
+    const { workload } = client.config;
+    if (workload.arrival.kind !== "timetable") return [];
+    const periodNanos = (workload.arrival.connections * SECOND) / workload.arrival.perSecond;
+    const carrying = new Set([...client.open.values()].map(({ index }) => index));
+    const late = client.connections.map(({ originNanos, sent }) =>
+      overdue(dueNanos(originNanos, sent, periodNanos), simulation.nowNanos, periodNanos),
+    );
+    return [
+      {
+        name: `connections of ${workload.name}`,
+        kind: "connections",
+        countMax: late.length,
+        count: late.length,
+        // One that is late waits for a timer only to send the next request.
+        busy: late.filter((requests, i) => requests > 0 || carrying.has(i)).length,
+        waiting: late.reduce((sum, requests) => sum + requests, 0),
+      },
+    ];
+  });
+  return [{ ...workers, countMax: workers.count }, ...connections];
+}

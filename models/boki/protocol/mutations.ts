@@ -1,0 +1,87 @@
+/**
+ * Mutations: bugs that can be switched on, one at a time, to prove that the checkers fire (docs/models/boki.md,
+ * "Mutations"). Each is a small patch at one place of a role, marked by its name there; 0 is none. The numbers up to 60
+ * are the catalogue's; those from 101 are ours, for invariants that no catalogued slip breaks alone; those from 201 are no
+ * bugs but changes that keep every promise of the protocol, to prove that the checkers do not fire at them.
+ */
+
+import { type NumberedBug, numbersOf } from "../../system/bugs.ts";
+import type { LogFailure } from "../invariants/violations.ts";
+
+// biome-ignore format: a bug a line, as the table that it is.
+export const MUTATIONS = {
+  cutUsesMax: { number: 1, says: "the primary takes the maximum of the replicas' progress instead of the minimum", breaks: ["A3", "D1"] },
+  reportsHighest: { number: 2, says: "a storage node reports the highest localid it holds instead of the gap-free prefix", breaks: ["A3", "D1"] },
+  propagatesOnCreation: { number: 3, says: "the primary sends an entry out when it makes it, not when it is committed", breaks: ["A4", "S1"] },
+  quorumOffByOne: { number: 4, says: "commit needs one acknowledgement fewer than the quorum", breaks: ["A4", "S1"] },
+  severalOutstanding: { number: 5, says: "the next cut does not wait for the previous one to be replicated", breaks: ["A5", "L1"] },
+  backupAcksHighest: { number: 6, says: "a backup acknowledges the highest entry that has arrived, gaps or not", breaks: ["A4", "S1"] },
+  frozenBackupAcks: { number: 7, says: "a frozen backup still takes entries and acknowledges them", breaks: ["S1", "A4"] },
+  frozenPrimaryCuts: { number: 8, says: "a frozen primary goes on making cuts and committing them", breaks: ["S1", "S3"] },
+  sealQuorumTooSmall: { number: 9, says: "the controller takes a log as sealed with one report fewer than it needs", breaks: ["S1", "D1"] },
+  tailOfFirstReport: { number: 10, says: "the controller takes the tail from the first report alone", breaks: ["S1", "D1"] },
+  finalFromCount: { number: 11, says: "the controller takes the number of reported entries for the final position", breaks: ["S1", "S2", "L1", "abort"] },
+  reportOmitsNewest: { number: 12, says: "the primary's seal report lacks its newest entry", breaks: ["S1"] },
+  finalizeSkippedWhenThere: { number: 13, says: "a node that is at the final position already does nothing at the end of a view", breaks: ["L1"] },
+  failsBeforeTail: { number: 14, says: "an engine fails its open appends before it has applied the tail", breaks: ["D2"] },
+  tailWithoutDuplicateCheck: { number: 15, says: "the tail is applied whether or not its entries have been", breaks: ["O1", "exception", "abort"] },
+  activeAtFinalize: { number: 16, says: "an engine takes appends again at the end of a view instead of at the next one", breaks: ["L1", "S3"] },
+  oldReplicateAccepted: { number: 17, says: "a storage node files a record of the view before under the same localid of the current one", breaks: ["D1", "O1"] },
+  futureDropped: { number: 18, says: "messages of a view that is not installed yet are dropped", breaks: ["L1"] },
+  countersCarriedOver: { number: 19, says: "an engine numbers its appends on from view to view", breaks: ["L1", "A2"] },
+  sortedShardOrder: { number: 20, says: "one storage node numbers the shards of a cut from the last engine of the list to the first", breaks: ["O1", "R1"] },
+  runningOnlyInterested: { number: 21, says: "a lite applier does not count the records of shards it does not care for", breaks: ["O1"] },
+  liteWithoutStartCheck: { number: 22, says: "a lite applier applies whatever arrives", breaks: ["L1", "D1"] },
+  progressOverwrites: { number: 23, says: "the primary overwrites a storage node's progress instead of taking the larger", breaks: ["M1", "A2"] },
+  lastCutNotUpdated: { number: 24, says: "the primary does not remember what it has cut", breaks: ["A2", "O1"] },
+  dirtyClearedUnsent: { number: 25, says: "a storage node clears its dirty flag without sending its progress", breaks: ["L1"] },
+  progressReversed: { number: 26, says: "a storage node sends its progress vector from the last source engine to the first", breaks: ["A3"] },
+  appendProgressOffByOne: { number: 27, says: "an append returns the position of its entry as progress, not the one behind it", breaks: ["R2"] },
+  admitsByApplied: { number: 28, says: "a read is admitted by the applied metalog position instead of the indexed one", breaks: ["R2", "I1"] },
+  indexPerRecord: { number: 29, says: "the index advances record by record, not by whole cuts", breaks: ["I1", "R1", "R3"] },
+  indexWithoutDedup: { number: 30, says: "the index takes the copies of the replicas for different records", breaks: ["I1", "I2"] },
+  earlyIndexDataDropped: { number: 31, says: "index data that arrives before its metalog entry is dropped", breaks: ["L1", "I1"] },
+  pastIndexDataDropped: { number: 32, says: "index data of a view that is past is dropped", breaks: ["I1", "R5", "L1"] },
+  onlyFirstTagIndexed: { number: 33, says: "of a record with several tags only the first is indexed", breaks: ["I1", "R1"] },
+  tagsSharedByLogBooks: { number: 34, says: "one vector per tag for all LogBooks", breaks: ["R6"] },
+  readPrevStrict: { number: 35, says: "readPrev excludes a record exactly at the query", breaks: ["R1"] },
+  readReturnsOwnProgress: { number: 36, says: "a read returns the progress it came with instead of the index's", breaks: ["R3"] },
+  progressNotMax: { number: 37, says: "a result overwrites the progress of its call instead of raising it", breaks: ["R2", "R3"] },
+  childStartsAtZero: { number: 38, says: "a child call starts without its parent's progress", breaks: ["R4"] },
+  newerHitKept: { number: 39, says: "a readNext over several views keeps the hit of the newer one", breaks: ["R5"] },
+  foundAndEmptyBoth: { number: 40, says: "a read that goes on into an older view is answered as well", breaks: ["L1", "exception"] },
+  continuationIsInitial: { number: 41, says: "a read that comes from a newer view is taken for one that begins here", breaks: ["L1", "exception", "abort"] },
+  continuationBeforeComplete: { number: 42, says: "a read that comes from a newer view is answered before the index of this one is complete", breaks: ["R2", "R5"] },
+  lateReadIsLost: { number: 43, says: 'a storage node answers a read of a record it has not seen ordered with "lost"', breaks: ["D1", "R1"] },
+  wakesOneParkedRead: { number: 44, says: "of several reads parked on one record only one is answered", breaks: ["L1"] },
+  evictsUnflushed: { number: 45, says: "live records are evicted before they are in the database", breaks: ["D3"] },
+  persistedPastWritten: { number: 46, says: "the flush skips the newest record but counts it as written", breaks: ["D3"] },
+  databaseKeyWithoutLogspace: { number: 47, says: "the database key leaves out the logspace", breaks: ["D1", "R5"] },
+  cachedAfterRecycle: { number: 48, says: "the record cached for an append is that of the operation that took its place", breaks: ["D1"] },
+  cacheKeyedByPosition: { number: 49, says: "the cache is keyed by the position alone", breaks: ["D1", "R5"] },
+  blockingOnlyOnArrival: { number: 50, says: "a blocking read is looked at only when it arrives", breaks: ["L2"] },
+  blockingLimitOnAdvance: { number: 51, says: "a blocking read's limit is looked at only when the index advances", breaks: ["L2"] },
+  tokensKept: { number: 52, says: "the hash tokens are not dealt anew and go on naming a sequencer that has left", breaks: ["L1", "exception", "abort"] },
+  indexPlanByStorages: { number: 53, says: "the index plan is dealt modulo the number of storage nodes", breaks: ["L1", "I1"] },
+  forgetsIndexEngines: { number: 54, says: "entries go only to engines with records in them, not to index engines", breaks: ["L1", "R2"] },
+  oneThreadNeverTicks: { number: 55, says: "the cut timer of one of the sequencer's threads never ticks", breaks: ["L1"] },
+  readsFromCurrentView: { number: 56, says: "a record is asked for at the storage nodes its engine has in the current view", breaks: ["D1"] },
+  trimBoundEarly: { number: 57, says: "a trim takes effect before the index has reached it, and further than it has", breaks: ["T1", "R1"] },
+  liteIgnoresTrim: { number: 58, says: "a lite applier passes over a trim without moving", breaks: ["S2", "abort", "L1"] },
+  earlierReportCounted: { number: 59, says: "a seal report of the view before is counted for this one", breaks: ["S1"] },
+  retriesSlowAppend: { number: 60, says: "the worker library also retries an append that is merely slow", breaks: ["D2"] },
+  localidsSwapped: { number: 101, says: "the producer hands localids out in pairs exchanged", breaks: ["O2"] },
+  auxOffByOne: { number: 102, says: "aux data is filed under the seqnum that follows", breaks: ["X1"] },
+  cutMadeAnewWhenSent: { number: 103, says: "the primary makes a cut anew when it sends it out, from the progress of that moment", breaks: ["A1"] },
+  acknowledgesTwice: { number: 201, says: "no bug: a backup acknowledges every entry twice", breaks: [] },
+  propagatesToAll: { number: 202, says: "no bug: every engine and every storage node is sent every entry", breaks: [] },
+  oneReplicaAnnounces: { number: 203, says: "no bug: only the first replica of a shard sends index data", breaks: [] },
+  frozenPrimaryCommits: { number: 204, says: "no bug: a frozen primary still counts acknowledgements", breaks: [] },
+  reportsReplicatedOnly: { number: 205, says: "no bug: a primary reports its committed entries only", breaks: [] },
+  activeUntilFinalize: { number: 206, says: "no bug: an engine takes appends until the end of the view; they are discarded then", breaks: [] },
+} as const satisfies Readonly<Record<string, NumberedBug<LogFailure>>>;
+
+/** Bugs of the log that can be switched on, by their names: the numbers that roles know them by; 0 is none. */
+export const Mutation = numbersOf(MUTATIONS);
+
+export type MutationName = keyof typeof Mutation;

@@ -1,0 +1,116 @@
+/** Clients of objects on the log, for whoever attacks them: what they do is plain data, what they see is written down. */
+
+import type { LogResult, RequestResult } from "../../boki/client/log-api.ts";
+import type { FunctionRequest, FunctionSteps as Steps } from "../../functions/requests.ts";
+import type { Seen } from "./checks.ts";
+import type { Change, Document } from "./documents.ts";
+import { openObjects, type Snapshot } from "./objects.ts";
+import type { Attached } from "./records.ts";
+import type { ObjectsOptions } from "./replay.ts";
+
+export const OBJECTS = ["a", "b", "c"] as const;
+const LIMIT = 3;
+
+export type Action =
+  /** Reads two objects in a transaction, lets others do something, and writes. */
+  | {
+      readonly does: "change";
+      readonly writes: readonly string[];
+      readonly reads: readonly string[];
+      readonly meanwhile: readonly Action[];
+    }
+  | { readonly does: "push"; readonly object: string }
+  | { readonly does: "look"; readonly reads: readonly string[] }
+  | { readonly does: "add" | "keep" };
+
+/** What clients share: identities of writes, and what they have seen. */
+export interface Witness {
+  next: number;
+  readonly seen: Seen[];
+}
+
+/** Puts an identity into an object; the first one to do so makes the array for it. */
+const pushed = (value: number, limit?: number): readonly Change[] => [
+  { change: "makeArray", path: "ids" },
+  { change: "push", path: "ids", value, ...(limit === undefined ? {} : { limit }) },
+];
+
+export function* act(actions: readonly Action[], options: ObjectsOptions, witness: Witness): Steps<void> {
+  for (const action of actions) yield* watched(actOnce(action, options, witness), witness);
+}
+
+function* actOnce(action: Action, options: ObjectsOptions, witness: Witness): Steps<void> {
+  const { seen } = witness;
+  const objects = openObjects(options);
+  switch (action.does) {
+    case "push":
+      yield* objects.write(action.object, ...pushed(witness.next++));
+      return;
+    case "keep":
+      yield* objects.write("kept", ...pushed(witness.next++, LIMIT));
+      return;
+    case "add": {
+      const added = yield* appending(objects.write("counter", { change: "add", path: "n", by: 1 }));
+      seen.push({ kind: "added", seqnum: added.seqnum, found: added.result[0] });
+      return;
+    }
+    case "look":
+      seen.push({
+        kind: "read",
+        begun: undefined,
+        documents: yield* readAll(yield* objects.snapshot(), action.reads),
+      });
+      return;
+    case "change": {
+      const { writes, reads, meanwhile } = action;
+      const { result: transaction, seqnum: begun } = yield* appending(objects.begin());
+      const documents = yield* readAll(transaction, reads);
+      seen.push({ kind: "read", begun, documents });
+      yield* act(meanwhile, options, witness);
+      for (const object of writes) transaction.write(object, ...pushed(witness.next++));
+      seen.push({ kind: "ended", begun, committed: yield* transaction.commit() });
+    }
+  }
+}
+
+/** Steps with the seqnum of the record that they append. */
+function* appending<Result>(steps: Steps<Result>) {
+  let seqnum = 0;
+  const result = yield* passOn(steps, (request, answer) => {
+    if (request.op === "append") ({ seqnum } = answer as LogResult);
+  });
+  return { result, seqnum };
+}
+
+function* readAll(objects: Snapshot, names: readonly string[]): Steps<Record<string, Document>> {
+  const documents: Record<string, Document> = {};
+  for (const name of names) documents[name] = yield* objects.get(name);
+  return documents;
+}
+
+/** Steps with all that they attach written down. */
+const watched = <Result>(steps: Steps<Result>, { seen }: Witness): Steps<Result> =>
+  passOn(steps, (request) => {
+    if (request.op !== "setAuxData") return;
+    seen.push({ kind: "attached", seqnum: request.seqnum, attached: request.aux.value as Attached });
+  });
+
+function* passOn<Result>(
+  steps: Steps<Result>,
+  note: (request: FunctionRequest, result: RequestResult) => void,
+): Steps<Result> {
+  let step = steps.next();
+  while (step.done !== true) {
+    const result = yield step.value;
+    note(step.value, result);
+    step = steps.next(result);
+  }
+  return step.value;
+}
+
+/** What is left of the array that keeps its newest: who begins a transaction sees all that was there. */
+export function* look(options: ObjectsOptions, { seen }: Witness): Steps<void> {
+  const { result: transaction, seqnum: begun } = yield* appending(openObjects(options).begin());
+  const document = yield* transaction.get("kept");
+  seen.push({ kind: "kept", begun, object: "kept", document, limit: LIMIT });
+}

@@ -1,0 +1,124 @@
+/**
+ * BokiStore by itself, for campaigns (`bokisim fuzz --system boki-store`): clients read and write objects by the library that functions use, on a log that is one process
+ * and never fails. What is attacked is the library: clients that crash, pause and are cut off between any two of its steps.
+ */
+
+import { MILLISECOND } from "../../../sim/units.ts";
+import { LogError, type LogRequest, RequestError, type RequestResult } from "../../boki/client/log-api.ts";
+import type { FunctionSteps } from "../../functions/requests.ts";
+import type { Bug } from "../../system/bugs.ts";
+import { choose, type Ended, failed, ok, type Step, unknown } from "../../system/requests.ts";
+import { time } from "../../system/settings.ts";
+import { defineSystem } from "../../system/system.ts";
+import { type Appended, FIRST, log, onLog } from "../queue/log.ts";
+import { broken, OBJECT_PROMISES, type ObjectPromise, type Seen } from "./checks.ts";
+import { type Action, act, look, OBJECTS } from "./clients.ts";
+import type { ObjectsMutation, ObjectsOptions } from "./replay.ts";
+
+interface Places {
+  readonly log: number;
+  readonly patienceNanos: number;
+  readonly options: ObjectsOptions;
+}
+
+/** Identities that an operation may give to what it writes. */
+const IDENTITIES = 10;
+
+// biome-ignore format: a bug a line, as the table that it is.
+const MUTATIONS = {
+  viewOfNewest: { says: "an object is attached to the newest record that was read instead of the one that it is behind", breaks: ["S1"] },
+  missingOutcomeCommits: { says: "a transaction whose outcome nobody has attached is taken for committed", breaks: ["S3", "S8"] },
+  readsNewest: { says: "a transaction reads the newest objects instead of those at its beginning", breaks: ["S3"] },
+  firstObjectOnly: { says: "only the first object of a transaction is checked for conflicts", breaks: ["S4", "S5"] },
+  writesIgnored: { says: "writes outside transactions are no conflicts", breaks: ["S5"] },
+  abortedConflicts: { says: "transactions that were aborted are conflicts", breaks: ["S6"] },
+  outcomeGuessed: { says: "who commits attaches that it has, without having looked", breaks: ["S7", "S4", "S5"] },
+  secondUnchecked: { says: "a reader asks for the outcome of a transaction only where its object is the first of it", breaks: ["S8", "S3"] },
+  staleResult: { says: "the result of a write comes from the object that its writer knew", breaks: ["S9"] },
+  snapshotPerObject: { says: "a snapshot is taken anew for each object", breaks: ["S10", "S8"] },
+} as const satisfies Readonly<Record<ObjectsMutation, Bug<ObjectPromise>>>;
+
+export const bokiStore = defineSystem({
+  name: "boki-store",
+  summary: "BokiStore: what its clients do, on a log that never fails",
+  settings: { patience: time(100 * MILLISECOND, "A client waits for the log this long.") },
+  build: ({ settings, mutation, add }): Places => ({
+    log: add("log", { machine: log, config: undefined }),
+    patienceNanos: settings.patience,
+    options: mutation === undefined ? {} : { mutation: mutation as ObjectsMutation },
+  }),
+  operations: {
+    change: {
+      says: "Read an object or two in a transaction, and write one or two.",
+      run: ({ places, id }) =>
+        doing(places, id, function* () {
+          const [reads, writes] = [yield* some(), yield* some()];
+          return { does: "change", reads, writes, meanwhile: [] };
+        }),
+    },
+    push: {
+      says: "Write an object outside transactions.",
+      run: ({ places, id }) =>
+        doing(places, id, function* () {
+          return { does: "push", object: OBJECTS[yield* choose(OBJECTS.length)]! };
+        }),
+    },
+    look: {
+      says: "Read two objects of a snapshot.",
+      run: ({ places, id }) => doing(places, id, always({ does: "look", reads: ["a", "b"] })),
+    },
+    add: { says: "Add to a number.", run: ({ places, id }) => doing(places, id, always({ does: "add" })) },
+    keep: {
+      says: "Write to an array that keeps its newest values, and read it.",
+      run: ({ places, id }) => doing(places, id, always({ does: "keep" })),
+    },
+  },
+  promises: OBJECT_PROMISES,
+  check({ broken: tell }) {
+    const appended: Appended[] = [];
+    return {
+      observe: (_, observation) => void appended.push(observation as unknown as Appended),
+      finish(history) {
+        const seen = history.flatMap(({ type, value }) => (type === "ok" ? (value as readonly Seen[]) : []));
+        for (const promise of broken(appended, FIRST, seen)) tell(promise, OBJECT_PROMISES[promise]);
+      },
+    };
+  },
+  mutations: MUTATIONS,
+});
+
+function* some(): Step<readonly string[]> {
+  const first = yield* choose(OBJECTS.length);
+  const further = yield* choose(OBJECTS.length);
+  return further === 0 ? [OBJECTS[first]!] : [OBJECTS[first]!, OBJECTS[(first + further) % OBJECTS.length]!];
+}
+
+const always = (action: Action) =>
+  // biome-ignore lint/correctness/useYield: there is nothing to draw.
+  function* (): Step<Action> {
+    return action;
+  };
+
+/** What an operation has seen. One whose library has given up: nobody knows what has become of it, unless it was refused. */
+function* doing(places: Places, id: number, actionOf: () => Step<Action>): Step<Ended> {
+  const witness = { next: id * IDENTITIES, seen: [] as Seen[] };
+  try {
+    const action = yield* actionOf();
+    yield* onLog(places, ofLog(act([action], places.options, witness)));
+    if (action.does === "keep") yield* onLog(places, ofLog(look(places.options, witness)));
+    return ok(witness.seen);
+  } catch (error) {
+    if (!(error instanceof RequestError)) throw error;
+    return error instanceof LogError ? unknown() : failed();
+  }
+}
+
+/** The steps of a function without its computing: there is only a log. */
+function* ofLog<Result>(steps: FunctionSteps<Result>): Generator<LogRequest, Result, RequestResult> {
+  let step = steps.next();
+  while (step.done !== true) {
+    const { value: request } = step;
+    step = steps.next(request.op === "work" ? { output: undefined } : yield request as LogRequest);
+  }
+  return step.value;
+}

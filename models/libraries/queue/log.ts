@@ -1,0 +1,123 @@
+/** A log that is one process and never fails, for libraries that are attacked by themselves (queue-system.ts). */
+
+import type { Address, Machine } from "../../../sim/machine.ts";
+import {
+  append as add,
+  type IntList,
+  intList,
+  lowerBound,
+  at as placeAt,
+} from "../../../sim/structures/int-list.ts";
+import type { Nanos } from "../../../sim/units.ts";
+import { LogError, type LogRequest, type LogResult, type RequestResult } from "../../boki/client/log-api.ts";
+import { join, logspaceId, type Seqnum, TAG_ALL, type Tag } from "../../boki/protocol/identifiers.ts";
+import type { AuxData, LogRecord } from "../../boki/protocol/messages.ts";
+import { type AnyMessage, answer, ask, clock, type Step } from "../../system/requests.ts";
+import type { Steps } from "./replay.ts";
+
+type Message =
+  | { readonly kind: "operate"; readonly operation: LogRequest; readonly request?: number }
+  | { readonly kind: "result"; readonly result: LogResult };
+
+export interface LogState {
+  readonly records: LogRecord[];
+  /** Places of the records with each tag; `TAG_ALL`: of all. */
+  readonly tagged: Map<Tag, IntList>;
+  readonly aux: Map<Seqnum, AuxData>;
+  readonly trimmed: Map<number, Seqnum>;
+}
+
+export const FIRST = join(logspaceId(0, 1), 0);
+const NOTHING = { seqnum: 0, record: undefined, aux: undefined };
+
+/** One copy of the log, which carries out an operation at a time. Aux data is a hint: it forgets one of four when it is read. */
+export const log: Machine<undefined, LogState, Message> = {
+  start: () => ({ records: [], tagged: new Map([[TAG_ALL, intList()]]), aux: new Map(), trimmed: new Map() }),
+  receive(state, from, message, out) {
+    if (message.kind !== "operate") throw new Error(`a log does not take ${message.kind}`);
+    const { operation } = message;
+    const result = operate(state, operation, () => out.choose(4) > 0);
+    if (operation.op === "append")
+      out.observe?.({
+        kind: "appended",
+        seqnum: result.seqnum,
+        tags: operation.tags,
+        value: operation.value,
+      });
+    out.send(from, answer(message, { kind: "result", result }));
+  },
+  timeout() {},
+};
+
+function operate(
+  { records, tagged, aux, trimmed }: LogState,
+  asked: LogRequest,
+  keeps: () => boolean,
+): LogResult {
+  switch (asked.op) {
+    case "append": {
+      const { tags, dataBytes, value } = asked;
+      for (const tag of new Set([TAG_ALL, ...tags])) {
+        if (!tagged.has(tag)) tagged.set(tag, intList());
+        add(tagged.get(tag)!, records.length);
+      }
+      records.push({ localid: records.length, logBook: 1, tags, dataBytes, data: 0, value });
+      return { ...NOTHING, outcome: "ok", seqnum: FIRST + records.length - 1 };
+    }
+    case "setAuxData":
+      aux.set(asked.seqnum, asked.aux);
+      return { ...NOTHING, outcome: "ok" };
+    case "trim":
+      trimmed.set(asked.tag, Math.max(trimmed.get(asked.tag) ?? 0, asked.seqnum));
+      return { ...NOTHING, outcome: "ok" };
+    case "checkTail":
+    case "readNext":
+    case "readPrev": {
+      const { op, tag, seqnum } = asked;
+      const places = tagged.get(tag) ?? intList();
+      const from = (trimmed.get(tag) ?? 0) - FIRST;
+      const place =
+        op === "readNext"
+          ? lowerBound(places, Math.max(from, seqnum - FIRST))
+          : lowerBound(places, seqnum - FIRST + 1) - 1;
+      const at = place >= 0 && place < places.length ? placeAt(places, place) : -1;
+      if (at < 0 || at < from) return { ...NOTHING, outcome: "empty" };
+      const attached = keeps() ? aux.get(FIRST + at) : undefined;
+      return { outcome: "ok", seqnum: FIRST + at, record: records[at], aux: attached };
+    }
+    default:
+      throw new Error(`no library asks for ${asked.op}`);
+  }
+}
+
+/** Lets checks know of a record. */
+export interface Appended {
+  readonly kind: "appended";
+  readonly seqnum: Seqnum;
+  readonly tags: readonly number[];
+  readonly value: unknown;
+}
+
+/** Carries out steps of the library; `note` is told of every append. */
+export function* onLog<Result>(
+  { log: to, patienceNanos }: { readonly log: Address; readonly patienceNanos: Nanos },
+  steps: Steps<Result>,
+  note: (seqnum: Seqnum) => void = () => {},
+): Step<Result> {
+  let step = steps.next();
+  while (step.done !== true) {
+    const { value: operation } = step;
+    let result: RequestResult;
+    if (operation.op === "now") result = yield* clock();
+    else if (operation.op === "work") result = 0;
+    else {
+      const message: AnyMessage = { kind: "operate", operation };
+      const reply = yield* ask<Message & { kind: "result" }>(to, message, patienceNanos);
+      if (reply === undefined) throw new LogError(operation.op, "timedOut");
+      ({ result } = reply);
+      if (operation.op === "append") note((result as LogResult).seqnum);
+    }
+    step = steps.next(result);
+  }
+  return step.value;
+}

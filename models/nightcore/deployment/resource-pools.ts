@@ -1,0 +1,90 @@
+/**
+ * Places that calls take on Nightcore: workers of each function, and what the gateway lets run at a time. Those that others wait for come
+ * first: who calls a function keeps its own worker meanwhile.
+ */
+
+import type { Application, Instruction } from "../../applications/application.ts";
+import { functionsCalled } from "../../applications/places.ts";
+import type { Places, PlaceTraits } from "../../system/resource-pools.ts";
+import type { GatewayState } from "../gateway/gateway.ts";
+import { pendingCount } from "../gateway/pending-calls.ts";
+import { poolSizes } from "./pools.ts";
+import type { NodesSeen } from "./role-selectors.ts";
+
+/** What there is at a moment, each time that it is asked. */
+export function placesOf(deployment: NodesSeen, application: Application): () => Places[] {
+  const { functions } = application;
+  const order = calledFirst(application);
+  const traits = traitsOf(application, deployment.nodes.length);
+  return () => {
+    const sizes = poolSizes(deployment, functions.length);
+    const workers = order.map((fn): Places => {
+      const { workers: count, running: busy, waiting } = sizes[fn]!;
+      const { name, kind, countMax, background, calls } = traits[fn]!;
+      return { name, kind, countMax, background, fn: functions[fn]!.name, calls, count, busy, waiting };
+    });
+    const gateway = deployment.simulation.stateOf(deployment.gateway) as GatewayState | undefined;
+    const most = gateway?.config.settings.maxRunningPerNode ?? 0;
+    if (gateway === undefined || most === 0) return workers;
+    const count = most * deployment.nodes.length;
+    const { running: busy, pending } = gateway;
+    return [
+      ...workers,
+      {
+        name: "calls at the gateway",
+        kind: "calls",
+        countMax: count,
+        count,
+        busy,
+        waiting: pendingCount(pending),
+      },
+    ];
+  };
+}
+
+/** Of the workers of each function. */
+function traitsOf(application: Application, nodes: number): Required<Omit<PlaceTraits, "fn">>[] {
+  const background = inBackground(application);
+  const codes = application.functions.map((): Instruction[] => []);
+  for (const { fn, code } of application.methods) for (const step of code) codes[fn]!.push(step);
+  return application.functions.map(({ name, maxWorkers = 0 }, fn) => ({
+    name: `workers of ${name}`,
+    kind: "workers",
+    countMax: maxWorkers === 0 ? undefined : maxWorkers * nodes,
+    background: background.has(fn),
+    calls: functionsCalled(codes[fn]!, application),
+  }));
+}
+
+/** Numbers of the functions that are called without waiting for them, and of all that these call. A program may call any so. */
+function inBackground({ functions, methods, requests, queues }: Application): Set<number> {
+  const steps = [...methods, ...requests, ...queues.map(({ consumer }) => consumer)].flatMap(
+    ({ code }) => code,
+  );
+  if (steps.some(({ op }) => op === "program")) return new Set(functions.keys());
+  const reached = new Set(steps.flatMap((step) => (step.op === "callAsync" ? [step.method] : [])));
+  for (const method of reached) {
+    for (const step of methods[method]!.code) if (step.op === "call") reached.add(step.method);
+  }
+  return new Set([...reached].map((method) => methods[method]!.fn));
+}
+
+/** Numbers of functions, each behind those that it calls. */
+function calledFirst({ functions, methods }: Application): number[] {
+  const calledBy = functions.map((): number[] => []);
+  for (const { fn, code } of methods) {
+    for (const step of code) if (step.op === "call") calledBy[fn]!.push(methods[step.method]!.fn);
+  }
+  const order = new Set<number>();
+  const seen = new Set<number>();
+  const visit = (fn: number): void => {
+    if (seen.has(fn)) return;
+    seen.add(fn);
+    calledBy[fn]!.forEach(visit);
+    order.add(fn);
+  };
+  functions.forEach((_, fn) => {
+    visit(fn);
+  });
+  return [...order];
+}

@@ -1,0 +1,194 @@
+/** Builds a system on the kernel: its processes, a machine for each, the links between them, and its clients. */
+
+import type { Address, Observed } from "../../sim/machine.ts";
+import { createViolations, type Violation } from "../../sim/metrics/violations.ts";
+import type { LinkProfile } from "../../sim/network/network.ts";
+import { type Host, Simulation } from "../../sim/simulation.ts";
+import type { SimulationOptions } from "../../sim/simulation-options.ts";
+import type { DiskConfig, NetworkConfig } from "../boki/protocol/config.ts";
+import { type ClientConfig, createClient } from "./client.ts";
+import { CLIENT_COSTS, MESSAGE_COSTS } from "./costs.ts";
+import type { Settings, ValuesOf } from "./settings.ts";
+import type { Checks, Deployment, System } from "./system.ts";
+import { oneLine, onOneLine, slip } from "./user-code-error.ts";
+
+export interface SystemNetwork
+  extends Pick<NetworkConfig, "latency" | "bitsPerSecond" | "wakeLatency" | "cpuJitter"> {
+  readonly coresPerHost: number;
+}
+
+export interface SystemConfig<S extends Settings = Settings>
+  extends Omit<SimulationOptions, "routing" | "observer" | "history"> {
+  readonly settings: ValuesOf<S>;
+  readonly mutation: string | undefined;
+  readonly network: SystemNetwork;
+  readonly disk: DiskConfig;
+  readonly clients: readonly ({ readonly name: string } & Omit<ClientConfig, "places">)[];
+  /** Steps take no time: what remains are the delays of links, disks and timers. */
+  readonly free?: boolean;
+  /** Whether the system's promises are checked; they need the history. */
+  readonly check: boolean;
+  readonly history?: boolean;
+}
+
+export interface SystemDeployment<Places = unknown> {
+  readonly simulation: Simulation;
+  readonly places: Places;
+  /** All but the clients. */
+  readonly nodes: readonly Address[];
+  readonly clients: readonly Address[];
+  /** Whether what goes on without them has come to its end. */
+  hasSettled(): boolean;
+  /** Undefined where nothing is checked. To be finished once, at the end of the run. */
+  readonly promises:
+    | {
+        readonly rules: Readonly<Record<string, string>>;
+        readonly violations: readonly Violation[];
+        readonly counts: ReadonlyMap<string, number>;
+        finish(nowNanos: number): void;
+      }
+    | undefined;
+}
+
+const NAME = /^[A-Za-z][\w.-]*$/;
+/** More would take longer to build than most runs last. */
+const PROCESSES_MAX = 100_000;
+
+/** Between two processes messages take several connections, on each of which they keep their order: one may overtake another. */
+const CONNECTIONS = 8;
+const BESIDE: LinkProfile = {
+  name: "local",
+  latency: { kind: "constant", value: 1_000 },
+  connections: 1,
+  local: true,
+};
+
+export function createSystem<S extends Settings, Places>(
+  system: System<S, Places>,
+  config: SystemConfig<S>,
+): SystemDeployment<Places> {
+  const {
+    settings,
+    mutation,
+    network,
+    disk,
+    clients,
+    free = false,
+    check,
+    history = false,
+    ...options
+  } = config;
+  const between: LinkProfile = {
+    name: "network",
+    latency: network.latency,
+    connections: CONNECTIONS,
+    keepAliveNanos: KEEP_ALIVE_NANOS,
+  };
+  const inOrderLink: LinkProfile = { ...between, connections: 1 };
+  const rolesInOrder = new Set<string>();
+  let observed: Checks | undefined;
+  const simulation: Simulation = new Simulation({
+    ...options,
+    history: history || check,
+    routing(from, to) {
+      const [sender, receiver] = [simulation.processes[from.address]!, simulation.processes[to.address]!];
+      if (sender.host === receiver.host) return BESIDE;
+      return sender.role === receiver.role && rolesInOrder.has(sender.role) ? inOrderLink : between;
+    },
+    ...(check && {
+      observer: (at: Address, observation: Observed, nowNanos: number) =>
+        observed?.observe?.(at, observation, nowNanos),
+    }),
+  });
+  const hostOf = (name: string, cores: number, hasDisk: boolean, bitsPerSecond: number): Host =>
+    simulation.addHost({ name, cores, bitsPerSecond, ...(hasDisk && { disk }) });
+  const { wakeLatency, cpuJitter, bitsPerSecond, coresPerHost } = network;
+  const counts = new Map<string, number>();
+  const nodes: Address[] = [];
+  const deployment: Deployment<ValuesOf<S>> = {
+    settings,
+    mutation,
+    add(
+      role,
+      {
+        machine,
+        config: given,
+        name,
+        beside,
+        costs,
+        hasDisk = false,
+        onDisk = [],
+        threads = 1,
+        inOrder = false,
+      },
+    ) {
+      const number = (counts.get(role) ?? 0) + 1;
+      counts.set(role, number);
+      const named = name ?? `${role}-${number}`;
+      for (const each of [role, named]) {
+        if (!NAME.test(each))
+          throw slip(`${JSON.stringify(each)} is no name of letters, digits, dots, dashes and underscores`);
+      }
+      if (nodes.length >= PROCESSES_MAX) throw slip(`it has more than ${PROCESSES_MAX} processes`);
+      const host =
+        beside === undefined
+          ? hostOf(named, coresPerHost, hasDisk, free ? 0 : bitsPerSecond)
+          : simulation.processes[beside]!.host;
+      if (onDisk.length > 0 && host.disk === undefined)
+        throw slip(`${named} has no disk for what is to be on it`);
+      for (const [table, key, value] of onDisk) host.disk!.setUp(table, key, value);
+      const address = simulation.addProcess({
+        ...{ name: named, role, machine, config: given as never, host },
+        ...(!free && {
+          costs:
+            costs === undefined ? MESSAGE_COSTS : { ...MESSAGE_COSTS, ...(costs as typeof MESSAGE_COSTS) },
+          pools: [{ name: "io", threads }],
+          wakeLatency,
+          cpuJitter,
+        }),
+      });
+      nodes.push(address);
+      if (inOrder) rolesInOrder.add(role);
+      return address;
+    },
+  };
+  const places = system.build(deployment);
+  const machine = createClient(system.operations as Parameters<typeof createClient>[0]);
+  const clientAddresses = clients.map(({ name, ...client }) =>
+    simulation.addProcess({
+      ...{ name: `client-${name}`, role: "client", machine, config: { ...client, places } },
+      host: hostOf(`client-${name}`, 1, false, 0),
+      ...(!free && { costs: CLIENT_COSTS }),
+    }),
+  );
+  const violations = createViolations();
+  const run = { settings, places, stateOf: (address: Address) => simulation.stateOf(address) };
+  observed = check
+    ? system.check?.({
+        ...run,
+        broken(promise, message) {
+          if (system.promises?.[promise] === undefined)
+            throw slip(`its check says that "${promise}" is broken, which is none of its promises`);
+          violations.report(promise, simulation.nowNanos, oneLine(message));
+        },
+      })
+    : undefined;
+  return {
+    simulation,
+    places,
+    nodes,
+    clients: clientAddresses,
+    hasSettled: () => system.hasSettled?.(run) ?? true,
+    promises: check
+      ? {
+          rules: onOneLine(system.promises),
+          violations: violations.list,
+          counts: violations.counts,
+          finish: (nowNanos) => observed?.finish?.(simulation.recorder.history, nowNanos),
+        }
+      : undefined,
+  };
+}
+
+/** As the probes of the published machines' connections: who has lost its power is missed after this. */
+const KEEP_ALIVE_NANOS = 10_000_000_000;

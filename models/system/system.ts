@@ -1,0 +1,129 @@
+/**
+ * A system: everything that is particular to it, in one value (docs/your-own-system.md). All that the product does with systems follows from
+ * it: scenarios, runs, comparisons, sweeps, searches for capacity, explanations, campaigns.
+ *
+ * Only `name`, `summary`, `settings`, `build` and `operations` are needed; each of the others switches on what it is for.
+ */
+
+import type { Address, CostModel, Machine, Observed, Tagged } from "../../sim/machine.ts";
+import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
+import type { Nanos } from "../../sim/units.ts";
+import type { Bug } from "./bugs.ts";
+import type { PhaseTable } from "./phases.ts";
+import type { Ended, Step } from "./requests.ts";
+import type { Settings, ValuesOf } from "./settings.ts";
+
+/** What `defineSystem` is given. */
+export interface System<S extends Settings = Settings, Places = unknown> {
+  /** As scenarios say it in `system:`; lower case, digits and hyphens. */
+  readonly name: string;
+  /** What it is, in a line. */
+  readonly summary: string;
+  readonly settings: S;
+  /** Settings that contradict each other, each with a sentence that says how. */
+  conflicts?(settings: ValuesOf<S>): readonly Conflict<S>[];
+  /** Adds the processes. What it returns, plain data such as addresses, is what clients and checks are told of them. */
+  build(deployment: Deployment<ValuesOf<S>>): Places;
+  /** What clients can do, by the names that `mix` has for it. */
+  readonly operations: Readonly<Record<string, Operation<Places>>>;
+  /** What must hold: a sentence each, by the name that a failure has. */
+  readonly promises?: Readonly<Record<string, string>>;
+  /** Watches a run and says what it breaks. */
+  check?(run: WatchedRun<ValuesOf<S>, Places>): Checks;
+  /** Whether what goes on without a client has come to its end, too; a campaign waits for that. Default: nothing does. */
+  hasSettled?(run: Omit<WatchedRun<ValuesOf<S>, Places>, "broken">): boolean;
+  /** Bugs that can be switched on to see a check fire (`mutation:`): what each does, or that and the promises that it breaks. */
+  readonly mutations?: Readonly<Record<string, string | Bug>>;
+  /**
+   * By role, how many processes may lose their memory in a run without a promise being broken; default: none. Any number of any role may be
+   * slow, paused or cut off.
+   */
+  mayCrash?(settings: ValuesOf<S>): Readonly<Record<string, number>>;
+  /** What pieces of an operation's time are called, by kinds of messages and names of timers; default: these names. */
+  readonly phases?: PhaseTable;
+}
+
+/** A setting that cannot be as it is, because of others. */
+export interface Conflict<S extends Settings = Settings> {
+  readonly field: keyof S & string;
+  /** Other settings that it follows from. */
+  readonly related?: readonly (keyof S & string)[];
+  readonly message: string;
+}
+
+/** Something that clients can do, and how they do it. */
+export interface Operation<Places> {
+  readonly says: string;
+  /** What the history has as its input; drawn when it begins. Default: its `id`. */
+  input?(draw: InputDraw & { readonly places: Places }): unknown;
+  run(client: ClientArgs<Places>): Step<Ended>;
+}
+
+/** What the input of an operation is drawn with. */
+export interface InputDraw {
+  /** Unlike that of any other operation of a run. */
+  readonly id: number;
+  /** An integer in [0, options). */
+  choose(options: number): number;
+}
+
+/** What an operation is started with. */
+export interface ClientArgs<Places> {
+  readonly places: Places;
+  /** Unlike that of any other operation of a run. */
+  readonly id: number;
+  readonly input: unknown;
+}
+
+/** Takes the processes of a deployment. */
+export interface Deployment<Values> {
+  readonly settings: Values;
+  /** The bug that is switched on. */
+  readonly mutation: string | undefined;
+  /** Adds a process, on a machine of its own unless it is beside another. Addresses are those that `Effects.send` takes. */
+  add<Config, State, Message extends Tagged>(role: string, options: Part<Config, State, Message>): Address;
+}
+
+/** A process: what it runs, and on what. */
+export interface Part<Config, State, Message extends Tagged> {
+  // biome-ignore lint/suspicious/noExplicitAny: timers have names of every kind.
+  readonly machine: Machine<Config, State, Message, any>;
+  /** What `start` is given. What it refers to may be filled in until `build` returns: `const peers: Address[] = []`. */
+  readonly config: NoInfer<Config>;
+  /** Default: the role and a number from 1, as in `storage-2`. */
+  readonly name?: string;
+  /** On the machine of this process. */
+  readonly beside?: Address;
+  /** Its machine has a disk, for `Effects.put`, `get` and `sync`. */
+  readonly hasDisk?: boolean;
+  /** What is on that disk before the process first starts: a crash that comes before its first sync leaves it. */
+  readonly onDisk?: readonly (readonly [table: string, key: number, value: unknown])[];
+  /** Threads that take its messages, each with its connections. Default: 1. */
+  readonly threads?: number;
+  /** Processes of the role have one connection to each other, so that messages arrive in order. Default: several, and one may overtake another. */
+  readonly inOrder?: boolean;
+  /** What its work costs where that is more than taking and sending messages (`models/system/costs.ts`). */
+  readonly costs?: Partial<CostModel<Message>>;
+}
+
+/** A run as checks see it. */
+export interface WatchedRun<Values, Places> {
+  readonly settings: Values;
+  readonly places: Places;
+  /** The state of a process now, to be read only; undefined while it is down. */
+  stateOf(address: Address): unknown;
+  /** Says that a promise is broken. */
+  broken(promise: string, message: string): void;
+}
+
+/** What watches a run. */
+export interface Checks {
+  /** Something that a machine has let observe (`Effects.observe`). */
+  observe?(at: Address, observation: Observed, nowNanos: Nanos): void;
+  /** At the end, when operations have had time to end: with all that clients asked for and were given. */
+  finish?(history: readonly HistoryEvent[], nowNanos: Nanos): void;
+}
+
+/** A system as it is, with the types of its settings. */
+export const defineSystem = <S extends Settings, Places>(system: System<S, Places>): System<S, Places> =>
+  system;

@@ -1,0 +1,45 @@
+/** Operations that charts draw: an application may have thousands of kinds of requests, of which a page shows some and lists all. */
+
+import type { ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
+import type { Chart } from "./chart.ts";
+
+/** With more, lines hide each other, colours repeat, and a legend leaves some out. */
+const OPERATIONS_MAX = 30;
+
+/** The result with only those operations that were done most, where there are more than charts can show. */
+export function withMostDone(result: ScenarioResult): ScenarioResult {
+  const counts = new Map<string, number>();
+  for (const { operations } of result.variants)
+    for (const { operation, count } of operations)
+      counts.set(operation, (counts.get(operation) ?? 0) + count);
+  if (counts.size <= OPERATIONS_MAX) return result;
+  const most = [...counts].sort((a, b) => b[1] - a[1]).slice(0, OPERATIONS_MAX);
+  const drawn = new Set(most.map(([operation]) => operation));
+  return { ...result, variants: result.variants.map((variant) => onlyOf(variant, drawn)) };
+}
+
+function onlyOf(variant: VariantResult, drawn: ReadonlySet<string>): VariantResult {
+  const only = <T extends { readonly operation: string }>(all: readonly T[]): readonly T[] =>
+    all.filter(({ operation }) => drawn.has(operation));
+  const { operations, series, faults } = variant;
+  return {
+    ...variant,
+    operations: only(operations),
+    series: { ...series, operations: only(series.operations) },
+    ...(faults && {
+      faults: {
+        ...faults,
+        closeUps: faults.closeUps.map((each) => ({ ...each, operations: only(each.operations) })),
+      },
+    }),
+  };
+}
+
+/** Says under a chart of operations that there are more. */
+export function withMore(chart: Chart): Chart {
+  if (!chart.columns.some(({ field }) => field === "operation")) return chart;
+  return {
+    ...chart,
+    description: `${chart.description} Drawn are the ${OPERATIONS_MAX} operations that were done most.`,
+  };
+}

@@ -1,0 +1,90 @@
+/** What a run says first, in the terminal and on the page: whether it held, what faults cost, and what limits the load. */
+
+import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { failureText } from "./failure-text.ts";
+import { faultSentences, longestOutageText } from "./fault-costs.ts";
+
+export interface Answer {
+  readonly verdict: Verdict;
+  /** In the order of reading, each a sentence or a few. The verdict comes first, unless there is none. */
+  readonly sentences: readonly string[];
+}
+
+/** Without an expectation or an invariant that was checked, and without a request, nothing can fail and nothing has held. */
+export type Verdict = "held" | "failed" | "untested";
+
+export const VERDICT_WORDS: Readonly<Record<Verdict, string>> = {
+  ...{ held: "✔ held", failed: "✘ failed", untested: "not tested" },
+};
+
+const VARIANTS_SHOWN_MAX = 4;
+
+export function verdictOf(
+  { invariantsChecked }: Pick<ScenarioResult, "invariantsChecked">,
+  variant: VariantResult,
+): Verdict {
+  const { violations, expectations } = variant;
+  if (violations.length > 0 || expectations.some(({ held }) => !held)) return "failed";
+  return hasMeasured(variant) && (expectations.length > 0 || invariantsChecked) ? "held" : "untested";
+}
+
+const hasMeasured = ({ operations }: VariantResult): boolean =>
+  operations.some(({ count, failed, unknown }) => count + failed + unknown > 0);
+
+export function answerOf(result: ScenarioResult): Answer {
+  const verdicts = result.variants.map((variant) => verdictOf(result, variant));
+  const verdict = verdicts.includes("failed") ? "failed" : verdicts.includes("held") ? "held" : "untested";
+  const [only, ...others] = result.variants;
+  const found =
+    only === undefined
+      ? []
+      : others.length === 0
+        ? [...faultSentences(only.faults, result.warmupNanos), only.bottleneck]
+        : [longestOutageText(result), ...shortfalls(result)].filter((each) => each !== undefined);
+  const text = verdictText(result, verdict);
+  return {
+    verdict,
+    sentences: verdict === "untested" && found.length > 0 ? [...found, text] : [text, ...found],
+  };
+}
+
+function verdictText(result: ScenarioResult, verdict: Verdict): string {
+  if (verdict === "failed") return failureText(result);
+  const { variants, invariantsChecked, withoutInvariants } = result;
+  const idle = variants.filter((variant) => !hasMeasured(variant));
+  if (idle.length === variants.length)
+    return "Nothing was tested: no request was answered in the measured time.";
+  const expectations = variants.reduce((sum, variant) => sum + variant.expectations.length, 0);
+  const held = [
+    ...(expectations > 0
+      ? [expectations === 1 ? "The expectation" : `All ${expectations} expectations`]
+      : []),
+    ...(invariantsChecked ? ["all invariants"] : []),
+  ].join(" and ");
+  const off = withoutInvariants
+    ? "The system has no invariants to check."
+    : "Invariant checks are off; turn them on with `check: on`.";
+  const text =
+    held === ""
+      ? `Nothing was tested: the scenario expects nothing. ${off}`
+      : `${held[0]!.toUpperCase()}${held.slice(1)} held.${invariantsChecked ? "" : ` ${off}`}`;
+  const untested =
+    idle.length === 0 ? "" : ` No request was answered in ${namesOf(idle)}: nothing was tested there.`;
+  return text + untested;
+}
+
+/** Of several variants those that did not serve what was asked for, each with what held it back. */
+function shortfalls({ variants }: ScenarioResult): string[] {
+  const short = variants.filter(({ shortfall }) => shortfall !== undefined);
+  const shown = short
+    .slice(0, VARIANTS_SHOWN_MAX)
+    .map(({ variant, bottleneck }) => `${variant}: ${bottleneck}`);
+  const more = short.length - shown.length;
+  return more === 0 ? shown : [...shown, `${more} more variants did not serve all requests offered.`];
+}
+
+function namesOf(variants: readonly VariantResult[]): string {
+  const names = variants.slice(0, VARIANTS_SHOWN_MAX).map(({ variant }) => `"${variant}"`);
+  const more = variants.length - names.length;
+  return more === 0 ? names.join(", ") : `${names.join(", ")} and ${more} more`;
+}

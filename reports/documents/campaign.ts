@@ -1,0 +1,80 @@
+/** The report of a campaign on the terminal: how much was tried, what was reached, what broke. */
+
+import pc from "picocolors";
+import type { CampaignResult, Finding } from "../../experiments/fuzz/campaign.ts";
+import type { Campaign } from "../../scenarios/cases/case.ts";
+import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
+import { describeFailure } from "../../scenarios/cases/verdict.ts";
+import { systemOf } from "../../scenarios/systems/targets.ts";
+import { formatCount, formatNanos, formatShare } from "../render/format.ts";
+import { type Colours, left, paragraph, right, textTable } from "../render/text-table.ts";
+
+/** Renders the whole report; `files`: what `bokisim run` needs to replay each finding, parallel to them; undefined where it could not be written. */
+export function renderCampaign(
+  result: CampaignResult,
+  files: readonly (string | undefined)[],
+  colour: boolean,
+): string {
+  const colours = pc.createColors(colour);
+  const sections = [
+    facts(result, colours),
+    marksTable(result, colours),
+    ...result.findings.map((finding, i) => findingText(result.campaign, finding, files[i], colours)),
+    verdict(result, colours),
+  ];
+  return `${sections.join("\n\n")}\n`;
+}
+
+/** What is the same for every system. */
+type Tried = Omit<CampaignResult, "campaign" | "findings" | "failures">;
+
+function facts(result: Tried, colours: Colours): string {
+  const { runs, wallMillis, simulatedNanos, events, settledNanosMax } = result;
+  const seconds = Math.max(wallMillis, 1) / 1_000;
+  const hoursPerHour = simulatedNanos / 1e9 / seconds;
+  const lines = [
+    `${formatCount(runs)} runs in ${seconds.toFixed(1)} s: ${(runs / seconds).toFixed(0)} runs/s, ${formatCount(events / seconds)} events/s, ${hoursPerHour.toFixed(1)} simulated hours per hour.`,
+    `After the last fault healed, all pending operations finished within ${formatNanos(settledNanosMax)}.`,
+  ];
+  return [colours.bold("campaign"), ...lines.map((line) => paragraph(line))].join("\n");
+}
+
+function marksTable(
+  { marks, runs, campaign }: Tried & { readonly campaign: Campaign },
+  colours: Colours,
+): string {
+  const meanings = systemOf(campaign).marks;
+  const rows = Object.entries(marks).map(([name, count]) => [
+    name,
+    count === 0 ? colours.yellow("never") : formatShare(count / Math.max(1, runs)),
+    meanings[name]!,
+  ]);
+  return textTable([left("situation"), right("runs"), left("meaning")], rows, colours.dim);
+}
+
+function findingText(
+  campaign: Campaign,
+  finding: Finding,
+  file: string | undefined,
+  colours: Colours,
+): string {
+  const { name, run, runs } = finding;
+  const system = systemOf(campaign);
+  const first = finding.verdict.failures.find((failure) => failure.name === name);
+  return [
+    `${colours.red(name)} ${system.promises[name]}`,
+    ...(first === undefined ? [] : [paragraph(describeFailure(first))]),
+    paragraph(
+      `First seen in run ${run}; ${formatCount(runs)} run${runs === 1 ? " fails" : "s fail"} this way first. Smallest case: ${describeSize(sizeOf(system, finding.case))}.`,
+    ),
+    ...(file === undefined ? [] : [`  replay: bokisim run ${file}`]),
+  ].join("\n");
+}
+
+function verdict(result: Tried, colours: Colours): string {
+  const { failedRuns, runs, stopped } = result;
+  const early = stopped ? " (stopped early)" : "";
+  return failedRuns === 0
+    ? colours.green(`No failures in ${formatCount(runs)} runs${early}.`)
+    : colours.red(`${formatCount(failedRuns)} of ${formatCount(runs)} runs failed${early}.`);
+}

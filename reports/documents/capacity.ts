@@ -1,0 +1,130 @@
+/** What a capacity search found, as text for the terminal. */
+
+import pc from "picocolors";
+import type { CapacityResult, CapacitySearch, CapacityVariant } from "../../experiments/capacity/capacity.ts";
+import { estimatePerSecond, formatPerSecond, onOneLine } from "../render/format.ts";
+import { left, paragraph, right, textTable } from "../render/text-table.ts";
+import { changeText, limitSentences, limitText } from "./capacity-limit.ts";
+import { formatMeasured } from "./measured.ts";
+import { warmupText } from "./variant.ts";
+
+/** Columns that say something: a ratio needs two variants, and what limits a system is known where it was found. */
+export function capacityTable(result: CapacityResult): {
+  readonly titles: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+} {
+  const { variants } = result;
+  const [reference] = variants;
+  const isCompared = variants.length > 1;
+  const isLimited = variants.some(({ limit }) => limit !== undefined);
+  return {
+    titles: [
+      ...["variant", "highest load"],
+      ...(isCompared ? [`vs. ${reference!.variant}`] : []),
+      ...(isLimited ? ["limited by", "lifted by"] : []),
+    ],
+    rows: variants.map((each) => [
+      ...[each.variant, capacityOf(each)],
+      ...(isCompared ? [ratio(each, reference!)] : []),
+      ...(isLimited
+        ? each.limit === undefined
+          ? ["–", "–"]
+          : [limitText(each.limit), changeText(each.limit)]
+        : []),
+    ]),
+  };
+}
+
+/** `The highest load with p99<10ms` */
+export const capacityTitle = ({ slo }: Pick<CapacityResult, "slo">): string =>
+  `Highest load with ${slo.join(" and ")}`;
+
+/** What limits each variant, and what was tried against it; with its name where there are several. */
+export const capacitySentences = ({ variants }: CapacityResult): string[] =>
+  variants.flatMap(({ variant, limit, searches }) => {
+    if (limit === undefined) return [];
+    const text = limitSentences(limit, searches.length).join(" ");
+    return [variants.length === 1 ? text : `${variant}: ${text}`];
+  });
+
+/** How the numbers were found. */
+export function capacityFacts({ variants, warmup }: CapacityResult): string {
+  const searches = variants.flatMap((each) => each.searches);
+  const runs = searches.reduce((sum, { probes }) => sum + probes.length, 0);
+  const seeds = new Set(searches.map(({ seed }) => seed)).size;
+  const interval = seeds > 1 ? " Intervals are 95 % over the seeds." : "";
+  const after = warmup === undefined ? "" : ` Measured after ${warmupText(warmup)}.`;
+  return `Calls per second, searched with ${seeds} seed${seeds === 1 ? "" : "s"} in ${runs} runs.${interval}${after}`;
+}
+
+export function renderCapacity(result: CapacityResult, colour: boolean): string {
+  const colours = pc.createColors(colour);
+  const { titles, rows } = capacityTable(result);
+  const isNumber = (title: string): boolean => title === "highest load" || title.startsWith("vs. ");
+  const columns = titles.map((title) => (isNumber(title) ? right(title) : left(title)));
+  const sentences = [
+    ...capacitySentences(result),
+    ...result.variants.flatMap((each) => remarksOn(each)),
+    ...(result.stopped === true ? ["Stopped early: only finished searches count."] : []),
+  ];
+  return [
+    colours.bold(`${result.scenario}: ${lowerFirst(capacityTitle(result))}`),
+    "",
+    textTable(columns, rows, (title) => colours.dim(title)),
+    "",
+    ...sentences.flatMap((sentence) => [paragraph(sentence), ""]),
+    colours.dim(paragraph(capacityFacts(result))),
+    "",
+  ].join("\n");
+}
+
+const lowerFirst = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
+
+function capacityOf({ perSecond, searches }: CapacityVariant): string {
+  if (perSecond !== null) return onOneLine(estimatePerSecond(perSecond));
+  return searches.every(({ kind }) => kind === "never") ? "none" : "above all loads tried";
+}
+
+/** How many times the first variant's capacity. */
+function ratio({ perSecond }: CapacityVariant, reference: CapacityVariant): string {
+  if (perSecond === null || reference.perSecond === null) return "–";
+  return `${(perSecond.mean / reference.perSecond.mean).toFixed(2)} x`;
+}
+
+/** What the table does not say. */
+export function remarksOn({ variant, searches }: CapacityVariant): string[] {
+  const told = (kind: CapacitySearch["kind"]) => searches.filter((each) => each.kind === kind);
+  const never = told("never");
+  const always = told("always");
+  return [
+    ...(never.length === 0
+      ? []
+      : [
+          `${variant}: fails even at ${formatPerSecond(lowest(never))} with ${seedsOf(never)}${measuredText(never)}; the mean leaves such seeds out.`,
+        ]),
+    ...(always.length === 0
+      ? []
+      : [
+          `${variant}: still holds at ${formatPerSecond(Math.max(...always.map(({ perSecond }) => perSecond!)))} with ${seedsOf(always)}, the highest load tried; the mean leaves such seeds out.`,
+        ]),
+  ];
+}
+
+const lowest = (searches: readonly CapacitySearch[]): number =>
+  Math.min(...searches.flatMap(({ probes }) => probes.map(({ perSecond }) => perSecond)));
+
+/** What the conditions had at the lowest load, of the first such search. */
+function measuredText([search]: readonly CapacitySearch[]): string {
+  const measured = search?.probes.at(-1)?.measured ?? [];
+  const backlog = search?.probes.at(-1)?.backlog;
+  if (measured.length === 0) return "";
+  const words = measured.map(
+    ({ expression, value }) =>
+      `${expression.replace(/ #\d+$/, "")}: ${formatMeasured({ expression: expression.replace(/ #\d+$/, ""), measured: value, held: false })}`,
+  );
+  if (backlog !== undefined) words.push(`the backlog for ${backlog} keeps growing`);
+  return ` (${[...new Set(words)].join(", ")})`;
+}
+
+const seedsOf = (searches: readonly CapacitySearch[]): string =>
+  `seed${searches.length === 1 ? "" : "s"} ${searches.map(({ seed }) => seed).join(", ")}`;

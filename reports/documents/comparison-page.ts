@@ -1,0 +1,57 @@
+/** Writes what a comparison found to a directory: the data, a page, and its pictures. */
+
+import { join } from "node:path";
+import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
+import type { Chart } from "../charts/common/chart.ts";
+import { comparedValues } from "../charts/compared-values.ts";
+import { byReplication, differences } from "../charts/differences.ts";
+import { card, escaped, htmlTable, textCell } from "../render/html-text.ts";
+import { figures, renderPage } from "../render/page.ts";
+import { type PictureOptions, writeWithPictures } from "../render/pictures.ts";
+import { comparedRows, comparedTitles, explanation, metricName, verdicts } from "./comparison.ts";
+
+/** `comparison.json`, `comparison.html` and `charts/*.svg` (and `.png`); returns the path of the page. */
+export async function writeComparison(
+  result: ComparisonResult,
+  directory: string,
+  pictures: PictureOptions = {},
+): Promise<string> {
+  const files = {
+    "comparison.json": () => `${JSON.stringify(result, undefined, 2)}\n`,
+    "comparison.html": () => renderComparisonPage(result),
+  };
+  await writeWithPictures(directory, files, () => chartsOf(result), pictures);
+  return join(directory, "comparison.html");
+}
+
+const chartsOf = (result: ComparisonResult): Chart[] => [
+  comparedValues(result),
+  differences(result),
+  byReplication(result),
+];
+
+export function renderComparisonPage(result: ComparisonResult): string {
+  const { scenario, metric, bokisimVersion, variants } = result;
+  const charts: Chart[] = [];
+  const table = (asked: boolean): string =>
+    htmlTable(
+      comparedTitles(result),
+      comparedRows(result, asked).map((row) => row.map(textCell)),
+    );
+  const files = [...new Set(variants.map(({ file }) => file))].join(", ");
+  const title = `${scenario}: ${metricName(metric)}`;
+  const body = `<header>
+<h1>${escaped(title)}</h1>
+${verdicts(result)
+  .map((sentence) => `<p class="lead">${escaped(sentence)}</p>`)
+  .join("\n")}
+<p class="quiet facts">${escaped(explanation(result))}</p>
+</header>
+<main>
+${figures(chartsOf(result), charts)}
+${card(metricName(metric), table(true))}
+${card("Other metrics", table(false))}
+</main>
+<footer><p class="quiet facts">${escaped(`${files} · bokisim ${bokisimVersion}`)}</p></footer>`;
+  return renderPage(title, body, charts);
+}

@@ -1,0 +1,243 @@
+/** What faults cost the clients: in a sentence each, and as rows that the terminal and the page both show. */
+
+import type { Episode } from "../../experiments/faults/episodes.ts";
+import type { FaultsResult, ScenarioResult } from "../../experiments/run/result.ts";
+import { formatCount, formatDuration, formatNanos } from "../render/format.ts";
+import {
+  type Cost,
+  comparableOf,
+  costsOf,
+  meanOf,
+  unaffectedOf,
+  undisturbedOf,
+  unservedCount,
+} from "./fault-felt.ts";
+import { CHANGE_PHASES, type ChangePhase, episodeGroups, phasesOf, type Rows } from "./faults.ts";
+
+const NONE = "–";
+const SENTENCES_MAX = 3;
+
+/** How long each phase of the changes of view took that a fault brought about; empty where it brought none. */
+function phasesAfter(
+  { viewChanges }: FaultsResult,
+  episodes: readonly Episode[],
+): ReadonlyMap<ChangePhase, number> {
+  const own = episodes.flatMap(({ periods }) => periods);
+  const changes = viewChanges
+    .filter(({ replication, cause, causeNanos }) =>
+      own.some(
+        (each) => each.replication === replication && each.fault === cause && each.fromNanos === causeNanos,
+      ),
+    )
+    .map(phasesOf);
+  return new Map(
+    CHANGE_PHASES.flatMap((phase) => {
+      const mean = meanOf(changes.map((each) => each[phase]));
+      return mean === null ? [] : [[phase, mean] as const];
+    }),
+  );
+}
+
+const shown = (nanos: number | null | undefined): string => (nanos ? formatNanos(nanos) : NONE);
+const recovered = ({ recoveredNanos }: Cost): string =>
+  recoveredNanos === "never"
+    ? "not by the end"
+    : recoveredNanos === "untold"
+      ? "not known"
+      : shown(recoveredNanos);
+
+/** Who felt each fault, how much, and how long: the first few. */
+export function faultSentences(faults: FaultsResult | undefined, warmupNanos: number): string[] {
+  if (faults === undefined) return [];
+  const groups = episodeGroups(faults.periods);
+  const sentences = groups.slice(0, SENTENCES_MAX).map(({ fault, episodes }) => {
+    const phases = [...phasesAfter(faults, episodes)].map(
+      ([phase, nanos]) => `${phase} ${formatNanos(nanos)}`,
+    );
+    const change = phases.length === 0 ? "" : ` The change of view took: ${phases.join(", ")}.`;
+    return `${fault} (${whenOf(episodes)}): ${whatOf(episodes, warmupNanos)}${overlapOf(episodes)}${change}`;
+  });
+  const more = groups.length - sentences.length;
+  return more === 0
+    ? sentences
+    : [...sentences, `${more} more fault${more === 1 ? " is" : "s are"} in the table.`];
+}
+
+function whenOf(episodes: readonly Episode[]): string {
+  const { fromNanos } = episodes[0]!.periods[0]!;
+  if (episodes.some(({ periods }) => periods[0]!.fromNanos !== fromNanos))
+    return `${episodes.reduce((sum, episode) => sum + (isMixed(episode) ? 1 : episode.periods.length), 0)} times`;
+  const untilNanos = episodes[0]!.periods.reduce(
+    (last, each) => Math.max(last, each.untilNanos ?? Number.POSITIVE_INFINITY),
+    fromNanos,
+  );
+  if (untilNanos === Number.POSITIVE_INFINITY) return `from ${formatDuration(fromNanos)} on`;
+  return untilNanos === fromNanos
+    ? `at ${formatDuration(fromNanos)}`
+    : `at ${formatDuration(fromNanos)}, for ${formatDuration(untilNanos - fromNanos)}`;
+}
+
+const isMixed = ({ periods }: Episode): boolean => periods.some(({ fault }) => fault !== periods[0]!.fault);
+
+function overlapOf(episodes: readonly Episode[]): string {
+  if (episodes.some(isMixed)) return " These faults overlap, so they are judged together.";
+  return episodes.some(({ periods }) => periods.length > 1)
+    ? " Where it overlaps itself, it is judged as one."
+    : "";
+}
+
+function whatOf(episodes: readonly Episode[], warmupNanos: number): string {
+  const withOtherLoad = episodes.filter(({ operations }) =>
+    operations.some(({ loadChanged }) => loadChanged),
+  );
+  if (comparableOf(episodes).length === 0) {
+    if (withOtherLoad.length > 0) return "the load changed with it or just before, so its cost is not known.";
+    return episodes.every(({ periods }) => periods[0]!.fromNanos <= warmupNanos)
+      ? "it struck in the warm-up, so its cost is not known."
+      : "too little was measured before it to say what it cost.";
+  }
+  const rest = withOtherLoad.length === 0 ? "" : " Its cost is not known where the load changed as well.";
+  const costs = costsOf(episodes);
+  const [worst] = costs;
+  if (worst === undefined) return `${nothingSeenText(episodes)}${rest}`;
+  const [failing] = costs.toSorted((a, b) => unservedCount(b) - unservedCount(a));
+  const also =
+    unservedCount(worst) === 0 && unservedCount(failing!) > 0
+      ? ` Also, ${failing!.operation} ${listed(unservedParts(failing!, episodes))}.`
+      : "";
+  const spared = undisturbedOf(episodes);
+  const others = spared.length === 0 ? "" : ` Not felt by ${spared.join(", ")}.`;
+  return `${costText(worst, episodes)}${also}${others}${rest}`;
+}
+
+function nothingSeenText(episodes: readonly Episode[]): string {
+  const { spared, untold } = unaffectedOf(episodes);
+  if (spared.length === 0) return "the time after it is too short to tell whether it was felt.";
+  if (untold.length > 0)
+    return `${spared.join(", ")} did not feel it; for ${untold.join(", ")} the time after it is too short to tell.`;
+  const isAlwaysTold = comparableOf(episodes).every(({ recovery }) => recovery.kind === "recovered");
+  const who = spared.length === 1 ? `${spared[0]} did not feel it` : "no operation felt it";
+  return isAlwaysTold ? `${who}.` : `${who} where the time after it was long enough to tell.`;
+}
+
+function costText(cost: Cost, episodes: readonly Episode[]): string {
+  const { operation, outageNanos, recoveredNanos, usualNanos, slowNanos } = cost;
+  const parts = [
+    ...(outageNanos > 0 ? [`stopped for ${formatNanos(outageNanos)}`] : []),
+    ...unservedParts(cost, episodes),
+  ];
+  if (recoveredNanos === "never") parts.push("had not recovered by the end");
+  else if (recoveredNanos !== "untold" && recoveredNanos > 0)
+    parts.push(`was back to normal after ${formatNanos(recoveredNanos)}`);
+  if (parts.length === 0) parts.push("was slower");
+  // The p99 of a few hundred completions differs by a tenth by chance alone.
+  const factor = cost.wasSlow ? 1.1 : 1.5;
+  const isSlower = usualNanos !== null && slowNanos !== null && slowNanos > factor * usualNanos;
+  const tail = isSlower
+    ? `, with a p99 of ${formatNanos(slowNanos)} instead of ${formatNanos(usualNanos)}`
+    : "";
+  const untold =
+    recoveredNanos === "untold" ? " The time after it is too short to tell when it recovered." : "";
+  return `${operation} ${listed(parts)}${tail}.${untold}`;
+}
+
+function unservedParts({ unserved }: Cost, episodes: readonly Episode[]): string[] {
+  const parts = (
+    [
+      ["failed", unserved.failed],
+      ["ended unknown", unserved.unknown],
+      ["was left unanswered", unserved.unanswered - unserved.killed],
+      ["died with its function", unserved.killed],
+    ] as const
+  ).flatMap(([what, count]) =>
+    count === 0 ? [] : `${what} ${count === 1 ? "once" : `${formatCount(count)} times`}`,
+  );
+  if (parts.length === 0) return [];
+  const inAll = episodes.length > 1 ? " in all" : "";
+  const usual = unserved.usual > 0 ? ` (${formatCount(unserved.usual)} would be usual)` : "";
+  return [...parts.slice(0, -1), `${parts.at(-1)}${inAll}${usual}`];
+}
+
+const listed = (parts: readonly string[]): string =>
+  parts.length < 2 ? parts.join("") : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}`;
+
+/** What stands for the operations where none shows anything of a fault. */
+function nobodyOf(episodes: readonly Episode[]): string {
+  const { spared, untold } = unaffectedOf(episodes);
+  if (spared.length === 0) return "not known";
+  return untold.length === 0 ? "nobody" : "none seen";
+}
+
+const unservedCell = (cost: Cost): string =>
+  unservedCount(cost) === 0 ? NONE : formatCount(unservedCount(cost));
+
+const text = (title: string) => ({ title, numeric: false });
+const number = (title: string) => ({ title, numeric: true });
+
+/** A row for each fault and operation that felt it; none where nothing is known of any. */
+export function costRows(faults: FaultsResult): Rows | undefined {
+  const groups = episodeGroups(faults.periods).map((group) => ({ ...group, costs: costsOf(group.episodes) }));
+  if (groups.every(({ episodes }) => comparableOf(episodes).length === 0)) return undefined;
+  const isAnyUnserved = groups.some(({ costs }) => costs.some((cost) => unservedCount(cost) > 0));
+  const figures = [
+    ...(isAnyUnserved ? ["not served"] : []),
+    ...["stopped for", "normal after", "usual p99", "p99 until normal"],
+  ];
+  return {
+    title: "What each fault cost",
+    columns: [text("fault"), text("felt by"), ...figures.map(number)],
+    rows: groups.flatMap(({ fault, episodes, costs }) => {
+      if (costs.length === 0) return [[fault, nobodyOf(episodes), ...figures.map(() => NONE)]];
+      return costs.map((cost, i) => [
+        i === 0 ? fault : "",
+        cost.operation,
+        ...(isAnyUnserved ? [unservedCell(cost)] : []),
+        ...[shown(cost.outageNanos), recovered(cost), shown(cost.usualNanos), shown(cost.slowNanos)],
+      ]);
+    }),
+  };
+}
+
+/** Of several variants: who waited longest. */
+export function longestOutageText({ variants }: ScenarioResult): string | undefined {
+  const outages = variants.flatMap(({ variant, faults }) =>
+    (faults === undefined ? [] : episodeGroups(faults.periods)).flatMap(({ episodes }) =>
+      costsOf(episodes).map(({ operation, outageNanos }) => ({ variant, operation, outageNanos })),
+    ),
+  );
+  const [first, ...others] = outages;
+  if (first === undefined) return undefined;
+  const worst = others.reduce((most, each) => (each.outageNanos > most.outageNanos ? each : most), first);
+  if (worst.outageNanos === 0) return undefined;
+  return `The longest outage: no ${worst.operation} for ${formatNanos(worst.outageNanos)}, in "${worst.variant}".`;
+}
+
+/** A row for each variant and fault, with the operation that suffered most; undefined where no variant has faults. */
+export function comparedCostRows({ variants }: ScenarioResult): Rows | undefined {
+  const all = variants.flatMap(({ variant, faults }) =>
+    (faults === undefined ? [] : episodeGroups(faults.periods)).map((group) => ({
+      variant,
+      faults: faults!,
+      ...group,
+    })),
+  );
+  if (all.length === 0) return undefined;
+  const several = all.some(({ variant }, i) => all[i - 1]?.variant === variant);
+  return {
+    title: "What the faults cost",
+    columns: [
+      ...[text("variant"), ...(several ? [text("fault")] : []), text("felt most by")],
+      ...[number("stopped for"), ...CHANGE_PHASES.map(number), number("normal after")],
+    ],
+    rows: all.map(({ variant, faults, fault, episodes }, i) => {
+      const [worst] = costsOf(episodes);
+      const phases = phasesAfter(faults, episodes);
+      return [
+        ...[all[i - 1]?.variant === variant ? "" : variant, ...(several ? [fault] : [])],
+        ...[worst?.operation ?? nobodyOf(episodes), shown(worst?.outageNanos)],
+        ...CHANGE_PHASES.map((phase) => shown(phases.get(phase))),
+        worst === undefined ? NONE : recovered(worst),
+      ];
+    }),
+  };
+}

@@ -1,0 +1,131 @@
+/** What a search for faults has found, on the terminal and above the scenarios that it writes. */
+
+import pc from "picocolors";
+import type { Broken } from "../../experiments/fuzz/scenario-faults/judge.ts";
+import type { FaultSearchResult, FoundTrial } from "../../experiments/fuzz/scenario-faults/search.ts";
+import { formatCount, formatNanos, formatShare } from "../render/format.ts";
+import { type Colours, left, paragraph, right, textTable } from "../render/text-table.ts";
+import { formatMeasured } from "./measured.ts";
+
+/** `commands`: what shows each finding again, parallel to them; undefined where it could not be written. */
+export function renderFaultSearch(
+  result: FaultSearchResult,
+  commands: readonly (string | undefined)[],
+  colour: boolean,
+): string {
+  const colours = pc.createColors(colour);
+  const sections = [
+    variantsTable(result, colours),
+    faultsTable(result, colours),
+    ...result.findings.map((found, i) => findingText(found, commands[i], colours)),
+    verdict(result, colours),
+  ];
+  return `${sections.filter((each) => each !== "").join("\n\n")}\n`;
+}
+
+const isAlone = ({ variants }: FaultSearchResult): boolean => variants.length === 1;
+
+function variantsTable(result: FaultSearchResult, colours: Colours): string {
+  const { variants, scenario, fromNanos, healNanos, wallMillis } = result;
+  const runs = variants.reduce((sum, each) => sum + each.runs, 0);
+  const head = [
+    colours.bold(`${scenario} under faults`),
+    paragraph(
+      `${formatCount(runs)} runs in ${(wallMillis / 1_000).toFixed(1)} s. Faults strike between ${formatNanos(fromNanos)} and ${formatNanos(healNanos)}; then everything is whole again.`,
+    ),
+  ].join("\n");
+  if (isAlone(result)) return head;
+  const rows = variants.map(({ variant, runs: done, failedRuns }) => [
+    variant,
+    formatCount(done),
+    failedRuns === 0 ? "none" : colours.red(formatCount(failedRuns)),
+  ]);
+  return `${head}\n\n${textTable([left("variant"), right("runs"), right("failed")], rows, colours.dim)}`;
+}
+
+function faultsTable({ variants }: FaultSearchResult, colours: Colours): string {
+  const all = new Map<string, { drawn: number; struck: number }>();
+  for (const [label, { drawn, struck }] of variants.flatMap(({ faults }) => Object.entries(faults))) {
+    const sum = all.get(label) ?? { drawn: 0, struck: 0 };
+    all.set(label, { drawn: sum.drawn + drawn, struck: sum.struck + struck });
+  }
+  if (all.size === 0) return "";
+  const rows = [...all].map(([label, { drawn, struck }]) => [
+    label,
+    formatCount(drawn),
+    struck === 0 ? colours.yellow("never") : formatShare(struck / drawn),
+  ]);
+  return textTable([left("fault"), right("drawn"), right("found somebody")], rows, colours.dim);
+}
+
+function findingText(found: FoundTrial, command: string | undefined, colours: Colours): string {
+  const { sought, broken, run, runs } = found;
+  const where = sought.variant === "base" ? "" : ` in "${sought.variant}"`;
+  return [
+    `${colours.red(titleOf(broken))}${where}`,
+    ...detailsOf(broken).map((line) => paragraph(line)),
+    paragraph(
+      `First seen in run ${run}; ${formatCount(runs)} run${runs === 1 ? " fails" : "s fail"} this way. ${smallText(found)}`,
+    ),
+    ...(command === undefined ? [] : [`  see it: ${command}`]),
+  ].join("\n");
+}
+
+function verdict({ variants, stopped }: FaultSearchResult, colours: Colours): string {
+  const [runs, failed] = (["runs", "failedRuns"] as const).map((what) =>
+    variants.reduce((sum, each) => sum + each[what], 0),
+  ) as [number, number];
+  const early = stopped ? " (stopped early)" : "";
+  if (runs === 0) return colours.yellow("Nothing was tried: it was stopped before any run was over.");
+  return failed === 0
+    ? colours.green(`Everything held in ${formatCount(runs)} runs${early}.`)
+    : colours.red(`${formatCount(failed)} of ${formatCount(runs)} runs failed${early}.`);
+}
+
+/** Prose for the top of the scenario that shows it. */
+export function headingOf(found: FoundTrial, command: string): string[] {
+  const { sought, broken, original, run, attempts } = found;
+  const where = sought.variant === "base" ? "" : `, variant "${sought.variant}"`;
+  const drawn = original.faults.length;
+  return [
+    `${titleOf(broken)}.`,
+    ...detailsOf(broken),
+    "",
+    `Found by \`${command}\`, run ${run}${where}, with ${drawn === 0 ? "no fault" : drawn === 1 ? "one fault" : `${drawn} faults`}. ${attempts === 0 ? "Not made small." : smallText(found)}`,
+    "`bokisim run` and the name of this file show it again.",
+  ];
+}
+
+function titleOf(broken: Broken): string {
+  switch (broken.kind) {
+    case "expectation":
+      return `${broken.expectation.expression} does not hold`;
+    case "invariant":
+      return `${broken.name} is violated`;
+    case "error":
+      return "a run ends with an error";
+    case "unsteady":
+      return "a run is not the same when it is made again";
+  }
+}
+
+function detailsOf(broken: Broken): string[] {
+  switch (broken.kind) {
+    case "expectation":
+      return [`Measured: ${formatMeasured(broken.expectation)}.`];
+    case "invariant":
+      return [`${broken.rule}: ${broken.message}.`];
+    default:
+      return [`${broken.message}.`];
+  }
+}
+
+function smallText({ trial: { faults, load } }: FoundTrial): string {
+  const which =
+    faults.length === 0
+      ? "It needs no fault"
+      : faults.length === 1
+        ? "One fault does it"
+        : `${faults.length} faults do it`;
+  return `${which}${load === 1 ? "" : `, at ${formatShare(load)} of the load`}.`;
+}

@@ -1,0 +1,167 @@
+/** What a sweep over the load found: latency by load, and beside it what was measured of the real system. */
+
+import type { Estimate } from "../../experiments/run/result.ts";
+import {
+  measuredAt,
+  SWEEP_METRICS,
+  type SweepMetric,
+  type SweepPoint,
+  type SweepQuestion,
+  type SweepResult,
+} from "../../experiments/sweep/sweep.ts";
+import { shownMetric } from "../../scenarios/format/metric-names.ts";
+import { estimateNanos, formatCount, formatDifference, formatNanos, onOneLine } from "../render/format.ts";
+import { closeness } from "./measurements.ts";
+import { overloadSentence } from "./overload.ts";
+
+/** An operation, and which of its latencies are shown. */
+export interface ShownOperation {
+  readonly operation: string;
+  readonly metrics: readonly SweepMetric[];
+}
+
+/** A latency at one load. */
+export interface LoadLatency {
+  readonly operation: string;
+  readonly metric: SweepMetric;
+  readonly offeredPerSecond: number;
+  /** Undefined: not run yet, or never completed. */
+  readonly simulated: Estimate | undefined;
+  readonly measuredNanos: number | undefined;
+  /** Of the simulated mean over the measured value. */
+  readonly difference: number | undefined;
+}
+
+/** What is asked for, or the medians and tails of all operations that were measured, or those of the usual operation. */
+export function shownOperations(
+  { points }: SweepResult,
+  { operation, metric, isAsked }: SweepQuestion,
+): ShownOperation[] {
+  if (isAsked) return [{ operation, metrics: [metric] }];
+  const measured = points.flatMap(({ load }) => load!.measured);
+  const names = new Set(measured.map((each) => each.operation));
+  return [...(names.size > 0 ? names : [operation])].map((name) => {
+    const own = measured.filter((each) => each.operation === name).map((each) => each.metric);
+    const metrics = SWEEP_METRICS.filter((each) => ["p50", "p99", ...own].includes(each));
+    return { operation: name, metrics };
+  });
+}
+
+export function loadLatencies(
+  { points }: SweepResult,
+  { operation, metrics }: ShownOperation,
+): LoadLatency[] {
+  return metrics.flatMap((metric) =>
+    points.map((point): LoadLatency => {
+      const { offeredPerSecond, measured } = point.load!;
+      const simulated = measuredAt(point, { operation, metric });
+      const measuredNanos = measured.find(
+        (each) => each.operation === operation && each.metric === metric,
+      )?.nanos;
+      const isCompared = simulated !== undefined && measuredNanos !== undefined;
+      const difference = isCompared ? simulated.mean / measuredNanos - 1 : undefined;
+      return { operation, metric, offeredPerSecond, simulated, measuredNanos, difference };
+    }),
+  );
+}
+
+const isMeasured = ({ measuredNanos }: LoadLatency): boolean => measuredNanos !== undefined;
+
+/** `3,000/s`: as variants of published experiments are called. */
+const formatLoad = (perSecond: number): string =>
+  `${perSecond < 100 ? Number(perSecond.toPrecision(3)) : formatCount(Number(perSecond.toPrecision(4)))}/s`;
+
+/** A table for each operation: a row for each load. */
+export function loadTable(
+  result: SweepResult,
+  shown: ShownOperation,
+): { readonly titles: readonly string[]; readonly rows: readonly (readonly string[])[] } {
+  const latencies = loadLatencies(result, shown);
+  const columns = shown.metrics.map((metric) => {
+    const own = latencies.filter((each) => each.metric === metric);
+    return { name: `${shown.operation} ${shownMetric(metric)}`, own, hasMeasured: own.some(isMeasured) };
+  });
+  return {
+    titles: [
+      "load",
+      ...columns.flatMap(({ name, hasMeasured }) => [
+        name,
+        ...(hasMeasured ? ["measured", "difference"] : []),
+      ]),
+    ],
+    rows: result.points.map((point, i) => [
+      formatLoad(point.load!.offeredPerSecond),
+      ...columns.flatMap(({ own, hasMeasured }) => {
+        const { simulated, measuredNanos, difference } = own[i]!;
+        const words =
+          simulated === undefined ? (isRun(point) ? "–" : "not run") : onOneLine(estimateNanos(simulated));
+        if (!hasMeasured) return [words];
+        return [
+          words,
+          measuredNanos === undefined ? "" : formatNanos(measuredNanos),
+          difference === undefined ? "" : formatDifference(difference),
+        ];
+      }),
+    ]),
+  };
+}
+
+const isRun = ({ runs }: SweepPoint): boolean => runs.some((run) => run);
+
+/** The result in a few sentences, the first of which must do for who reads no other. */
+export function loadSentences(result: SweepResult, question: SweepQuestion): string[] {
+  const shown = shownOperations(result, question);
+  const latencies = shown.flatMap((each) => loadLatencies(result, each));
+  return [
+    ...(latencies.some(isMeasured)
+      ? measuredSentences(latencies)
+      : shown.flatMap((each) => rise(result, each))),
+    ...overloaded(result),
+  ];
+}
+
+function measuredSentences(latencies: readonly LoadLatency[]): string[] {
+  const compared = latencies.filter(
+    (each): each is LoadLatency & { readonly difference: number } => each.difference !== undefined,
+  );
+  const missing = latencies.filter(isMeasured).length - compared.length;
+  const unfinished = missing === 0 ? [] : [`${missing} more that were measured have not been simulated yet.`];
+  const kinds = closeness(compared);
+  if (kinds.length === 0) return unfinished;
+  const furthest = kinds.map(({ of }) => {
+    const { operation, metric, offeredPerSecond, difference } = of.reduce((most, each) =>
+      Math.abs(each.difference) > Math.abs(most.difference) ? each : most,
+    );
+    return `${formatDifference(difference)} (${operation} ${shownMetric(metric)} at ${formatLoad(offeredPerSecond)})`;
+  });
+  const loads = latencies.filter(isMeasured).map(({ offeredPerSecond }) => offeredPerSecond);
+  const lowest = Math.min(...loads);
+  const isBelow = latencies.some(({ offeredPerSecond }) => offeredPerSecond < lowest);
+  return [
+    `Simulated latencies against measured ones: ${kinds.map(({ words }) => words).join(", ")}.`,
+    `The largest differences are ${furthest.join(" and ")}.`,
+    ...unfinished,
+    ...(isBelow ? [`Nothing was measured below ${formatLoad(lowest)}.`] : []),
+  ];
+}
+
+/** Where nothing was measured: how latencies rise with the load. */
+function rise(result: SweepResult, shown: ShownOperation): string[] {
+  return shown.metrics.flatMap((metric) => {
+    const own = loadLatencies(result, { ...shown, metrics: [metric] }).filter(({ simulated }) => simulated);
+    const [first, last] = [own[0], own.at(-1)];
+    if (first === undefined || last === undefined || first === last) return [];
+    const told = ({ simulated, offeredPerSecond }: LoadLatency): string =>
+      `${formatNanos(simulated!.mean)} at ${formatLoad(offeredPerSecond)}`;
+    return [`${shown.operation} ${shownMetric(metric)}: ${told(first)}, ${told(last)}.`];
+  });
+}
+
+function overloaded({ points }: SweepResult): string[] {
+  const isShort = ({ runs }: SweepPoint): boolean => runs.some((run) => run?.shortfall);
+  const loads = points.filter(isShort).map(({ load }) => formatLoad(load!.offeredPerSecond));
+  if (loads.length === 0) return [];
+  const isFromThere = points.slice(points.findIndex(isShort)).every(isShort);
+  const where = loads.length > 1 && isFromThere ? `From ${loads[0]} on` : `At ${loads.join(", ")}`;
+  return [overloadSentence(where)];
+}

@@ -1,0 +1,267 @@
+/** What a sweep found, as text for the terminal, and as rows. */
+
+import pc from "picocolors";
+import { effectsOf } from "../../experiments/sweep/effects.ts";
+import {
+  measuredAt,
+  type SweepMetric,
+  type SweepQuestion,
+  type SweepResult,
+  type SweepRun,
+} from "../../experiments/sweep/sweep.ts";
+import { readQuantity } from "../charts/common/setting.ts";
+import type { Blocks, Column } from "../render/columns.ts";
+import {
+  estimateNanos,
+  estimatePerSecond,
+  formatNanos,
+  formatPerSecond,
+  onOneLine,
+} from "../render/format.ts";
+import { left, paragraph, right, shortened, type TextColumn, textTable } from "../render/text-table.ts";
+import { loadSentences, loadTable, shownOperations } from "./load-sweep.ts";
+import { overloadSentence } from "./overload.ts";
+import { sensitivitySentences, sensitivityTable } from "./sensitivity.ts";
+
+/** More points are in the files. */
+const POINTS_SHOWN_MAX = 40;
+
+/** What a sweep has to say, whatever it varied. */
+export interface SweepAnswer {
+  readonly title: string;
+  readonly sentences: readonly string[];
+  readonly tables: readonly {
+    readonly title: string;
+    readonly columns: readonly TextColumn[];
+    readonly rows: readonly (readonly string[])[];
+  }[];
+}
+
+export function answerOf(result: SweepResult, question: SweepQuestion): SweepAnswer {
+  const { scenario, over, constants } = result;
+  if (isOverLoad(result)) {
+    return {
+      title: `${scenario}: latency over the load`,
+      sentences: [loadSentences(result, question).join(" ")],
+      tables: shownOperations(result, question).map((shown) => {
+        const { titles, rows } = loadTable(result, shown);
+        return { title: `${shown.operation} by load`, columns: titles.map(right), rows };
+      }),
+    };
+  }
+  if (constants !== undefined) {
+    const { titles, rows } = sensitivityTable(result, question);
+    const columns = titles.map((title, i) => (i === 0 ? left(title) : right(title)));
+    return {
+      title: `${scenario}: which constants ${question.operation} latency hangs on`,
+      sentences: sensitivitySentences(result, question),
+      tables: rows.length === 0 ? [] : [{ title: "Constants", columns, rows }],
+    };
+  }
+  const what = `${question.operation} ${question.metric}`;
+  const columns = [...over.map(({ path }) => left(path)), right(what)];
+  return {
+    title: `${scenario}: ${what}`,
+    sentences: [...effectSentences(result, question), ...overloadedPoints(result)],
+    tables: [{ title: "Points", columns, rows: pointRows(result, question) }],
+  };
+}
+
+export const isOverLoad = ({ points }: SweepResult): boolean => points.some(({ load }) => load !== undefined);
+
+export function renderSweep(result: SweepResult, question: SweepQuestion, colour: boolean): string {
+  const colours = pc.createColors(colour);
+  const { title, sentences, tables } = answerOf(result, question);
+  const shown = tables.flatMap(({ columns, rows }) => {
+    const more = rows.length - POINTS_SHOWN_MAX;
+    return [
+      textTable(columns, rows.slice(0, POINTS_SHOWN_MAX), (each) => colours.dim(each)),
+      ...(more > 0 ? [`  and ${more} more, in the files`] : []),
+      "",
+    ];
+  });
+  const told = sentences.length === 0 ? [] : [...sentences.map((sentence) => paragraph(sentence)), ""];
+  // Of a grid the table is the answer, and the ranking an addition to it.
+  const isGrid = !isOverLoad(result) && result.constants === undefined;
+  return [
+    colours.bold(title),
+    "",
+    ...(isGrid ? [...shown, ...told] : [...told, ...shown]),
+    paragraph(factsOf(result)),
+    "",
+  ].join("\n");
+}
+
+/** How much there is, and where it came from. */
+function factsOf(result: SweepResult): string {
+  const { points, seeds, resumed, stopped, notContinued } = result;
+  const facts = [
+    `${points.length} point${points.length === 1 ? "" : "s"}, ${seeds.length} seed${seeds.length === 1 ? "" : "s"} each`,
+    ...(resumed > 0
+      ? [resumed === 1 ? "1 run was already there" : `${resumed} runs were already there`]
+      : []),
+    ...(stopped
+      ? [notContinued ? missingRuns(result) : "stopped early; run the same command to continue"]
+      : []),
+  ];
+  return [`${facts.join("; ")}.`, ...versionSentences(result)].join(" ");
+}
+
+export function missingRuns({ points }: SweepResult): string {
+  const runs = points.flatMap((point) => point.runs);
+  return `${runs.filter((run) => !run).length} of ${runs.length} runs are missing`;
+}
+
+/** A row for each point: its values, and what was measured. */
+export function pointRows(result: SweepResult, question: SweepQuestion): string[][] {
+  return result.points.map((point) => {
+    const found = measuredAt(point, question);
+    const words =
+      found === undefined
+        ? point.runs.every((run) => !run)
+          ? "not run"
+          : "–"
+        : onOneLine(question.metric === "throughput" ? estimatePerSecond(found) : estimateNanos(found));
+    return [...point.values, words];
+  });
+}
+
+/** `At 6 of 30 points, such as cluster.nodes=1 boki.globalCut=2ms, the simulated system does not serve ...` */
+function overloadedPoints({ over, points }: SweepResult): string[] {
+  const overloaded = points.filter(({ runs }) => runs.some((run) => run?.shortfall));
+  const [first] = overloaded;
+  if (first === undefined) return [];
+  const where = over.map(({ path }, i) => `${path}=${shortened(first.values[i]!, 50)}`).join(" ");
+  const count = overloaded.length;
+  return [
+    overloadSentence(
+      count === 1 ? `With ${where}` : `At ${count} of ${points.length} points, such as ${where},`,
+    ),
+  ];
+}
+
+/** Which field moves it most, where there are several. */
+export function effectSentences(result: SweepResult, question: SweepQuestion): string[] {
+  const effects = effectsOf(result, question);
+  if (effects.length < 2) return [];
+  const told = (mean: number): string =>
+    question.metric === "throughput" ? formatPerSecond(mean) : formatNanos(mean);
+  return effects.map(({ path, levels, range, bySeed }, i) => {
+    const sorted = [...levels].sort((a, b) => a.mean - b.mean);
+    const [least, most] = [sorted[0]!, sorted.at(-1)!];
+    const rank = i === 0 && range > 0 ? `${path} has the largest effect` : path;
+    return `${rank}: from ${told(least.mean)} at ${least.value} to ${told(most.mean)} at ${most.value}, ${(100 * range).toFixed(0)} % of the mean${bySeed !== null && bySeed.low! <= 0 ? "; this may be chance" : ""}.`;
+  });
+}
+
+/** Which versions made the runs, and what is known of their agreement; nothing where all are of the version that tells of them. */
+export function versionSentences(result: SweepResult): string[] {
+  const { points, bokisimVersion, repeated = [], notContinued } = result;
+  const counts = new Map<string, number>();
+  for (const run of points.flatMap(({ runs }) => runs)) {
+    if (!run) continue;
+    const version = versionOf(run, result);
+    counts.set(version, (counts.get(version) ?? 0) + 1);
+  }
+  const [[first] = [bokisimVersion], ...others] = counts;
+  const made =
+    others.length > 0
+      ? `Runs by version of bokisim: ${[...counts].map(([version, count]) => `${count} by ${version}`).join(", ")}.`
+      : `The runs were made by bokisim ${first}.`;
+  const held = repeated.map(
+    ({ variant, settings, seed, bokisimVersion: of, repeatedBy, same }) =>
+      `${repeatedBy} repeated a run of ${of} (${[...(variant === undefined ? [] : [variant]), ...settings.map((each) => shortened(each, 50)), `seed ${seed}`].join(", ")}) and got ${same ? "the same digest" : "another digest, so it made no others"}.`,
+  );
+  return [
+    ...(others.length > 0 || first !== bokisimVersion ? [made] : []),
+    ...(others.length > 0 || notContinued === "model" ? held : []),
+    ...(notContinued === "scenario"
+      ? [
+          `The scenario has changed since: these runs are of what it was, and ${bokisimVersion} made no others.`,
+        ]
+      : []),
+  ];
+}
+
+const versionOf = (run: SweepRun, { bokisimVersion }: SweepResult): string =>
+  run.bokisimVersion ?? bokisimVersion;
+
+const NANOS = [
+  "meanNanos",
+  "p50Nanos",
+  "p90Nanos",
+  "p99Nanos",
+  "p999Nanos",
+  "maxNanos",
+] as const satisfies readonly `${Exclude<SweepMetric, "throughput">}Nanos`[];
+
+const UNIT_NAMES = {
+  ...{ nanos: "Nanos", bytes: "Bytes", bits: "BitsPerSecond", rate: "PerSecond", share: "Share", number: "" },
+} as const;
+
+/** Values that are all quantities of one kind, as numbers to compute with; undefined for words. */
+function numbersOf(
+  written: readonly string[],
+): { readonly unit: string; readonly byText: ReadonlyMap<string, number> } | undefined {
+  const read = written.map((text) => ({ text, quantity: readQuantity(text) }));
+  const dimensions = new Set(read.map(({ quantity }) => quantity?.dimension));
+  const [dimension] = dimensions;
+  if (dimension === undefined || dimensions.size > 1) return undefined;
+  return {
+    unit: UNIT_NAMES[dimension],
+    byText: new Map(read.map(({ text, quantity }) => [text, quantity!.value])),
+  };
+}
+
+const RUNS_AT_A_TIME = 20_000;
+
+/** The same, by so many runs at a time; all in one block unless there are more. */
+export function sweepBlocks(result: SweepResult): Blocks {
+  const { points, seeds } = result;
+  const size = Math.max(1, Math.floor(RUNS_AT_A_TIME / seeds.length));
+  return Array.from(
+    { length: Math.max(1, Math.ceil(points.length / size)) },
+    (_, i) => () => sweepColumns({ ...result, points: points.slice(i * size, (i + 1) * size) }),
+  );
+}
+
+/** A row is one operation of one run; swept fields have their paths for names. */
+export function sweepColumns(result: SweepResult): Column[] {
+  const { over, seeds, points } = result;
+  const rows = points.flatMap(({ values, runs }) =>
+    runs.flatMap((run, i) =>
+      (run?.operations ?? []).map((operation) => ({ values, seed: seeds[i]!, run: run!, operation })),
+    ),
+  );
+  const column = (
+    name: string,
+    type: Column["type"],
+    of: (row: (typeof rows)[number]) => string | number | null,
+  ): Column => ({
+    name,
+    type,
+    values: rows.map(of),
+  });
+  return [
+    ...over.flatMap(({ path, values: written }, i) => {
+      const text = column(path, "STRING", ({ values }) => values[i]!);
+      const numbers = numbersOf(written);
+      if (numbers === undefined) return [text];
+      const name = `${path}${numbers.unit}`;
+      const numeric = column(name, "DOUBLE", ({ values }) => numbers.byText.get(values[i]!)!);
+      return numbers.unit === "" ? [numeric] : [text, numeric];
+    }),
+    column("seed", "INT64", ({ seed }) => seed),
+    column("operation", "STRING", ({ operation }) => operation.operation),
+    column("count", "INT64", ({ operation }) => operation.count),
+    column("failed", "INT64", ({ operation }) => operation.failed),
+    column("unknown", "INT64", ({ operation }) => operation.unknown),
+    column("throughputPerSecond", "DOUBLE", ({ operation }) => operation.throughputPerSecond),
+    ...NANOS.map((name) => column(name, "DOUBLE", ({ operation }) => operation[name])),
+    column("digest", "STRING", ({ run }) => run.digest),
+    column("bokisimVersion", "STRING", ({ run }) => versionOf(run, result)),
+    // Last, because scripts may count the columns before them.
+    column("p75Nanos", "DOUBLE", ({ operation }) => operation.p75Nanos ?? null),
+    column("p95Nanos", "DOUBLE", ({ operation }) => operation.p95Nanos ?? null),
+  ];
+}

@@ -1,0 +1,79 @@
+/** Writes what a sweep found to a directory: Parquet, CSV, JSON, a page and its pictures. */
+
+import { join } from "node:path";
+import { effectsOf } from "../../experiments/sweep/effects.ts";
+import type { SweepQuestion, SweepResult } from "../../experiments/sweep/sweep.ts";
+import type { Chart } from "../charts/common/chart.ts";
+import { loadLatency } from "../charts/load-sweep.ts";
+import { sensitivityChart } from "../charts/sensitivity.ts";
+import { sweepEffects, sweepHeatMap, sweepLines } from "../charts/sweep.ts";
+import { shownOperations } from "../documents/load-sweep.ts";
+import { sensitivities } from "../documents/sensitivity.ts";
+import { answerOf, isOverLoad, missingRuns, sweepBlocks, versionSentences } from "../documents/sweep.ts";
+import { csvParts, parquetOf } from "../render/columns.ts";
+import { card, escaped, htmlTable, numberCell, textCell } from "../render/html-text.ts";
+import { figures, renderPage } from "../render/page.ts";
+import { type PictureOptions, writeWithPictures } from "../render/pictures.ts";
+import { resultJson } from "./result-json.ts";
+
+/** `sweep.parquet`, `sweep.csv`, `sweep.json`, `sweep.html` and `charts/*.svg` (and `.png`); returns the path of the page. */
+export async function writeSweep(
+  result: SweepResult,
+  question: SweepQuestion,
+  directory: string,
+  pictures: PictureOptions = {},
+): Promise<string> {
+  const files = {
+    "sweep.json": () => resultJson(result),
+    "sweep.csv": () => csvParts(sweepBlocks(result)),
+    "sweep.parquet": () => parquetOf(sweepBlocks(result)),
+    "sweep.html": () => renderSweepPage(result, question),
+  };
+  await writeWithPictures(directory, files, () => chartsOf(result, question), pictures);
+  return join(directory, "sweep.html");
+}
+
+function chartsOf(result: SweepResult, question: SweepQuestion): Chart[] {
+  const charts = isOverLoad(result)
+    ? shownOperations(result, question).map((shown) => loadLatency(result, shown))
+    : result.constants !== undefined
+      ? sensitivities(result, question).map((each) => sensitivityChart(result, each))
+      : [
+          sweepHeatMap(result, question),
+          sweepLines(result, question),
+          sweepEffects(effectsOf(result, question), question),
+        ];
+  return charts.filter((chart) => chart !== undefined);
+}
+
+export function renderSweepPage(result: SweepResult, question: SweepQuestion): string {
+  const { seeds, points, file, bokisimVersion, stopped, notContinued } = result;
+  const { title, sentences, tables } = answerOf(result, question);
+  const charts: Chart[] = [];
+  const cards = tables.map((table) => {
+    const rows = table.rows.map((row) =>
+      row.map((text, i) => (table.columns[i]!.align === "right" ? numberCell(text) : textCell(text))),
+    );
+    const titles = table.columns.map((column) => column.title);
+    return card(table.title, htmlTable(titles, rows));
+  });
+  const facts = [
+    `${points.length} points`,
+    `seeds ${seeds[0]} to ${seeds.at(-1)}`,
+    ...(stopped ? [notContinued ? missingRuns(result) : "stopped early"] : []),
+  ].join(" · ");
+  const body = `<header>
+<h1>${escaped(title)}</h1>
+${sentences.map((sentence) => `<p class="lead">${escaped(sentence)}</p>`).join("\n")}
+<p class="quiet facts">${escaped(facts)}</p>
+${versionSentences(result)
+  .map((sentence) => `<p class="quiet facts">${escaped(sentence)}</p>`)
+  .join("\n")}
+</header>
+<main>
+${figures(chartsOf(result, question), charts)}
+${cards.join("\n")}
+</main>
+<footer><p class="quiet facts">${escaped(`${file} · bokisim ${bokisimVersion}`)}</p></footer>`;
+  return renderPage(title, body, charts);
+}

@@ -1,0 +1,112 @@
+/** The report as one HTML file that opens offline: tables, charts with tooltips, and everything they are made of. */
+
+import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { comparisonCharts, variantCharts } from "../charts/all.ts";
+import type { Chart } from "../charts/common/chart.ts";
+import { answerOf, VERDICT_WORDS, verdictOf } from "../documents/answer.ts";
+import { givenText, measuredText, onlyVariant, settingsText, stoppedText } from "../documents/variant.ts";
+import {
+  cachesTable,
+  comparisonTable,
+  costsTable,
+  countersTable,
+  expectationsTable,
+  faultsTables,
+  measurementsTable,
+  messagesTable,
+  operationsTable,
+  poolsTable,
+  provenanceTable,
+  stationsTable,
+  violationsTable,
+  warningsList,
+} from "./html-tables.ts";
+import { escaped } from "./html-text.ts";
+import { figures, renderPage } from "./page.ts";
+
+/** With more variants their own charts would make a page of a hundred megabytes; the comparison says what matters. */
+const CHARTED_VARIANTS_MAX = 16;
+
+/** Renders the page. */
+export function renderHtml(result: ScenarioResult): string {
+  const charts: Chart[] = [];
+  const body = `${pageHeader(result)}
+<main>
+${comparisonSection(result, charts)}
+${measurementsTable(result)}
+${variantSections(result, charts)}
+</main>
+<footer>
+<h2>What was run</h2>
+${provenanceTable(result)}
+<p class="quiet facts">${escaped(`${result.file} · bokisim ${result.bokisimVersion} · the same scenario, seed and version give the same digests on every machine`)}</p>
+</footer>`;
+  return renderPage(result.scenario, body, charts);
+}
+
+function pageHeader(result: ScenarioResult): string {
+  const replications = result.variants[0]?.replications ?? 0;
+  const facts = [
+    ...onlyVariant(result),
+    `seed ${result.seed}`,
+    `${replications} replication${replications === 1 ? "" : "s"}`,
+    measuredText(result),
+    ...(result.variants.length > 1 ? [`${result.variants.length} variants`] : []),
+    result.invariantsChecked ? "invariants checked" : "invariant checks off",
+    ...(result.checked ? ["checked mode"] : []),
+  ];
+  const given = givenText(result);
+  const { verdict, sentences } = answerOf(result);
+  const lines = sentences.map(
+    (each) => `<p>${escaped(each).replaceAll(/`([^`]+)`/g, "<code>$1</code>")}</p>`,
+  );
+  return `<header>
+<h1>${escaped(result.scenario)}</h1>
+<p class="lead">${escaped(result.summary)}</p>
+<p class="quiet facts">${escaped(facts.join(" · "))}</p>
+${given === "" ? "" : `<p class="facts">changed: <code>${escaped(given)}</code></p>`}
+${result.stopped === undefined ? "" : `<p class="bad">${escaped(stoppedText(result))}</p>`}
+<div class="verdict ${verdict}"><strong>${VERDICT_WORDS[verdict]}</strong><div>${lines.join("\n")}</div></div>
+${result.variants.length === 1 ? warningsList(result.variants[0]!) : ""}
+</header>`;
+}
+
+function comparisonSection(result: ScenarioResult, charts: Chart[]): string {
+  if (result.variants.length < 2) return "";
+  return `<h2>Comparison</h2>\n${costsTable(result, {})}\n${comparisonTable(result)}\n${figures(comparisonCharts(result), charts)}`;
+}
+
+function variantSections(result: ScenarioResult, charts: Chart[]): string {
+  if (result.variants.length === 1)
+    return `<h2>Results</h2>\n${variantBody(result, result.variants[0]!, charts)}`;
+  const charted = result.variants.length <= CHARTED_VARIANTS_MAX;
+  const sections = result.variants.map((variant) => {
+    const settings = settingsText(variant);
+    const verdict = verdictOf(result, variant) === "failed" ? ' <strong class="bad">failed</strong>' : "";
+    return `<details class="variant"><summary><strong>${escaped(variant.variant)}</strong>${verdict} <span class="quiet">${escaped(settings)}</span></summary>
+<p class="lead">${escaped(variant.bottleneck)}</p>
+${variantBody(result, variant, charted ? charts : undefined)}</details>`;
+  });
+  const note = charted
+    ? ""
+    : `<p class="quiet">Charts of single variants are drawn for at most ${CHARTED_VARIANTS_MAX} variants; run one alone with --set to see its own.</p>`;
+  return result.variants.length === 0 ? "" : `<h2>Variants one by one</h2>\n${note}${sections.join("\n")}`;
+}
+
+/** Everything about one variant; without its charts when there is no list to add them to. */
+function variantBody(result: ScenarioResult, variant: VariantResult, charts: Chart[] | undefined): string {
+  const isOnly = result.variants.length === 1;
+  return [
+    isOnly ? costsTable(result, variant) : "",
+    operationsTable(variant),
+    violationsTable(variant),
+    isOnly ? "" : warningsList(variant),
+    expectationsTable(variant),
+    faultsTables(variant),
+    charts === undefined ? "" : figures(variantCharts(result, variant), charts),
+    stationsTable(variant),
+    poolsTable(result, variant),
+    messagesTable(variant),
+    `<div class="pairs">${cachesTable(variant)}${countersTable(variant)}</div>`,
+  ].join("\n");
+}

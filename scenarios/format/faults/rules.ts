@@ -1,0 +1,149 @@
+/** Rules about faults that hold whatever system they strike: that they come in time, and last as they can. */
+
+import type { Distribution } from "../../../sim/random/distribution.ts";
+import { largest } from "../distribution-field.ts";
+import type { Path } from "../files/source.ts";
+import type { Finding } from "../findings.ts";
+import { formatQuantity, TIME } from "../quantity.ts";
+import { type CommonFields, WARMUP_AUTO } from "../schema-common.ts";
+import { constantOf, type FaultFields } from "./resolve.ts";
+import { FAULT_KIND_NAMES } from "./schema.ts";
+import type { WrittenSelector } from "./selector-field.ts";
+
+/** Faults that come faster than this are a slip. */
+const EVERY_NANOS_MIN = 10_000;
+
+type TimedFields = Pick<CommonFields, "faults" | "heal" | "warmup" | "duration">;
+
+/** What is wrong with the times of faults, whatever system they strike. */
+export function faultTimesBroken(fields: TimedFields): Finding[] {
+  // What such times have to fit into is not known, which is a mistake of its own (rules.ts).
+  if (fields.warmup === WARMUP_AUTO) return [];
+  return [
+    ...fields.faults.flatMap((fault, i) => timesMakeSense(fields, fault, ["faults", i])),
+    ...healMakesSense(fields),
+  ];
+}
+
+export interface Target {
+  readonly path: Path;
+  readonly target: WrittenSelector;
+}
+
+export const END_TEXT = "(warmup + duration)";
+
+export const endOf = ({ warmup, duration }: Pick<CommonFields, "warmup" | "duration">): number =>
+  warmup + duration;
+
+export const time = (nanos: number): string => formatQuantity(TIME, nanos);
+
+export function targetsOf(fault: FaultFields, path: Path): Target[] {
+  return FAULT_KIND_NAMES.flatMap((kind) => {
+    const fields = fault[kind];
+    if (fields === undefined) return [];
+    if (isSelector(fields)) return [{ path: [...path, kind], target: fields }];
+    return Object.entries(fields).flatMap(([name, value]) =>
+      isSelector(value) ? [{ path: [...path, kind, name], target: value }] : [],
+    );
+  });
+}
+
+export const isSelector = (value: unknown): value is WrittenSelector =>
+  typeof value === "object" && value !== null && "selector" in value;
+
+function timesMakeSense(fields: TimedFields, fault: FaultFields, path: Path): Finding[] {
+  const { at, every, for: length, from, until } = fault;
+  const findings: Finding[] = [];
+  const add = (name: string, message: string, ...related: Path[]) =>
+    findings.push({ path: [...path, name], related, message });
+  const end = endOf(fields);
+  const isReset = fault.reset !== undefined;
+  if (isReset && length !== undefined) add("for", "a reset takes no time", [...path, "reset"]);
+  if (!isReset && length !== undefined && largest(length) === 0) add("for", "must be more than 0");
+  if (at !== undefined) {
+    if (length !== undefined && constantOf(length) === undefined) {
+      add("for", "found a distribution, but a fault that strikes once lasts a set time");
+    }
+    for (const name of ["from", "until"] as const) {
+      if (fault[name] !== undefined) add(name, `found ${name} beside at; it belongs to every`);
+    }
+    const stop = fields.heal ?? end;
+    if (at >= end) {
+      add(
+        "at",
+        `found ${time(at)}, but the run ends after ${time(end)} ${END_TEXT}`,
+        ["duration"],
+        ["warmup"],
+      );
+    } else if (at >= stop) {
+      add("at", `found ${time(at)}, but everything is whole again from ${time(stop)} on (heal)`, ["heal"]);
+    }
+    return findings;
+  }
+  if (every === undefined) return findings;
+  if (meanOf(every) < EVERY_NANOS_MIN) {
+    add("every", `must be at least ${time(EVERY_NANOS_MIN)} on average`);
+  }
+  if (!isReset && length === undefined) {
+    const message = "needs for beside every: how long each lasts";
+    add("every", message);
+  }
+  const begin = from ?? fields.warmup;
+  if (begin >= end) {
+    add(
+      "from",
+      `found ${time(begin)}, but the run ends after ${time(end)} ${END_TEXT}`,
+      ["duration"],
+      ["warmup"],
+    );
+  }
+  if (until !== undefined && until <= begin) {
+    add(
+      "until",
+      `found ${time(until)}, which is not after the beginning at ${time(begin)}`,
+      [...path, "from"],
+      ["warmup"],
+    );
+  }
+  return findings;
+}
+
+export function healMakesSense(fields: TimedFields): Finding[] {
+  const { heal, faults } = fields;
+  if (heal === undefined) return [];
+  if (faults.length === 0)
+    return [{ path: ["heal"], related: [["faults"]], message: "found without faults" }];
+  const end = endOf(fields);
+  if (heal <= end) return [];
+  const message = `found ${time(heal)}, but the run ends after ${time(end)} ${END_TEXT}`;
+  return [{ path: ["heal"], related: [["duration"], ["warmup"]], message }];
+}
+
+/** The mean of a distribution of times; of a tail only as far as its median. */
+function meanOf(distribution: Distribution): number {
+  switch (distribution.kind) {
+    case "constant":
+      return distribution.value;
+    case "uniform":
+      return (distribution.low + distribution.high) / 2;
+    case "exponential":
+      return distribution.mean + (distribution.floor ?? 0);
+    case "lognormal":
+      return distribution.median + (distribution.floor ?? 0);
+    case "quantiles":
+      return distribution.values.reduce((sum, value, i, values) => {
+        if (i === 0) return 0;
+        const share = distribution.probabilities[i]! - distribution.probabilities[i - 1]!;
+        return sum + (share * (value + values[i - 1]!)) / 2;
+      }, 0);
+    case "mixture": {
+      const total = distribution.weights.reduce((sum, weight) => sum + weight, 0);
+      return distribution.parts.reduce(
+        (sum, part, i) => sum + (meanOf(part) * distribution.weights[i]!) / total,
+        0,
+      );
+    }
+    case "zipf":
+      return distribution.count / 2;
+  }
+}

@@ -1,0 +1,84 @@
+/** Rules about zones: that they exist and have members that exist, and that their names mean nothing else. */
+
+import type { Selector } from "../../../sim/faults/fault.ts";
+import type { Path } from "../files/source.ts";
+import type { Finding } from "../findings.ts";
+import { suggestion } from "../problems.ts";
+import { parseSelector, type WrittenSelector } from "./selector-field.ts";
+import type { ZonesFields } from "./zone-schema.ts";
+import { zoneNames } from "./zones.ts";
+
+const ZONES: Path = ["network", "zones"];
+const CLUSTER: readonly Path[] = [["cluster"]];
+const NAME = /^[A-Za-z][\w-]*$/;
+
+/** What is wrong with whom a selector names in a deployment; undefined: nothing. */
+export type WhyMissing = (selector: Selector) => string | undefined;
+
+export function zoneRulesBroken(zones: ZonesFields | undefined, whyMissing: WhyMissing): Finding[] {
+  if (zones === undefined) return [];
+  const names = zoneNames(zones);
+  return [
+    ...enoughZones(zones, names),
+    ...Object.keys(zones.members ?? {}).flatMap((name) => nameFits(zones, names, name, whyMissing)),
+    ...Object.entries(zones.members ?? {}).flatMap(([name, of]) =>
+      membersExist(of, [...ZONES, "members", name], whyMissing),
+    ),
+    ...membersExist(zones.spread ?? [], [...ZONES, "spread"], whyMissing),
+    ...linksFit(zones, names),
+  ];
+}
+
+function enoughZones({ count, spread }: ZonesFields, names: readonly string[]): Finding[] {
+  if (names.length < 2) {
+    const found = names.length === 0 ? "no zones" : `only ${names[0]}`;
+    const message = `found ${found}; count says how many there are, such as { count: 3, apart: 1ms }, or members names two or more`;
+    return [{ path: ZONES, related: [[...ZONES, "members"]], message }];
+  }
+  if (spread === undefined || count !== undefined) return [];
+  const message = "takes turns over zones that are counted: it needs count beside it";
+  return [{ path: [...ZONES, "spread"], message }];
+}
+
+function nameFits(
+  { count }: ZonesFields,
+  names: readonly string[],
+  name: string,
+  whyMissing: WhyMissing,
+): Finding[] {
+  const path: Path = [...ZONES, "members", name];
+  const complain = (message: string): Finding[] => [
+    { path, related: [[...ZONES, "count"]], at: "key", message },
+  ];
+  if (!names.includes(name)) {
+    return complain(
+      `count is ${count}, and there is no zone "${name}"${suggestion(name, names, "there are")}`,
+    );
+  }
+  if (!NAME.test(name)) return complain("is not a name of letters, digits, dashes and underscores");
+  // Faults go by these names as well.
+  const selector = parseSelector(name);
+  const isTaken = selector.names === undefined || whyMissing(selector) === undefined;
+  return isTaken ? complain("is what a process or a role is called; a zone needs a name of its own") : [];
+}
+
+function membersExist(members: readonly WrittenSelector[], path: Path, whyMissing: WhyMissing): Finding[] {
+  return members.flatMap(({ written, selector }) => {
+    const isGroup = selector.part !== undefined || selector.count !== undefined;
+    const wrong = isGroup
+      ? "who that is changes; name roles, such as storages, or processes, such as storage-2"
+      : whyMissing(selector);
+    return wrong === undefined ? [] : [{ path, related: CLUSTER, message: `found "${written}"; ${wrong}` }];
+  });
+}
+
+function linksFit({ links }: ZonesFields, names: readonly string[]): Finding[] {
+  return links.flatMap(({ between }, i) => {
+    const path: Path = [...ZONES, "links", i, "between"];
+    const unknown = between.find((name) => !names.includes(name));
+    if (unknown !== undefined) {
+      return [{ path, message: `there is no zone "${unknown}"${suggestion(unknown, names, "there are")}` }];
+    }
+    return between[0] === between[1] ? [{ path, message: `found ${between[0]} twice` }] : [];
+  });
+}

@@ -1,0 +1,324 @@
+/** A scenario file as plain data, with the place in the text where each value stands. */
+
+import {
+  type Alias,
+  type Document,
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  LineCounter,
+  type Node,
+  parseDocument,
+  type Scalar,
+  visit,
+  type YAMLError,
+} from "yaml";
+import { showable } from "../characters.ts";
+import { valueAt } from "../findings.ts";
+import { type Problem, shown } from "../problems.ts";
+import { offsetOfValue } from "./value-count.ts";
+
+export type Path = readonly (string | number)[];
+
+/** Offsets into the text. */
+export interface Span {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Where a value stands and, in a mapping, its key. */
+export interface Place {
+  readonly key: Span | undefined;
+  readonly value: Span;
+}
+
+export interface Source {
+  readonly file: string;
+  readonly text: string;
+  readonly lines: LineCounter;
+  /** Mappings, lists and scalars; a field left empty is left out. */
+  readonly value: Record<string, unknown>;
+  readonly places: ReadonlyMap<string, Place>;
+  /** The fields that were left empty. */
+  readonly empty: readonly Path[];
+}
+
+/** Aliases multiply values: a file of a few lines could stand for billions of them. */
+const VALUES_MAX = 100_000;
+const TOO_MANY = `more than ${VALUES_MAX} values, aliases counted; a scenario is far smaller`;
+const DEPTH_MAX = 50;
+
+export function keyOf(path: Path): string {
+  return JSON.stringify(path);
+}
+
+/** Spaces that pages and word processors put in place of the one that YAML knows; each is one character as well. */
+const OTHER_SPACES = /[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g;
+
+interface ReadSource {
+  readonly source: Source;
+  readonly problems: readonly Problem[];
+}
+
+/** Texts that are read again for each of thousands of runs, which can take longer than the run: a scenario and its applications, or several of them. */
+const lastRead = new Map<string, ReadSource>();
+const KEPT_MAX = 8;
+
+/** Reads YAML 1.2; with problems the value is not to be trusted. What is returned may be somebody else's as well, and must not be changed. */
+export function readSource(text: string, file: string): ReadSource {
+  const key = `${file}\0${text}`;
+  const read = lastRead.get(key) ?? parseSource(text, file);
+  lastRead.delete(key);
+  lastRead.set(key, read);
+  if (lastRead.size > KEPT_MAX) lastRead.delete(lastRead.keys().next().value!);
+  return read;
+}
+
+/** What aliases stand for: the last before them that has their name. The library would search the whole document for each. */
+function targetsOf(document: Document): ReadonlyMap<Alias, Node> {
+  const named = new Map<string, Node>();
+  const targets = new Map<Alias, Node>();
+  visit(document, {
+    Node(_, node) {
+      if (!isAlias(node)) {
+        if (node.anchor !== undefined) named.set(node.anchor, node);
+      } else if (named.has(node.source)) targets.set(node, named.get(node.source)!);
+    },
+  });
+  return targets;
+}
+
+function parseSource(given: string, file: string): ReadSource {
+  const text = given.replaceAll(OTHER_SPACES, " ");
+  const lines = new LineCounter();
+  const places = new Map<string, Place>();
+  const problems: Problem[] = [];
+  const empty: Path[] = [];
+  const source = { file, text, lines, value: {} as Record<string, unknown>, places, empty };
+  const excess = offsetOfValue(text, VALUES_MAX);
+  if (excess !== undefined) {
+    lines.addNewLine(0);
+    for (let end = text.indexOf("\n"); end >= 0 && end < excess; end = text.indexOf("\n", end + 1))
+      lines.addNewLine(end + 1);
+    return { source, problems: [problemAt(source, { start: excess, end: excess + 1 }, "", TOO_MANY)] };
+  }
+  // The library compares each key with all others of its mapping, which takes minutes where there are 100,000: see `isTwice`.
+  const options = { lineCounter: lines, prettyErrors: false, strict: true, uniqueKeys: false };
+  const document = parseDocument(text, options);
+  const isOurs = ({ code }: YAMLError): boolean => Object.hasOwn(SYNTAX_MESSAGES, code);
+  const errors = [...document.errors, ...document.warnings].sort((a, b) => a.pos[0] - b.pos[0]);
+  // After a slip in the syntax the parser finds more that follow from it.
+  const firstSlip = errors.find((error) => !isOurs(error));
+  for (const error of errors) {
+    if (!isOurs(error) && error !== firstSlip) continue;
+    const [start, end] = error.pos;
+    problems.push(problemAt(source, { start, end }, "", syntaxMessage(error)));
+  }
+  if (problems.length > 0) return { source, problems };
+
+  const whole: Span = { start: 0, end: 0 };
+  let values = 0;
+  const open = new Set<Node>();
+  /** Where fields begin that are given twice. */
+  const twice = new Set<number>();
+  let targets: ReadonlyMap<Alias, Node> | undefined;
+  const resolved = (alias: Alias): Node | undefined => {
+    targets ??= targetsOf(document);
+    return targets.get(alias);
+  };
+
+  function convert(node: unknown, path: Path, key: Span | undefined): unknown {
+    const value = spanOf(node) ?? key ?? whole;
+    const complain = (message: string): undefined => {
+      problems.push(problemAt(source, value, path.join("."), message));
+    };
+    if (isTooMuch(value)) return undefined;
+    if (path.length > DEPTH_MAX) return complain(`nested more than ${DEPTH_MAX} deep`);
+    // What an alias stands for is shown where it is written out, its key where the alias is.
+    places.set(keyOf(path), { key, value });
+    const target = isAlias(node) ? resolved(node) : (node as Node | null);
+    if (target === undefined) return complain("unknown alias");
+    if (target === null) return null;
+    if (isScalar(target)) return scalarValue(target, TEXTS.has(path.at(-1)));
+    if (open.has(target)) return complain("an alias must not stand inside what it stands for");
+    open.add(target);
+    try {
+      if (isSeq(target)) return target.items.map((item, i) => convert(item, [...path, i], undefined));
+      if (isMap(target)) return convertMap(target, path);
+      return complain("must be a mapping, a list or a scalar");
+    } finally {
+      open.delete(target);
+    }
+  }
+
+  /** Counts a value, or a mapping that is taken over. Of too many nothing is looked at any more. */
+  function isTooMuch(at: Span): boolean {
+    if (++values === VALUES_MAX) problems.push(problemAt(source, at, "", TOO_MANY));
+    return values >= VALUES_MAX;
+  }
+
+  function convertMap(
+    map: { items: { key: unknown; value: unknown }[] },
+    path: Path,
+  ): Record<string, unknown> {
+    const result: Record<string, unknown> = {};
+    const merged: { node: unknown; key: Span }[] = [];
+    const names = new Set<string>();
+    for (const pair of map.items) {
+      if (values >= VALUES_MAX) return result;
+      const keySpan = spanOf(pair.key) ?? whole;
+      const name = isScalar(pair.key) ? keyText(pair.key.value, keySpan) : undefined;
+      if (name === undefined || name === "__proto__") {
+        problems.push(problemAt(source, keySpan, path.join("."), "a field's name must be a plain word"));
+        continue;
+      }
+      if (isTwice(name, names, keySpan)) continue;
+      if (name === "<<") {
+        merged.push({ node: pair.value, key: keySpan });
+        continue;
+      }
+      const value = convert(pair.value, [...path, name], keySpan);
+      // A field without a value is as good as none; its place stays known. A setting without one goes back to the default.
+      if (value !== null || isSettings(path)) result[name] = value;
+      else empty.push([...path, name]);
+    }
+    for (const { node, key } of merged) merge(node, key, path, result);
+    return result;
+  }
+
+  /** Complains of a field that is there before, once, however many aliases stand for its mapping. */
+  function isTwice(name: string, before: Set<string>, at: Span): boolean {
+    if (!before.has(name)) {
+      before.add(name);
+      return false;
+    }
+    if (!twice.has(at.start)) problems.push(problemAt(source, at, "", "this field is given twice"));
+    twice.add(at.start);
+    return true;
+  }
+
+  /** What a variant sets: `variants.0.set`. */
+  function isSettings(path: Path): boolean {
+    return path.length === 3 && path[0] === "variants" && path[2] === "set";
+  }
+
+  /** `<<: *other` takes over the fields of another mapping that are not given here. */
+  function merge(node: unknown, key: Span, path: Path, into: Record<string, unknown>): void {
+    const target = isAlias(node) ? resolved(node) : node;
+    const parts = isSeq(target) ? target.items : [node];
+    for (const part of parts) {
+      if (isTooMuch(key)) return;
+      const map = isAlias(part) ? resolved(part) : part;
+      if (!isMap(map) || open.has(map)) {
+        problems.push(
+          problemAt(source, key, path.join("."), '"<<" takes an alias of another mapping, such as *base'),
+        );
+        continue;
+      }
+      open.add(map);
+      for (const [name, value] of Object.entries(convertMap(withoutKnown(map, into), path)))
+        into[name] ??= value;
+      open.delete(map);
+    }
+  }
+
+  /** Only fields that are taken over may set their place. */
+  function withoutKnown(map: { items: { key: unknown; value: unknown }[] }, known: object) {
+    return {
+      items: map.items.filter(({ key }) => !(isScalar(key) && Object.hasOwn(known, String(key.value)))),
+    };
+  }
+
+  function keyText(key: unknown, span: Span): string | undefined {
+    if (typeof key === "string") return showable(key);
+    return key === null || typeof key === "object" ? undefined : text.slice(span.start, span.end);
+  }
+
+  const value = convert(document.contents, [], undefined);
+  if (problems.length === 0 && (typeof value !== "object" || value === null || Array.isArray(value))) {
+    const span = spanOf(document.contents) ?? whole;
+    const found = value === null ? "the file is empty" : `found ${shown(value)}`;
+    problems.push(
+      problemAt(source, span, "", `${found}; a scenario is a mapping that begins with "name: ..."`),
+    );
+  } else {
+    source.value = value as Record<string, unknown>;
+  }
+  return { source, problems };
+}
+
+/** Fields that are texts to people, whatever YAML takes them for: a variant called 1.10 is another than 1.1. */
+const TEXTS: ReadonlySet<unknown> = new Set(["name", "summary"]);
+
+function scalarValue({ value, source }: Scalar, isText: boolean): unknown {
+  const found = isText && (typeof value === "number" || typeof value === "boolean") ? source : value;
+  return typeof found === "string" ? showable(found) : found;
+}
+
+/** A problem at a place of the file. */
+export function problemAt(
+  { file, text, lines }: Pick<Source, "file" | "text" | "lines">,
+  span: Span,
+  path: string,
+  message: string,
+): Problem {
+  // Behind the last line break there may be nothing to show: the end of the file is the end of its last line.
+  const start = Math.min(span.start, text.trimEnd().length);
+  const { line, col } = lines.lineStarts.length === 0 ? { line: 1, col: 1 } : lines.linePos(start);
+  const lineStart = start - (col - 1);
+  const lineEnd = text.indexOf("\n", lineStart);
+  const source = text.slice(lineStart, lineEnd < 0 ? text.length : lineEnd).replace(/\r$/, "");
+  const length = Math.max(1, Math.min(span.end - span.start, source.length - (col - 1)));
+  return { where: file, line, column: col, source, length, path, message };
+}
+
+function spanOf(node: unknown): Span | undefined {
+  const range = (node as { range?: [number, number, number] | null } | null | undefined)?.range;
+  return range == null ? undefined : { start: range[0], end: range[1] };
+}
+
+/** Our words for what people do most; the library's for the rest. */
+const SYNTAX_MESSAGES: Readonly<Partial<Record<YAMLError["code"], string>>> = {
+  TAB_AS_INDENT: "YAML does not allow a tab here; indent with spaces",
+  // The parser's own depth is all that it runs out of.
+  RESOURCE_EXHAUSTION: `nested more than ${DEPTH_MAX} deep`,
+  MULTIPLE_DOCS: 'a file holds one scenario; remove the "---" and what follows',
+};
+
+/** The same for slips that the parser finds more after; it has one code for several of them. */
+const SLIPS: readonly (readonly [theirs: RegExp, ours: string])[] = [
+  [/^Implicit (map )?keys need/, 'a field is written as "name: value", with a space after the colon'],
+  [
+    /^Nested mappings are not allowed/,
+    'check the indentation: sibling fields must line up; quote a value that contains ": "',
+  ],
+  [/^All mapping items must start/, "check the indentation: sibling fields must line up"],
+  [
+    /^Plain value cannot start with reserved character `/,
+    'quote values that start with "`"; lines of "```" belong to the page that this was copied from',
+  ],
+  [/^Plain value cannot start/, "quote values that start with this character"],
+];
+
+function syntaxMessage({ code, message }: YAMLError): string {
+  const ours = SYNTAX_MESSAGES[code] ?? SLIPS.find(([theirs]) => theirs.test(message))?.[1];
+  return ours ?? `not valid YAML: ${message.charAt(0).toLowerCase()}${message.slice(1)}`;
+}
+
+/** Where a field stands, or where the nearest mapping around it begins. */
+export function spanAt({ places, value: content }: Source, path: Path, at?: "key"): Span {
+  for (let length = path.length; length >= 0; length--) {
+    const place = places.get(keyOf(path.slice(0, length)));
+    if (place === undefined) continue;
+    const value = valueAt(content, path.slice(0, length));
+    const isWhole = length === path.length;
+    // A mapping or list begins on a line of its own; its key says better what is meant.
+    const byKey = at === "key" || !isWhole || typeof value === "object" || value === undefined;
+    if (byKey && place.key !== undefined) return place.key;
+    return isWhole && typeof value !== "object"
+      ? place.value
+      : { start: place.value.start, end: place.value.start + 1 };
+  }
+  return { start: 0, end: 1 };
+}

@@ -1,0 +1,456 @@
+/**
+ * Steps of processes with a cost model: a job first gets its thread, then a core of the host, then runs
+ * (docs/kernel.md, "Hosts").
+ *
+ * Hot code, guarded by `npm run bench -- --only boki`. A job that finds thread and core free runs straight from the event
+ * that brought it. Jobs that wait share one pending wake-up per station, at the moment its next server is free.
+ *
+ * A step is atomic: a crash comes before or after it. What a step sends leaves when its CPU time is over, also if its
+ * process crashes meanwhile, and the core finishes the step. What waits for the thread, for a core or in an outbox is gone with the crash.
+ */
+
+import type { EventQueue } from "../events/event-queue.ts";
+import { metaOf, READ, THREADS_MAX, WAKE_CORES, WAKE_THREAD } from "../events/events.ts";
+import type { TimerEntry, Timers } from "../events/timers.ts";
+import type { Address, IdleCosts, Tagged, TimerName } from "../machine.ts";
+import type { HandOff, Transport } from "../network/transport.ts";
+import type { StepEffects } from "../processes/effects.ts";
+import type { Host, Process } from "../processes/process.ts";
+import type { InputId, InputKind } from "../trace/records.ts";
+import type { Tracer } from "../trace/tracer.ts";
+import { FOREVER, type Nanos, toNanos } from "../units.ts";
+import type { Outbox } from "./outbox.ts";
+import type { Station } from "./station.ts";
+
+/** A job is its kind, and above that the number by which a tracer knows its input, or 0. */
+export const JOB_MESSAGE = 0;
+export const JOB_TIMER = 1;
+export const JOB_HAND_OFF = 2;
+/** No step: a reader takes in its payload, a `Reading`; or an event loop, without one, writes what is in its outbox. */
+const JOB_IO = 3;
+const KIND_BITS = 2;
+const KIND_MASK = 3;
+/** What others push out of a core's caches in some time, its next thread gets back in this share of it. */
+const REFILL = 1 / 8;
+/** In the place of a core: it is yet to be found. */
+const ANY_CORE = -1;
+const TRACED_AS: readonly InputKind[] = ["message", "timer", "handOff"];
+
+/** What a reader takes in, and for which thread. The tracer knows the message by `trace`; the reader's job has no number. */
+interface Reading {
+  readonly message: Tagged;
+  readonly thread: number;
+  readonly trace: InputId;
+}
+
+export function jobOf(kind: number, trace: InputId): number {
+  return kind | (trace << KIND_BITS);
+}
+
+export function kindOfJob(job: number): number {
+  return job & KIND_MASK;
+}
+
+export function traceOfJob(job: number): InputId {
+  return job >> KIND_BITS;
+}
+
+export class Executor {
+  private readonly clock: { readonly nowNanos: Nanos };
+  private readonly queue: EventQueue;
+  private readonly processes: readonly Process[];
+  private readonly incarnations: readonly number[];
+  private readonly transport: Transport;
+  private readonly timers: Timers;
+  private readonly step: StepEffects;
+  tracer: Tracer | undefined = undefined;
+
+  constructor(
+    clock: { readonly nowNanos: Nanos },
+    queue: EventQueue,
+    processes: readonly Process[],
+    incarnations: readonly number[],
+    transport: Transport,
+    timers: Timers,
+    step: StepEffects,
+  ) {
+    this.clock = clock;
+    this.queue = queue;
+    this.processes = processes;
+    this.incarnations = incarnations;
+    this.transport = transport;
+    this.timers = timers;
+    this.step = step;
+  }
+
+  /** A message comes for a thread; where the process has readers one of them gets it first. */
+  deliver(process: Process, thread: number, job: number, source: Address, message: unknown): void {
+    const hasReader = process.readers > 0 && thread < process.ioThreadCount;
+    if (hasReader && process.costs!.skipsReader?.(message as Tagged) !== true)
+      this.read(process, thread, job, source, message as Tagged);
+    else this.arrive(process, thread, job, source, message);
+  }
+
+  /** Each connection has one reader, and so its messages stay in order. */
+  private read(process: Process, thread: number, job: number, source: Address, message: Tagged): void {
+    const { tracer } = this;
+    const trace = tracer === undefined ? 0 : traceOfJob(this.traced(tracer, process, job, source, message));
+    tracer?.toRead(trace, this.clock.nowNanos);
+    const reader = process.firstReader + (spread(source + thread) % process.readers);
+    this.arrive(process, reader, JOB_IO, source, { message, thread, trace } satisfies Reading);
+  }
+
+  /** A reader has taken a message in when its CPU time is over, and wakes the thread that it is for. */
+  private passOn(process: Process, source: Address, reading: Reading, atNanos: Nanos): void {
+    const { message, thread, trace } = reading;
+    const meta = metaOf(READ, thread, this.incarnations[process.address]!, 0);
+    const event = this.queue.push(atNanos, process.address, source, meta, message);
+    this.tracer?.mark(event, trace);
+  }
+
+  /** A job reaches its thread. */
+  arrive(process: Process, thread: number, job: number, source: Address, payload: unknown): void {
+    const station = process.threads[thread]!;
+    const now = this.clock.nowNanos;
+    const its = this.tracer === undefined ? job : this.traced(this.tracer, process, job, source, payload);
+    const server = station.freeServer(now);
+    if (server >= 0) {
+      this.execute(process, thread, server, ANY_CORE, its, source, payload);
+      return;
+    }
+    station.enqueue(its, source, 0, now, payload);
+    this.ensureThreadWake(process, thread, station);
+  }
+
+  /** A timer expires: periodic timers are armed on every thread of a pool in turn, so ticks alternate between them. */
+  expire(process: Process, entry: TimerEntry): void {
+    const pool = process.costs!.pool?.(undefined, entry.name) ?? 0;
+    const size = process.poolStations[pool]!;
+    const thread = process.poolStart[pool]! + (size === 1 ? 0 : process.timerTurn++ % size);
+    entry.waits = true;
+    this.arrive(process, thread, jobOf(JOB_TIMER, entry.trace), 0, entry);
+  }
+
+  /** The job with the number of its input, which may be a new one. */
+  private traced(tracer: Tracer, process: Process, job: number, source: Address, payload: unknown): number {
+    const kind = kindOfJob(job);
+    if (kind === JOB_IO) return job;
+    const name = nameOfInput(kind, payload);
+    const from = kind === JOB_MESSAGE ? source : process.address;
+    const { nowNanos } = this.clock;
+    const trace = tracer.reaches(traceOfJob(job), TRACED_AS[kind]!, name, process.address, from, nowNanos);
+    return jobOf(kind, trace);
+  }
+
+  wakeThread(process: Process, thread: number): void {
+    const station = process.threads[thread]!;
+    const now = this.clock.nowNanos;
+    if (!station.wakePending || station.wakeAtNanos !== now) return;
+    station.wakePending = false;
+    if (station.waiting === 0) return;
+    const queue = station.queues[0]!;
+    const job = queue.headKind;
+    const source = queue.headSource;
+    const payload = queue.headPayload;
+    const server = station.idleServer(now);
+    // Of a shared pool fewer threads may work than when this was scheduled.
+    if (server >= 0) {
+      station.dequeue(queue, 0, now);
+      this.execute(process, thread, server, ANY_CORE, job, source, payload);
+    }
+    this.ensureThreadWake(process, thread, station);
+  }
+
+  wakeCores(host: Host): void {
+    const cores = host.cores;
+    const now = this.clock.nowNanos;
+    if (!cores.wakePending || cores.wakeAtNanos !== now) return;
+    cores.wakePending = false;
+    for (let index = 0; index < cores.queues.length; index++) {
+      for (let queue = cores.nextQueue(index); queue.length > 0; queue = cores.nextQueue(index)) {
+        const core = cores.serverFor(index, now);
+        if (core < 0) break;
+        const job = queue.headKind;
+        const source = queue.headSource;
+        const payload = queue.headPayload;
+        const process = this.processes[ownerAddress(queue.headOwner)]!;
+        const thread = queue.headOwner % THREADS_MAX;
+        cores.dequeue(queue, index, now);
+        this.execute(process, thread, process.threads[thread]!.heldServer(), core, job, source, payload);
+        this.ensureThreadWake(process, thread, process.threads[thread]!);
+      }
+    }
+    this.ensureCoresWake(host);
+  }
+
+  /** A crash: what waited for the process's threads, or with one of them for a core, is gone. */
+  abandon(process: Process): void {
+    const now = this.clock.nowNanos;
+    for (const thread of process.threads) thread.clear(now);
+    process.cores.drop(now, (owner) => ownerAddress(owner) === process.address);
+    process.suspended.length = 0;
+    for (const outbox of process.outboxes ?? []) outbox.length = 0;
+  }
+
+  /** A pause: what waits for a core waits aside, and keeps its thread. What waits for a thread waits on. */
+  suspend(process: Process): void {
+    const dropped = process.cores.drop(
+      this.clock.nowNanos,
+      (owner) => ownerAddress(owner) === process.address,
+    );
+    process.suspended.push(...dropped);
+  }
+
+  /** The pause is over: what had its thread looks for a core again, and threads with jobs waiting take the next. */
+  resume(process: Process): void {
+    for (const { kind, source, owner, payload } of process.suspended.splice(0)) {
+      const thread = owner % THREADS_MAX;
+      this.execute(process, thread, process.threads[thread]!.heldServer(), ANY_CORE, kind, source, payload);
+    }
+    for (const [thread, station] of process.threads.entries()) {
+      this.ensureThreadWake(process, thread, station);
+    }
+  }
+
+  /** A core that a thread may run on now, or -1. */
+  private freeCore({ cores, idle }: Process, station: Station, server: number, now: Nanos): number {
+    if (idle !== undefined && isLeaving(station, server, cores, idle, now)) {
+      const core = station.lastCore(server);
+      cores.interrupt(core, now);
+      return core;
+    }
+    if (!cores.queueEach) return cores.freeServer(now);
+    return cores.unclaimedServer(station.lastCore(server), now);
+  }
+
+  /** The job keeps its thread and waits for a core. */
+  private awaitCore(
+    process: Process,
+    thread: number,
+    server: number,
+    job: number,
+    source: Address,
+    payload: unknown,
+  ): void {
+    const station = process.threads[thread]!;
+    station.hold(server);
+    const wanted = process.cores.queueEach ? station.lastCore(server) : 0;
+    const owner = process.address * THREADS_MAX + thread;
+    const now = this.clock.nowNanos;
+    process.cores.enqueue(job, source, owner, now, payload, process.urgent, wanted);
+    this.ensureCoresWake(process.host);
+  }
+
+  /**
+   * A step has put messages into an outbox, behind `earlier` ones. They are written when the thread has done what waited for it as the first came
+   * in; so a turn ends also where jobs never do.
+   */
+  private awaitWrite(process: Process, thread: number, outbox: Outbox, earlier: number, ends: Nanos): void {
+    if (earlier === 0) process.threads[thread]!.enqueue(JOB_IO, 0, 0, this.clock.nowNanos, undefined);
+    if (this.tracer !== undefined) outbox.traceWaits(this.tracer, process.address, earlier, ends);
+  }
+
+  /** From now on so many threads of a shared pool work at a time. Who waits need not wait for one that is busy any more. */
+  setParallelism(process: Process, thread: number, threads: number): void {
+    const station = process.threads[thread]!;
+    station.limitTo(threads, this.clock.nowNanos);
+    // What is scheduled comes when a thread ends its job; it is superseded.
+    if (station.wakePending && station.nextFreeNanos() < station.wakeAtNanos) station.wakePending = false;
+    this.ensureThreadWake(process, thread, station);
+  }
+
+  /** Somebody waits for a thread: it is woken when one is free. */
+  private ensureThreadWake(process: Process, thread: number, station: Station): void {
+    if (station.wakePending || station.waiting === 0) return;
+    const freeAt = station.nextFreeNanos();
+    // A thread that waits for a core is woken by the core.
+    if (freeAt === FOREVER) return;
+    const at = Math.max(this.clock.nowNanos, freeAt);
+    station.wakePending = true;
+    station.wakeAtNanos = at;
+    const meta = metaOf(WAKE_THREAD, thread, this.incarnations[process.address]!, 0);
+    this.queue.push(at, process.address, 0, meta, undefined);
+  }
+
+  private ensureCoresWake(host: Host): void {
+    const cores = host.cores;
+    if (cores.waiting === 0) return;
+    // With one queue no core is free before the one that is waited for already; with several it may be another's turn.
+    if (cores.wakePending && !cores.queueEach) return;
+    const at = Math.max(this.clock.nowNanos, cores.nextFreeNanos());
+    if (cores.wakePending && cores.wakeAtNanos <= at) return;
+    cores.wakePending = true;
+    cores.wakeAtNanos = at;
+    this.queue.push(at, host.index, 0, metaOf(WAKE_CORES, 0, 0, 0), undefined);
+  }
+
+  /**
+   * Runs one step on a thread that is free, or that the job has held while it waited for a core, and on a core: the one given, or any
+   * that is free, or it waits for one. The step's effects take place when its CPU time is over.
+   */
+  private execute(
+    process: Process,
+    thread: number,
+    server: number,
+    given: number,
+    job: number,
+    source: Address,
+    payload: unknown,
+  ): void {
+    const now = this.clock.nowNanos;
+    const station = process.threads[thread]!;
+    const { tracer } = this;
+    const kind = kindOfJob(job);
+    const freeAt = station.freeAtNanos(server);
+    if (kind === JOB_TIMER && !(payload as TimerEntry).live) {
+      // Cancelled or set again while it waited: its turn passes without a step.
+      if (freeAt === FOREVER) station.release(server, now);
+      return;
+    }
+    if (freeAt !== FOREVER) tracer?.getsThread(traceOfJob(job), now);
+    const { cores, idle, wakeSampler } = process;
+    const looking = given === ANY_CORE && idle?.shared === true ? takeOver(cores, idle, now) : -1;
+    let core = looking < 0 ? given : looking;
+    if (core === ANY_CORE) core = this.freeCore(process, station, server, now);
+    if (core < 0) {
+      this.awaitCore(process, thread, server, job, source, payload);
+      return;
+    }
+    const costs = process.costs!;
+    const { step, transport } = this;
+    if (kind === JOB_HAND_OFF && transport.isStale(process, payload as HandOff)) {
+      station.release(server, now);
+      return;
+    }
+    const reads = kind === JOB_IO && payload !== undefined;
+    if (!reads) transport.stepNumber++;
+    const idleNanos = looking < 0 ? now - station.idleSinceNanos(server) : 0;
+    const leaveNanos = idle === undefined ? 0 : idle.leaveNanos;
+    // A thread that comes from its last job, or from waiting for a core, is awake.
+    const sleeps = freeAt !== FOREVER && idleNanos > leaveNanos;
+    const starts = sleeps && wakeSampler !== undefined ? now + toNanos(wakeSampler.draw(process.cpu)) : now;
+    const { siblingSlowdown, coldCachesNanos, neighbours } = process.host;
+    let factor = cpuFactor(process);
+    if (neighbours !== undefined) factor *= neighbours.factorAt(now);
+    if (siblingSlowdown !== undefined) {
+      if (!cores.queueEach)
+        factor *= sharedCoreFactor(cores.servers, cores.busyServers(now), siblingSlowdown);
+      else if (cores.freeAtNanos(siblingOf(core, cores.servers)) > now) factor *= siblingSlowdown;
+    }
+    tracer?.begins(traceOfJob(job), thread, server, now, starts);
+    let returning = idle !== undefined && idleNanos > leaveNanos ? idle.wakeNanos : 0;
+    // A reader needs little but what it reads.
+    if (coldCachesNanos > 0 && !reads && looking < 0) {
+      const moves = cores.queueEach && core !== station.lastCore(server);
+      returning += moves
+        ? coldCachesNanos
+        : Math.min(coldCachesNanos, (REFILL * idleNanos * cores.busyServers(now)) / cores.servers);
+    }
+    const works = starts + toNanos(returning * factor);
+    let ends: Nanos;
+    let blocked = 0;
+    if (kind === JOB_HAND_OFF) {
+      const { to, message, connection } = payload as HandOff;
+      ends = works + toNanos(costs.sendNanos(message) * factor);
+      const link = transport.linkTo(process, to);
+      transport.transmit(link, process, thread, to, message, connection, now, ends);
+      tracer?.ends(ends, ends, ends);
+    } else if (reads) {
+      const reading = payload as Reading;
+      ends = works + toNanos((costs.readNanos?.(reading.message) ?? 0) * factor);
+      this.passOn(process, source, reading, ends);
+    } else if (kind === JOB_IO) {
+      ends = process.outboxes![thread]!.write(transport, process, thread, factor, now, works);
+    } else {
+      step.thread = thread < process.ioThreadCount ? thread : 0;
+      step.factor = factor;
+      let taken = works;
+      if (kind === JOB_TIMER) {
+        const entry = payload as TimerEntry;
+        const { name } = entry;
+        this.timers.take(process, entry);
+        taken += toNanos(costs.timerNanos(name) * factor);
+        step.enter(process, taken);
+        process.bound.timeout(process.cell, name, step);
+      } else {
+        taken += toNanos(costs.receiveNanos(payload as Tagged) * factor);
+        step.enter(process, taken);
+        process.bound.receive(process.cell, source, payload as Tagged, step);
+      }
+      const { outboxes } = process;
+      const outbox = outboxes !== undefined && thread < outboxes.length ? outboxes[thread] : undefined;
+      const unwritten = outbox === undefined ? 0 : outbox.length;
+      ends = step.flush(thread, outbox);
+      blocked = step.blockedNanos;
+      if (outbox !== undefined && outbox.length > unwritten) {
+        if (outbox.isFull || (unwritten === 0 && station.waiting === 0)) {
+          ends = outbox.write(transport, process, thread, factor, now, ends);
+        } else this.awaitWrite(process, thread, outbox, unwritten, ends);
+      }
+      tracer?.ends(taken, ends - blocked, ends);
+    }
+    // A thread that waits for the disk is taken, its core is not.
+    station.occupy(server, ends, ends - starts);
+    station.ranOn(server, core);
+    cores.occupy(core, ends - blocked + leaveNanos, ends - starts - blocked + leaveNanos);
+    if (idle?.shared === true) cores.endsLooking(core);
+  }
+}
+
+/** A thread of the host's shared runtime that looks for work ceases to: its core, or -1 if there is none. */
+function takeOver(cores: Station, { leaveNanos }: IdleCosts, now: Nanos): number {
+  const core = cores.lookingServer(now, leaveNanos);
+  if (core >= 0) cores.interrupt(core, now);
+  return core;
+}
+
+/** Whether a thread that has run out of work is still on its core. */
+function isLeaving(thread: Station, server: number, cores: Station, idle: IdleCosts, now: Nanos): boolean {
+  const leavesAt = thread.freeAtNanos(server) + idle.leaveNanos;
+  return now < leavesAt && cores.freeAtNanos(thread.lastCore(server)) === leavesAt;
+}
+
+function nameOfInput(kind: number, payload: unknown): TimerName {
+  switch (kind) {
+    case JOB_TIMER:
+      return (payload as TimerEntry).name;
+    case JOB_HAND_OFF:
+      return (payload as HandOff).message.kind;
+    default:
+      return (payload as Tagged).kind;
+  }
+}
+
+/** Addresses of processes that are alike lie at equal distances: what is dealt by them must not follow that. */
+function spread(address: Address): number {
+  return Math.imul(address, 0x9e3779b1) >>> 16;
+}
+
+/** Whose job waits for a core: `owner` is the address and the thread in one number. */
+function ownerAddress(owner: number): Address {
+  return Math.floor(owner / THREADS_MAX);
+}
+
+/** The other hyperthread of a processor, as machines number them: first one of each core, then the others. Of the last of an odd number itself. */
+function siblingOf(core: number, cores: number): number {
+  const half = cores >> 1;
+  if (core >= 2 * half) return core;
+  return core < half ? core + half : core - half;
+}
+
+/**
+ * How much longer a step takes that begins now, with so many others busy then: of k busy threads on n / 2 physical cores, those
+ * beyond n / 2 share a core, each with one of the others. What runs already keeps its end.
+ */
+export function sharedCoreFactor(cores: number, others: number, siblingSlowdown: number): number {
+  const physical = cores / 2;
+  const busy = others + 1;
+  if (busy <= physical) return 1;
+  return 1 + ((siblingSlowdown - 1) * 2 * (busy - physical)) / busy;
+}
+
+/** What a step's nominal CPU time is multiplied by: one draw for all of the step. */
+export function cpuFactor(process: Process): number {
+  const { jitterSampler, speed } = process;
+  return jitterSampler === undefined ? 1 / speed : jitterSampler.draw(process.cpu) / speed;
+}

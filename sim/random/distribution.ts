@@ -1,0 +1,47 @@
+/** Distributions of delays, sizes and choices, as data. Sampling is in sim/random/sampling.ts. */
+
+import type { Nanos } from "../units.ts";
+
+/**
+ * How delays, sizes and choices are drawn, as plain data. Parameters are in the unit of what is drawn: nanoseconds for delays, bytes for sizes.
+ */
+export type Distribution =
+  | { readonly kind: "constant"; readonly value: number }
+  | { readonly kind: "uniform"; readonly low: number; readonly high: number }
+  /** `floor` is added to the exponential part; `mean` is the mean of that part. */
+  | { readonly kind: "exponential"; readonly mean: number; readonly floor?: number }
+  /** By its median and the standard deviation of the logarithm; `floor` is added. */
+  | { readonly kind: "lognormal"; readonly median: number; readonly sigma: number; readonly floor?: number }
+  /** Empirical quantiles: probabilities ascending from 0 to 1, values ascending; linear in between. */
+  | {
+      readonly kind: "quantiles";
+      readonly probabilities: readonly number[];
+      readonly values: readonly number[];
+    }
+  /** One of several distributions, by weight: a common case and a rare slow one. */
+  | {
+      readonly kind: "mixture";
+      readonly weights: readonly number[];
+      readonly parts: readonly Distribution[];
+    }
+  /** Ranks from 0 to count - 1; rank r with a weight of (r + 1)^-exponent. */
+  | { readonly kind: "zipf"; readonly count: number; readonly exponent: number };
+
+/** The same delay, and always so much more. @internal */
+export function later(delay: Distribution, nanos: Nanos): Distribution {
+  switch (delay.kind) {
+    case "constant":
+      return { ...delay, value: delay.value + nanos };
+    case "uniform":
+      return { ...delay, low: delay.low + nanos, high: delay.high + nanos };
+    case "exponential":
+    case "lognormal":
+      return { ...delay, floor: (delay.floor ?? 0) + nanos };
+    case "quantiles":
+      return { ...delay, values: delay.values.map((value) => value + nanos) };
+    case "mixture":
+      return { ...delay, parts: delay.parts.map((part) => later(part, nanos)) };
+    case "zipf":
+      throw new Error("a delay is no rank");
+  }
+}

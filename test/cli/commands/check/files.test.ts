@@ -1,0 +1,266 @@
+/** `bokisim check` with the files that people have: what they are is found out, and said. */
+
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { command } from "../../command.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "bokisim-files-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+function put(name: string, lines: readonly string[]): string {
+  mkdirSync(dirname(join(directory, name)), { recursive: true });
+  writeFileSync(join(directory, name), `${lines.join("\n")}\n`);
+  return name;
+}
+const check = (...args: string[]) => command(directory, ["check", ...args]);
+
+/** EDN of operations one after the other: what is invoked, what comes back. */
+const edn = (
+  ...calls: readonly (readonly [f: string, asked: string, told: string, type?: string])[]
+): string[] =>
+  calls.flatMap(([f, asked, told, type = "ok"], process) => [
+    `{:process ${process}, :type :invoke, :f :${f}, :value ${asked}}`,
+    `{:process ${process}, :type :${type}, :f :${f}, :value ${told}}`,
+  ]);
+const columns = (lines: readonly string[]): string[] =>
+  lines.map((line) =>
+    line
+      .replaceAll(/\{:process |, :type|, :f|, :value|\}$/g, "")
+      .replaceAll(/ (?=:\w+ )/g, "\t")
+      .replace(/(:\w+) /, "$1\t"),
+  );
+
+const stale = edn(["write", "1", "1"], ["write", "2", "2"], ["read", "nil", "1"]);
+
+describe("one history in every form of Jepsen's is the same:", () => {
+  const withTimes = stale.map((line, place) => line.replace("}", `, :time ${100 - place}, :index ${place}}`));
+  test.each<[what: string, lines: readonly string[]]>([
+    ["EDN", stale],
+    ["in a list", ["[", ...stale, "]"]],
+    ["as records", stale.map((line) => `#jepsen.history.Op${line}`)],
+    ["without a clock", stale.map((line) => line.replace("}", ", :time -1}"))],
+    ["with a clock that goes backwards", withTimes],
+    [
+      "with the fields of its tests",
+      stale.map((line) => line.replace("}", ', :node n1, :keys [1], :error #object[E 0x1 "e"]}')),
+    ],
+    ["with events of the test", ["{:process :nemesis, :type :info, :f :kill, :value nil}", ...stale]],
+    ["in columns", ["\tat java.lang.Thread.run", ...columns(stale)]],
+    ["in a log", columns(stale).map((line) => `2030-01-01 10:00:00,000 INFO  jepsen.util: ${line}`)],
+  ])("%s", async (what, lines) => {
+    const { status, out } = await check(put(`${what.replaceAll(" ", "-")}.any`, lines));
+    expect(out).toContain("not linearizable (");
+    expect(out).toContain("read -> 1");
+    expect(status).toBe(1);
+  });
+});
+
+test("each of several histories gets a line, and the worst of them the exit status", async () => {
+  const files = [
+    put("fine.edn", edn(["write", "1", "1"], ["cas", "[1 2]", "[1 2]"], ["read", "nil", "2"])),
+    put(
+      "keys.edn",
+      edn(["write", "[7 1]", "[7 1]"], ["write", "[8 2]", "[8 2]"], ["read", "[7 nil]", "[7 1]"]),
+    ),
+    put("nothing.edn", edn(["write", "1", ":timeout", "info"], ["read", "nil", "nil", "fail"])),
+    put("odd.edn", edn(["juggle", "1", "1"])),
+    put("stale.edn", stale),
+  ];
+  const { status, out, err } = await check(...files);
+  expect(out.split("\n")).toEqual([
+    expect.stringMatching(/^fine\.edn: linearizable \(history of Jepsen, register, 3 operations/),
+    expect.stringMatching(/^keys\.edn: linearizable \(.*3 operations on 2 keys/),
+    expect.stringMatching(/^nothing\.edn: nothing was tested, because no operation succeeded/),
+    expect.stringMatching(/^stale\.edn: not linearizable/),
+    "",
+    "5 histories: 1 wrong, 1 not read, 1 without a test, 2 right.",
+    "",
+  ]);
+  expect(err).toContain("odd.edn: no model is known by these operations alone: juggle");
+  expect(status).toBe(1);
+  const json = await check(files[0]!, files[2]!, "--json");
+  expect(
+    json.out
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line)),
+  ).toMatchObject([
+    { file: "fine.edn", source: "jepsen", verdict: "linearizable", valid: true },
+    { file: "nothing.edn", verdict: "unknown", valid: "unknown", tested: false },
+  ]);
+  expect(json.status).toBe(4);
+});
+
+test("a folder of a run stands for its history, and so does the one above", async () => {
+  put("store/my-test/latest/history.edn", stale);
+  for (const folder of ["store/my-test/latest", "store/my-test"]) {
+    expect((await check(folder)).out).toMatch(/^store\/my-test\/latest\/history\.edn: not linearizable/);
+  }
+  const { status, err } = await check("store");
+  expect({ status, err }).toMatchObject({
+    status: 2,
+    err: expect.stringContaining("there is no history.edn"),
+  });
+});
+
+test("what a nil that was read and a failed compare-and-set say can be chosen", async () => {
+  const nil = put("nil.edn", edn(["write", "1", "1"], ["read", "nil", "nil"]));
+  expect(await check(nil)).toMatchObject({
+    status: 0,
+    out: expect.stringContaining("A read that returned nil"),
+  });
+  expect((await check(nil, "--nil-reads", "value")).status).toBe(1);
+  const cas = put("cas.edn", edn(["write", "1", "1"], ["cas", "[1 2]", "[1 2]", "fail"]));
+  expect((await check(cas)).status).toBe(0);
+  expect((await check(cas, "--failed-cas", "mismatch")).status).toBe(1);
+  const late = put("late.edn", edn(["write", "1", "1"], ["cas", "[1 2]", ":timed-out", "fail"]));
+  expect((await check(late, "--failed-cas", "mismatch")).status).toBe(0);
+});
+
+test("a compare-and-set may name what was there and what is", async () => {
+  const cas = "{:old 1, :new 2}";
+  const file = (read: string) =>
+    put(`named-${read}.edn`, edn(["write", "1", "1"], ["cas", cas, cas], ["read", "nil", read]));
+  expect((await check(file("2"))).status).toBe(0);
+  expect((await check(file("1"))).status).toBe(1);
+});
+
+test("a set that was read is the one that was written, whatever their orders", async () => {
+  const file = put("sets.edn", edn(["write", '#{2 :a "b" 10}', "nil"], ["read", "nil", '#{10 "b" 2 :a}']));
+  expect((await check(file)).status).toBe(0);
+});
+
+test("a value that nobody wrote may be what was there before, and the answer says how to tell", async () => {
+  const file = put("before.edn", edn(["read", "nil", "0"], ["write", "1", "1"]));
+  expect(await check(file)).toMatchObject({ status: 1, out: expect.stringContaining("--initial '0'") });
+  expect((await check(file, "--initial", "0")).status).toBe(0);
+  const several = put(
+    "several.edn",
+    edn(["txn", "[[:read :x nil] [:write :y 1]]", "[[:read :x 7] [:write :y 1]]"]),
+  );
+  expect(await check(several)).toMatchObject({
+    status: 1,
+    out: expect.stringContaining(`--initial '{"x":7}'`),
+  });
+  expect((await check(several, "--initial", '{"x":7}')).status).toBe(0);
+});
+
+test("in Porcupine's logs a key begins as an empty text, and texts are not escaped", async () => {
+  const event = (type: string, f: string, value: string) =>
+    `{:process 0, :type :${type}, :f :${f}, :key "k", :value ${value}}`;
+  const file = put("kv.txt", [
+    ...[event("invoke", "get", "nil"), event("ok", "get", '""')],
+    ...[event("invoke", "put", '"say "hi" \\"'), event("ok", "put", '"say "hi" \\"')],
+    ...[event("invoke", "get", "nil"), event("ok", "get", '"say "hi" \\"'), event("invoke", "get", "nil")],
+  ]);
+  expect(await check(file)).toMatchObject({
+    status: 0,
+    out: expect.stringContaining("log of Porcupine, kv"),
+  });
+});
+
+test("reads alone are not taken for those of another model", async () => {
+  const file = put("balances.edn", edn(["read", "nil", '{"a" 1, "b" 2}']));
+  const { status, err } = await check(file, "--model", "register");
+  expect({ status, err }).toMatchObject({ status: 2, err: expect.stringContaining("--model bank") });
+});
+
+test("a model and a checker of one's own come from a program", async () => {
+  put("own.mjs", [
+    "const toggle = { name: 'toggle', operations: ['flip'], initial: () => false, isReadOnly: () => false,",
+    "  identify: String, step: (on, { output }) => (output === !on ? !on : undefined) };",
+    "const quiet = { name: 'quiet', summary: 'nobody shouts', recognises: ({ names }) => names.has('shout'),",
+    "  check: ({ operations }) => ({ verdict: 'invalid', anomalies: [{ name: 'loud', count: 1, cases: [{ message: 'It was loud.', operations }] }] }) };",
+    "export default [toggle, quiet];",
+  ]);
+  const flips = put("flips.edn", edn(["flip", "nil", "true"], ["flip", "nil", "true"]));
+  expect((await check(flips, "--load", "own.mjs")).out).toContain(
+    "not linearizable (history of Jepsen, toggle",
+  );
+  const shouts = put("shouts.edn", edn(["shout", "nil", "nil"]));
+  expect((await check(shouts, "--load", "own.mjs")).out).toContain("loud: It was loud.");
+  put("wrong.mjs", ["export default { name: 'half', operations: ['x'], step() {} };"]);
+  const { status, err } = await check(flips, "--load", "wrong.mjs");
+  expect({ status, err }).toMatchObject({ status: 2, err: expect.stringContaining("initial and identify") });
+});
+
+test("the diagram and the page show the operations that prove the error, and what would have been right", async () => {
+  const { out } = await check(put("drawn.edn", stale), "--out", "drawn");
+  expect(out).toContain("Page: drawn/check.html");
+  const svg = readFileSync(join(directory, "drawn/check.svg"), "utf8");
+  for (const text of ["write 1", "write 2", "read -&gt; 1", "It should return 2."])
+    expect(svg).toContain(text);
+  expect(readFileSync(join(directory, "drawn/check.html"), "utf8")).toContain("not linearizable");
+  expect(JSON.parse(readFileSync(join(directory, "drawn/check.json"), "utf8")).verdict).toBe("violated");
+});
+
+test("processes and keys that are bytes are drawn as what can be shown", async () => {
+  const write = {
+    process: "\u0000\u001b",
+    operation: "write",
+    key: "\u0001",
+    input: "\u0002",
+    invokedNanos: 0,
+  };
+  const { out } = await check(put("bytes.json", [JSON.stringify([write])]), "--out", "bytes", "--png");
+  expect(out).toContain("Page: bytes/check.html");
+  for (const file of ["bytes/check.svg", "bytes/check.html"])
+    expect(readFileSync(join(directory, file), "utf8")).not.toMatch(/(?![\t\n\r])\p{Cc}/u);
+});
+
+test("a read of very many values is drawn as soon as one of few", async () => {
+  const values = Array.from({ length: 200_000 }, (_, i) => i + 2).join(" ");
+  const { out } = await check(
+    put("many.edn", edn(["add", "1", "1"], ["read", "nil", `[${values}]`])),
+    "--out",
+    "many",
+  );
+  expect(out).toContain("Page: many/check.html");
+  expect(readFileSync(join(directory, "many/check.svg"), "utf8")).toContain("2,3,4");
+});
+
+test.each([
+  ["", "is empty"],
+  ["Dear diary", "is no history that is known here"],
+  ['[{"process": 1', "is no JSON"],
+  ["{:process 1, :type :invoke", "is no EDN"],
+])("%j is refused, and what is wanted is said", async (text, message) => {
+  const { status, err } = await check(put("odd.txt", [text]));
+  expect({ status, err }).toMatchObject({ status: 2, err: expect.stringContaining(message) });
+});
+
+test("rules for other operations are not held against what is left of a history", async () => {
+  const file = put("clicks.edn", edn(["increment", "1", "1"], ["read", "nil", "1"]));
+  const { status, err } = await check(file, "--model", "counter");
+  expect(err).toContain("--model counter judges add, read, and the operations here are increment, read");
+  expect(status).toBe(2);
+  const more = put("more.edn", edn(["add", "1", "1"], ["flush", "nil", "nil"], ["read", "nil", "1"]));
+  expect((await check(more, "--model", "counter")).status).toBe(0);
+});
+
+test.each([
+  [["--model", "stack"], 'there is no "stack". Allowed choices are register, kv, log, queue'],
+  [["--model", "register", "--accounts", "a,b"], "--accounts: register has no such option"],
+  [["--model", "set-full", "--initial", "1"], "--initial: set-full begins with nothing"],
+  [["--total-amount", "much"], "A number is wanted."],
+  [["--out", "drawn", "other.edn"], "--out: a page is about one history"],
+])("%j ends with 2 and says what is wrong", async (args, message) => {
+  const { status, out, err } = await check(put("any.edn", stale), ...args);
+  expect({ status, out }).toEqual({ status: 2, out: "" });
+  expect(err).toContain(message);
+});
+
+test.each([
+  [1, "1: it should return 1"],
+  [40, "It returned 99. Nothing that the other operations did accounts for that."],
+])(
+  "a read of what nobody has written, after %i writes, is not told to return nothing",
+  async (count, words) => {
+    const writes = Array.from({ length: count }, (_, i) => ["write", `${i + 1}`, `${i + 1}`] as const);
+    const { out } = await check(put("invented.edn", edn(...writes, ["read", "nil", "99"])));
+    expect(out).toContain(words);
+    expect(out).not.toContain("should return null");
+  },
+);

@@ -1,0 +1,50 @@
+/** What campaigns find stays, whatever others find under the same name. */
+
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeEach, expect, test } from "vitest";
+import { foundFiles } from "../../../../cli/commands/fuzz/case-files.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "bokisim-found-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+beforeEach(() => rmSync(directory, { recursive: true }));
+
+const there = (): Record<string, string> =>
+  Object.fromEntries(
+    readdirSync(directory)
+      .sort()
+      .map((name) => [name, readFileSync(join(directory, name), "utf8")]),
+  );
+
+test("a campaign replaces its own case with the small one, and none of another", async () => {
+  const first = foundFiles(directory);
+  await first.write("R1-run7", "drawn");
+  expect(await first.write("R1-run7", "small")).toBe(join(directory, "R1-run7.yaml"));
+  const second = foundFiles(directory);
+  await second.write("R1-run7", "drawn otherwise");
+  expect(await second.write("R1-run7", "small otherwise")).toBe(join(directory, "R1-run7-2.yaml"));
+  expect(there()).toEqual({ "R1-run7.yaml": "small", "R1-run7-2.yaml": "small otherwise" });
+});
+
+test("the same campaign once more adds no file, and removes none that was there", async () => {
+  await foundFiles(directory).write("R1-run7", "small");
+  const again = foundFiles(directory);
+  await again.write("R1-run7", "drawn");
+  await again.remove(await again.write("R1-run7", "small"));
+  expect(there()).toEqual({ "R1-run7.yaml": "small" });
+});
+
+test("what a campaign left that was cut short is made small in its place", async () => {
+  await foundFiles(directory).write("R1-run7", "drawn");
+  const again = foundFiles(directory);
+  await again.write("R1-run7", "drawn");
+  await again.write("R1-run7", "small");
+  expect(there()).toEqual({ "R1-run7.yaml": "small" });
+});
+
+test("two campaigns at the same time take a name each", async () => {
+  const campaigns = ["a", "b", "c"].map((text) => foundFiles(directory).write("R1-run7", text));
+  expect(new Set(await Promise.all(campaigns)).size).toBe(3);
+  expect(Object.values(there()).sort()).toEqual(["a", "b", "c"]);
+});

@@ -1,0 +1,211 @@
+/** `bokisim fuzz`, and `bokisim run` of what it wrote: the real program, end to end. */
+
+import { execFile } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { campaignFacts } from "../../../../cli/commands/fuzz/progress.ts";
+import { builtCommand } from "../../../package/built.ts";
+import { command } from "../../command.ts";
+
+const PROGRAM = builtCommand();
+const QUICKSTART = new URL("../../../../scenarios/quickstart.yaml", import.meta.url).pathname;
+const directory = mkdtempSync(join(tmpdir(), "bokisim-fuzz-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+interface Ended {
+  readonly status: number;
+  readonly out: string;
+  readonly err: string;
+}
+
+const bokisim = (...args: string[]): Promise<Ended> =>
+  new Promise((resolve) => {
+    const env = { ...process.env, NO_COLOR: "1" };
+    execFile(process.execPath, [PROGRAM, ...args], { cwd: directory, env }, (error, out, err) => {
+      resolve({ status: error === null ? 0 : Number(error.code), out, err });
+    });
+  });
+
+describe("bokisim fuzz", () => {
+  test("finds a bug that is switched on, writes a small case, and the case replays", async () => {
+    const found = await bokisim("fuzz", "--calm", "--runs", "20", "--mutation", "readPrevStrict", "--quiet");
+    expect({ status: found.status, err: found.err }).toEqual({ status: 1, err: "" });
+    expect(found.out).toMatch(/R1 a read shows the log as of the position it returns/);
+    const files = readdirSync(join(directory, "out", "fuzz"));
+    const file = files.find((each) => each.endsWith(".yaml"));
+    // Its space-time diagram lies beside it.
+    for (const ending of ["svg", "html"]) expect(files).toContain(file!.replace(/yaml$/, ending));
+    expect(file).toMatch(/^R1-seed1-run\d+\.yaml$/);
+    const path = join("out", "fuzz", file!);
+    expect(found.out).toContain(`replay: bokisim run ${path}`);
+
+    const replayed = await bokisim("run", path);
+    expect({ status: replayed.status, err: replayed.err }).toEqual({ status: 1, err: "" });
+    expect(replayed.out).toContain("Reproduced: same digest and same failures as in the file.");
+    // The operations of the small case, with the read that is wrong.
+    expect(replayed.out).toMatch(/from \(ms\) +to \(ms\) +who +what +result\n/);
+    expect(replayed.out).toMatch(/worker-1\.\d +append \[.*\] in LogBook 1 +0000000100000000\n/);
+    expect(replayed.out).toMatch(/worker-1\.\d +readPrev from 0000000100000000 .*in LogBook 1 +nothing\n/);
+    expect(await bokisim("validate", path)).toEqual({ status: 0, out: `${path}: valid\n`, err: "" });
+
+    // Without the bug nothing is broken, and the file says otherwise.
+    const text = readFileSync(join(directory, path), "utf8");
+    writeFileSync(join(directory, "mended.yaml"), text.replace("mutation: readPrevStrict", "mutation: none"));
+    const mended = await bokisim("run", "mended.yaml");
+    expect(mended.status).toBe(0);
+    expect(mended.out).toMatch(/^No failures\.\n/);
+    expect(mended.out).toContain("Not reproduced: with version");
+  });
+
+  test("prints JSON, the same for one job and for two, and nothing else", async () => {
+    const args = ["fuzz", "--calm", "--runs", "40", "--json", "--quiet"];
+    const [one, two] = await Promise.all(
+      ["1", "2"].map(async (jobs) => {
+        const { status, out } = await bokisim(...args, "--jobs", jobs);
+        expect(status).toBe(0);
+        const { wallMillis, ...rest } = JSON.parse(out);
+        expect(wallMillis).toBeGreaterThan(0);
+        return rest;
+      }),
+    );
+    expect(one).toMatchObject({ format: "bokisim-campaign-1", runs: 40, failedRuns: 0, findings: [] });
+    expect(two).toEqual(one);
+  });
+
+  test("tries the function runtime, and replays what it finds there", async () => {
+    const args = ["fuzz", "--system", "nightcore", "--runs", "20", "--mutation", "B14", "--quiet"];
+    const found = await bokisim(...args, "--out", "runtime");
+    expect({ status: found.status, err: found.err }).toEqual({ status: 1, err: "" });
+    expect(found.out).toContain("I8 workers that are connected run a call or are idle");
+    const file = readdirSync(join(directory, "runtime")).find((each) =>
+      /^I8-seed1-run\d+\.yaml$/.test(each),
+    )!;
+    for (const ending of ["svg", "html"])
+      expect(readdirSync(join(directory, "runtime"))).toContain(file.replace(/yaml$/, ending));
+    const path = join("runtime", file);
+    expect(await bokisim("validate", path)).toEqual({ status: 0, out: `${path}: valid\n`, err: "" });
+    const replayed = await bokisim("run", path);
+    expect(replayed.status).toBe(1);
+    expect(replayed.out).toContain("Reproduced: same digest and same failures as in the file.");
+    const text = readFileSync(join(directory, path), "utf8");
+    writeFileSync(join(directory, "well.yaml"), text.replace("mutation: newWorkerTwice", "mutation: none"));
+    expect((await bokisim("run", "well.yaml")).out).toMatch(
+      /^No failures\.\n\n.*\n.* client-load0 +request 0 +200\n/,
+    );
+    writeFileSync(join(directory, "bad.yaml"), text.replace("language: ", "language: x"));
+    expect((await bokisim("validate", "bad.yaml")).err).toMatch(
+      /^bad\.yaml:\d+:\d+ +case\.functions\.0\.language: found "x/,
+    );
+  });
+
+  test("takes the cluster of a scenario", async () => {
+    const { status, out } = await bokisim("fuzz", QUICKSTART, "--calm", "--runs", "10", "--quiet");
+    expect(status).toBe(0);
+    expect(out).toContain("No failures in 10 runs.");
+  });
+
+  test("looks for faults that break a scenario of functions, and writes a scenario that shows it", async () => {
+    writeFileSync(
+      join(directory, "shop.app.yaml"),
+      "name: shop\nfunctions: { Shop: { language: go, methods: { Buy: { steps: [{ cpu: 100us }] } } } }\nrequests: { buy: { call: Shop.Buy } }\n",
+    );
+    writeFileSync(
+      join(directory, "shop.yaml"),
+      `name: shop
+system: nightcore
+application: shop.app.yaml
+warmup: 50ms
+duration: 100ms
+workload: [{ name: buyers, arrival: { poisson: { rate: 3k/s } } }]
+faults: [{ at: 1ms, crash: any running worker }]
+expect: [request.failed = 0]
+variants: [{ name: one }, { name: two servers, set: { cluster.nodes: 2 } }]
+`,
+    );
+    const search = ["fuzz", "shop.yaml", "--runs", "3", "--shrink", "5", "--quiet", "--out", "found"];
+    const { status, out, err } = await bokisim(...search, "--json");
+    expect({ status, err }).toEqual({ status: 1, err: "" });
+    const { format, variants, findings } = JSON.parse(out);
+    expect({ format, runs: variants.map((each: { runs: number }) => each.runs) }).toEqual({
+      format: "bokisim-fault-search-1",
+      runs: [3, 3],
+    });
+    const { file } = findings.find((each: { variant: string }) => each.variant === "two servers");
+    expect(file).toMatch(/^found\/shop-two-servers-expect1-seed1-run[12]\.yaml$/);
+    const again = await bokisim("run", file, "--quiet");
+    expect(again.status).toBe(1);
+    expect(again.out).toContain("failed: request.failed = 0");
+  });
+
+  test.each([
+    [["--mutation", "readPrevStrct"], 'boki has no such bug; did you mean "readPrevStrict"?'],
+    [["--system", "nightcore", "--mutation", "B99"], "nightcore has no such bug"],
+    [["--system", "nightcore", "--defect", "P1"], "there is no released nightcore with defects"],
+    [["quickstart", "--system", "nightcore"], "campaigns of nightcore draw everything"],
+    [["noop"], "nothing could fail, because the scenario expects nothing"],
+    [["functions-on-log", "--calm"], "`bokisim run` runs it without faults"],
+    [["functions-on-log", "--profile", "published"], "--set profile=... does that"],
+    [["--set", "seed=2"], "--set is about a scenario, and none is named"],
+    [["--system", "lambda"], "there are: boki, nightcore, corfu"],
+    [["--defect", "P99"], "the released boki has: P1, P2"],
+    [["--time", "5"], "A time such as 30s"],
+    [["--runs", "0"], "A whole number from 1 on"],
+    [["nowhere"], "no such file"],
+  ])("refuses %j with a reason", async (args, reason) => {
+    const { status, err } = await command(directory, ["fuzz", ...args]);
+    expect(status).toBe(2);
+    expect(err).toContain(reason);
+  });
+
+  test("replays a case whose cluster never comes up", async () => {
+    writeFileSync(join(directory, "huge.yaml"), "case: { cluster: { storages: 1000 } }\n");
+    const { status, out } = await bokisim("run", "huge.yaml");
+    expect(status).toBe(1);
+    expect(out).toContain("the run has more than 200000 events");
+  });
+
+  test("does not take many appends that are sent again until they time out for a run without end", async () => {
+    const all = { op: "all", operations: Array(2).fill({ op: "append", tags: [] }) };
+    const request = { atNanos: 0, logBook: 1, operations: Array(10).fill(all) };
+    const fault = { kind: "crash", of: { names: ["storage-2"] }, wholeHost: false, disk: "kept" };
+    const faults = { timed: [{ number: 0, atNanos: 0, forNanos: 0, fault }] };
+    const subject = {
+      system: "boki",
+      costs: true,
+      healNanos: 6_000,
+      requests: Array(14).fill(request),
+      faults,
+    };
+    writeFileSync(
+      join(directory, "resent.yaml"),
+      `format: bokisim-case-2\ncase: ${JSON.stringify(subject)}\n`,
+    );
+    expect((await bokisim("run", "resent.yaml")).out).toContain("No failures.");
+  });
+
+  test("does not pretend that a setting changes a case", async () => {
+    writeFileSync(join(directory, "case.yaml"), "case: { seed: 1 }\n");
+    const { status, err } = await command(directory, ["run", "case.yaml", "--set", "boki.localCut=1ms"]);
+    expect(status).toBe(2);
+    expect(err).toContain("--set does not apply");
+  });
+});
+
+test("a campaign's progress tells runs, their rate, simulated time and failures", () => {
+  const progress = {
+    runsDone: 50,
+    runs: 200,
+    failedRuns: 3,
+    simulatedNanos: 7_200_000_000_000,
+    phase: "running",
+  } as const;
+  expect(campaignFacts(progress, 1_000)).toEqual({
+    runs: "50 of 200 runs",
+    perSecond: "50 runs/s",
+    hours: "7200.0 simulated hours per hour",
+    failed: "3 failed",
+  });
+  expect(campaignFacts({ ...progress, phase: "shrinking" }, 1_000).runs).toBe("reducing failing cases");
+});

@@ -1,0 +1,122 @@
+/** `bokisim sweep`, end to end, on what another version has begun. */
+
+import { execFile, spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { codeVersion } from "../../../experiments/run/code-version.ts";
+import { withoutChecksums } from "../../experiments/sweep/edited-journal.ts";
+import { builtCommand } from "../../package/built.ts";
+
+const PROGRAM = builtCommand();
+const directory = mkdtempSync(join(tmpdir(), "bokisim-sweep-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const sweep = (...args: string[]): Promise<{ status: number; out: string; err: string }> =>
+  new Promise((resolve) => {
+    const env = { ...process.env, NO_COLOR: "1" };
+    const all = [PROGRAM, "sweep", "tiny.yaml", "--over", "boki.globalCut=200us,1ms", ...args];
+    execFile(process.execPath, all, { cwd: directory, env }, (error, out, err) => {
+      // As one line: where a sentence is wrapped is not what is tested.
+      resolve({ status: error === null ? 0 : Number(error.code), out: out.replaceAll(/\s+/g, " "), err });
+    });
+  });
+
+const inOut = (name: string): string => join(directory, "out/sweep-tiny", name);
+
+function editJournal(edit: (text: string) => string): void {
+  writeFileSync(inOut("journal.jsonl"), edit(withoutChecksums(readFileSync(inOut("journal.jsonl"), "utf8"))));
+}
+
+writeFileSync(
+  join(directory, "tiny.yaml"),
+  `
+name: tiny
+warmup: 10ms
+duration: 30ms
+cluster: { engines: 3, workersPerEngine: 8 }
+workload:
+  - { name: all, arrival: { poisson: { rate: 1k/s } } }
+`,
+);
+
+describe("bokisim sweep, where version 0.0.9 has begun", () => {
+  beforeAll(async () => {
+    expect((await sweep("--seeds", "1", "--quiet")).status).toBe(0);
+    editJournal((text) => text.replaceAll(`"bokisimVersion":"${codeVersion()}"`, '"bokisimVersion":"0.0.9"'));
+  });
+
+  test("reports what is finished, goes on with it, and names both versions", async () => {
+    const finished = await sweep("--seeds", "1");
+    expect(finished).toMatchObject({ status: 0, err: "" });
+    expect(finished.out).toContain("The runs were made by bokisim 0.0.9.");
+    const { status, out, err } = await sweep("--seeds", "2");
+    expect(status).toBe(0);
+    expect(err).toMatch(/^2 of 4 runs: boki\.globalCut=\w+, seed 1, the same as with bokisim 0\.0\.9\n/);
+    expect(out).toContain(`Runs by version of bokisim: 2 by 0.0.9, 2 by ${codeVersion()}.`);
+    expect(readFileSync(inOut("sweep.html"), "utf8")).toContain(`2 by 0.0.9, 2 by ${codeVersion()}.`);
+    expect(readFileSync(inOut("sweep.csv"), "utf8")).toMatch(/,0\.0\.9,/);
+  });
+
+  test("reports what is finished and ends with status 2 if this version simulates differently; --renew runs it anew", async () => {
+    editJournal((text) =>
+      `${text.split("\n").slice(0, 3).join("\n")}\n`.replaceAll('"digest":"', '"digest":"other'),
+    );
+    const { status, out, err } = await sweep("--seeds", "2", "--json");
+    expect(status).toBe(2);
+    expect(JSON.parse(out)).toMatchObject({ notContinued: "model", stopped: true, resumed: 2 });
+    expect(err).toBe(
+      "out/sweep-tiny/journal.jsonl is of another version of bokisim, and this version simulates differently: name another directory with --out, or run everything anew with --renew\n",
+    );
+    expect(existsSync(inOut("journal-0.0.9.jsonl"))).toBe(false);
+    const renewed = await sweep("--seeds", "2", "--renew");
+    expect(renewed.status).toBe(0);
+    expect(renewed.out).toContain("2 points, 2 seeds each. ");
+    expect(existsSync(inOut("journal-0.0.9.jsonl"))).toBe(true);
+  });
+});
+
+describe("bokisim sweep, of names that differ only in what a folder's name cannot have", () => {
+  const TINY = readFileSync(join(directory, "tiny.yaml"), "utf8");
+
+  /** A directory with two scenarios, and what sweeps there. */
+  function place() {
+    const cwd = mkdtempSync(join(directory, "names-"));
+    const write = (name: string, text: string) => writeFileSync(join(cwd, name), text);
+    write("C++.yaml", TINY);
+    write("C#.yaml", TINY.replace("1k/s", "2k/s"));
+    const run = (...args: string[]) => {
+      const all = [PROGRAM, "sweep", ...args, "--over", "boki.globalCut=1ms", "--seeds", "1", "--json"];
+      const { status, stdout, stderr } = spawnSync(process.execPath, all, { cwd, encoding: "utf8" });
+      return status === 0 ? { resumed: JSON.parse(stdout).resumed } : { stderr };
+    };
+    return { cwd, write, run, folders: () => readdirSync(join(cwd, "out")) };
+  }
+
+  test("gives each a folder of its own, and finds it again", () => {
+    const { run, folders } = place();
+    expect([run("C++.yaml"), run("C#.yaml")]).toEqual([{ resumed: 0 }, { resumed: 0 }]);
+    expect([run("C#.yaml"), run("C++.yaml")]).toEqual([{ resumed: 1 }, { resumed: 1 }]);
+    expect(folders().sort()).toEqual(["sweep-C-", expect.stringMatching(/^sweep-C--\w+$/)]);
+  });
+
+  test("goes on in the folder without a hash where that has its journal, even without a report", () => {
+    const { cwd, write, run, folders } = place();
+    run("C++.yaml", "--out", "out/sweep-C-");
+    rmSync(join(cwd, "out/sweep-C-/sweep.json"));
+    write("C++.yaml", `# With a comment.${TINY}`);
+    expect([run("C#.yaml"), run("C++.yaml")]).toEqual([{ resumed: 0 }, { resumed: 1 }]);
+    write("C++.yaml", TINY.replace("1k/s", "3k/s"));
+    expect(run("C++.yaml").stderr).toContain("a scenario that has changed since");
+    expect(folders()).toHaveLength(2);
+  });
+
+  test("tells variants apart as well", () => {
+    const { write, run } = place();
+    write("two.yaml", `${TINY}variants: [{ name: C++ }, { name: "C#", set: { cluster.engines: 4 } }]\n`);
+    run("two.yaml", "--variant", "C++", "--out", "out/sweep-two-C-");
+    expect(run("two.yaml", "--variant", "C#")).toEqual({ resumed: 0 });
+    expect(run("two.yaml", "--variant", "C++")).toEqual({ resumed: 1 });
+  });
+});

@@ -1,0 +1,26 @@
+import { expect, test } from "vitest";
+import { runCampaign } from "../../../experiments/fuzz/campaign.ts";
+import type { CampaignTask } from "../../../experiments/fuzz/campaign-work.ts";
+import { type Workers, WorkLost } from "../../../experiments/runner/workers.ts";
+import { drawCase } from "../../../scenarios/cases/draw-case.ts";
+import { systemOf } from "../../../scenarios/systems/targets.ts";
+
+test("of runs that end their processes together, the one that does it is found, with its case", async () => {
+  const campaign = { system: "boki", seed: 5, mutation: "none", calm: false, given: {} };
+  const stretches: string[] = [];
+  const workers: Workers = {
+    async perform<Task, Result>(_: unknown, task: Task): Promise<Result> {
+      const { from, count } = task as CampaignTask & { readonly kind: "batch" };
+      stretches.push(`${from}+${count}`);
+      if (from <= 12 && 12 < from + count) throw new WorkLost("it ended with SIGKILL");
+      const sums = { events: 1, simulatedNanos: 1, settledNanosMax: 0 };
+      return { runs: count, marks: {}, failed: [], ...sums } as Result;
+    },
+  };
+  const options = { runs: 30, jobs: 1, shrinkAttempts: 1, workers };
+  await expect(runCampaign(campaign, options)).rejects.toMatchObject({
+    ...{ name: "CaseLost", run: 12, case: drawCase(systemOf(campaign), campaign, 12) },
+    message: "run 12 of the campaign ended every process that made it: it ended with SIGKILL",
+  });
+  expect(stretches).toEqual(["0+10", "10+10", "10+1", "11+1", "12+1"]);
+});

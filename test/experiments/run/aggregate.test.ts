@@ -1,0 +1,20 @@
+import { expect, test } from "vitest";
+import { stationResults } from "../../../experiments/run/aggregate.ts";
+import type { ReplicationResult } from "../../../experiments/run/replication.ts";
+
+const idle = { utilisation: 0, queueLength: 0, queueLengthMax: 0, waitMeanNanos: 0, jobsPerSecond: 0 };
+
+/** Only what is asked for here. */
+const replicationWith = (stations: number, utilisation: number) =>
+  ({
+    stations: Array.from({ length: stations }, (_, i) => ({
+      ...{ station: `storage-${i}/io`, role: "storage", kind: "threads", servers: 1 },
+      ...{ ...idle, utilisation },
+    })),
+  }) as unknown as ReplicationResult;
+
+test("stations of replications are put together in the time that it takes to read them", () => {
+  const results = stationResults([replicationWith(60_000, 0.25), replicationWith(60_000, 0.75)]);
+  expect(results).toHaveLength(60_000);
+  expect(results.at(-1)).toMatchObject({ station: "storage-59999/io", utilisation: { mean: 0.5 } });
+});

@@ -1,0 +1,255 @@
+/** Sweeps whose surroundings change: applications, code, damaged journals, others at work. */
+
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { hostname, tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { findCapacity } from "../../../experiments/capacity/capacity.ts";
+import { compareScenarios } from "../../../experiments/compare/comparison.ts";
+import { codeVersion } from "../../../experiments/run/code-version.ts";
+import { withLock } from "../../../experiments/sweep/lock.ts";
+import { runSweep, type SweepOptions, type SweepResult } from "../../../experiments/sweep/sweep.ts";
+import { BOKISIM_VERSION } from "../../../scenarios/version.ts";
+import { withoutChecksums } from "./edited-journal.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "bokisim-stale-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const applicationOf = (handler: number): string => `
+name: one
+functions:
+  F: { language: cpp, methods: { Do: { steps: [{ work: { handler: ${handler} } }] } } }
+requests: { do: { call: F.Do } }
+mixes: { all: { do: 100% } }
+`;
+const SCENARIO = `
+name: one
+system: nightcore
+application: one.app.yaml
+duration: 20ms
+warmup: 5ms
+workload:
+  - { name: callers, arrival: { poisson: { rate: 1k/s } }, mix: all }
+`;
+const application = join(directory, "one.app.yaml");
+
+let journals = 0;
+const newJournal = (): string => join(directory, `${++journals}.jsonl`);
+
+const sweep = (
+  journal: string,
+  version = "1.0.0",
+  options: Partial<SweepOptions> = {},
+): Promise<SweepResult> =>
+  runSweep(SCENARIO, join(directory, "one.yaml"), version, {
+    ...{ over: [{ path: "cluster.nodes", values: ["1", "2"] }], seeds: 1, set: [], jobs: 2, journal },
+    ...options,
+  });
+
+const digestsOf = ({ points }: SweepResult): (string | undefined)[] =>
+  points.flatMap(({ runs }) => runs.map((run) => run?.digest));
+
+describe("a finished sweep", () => {
+  test("is made anew where its application has changed, in more than comments", async () => {
+    writeFileSync(application, applicationOf(1));
+    const journal = join(directory, "made with it", "journal.jsonl");
+    const before = await sweep(journal);
+    writeFileSync(application, `# quick\n${applicationOf(1)}`);
+    expect(await sweep(journal)).toEqual({ ...before, resumed: 2 });
+    writeFileSync(application, applicationOf(30));
+    const after = await sweep(journal);
+    expect(after.resumed).toBe(0);
+    expect(digestsOf(after)).not.toEqual(digestsOf(before));
+    // Both are kept: the old application has its runs again.
+    writeFileSync(application, applicationOf(1));
+    expect(digestsOf(await sweep(journal))).toEqual(digestsOf(before));
+  });
+
+  test("stays where only what is said or asked of its runs has changed", async () => {
+    writeFileSync(application, applicationOf(1));
+    const file = join(directory, "one.yaml");
+    const by = (text: string, journal: string) =>
+      runSweep(text, file, "1.0.0", {
+        ...{ over: [{ path: "cluster.nodes", values: ["1", "2"] }], seeds: 1, set: [], jobs: 2, journal },
+      });
+    const journal = newJournal();
+    // With a warning, which has its line.
+    const text = `${SCENARIO}log: { storages: 4 }\n`;
+    await by(text, journal);
+    const more = "expect: [request.p99 < 1us]\nmeasured: { request.p50: 1ms }\nreplications: 3\n";
+    expect(await by(`# Seen\n${text}${more}`, journal)).toMatchObject({ resumed: 2 });
+    await expect(by(text.replace("20ms", "21ms"), journal)).rejects.toThrow("is of another sweep");
+    // Only runs of a scenario that asks for it have it.
+    const handlers = "expect: [handler F.p50 < 1ms]\n";
+    await expect(by(`${text}${handlers}`, journal)).rejects.toThrow("is of another sweep");
+  });
+
+  test("goes on with another version if only its application has changed", async () => {
+    writeFileSync(application, applicationOf(1));
+    const journal = newJournal();
+    await sweep(journal, "1.0.0");
+    writeFileSync(application, applicationOf(30));
+    const after = await sweep(journal, "1.1.0");
+    expect(after).toMatchObject({ stopped: false, resumed: 0 });
+    expect(await sweep(journal, "1.1.0")).toMatchObject({ stopped: false, resumed: 2 });
+  });
+
+  // Packages wrote the number alone.
+  test.each(["1.0.0+aaaa", "1.0.0"])("of %s is held against code of the same number", async (version) => {
+    writeFileSync(application, applicationOf(1));
+    const journal = newJournal();
+    await sweep(journal, version);
+    const same = await sweep(journal, "1.0.0+bbbb");
+    expect(same).toMatchObject({ resumed: 2, repeated: [{ repeatedBy: "1.0.0+bbbb", same: true }] });
+    writeFileSync(
+      journal,
+      withoutChecksums(readFileSync(journal, "utf8")).replaceAll('"digest":"', '"digest":"x'),
+    );
+    const other = await sweep(journal, "1.0.0+cccc");
+    expect(other).toMatchObject({ notContinued: "model", resumed: 2 });
+  });
+
+  test("has a line that cannot be read, or holds nothing, made again", async () => {
+    writeFileSync(application, applicationOf(1));
+    const journal = newJournal();
+    const whole = await sweep(journal, "1.0.0", { jobs: 1 });
+    const [head, first, second] = readFileSync(journal, "utf8").split("\n");
+    for (const damaged of [
+      '{"settings":["clu',
+      "null",
+      JSON.stringify({ ...JSON.parse(first!), run: null }),
+      JSON.stringify({ ...JSON.parse(first!), run: { digest: "", operations: [null] } }),
+      // Bytes that no text has, as a bad sector leaves them.
+      "\0".repeat(512),
+      Buffer.from(first!.replace("cluster", "cl\xfcster"), "latin1"),
+    ]) {
+      writeFileSync(
+        journal,
+        Buffer.concat([`${head}\n`, damaged, `\n${second}\n`].map((each) => Buffer.from(each))),
+      );
+      const told: (readonly number[])[] = [];
+      const mended = await sweep(journal, "1.0.0", { onDamaged: (lines) => told.push(lines) });
+      expect(told).toEqual([[2]]);
+      expect(mended).toEqual({ ...whole, resumed: 1 });
+      // The journal is whole again.
+      expect(await sweep(journal, "1.0.0", { onDamaged: (lines) => told.push(lines) })).toMatchObject({
+        resumed: 2,
+      });
+      expect(told).toHaveLength(1);
+    }
+  });
+
+  test("is refused where its first line says nothing of the scenario, and put aside if all is to be made anew", async () => {
+    writeFileSync(application, applicationOf(1));
+    const journal = newJournal();
+    const damaged = '{"format":"bokisim-sweep-journal-1","bokisimVersion":"1.0.0","text":null}\n';
+    writeFileSync(journal, damaged);
+    await expect(sweep(journal)).rejects.toThrow(
+      `${journal} is not as bokisim wrote it (in its first line text is nothing where a text belongs)`,
+    );
+    expect(await sweep(journal, "1.0.0", { renew: true })).toMatchObject({ stopped: false, resumed: 0 });
+    expect(readFileSync(journal.replace(".jsonl", "-unreadable.jsonl"), "utf8")).toBe(damaged);
+  });
+});
+
+describe("an application that changes while others of its runs are to come", () => {
+  const begin = () => writeFileSync(application, applicationOf(1));
+  const change = () => writeFileSync(application, applicationOf(30));
+  const file = join(directory, "one.yaml");
+
+  test("is that of the beginning in all runs of a sweep", async () => {
+    begin();
+    const whole = await sweep(newJournal());
+    const changed = await sweep(newJournal(), "1.0.0", { jobs: 1, onRun: change });
+    expect(changed).toEqual(whole);
+  });
+
+  test("is that of the beginning in all runs of a comparison", async () => {
+    const text = `${SCENARIO}variants: [{ name: a }, { name: b, set: { cluster.nodes: 2 } }]\n`;
+    const options = {
+      metric: undefined,
+      precision: 0.5,
+      replicationsMin: 2,
+      replicationsMax: 2,
+      jobs: 1,
+      set: [],
+    };
+    begin();
+    const whole = await compareScenarios([{ text, file }], "1.0.0", options);
+    expect(await compareScenarios([{ text, file }], "1.0.0", { ...options, onRun: change })).toEqual(whole);
+  });
+
+  test("is that of the beginning in all runs of a search for the capacity", async () => {
+    const options = { slo: ["p99<5ms"], precision: 0.5, seeds: 1, jobs: 1, set: [] };
+    begin();
+    const whole = await findCapacity(SCENARIO, file, "1.0.0", options);
+    expect(await findCapacity(SCENARIO, file, "1.0.0", { ...options, onProbe: change })).toEqual(whole);
+    begin();
+    const remove = () => rmSync(application, { force: true });
+    expect(await findCapacity(SCENARIO, file, "1.0.0", { ...options, onProbe: remove })).toEqual(whole);
+  });
+});
+
+describe("the lock of a journal", () => {
+  const file = join(directory, "journal.lock");
+  const idle = async (): Promise<string> => "done";
+  const leftBy = (process: number, host = hostname()): void =>
+    writeFileSync(file, JSON.stringify({ process, host }));
+
+  test("lets one work at a time, and is gone afterwards", async () => {
+    await withLock(file, async () => {
+      await expect(withLock(file, idle)).rejects.toThrow(
+        `process ${process.pid} on ${hostname()} is at work`,
+      );
+    });
+    expect(existsSync(file)).toBe(false);
+    const failing = withLock(file, () => Promise.reject(new Error("full")));
+    await expect(failing).rejects.toThrow("full");
+    expect(existsSync(file)).toBe(false);
+  });
+
+  test.skipIf(process.getuid?.() === 0)("loses no work where it cannot be removed", async () => {
+    const place = mkdtempSync(join(directory, "protected-"));
+    const work = withLock(join(place, "lock"), async () => {
+      chmodSync(place, 0o500);
+      return "done";
+    });
+    expect(await work.finally(() => chmodSync(place, 0o700))).toBe("done");
+  });
+
+  test("is taken over from a process that is gone, and from no other", async () => {
+    leftBy(2 ** 22 + 1);
+    expect(await withLock(file, idle)).toBe("done");
+    leftBy(process.ppid);
+    await expect(withLock(file, idle)).rejects.toThrow(`process ${process.ppid} `);
+    leftBy(2 ** 22 + 1, "elsewhere");
+    await expect(withLock(file, idle)).rejects.toThrow("on elsewhere");
+  });
+
+  test("of another container or machine is taken over if nobody touches it, as one that a loss of power has left empty", async () => {
+    const same = JSON.stringify({ process: process.pid, host: hostname(), space: "another", id: "1" });
+    for (const text of [same, ""]) {
+      writeFileSync(file, text);
+      const touching = setInterval(() => utimesSync(file, new Date(), new Date()), 50);
+      await expect(withLock(file, idle, 2_000)).rejects.toThrow("is at work on the same sweep");
+      clearInterval(touching);
+      expect(await withLock(file, idle, 300)).toBe("done");
+    }
+  });
+
+  test("that another has taken meanwhile ends the work, and stays with the other", async () => {
+    const work = (lost: AbortSignal) =>
+      new Promise((resolve) => {
+        writeFileSync(file, "another's");
+        lost.addEventListener("abort", resolve);
+      });
+    await expect(withLock(file, work)).rejects.toThrow("another process has taken over this sweep");
+    expect(readFileSync(file, "utf8")).toBe("another's");
+    rmSync(file);
+  });
+});
+
+test("the version of a checkout names its code", () => {
+  expect(codeVersion()).toMatch(new RegExp(`^${BOKISIM_VERSION}\\+[0-9a-f]{8}$`));
+  expect(codeVersion()).toBe(codeVersion());
+});

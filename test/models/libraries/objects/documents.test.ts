@@ -1,0 +1,101 @@
+import { describe, expect, test } from "vitest";
+import { RequestError } from "../../../../models/boki/client/log-api.ts";
+import {
+  applyChange,
+  type Change,
+  type Document,
+  type DocumentDefects,
+  valueAt,
+} from "../../../../models/libraries/objects/documents.ts";
+import { openObjects } from "../../../../models/libraries/objects/objects.ts";
+import { createWorld } from "../driver.ts";
+
+const user: Document = { name: "ann", posts: [1, 2, 3], follows: { 7: true }, age: 30 };
+const changed = (change: Change, defects?: DocumentDefects) => applyChange(user, change, defects).document;
+
+describe("a change of a document", () => {
+  test.each<[string, Change, unknown, unknown]>([
+    ["sets a field", { change: "set", path: "follows.8", value: true }, { 7: true, 8: true }, undefined],
+    ["takes a field away", { change: "delete", path: "follows.7" }, {}, undefined],
+    ["adds to a number", { change: "add", path: "age", by: 2 }, 32, 30],
+    ["adds to what is not there", { change: "add", path: "fame", by: 2 }, 2, 0],
+    ["puts a value into an array", { change: "push", path: "posts", value: 4 }, [1, 2, 3, 4], undefined],
+    ["keeps the newest", { change: "push", path: "posts", value: 4, limit: 2 }, [3, 4], undefined],
+    ["takes the last of an array", { change: "pop", path: "posts" }, [1, 2], 3],
+    ["makes an array", { change: "makeArray", path: "likes" }, [], undefined],
+    ["makes an object", { change: "makeObject", path: "__proto__" }, {}, undefined],
+  ])("%s", (_, change, value, result) => {
+    const before = structuredClone(user);
+    const after = applyChange(user, change);
+    const at = change.path.startsWith("follows") ? "follows" : change.path;
+    expect([valueAt(after.document, at), after.result, after.fits]).toEqual([value, result, true]);
+    expect(user).toEqual(before);
+  });
+
+  test.each<[string, Change]>([
+    ["the path leads through a text", { change: "set", path: "name.first", value: "ann" }],
+    ["there is something already", { change: "makeArray", path: "posts" }],
+    ["there is nothing to take away", { change: "delete", path: "toString" }],
+    ["it is no number", { change: "add", path: "name", by: 1 }],
+    ["it is no array", { change: "push", path: "age", value: 1 }],
+    ["it is no array", { change: "pop", path: "follows" }],
+  ])("has no effect where %s", (_, change) => {
+    expect(applyChange(user, change)).toEqual({ document: user, fits: false });
+  });
+});
+
+test.each<[string, object]>([
+  ["the change of a is puhs, and there are set,", { change: "puhs", path: "n" }],
+  ['the change of a needs a path, such as "followers.12"', { change: "pop" }],
+  ["the change of a needs a number as `by`, and has NaN", { change: "add", path: "n", by: Number.NaN }],
+  ["the change of a needs plain data as `value`, and has undefined", { change: "set", path: "n" }],
+])("whoever slips is told when writing that %s", (message, change) => {
+  expect(() => createWorld().run(openObjects().write("a", change as Change))).toThrow(message);
+});
+
+describe("as released,", () => {
+  test("a push to a full array loses the oldest value and the new one (REF-10)", () => {
+    const push: Change = { change: "push", path: "posts", value: 4, limit: 3 };
+    expect(changed(push, { fullArrayLosesPush: true }).posts).toEqual([2, 3]);
+  });
+
+  test("nothing is ever deleted (REF-11)", () => {
+    expect(changed({ change: "delete", path: "age" }, { deleteMisses: true })).toEqual(user);
+  });
+
+  test("a snapshot of an empty log cannot be read (REF-12)", () => {
+    const read = (emptySnapshotFails: boolean) =>
+      createWorld().run(
+        (function* () {
+          const snapshot = yield* openObjects({ defects: { emptySnapshotFails } }).snapshot();
+          return yield* snapshot.get("a");
+        })(),
+      );
+    expect(read(false)).toEqual({});
+    expect(() => read(true)).toThrow(RequestError);
+  });
+
+  test("a large view is attached although it has no room beside its record (REF-13)", () => {
+    const largest = (largeViewsFail: boolean) => {
+      const objects = openObjects({ defects: { largeViewsFail } });
+      const world = createWorld();
+      const sizes: number[] = [];
+      world.run(
+        (function* () {
+          for (const path of ["one", "two"])
+            yield* objects.write("a", { change: "set", path, value: "x".repeat(3_000) });
+          const steps = openObjects({ defects: { largeViewsFail } }).get("a");
+          let step = steps.next();
+          while (step.done !== true) {
+            if (step.value.op === "setAuxData") sizes.push(step.value.aux.sizeBytes);
+            step = steps.next(yield step.value as never);
+          }
+          expect(Object.keys(step.value)).toEqual(["one", "two"]);
+        })(),
+      );
+      return Math.max(0, ...sizes);
+    };
+    expect(largest(true)).toBeGreaterThan(2_496);
+    expect(largest(false)).toBe(0);
+  });
+});

@@ -1,0 +1,179 @@
+/** Objects on a log that answers in any order, late, and forgets aux data. */
+
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { checkTransactions, type MicroOperation, type Transaction } from "../../../../api/histories.ts";
+import { join, logspaceId } from "../../../../models/boki/protocol/identifiers.ts";
+import type { FunctionSteps } from "../../../../models/functions/requests.ts";
+import { broken, idsOf, type Said, type Seen } from "../../../../models/libraries/objects/checks.ts";
+import {
+  type Action,
+  act,
+  look,
+  OBJECTS,
+  type Witness,
+} from "../../../../models/libraries/objects/clients.ts";
+import { openObjects } from "../../../../models/libraries/objects/objects.ts";
+import type { ObjectsRecord } from "../../../../models/libraries/objects/records.ts";
+import type { ObjectsOptions } from "../../../../models/libraries/objects/replay.ts";
+import { createWorld } from "../driver.ts";
+
+const some = fc.uniqueArray(fc.constantFrom(...OBJECTS), { minLength: 1, maxLength: 2 });
+
+const { actions } = fc.letrec<{ action: Action; actions: Action[] }>((tie) => ({
+  actions: fc.array(tie("action"), { maxLength: 5, depthIdentifier: "actions" }),
+  action: fc.oneof(
+    { depthIdentifier: "actions", depthSize: "small", withCrossShrink: true },
+    fc.record({ does: fc.constant("push" as const), object: fc.constantFrom(...OBJECTS) }),
+    fc.record({ does: fc.constant("look" as const), reads: fc.constant(["a", "b"]) }),
+    fc.record({ does: fc.constantFrom("add" as const, "keep" as const) }),
+    fc.record({ does: fc.constant("change" as const), writes: some, reads: some, meanwhile: tie("actions") }),
+  ),
+}));
+
+/** The same as transactions on lists, for checkers of isolation levels: a write outside them is one by itself. */
+function transactionsOf(records: Said, seen: readonly Seen[]): Transaction[] {
+  return records.flatMap(({ value }, process): Transaction[] => {
+    const record = value as ObjectsRecord;
+    if (record.store !== "commit" && record.store !== "write") return [];
+    const writes = record.writes.flatMap(({ object, change }): MicroOperation[] =>
+      change.change === "push" ? [["append", object, change.value]] : [],
+    );
+    if (writes.length === 0) return [];
+    const own = seen.filter(
+      (event) => "begun" in event && record.store === "commit" && event.begun === record.begun,
+    );
+    const reads = own.flatMap((event): MicroOperation[] =>
+      event.kind === "read"
+        ? Object.entries(event.documents).map(([object, document]) => ["r", object, idsOf(document)])
+        : [],
+    );
+    const ended = own.find((event) => event.kind === "ended");
+    const outcome =
+      record.store === "write" || ended?.committed === true
+        ? "ok"
+        : ended === undefined
+          ? "unknown"
+          : "failed";
+    return [{ process, outcome, invoked: 0, returned: 1, operations: [...reads, ...writes] }];
+  });
+}
+
+const FIRST = join(logspaceId(0, 1), 0);
+
+/** Who comes last sees in which order everything was written. */
+function* readAll(): FunctionSteps<Transaction> {
+  const transaction = yield* openObjects().begin();
+  const operations: MicroOperation[] = [];
+  for (const object of OBJECTS) operations.push(["r", object, idsOf(yield* transaction.get(object))]);
+  return { process: "last", outcome: "ok", invoked: 0, returned: 1, operations };
+}
+
+/** The log and what clients saw that act at the same time. */
+function playAtOnce(
+  clients: readonly (readonly Action[])[],
+  draws: Iterator<number>,
+  options: ObjectsOptions,
+  crash = false,
+) {
+  const choose = (count: number) => draws.next().value % count;
+  let crashing = false;
+  const world = createWorld({
+    ...{ isIndexLate: true, choose, keepsAux: () => choose(4) > 0 },
+    crashes: () => crashing && choose(30) === 0,
+  });
+  const witness: Witness = { next: 1, seen: [] };
+  crashing = crash;
+  const runs = clients.map((each) => world.begin(act(each, options, witness)));
+  world.finish();
+  crashing = false;
+  expect(runs.filter(({ state }) => state !== "ended" && !(crash && state === "crashed"))).toEqual([]);
+  world.run(look(options, witness));
+  const last = world.run(readAll());
+  return { records: world.records, seen: witness.seen, last };
+}
+
+function brokenBy(...play: Parameters<typeof playAtOnce>): readonly string[] {
+  const { records, seen } = playAtOnce(...play);
+  return [...broken(records, FIRST, seen)].sort();
+}
+
+const clients = fc.array(actions, { minLength: 2, maxLength: 4 });
+const draws = () => fc.infiniteStream(fc.nat(1_000_000));
+
+test("whatever clients do at the same time, and wherever they die, all invariants hold", () => {
+  fc.assert(
+    fc.property(clients, draws(), fc.boolean(), (each, drawn, crash) => {
+      expect(brokenBy(each, drawn, {}, crash)).toEqual([]);
+    }),
+    { numRuns: 400 },
+  );
+});
+
+test("transactions have snapshot isolation, and are not serializable: two may each read what the other writes", () => {
+  const anomalies = new Set<string>();
+  const change = fc.record({
+    ...{ does: fc.constant("change" as const), writes: some, reads: some },
+    meanwhile: fc.constant([]),
+  });
+  const writers = fc.array(fc.array(change, { minLength: 1, maxLength: 3 }), { minLength: 2, maxLength: 4 });
+  fc.assert(
+    fc.property(fc.oneof(clients, writers), draws(), fc.boolean(), (each, drawn, crash) => {
+      const { records, seen, last } = playAtOnce(each, drawn, {}, crash);
+      const transactions = [...transactionsOf(records, seen), last];
+      const result = checkTransactions(transactions, { consistencyModels: ["snapshot-isolation"] });
+      expect(result.verdict).not.toBe("invalid");
+      const serial = checkTransactions(transactions, { consistencyModels: ["serializable"] });
+      for (const { name, harmless } of serial.anomalies) if (!harmless) anomalies.add(name);
+    }),
+    { numRuns: 400 },
+  );
+  expect([...anomalies]).toEqual(["G2-item"]);
+});
+
+describe("each slip breaks what it is named for:", () => {
+  test.each<[string, ObjectsOptions]>([
+    ["S1", { mutation: "viewOfNewest" }],
+    ["S3", { mutation: "readsNewest" }],
+    ["S4", { mutation: "firstObjectOnly" }],
+    ["S5", { mutation: "writesIgnored" }],
+    ["S6", { mutation: "abortedConflicts" }],
+    ["S7", { mutation: "outcomeGuessed" }],
+    ["S8", { mutation: "secondUnchecked" }],
+    ["S9", { mutation: "staleResult" }],
+    ["S10", { mutation: "snapshotPerObject" }],
+    ["S11", { defects: { fullArrayLosesPush: true } }],
+  ])("%s", (invariant, options) => {
+    const found = fc.check(
+      fc.property(clients, draws(), (each, drawn) => !brokenBy(each, drawn, options).includes(invariant)),
+      { numRuns: 2_000, endOnFailure: true },
+    );
+    expect(found.failed).toBe(true);
+  });
+});
+
+/** What clients see that act one after the other. `keepsAux`: whether aux data is still there, read by read. */
+function playInTurn(all: readonly Action[], options: ObjectsOptions, keepsAux: () => boolean) {
+  const world = createWorld({ keepsAux });
+  const witness: Witness = { next: 1, seen: [] };
+  world.run(act(all, options, witness));
+  world.run(look(options, witness));
+  return witness.seen.filter(({ kind }) => kind !== "attached");
+}
+
+const differs = (all: readonly Action[], kept: Iterator<boolean>, options: ObjectsOptions) =>
+  JSON.stringify(playInTurn(all, options, () => true)) !==
+  JSON.stringify(playInTurn(all, options, () => kept.next().value));
+
+test("what clients see does not hang on aux data (S2), unless somebody takes a missing outcome for a commit", () => {
+  const kept = () => fc.infiniteStream(fc.boolean());
+  fc.assert(
+    fc.property(actions, kept(), (all, each) => !differs(all, each, {})),
+    { numRuns: 300 },
+  );
+  const slipped = fc.check(
+    fc.property(actions, kept(), (all, each) => !differs(all, each, { mutation: "missingOutcomeCommits" })),
+    { numRuns: 3_000, endOnFailure: true },
+  );
+  expect(slipped.failed).toBe(true);
+});

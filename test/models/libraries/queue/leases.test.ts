@@ -1,0 +1,153 @@
+/** Queues whose consumers say when they are done, with consumers that die or are slow, on a log that answers in any order. */
+
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { RequestError, sleep } from "../../../../api/functions.ts";
+import type { Seqnum } from "../../../../models/boki/protocol/identifiers.ts";
+import type { LogRecord } from "../../../../models/boki/protocol/messages.ts";
+import type { FunctionSteps } from "../../../../models/functions/requests.ts";
+import {
+  confirm,
+  type LeaseMutation,
+  NOTHING_LEASED,
+  takeLeased,
+  vacuumLeased,
+} from "../../../../models/libraries/queue/leases.ts";
+import { push } from "../../../../models/libraries/queue/queue.ts";
+import { shardTags } from "../../../../models/libraries/queue/shards.ts";
+import { createWorld } from "../driver.ts";
+import { FIRST } from "./checks.ts";
+
+const TAGS = shardTags(1, 0);
+const MESSAGES = 6;
+/** In steps of the driver. */
+const LEASE = 60;
+
+interface Confirmed {
+  readonly take: Seqnum;
+  readonly counts: boolean;
+}
+
+/** What the log alone says: who had which message when it was confirmed. */
+function confirmedIn(records: readonly LogRecord[]): { messages: Seqnum[]; takes: Seqnum[] } {
+  const waiting: Seqnum[] = [];
+  const leased = new Map<Seqnum, Seqnum>();
+  const messages: Seqnum[] = [];
+  const takes: Seqnum[] = [];
+  records.forEach(({ tags, value }, i) => {
+    const at = FIRST + i;
+    if (tags.includes(TAGS.vacuums!)) return;
+    if (tags.includes(TAGS.pushes)) {
+      waiting.push(at);
+      return;
+    }
+    const { queue, take = at } = value as { queue: string; take?: Seqnum };
+    // Returned ones are older than all that nobody has taken.
+    waiting.sort((a, b) => a - b);
+    if (queue === "take") {
+      const message = waiting.shift();
+      if (message !== undefined) leased.set(at, message);
+      return;
+    }
+    const message = leased.get(take);
+    if (message === undefined) return;
+    leased.delete(take);
+    if (queue === "return") waiting.push(message);
+    else {
+      messages.push(message);
+      takes.push(take);
+    }
+  });
+  return { messages, takes };
+}
+
+function* produce(): FunctionSteps<void> {
+  for (let i = 0; i < MESSAGES; i++) yield* push(TAGS, 100, i);
+}
+
+function* consume(rounds: number, seen: Confirmed[], slip?: LeaseMutation): FunctionSteps<void> {
+  let view = NOTHING_LEASED;
+  for (let round = 0; round < rounds; round++) {
+    try {
+      const { view: next, taken } = yield* takeLeased(TAGS, view, LEASE, slip);
+      view = next;
+      yield* sleep(1);
+      if (taken === undefined) continue;
+      seen.push({ take: taken.take, counts: yield* confirm(TAGS, view, taken.take, slip) });
+    } catch (error) {
+      // It took too long, and the message comes back.
+      if (!(error instanceof RequestError)) throw error;
+      view = NOTHING_LEASED;
+    }
+  }
+}
+
+function* clean(vacuums: number, slip?: LeaseMutation): FunctionSteps<void> {
+  for (let i = 0; i < vacuums; i++) yield* vacuumLeased(TAGS, { restNanos: 0 }, slip);
+}
+
+interface Play {
+  readonly consumers: number;
+  readonly vacuums: number;
+  readonly crash: boolean;
+}
+
+function play({ consumers, vacuums, crash }: Play, draws: Iterator<number>, slip?: LeaseMutation) {
+  let draining = false;
+  const choose = (count: number) => (draining ? count - 1 : draws.next().value % count);
+  const world = createWorld({
+    ...{ isIndexLate: true, choose, keepsAux: () => choose(4) > 0 },
+    crashes: () => crash && !draining && choose(25) === 0,
+  });
+  const seen: Confirmed[] = [];
+  world.begin(produce());
+  for (let i = 0; i < consumers; i++) world.begin(consume(6, seen, slip));
+  world.begin(clean(vacuums, slip));
+  world.finish();
+  draining = true;
+  world.run(consume(60, seen, slip));
+  const { messages, takes } = confirmedIn(world.records);
+  const pushed = world.records.flatMap(({ tags }, i) => (tags.includes(TAGS.pushes) ? [FIRST + i] : []));
+  const broken = new Set<string>();
+  if (pushed.some((message) => !messages.includes(message))) broken.add("L1");
+  if (seen.some(({ take, counts }) => counts !== takes.includes(take))) broken.add("L2");
+  return { broken: [...broken], returned: world.records.some(({ value }) => isReturn(value)) };
+}
+
+const isReturn = (value: unknown): boolean =>
+  typeof value === "object" && value !== null && "queue" in value && value.queue === "return";
+
+const plays = fc.record({
+  consumers: fc.integer({ min: 1, max: 4 }),
+  vacuums: fc.integer({ min: 0, max: 5 }),
+  crash: fc.boolean(),
+});
+const draws = () => fc.infiniteStream(fc.nat(1_000_000));
+
+test("no message is lost with its consumer, and of all that had it exactly one is told that it counts", () => {
+  let returned = 0;
+  fc.assert(
+    fc.property(plays, draws(), (each, drawn) => {
+      const outcome = play(each, drawn);
+      expect(outcome.broken).toEqual([]);
+      if (outcome.returned) returned++;
+    }),
+    { numRuns: 300 },
+  );
+  expect(returned).toBeGreaterThan(50);
+});
+
+describe("each slip breaks what it is named for:", () => {
+  test.each<[string, LeaseMutation]>([
+    ["L1", "neverReturns"],
+    ["L1", "trimsLeased"],
+    ["L2", "trustsConfirmation"],
+    ["L2", "confirmsReturned"],
+  ])("%s, %s", (invariant, slip) => {
+    const found = fc.check(
+      fc.property(plays, draws(), (each, drawn) => !play(each, drawn, slip).broken.includes(invariant)),
+      { numRuns: 1_000, endOnFailure: true },
+    );
+    expect(found.failed).toBe(true);
+  });
+});

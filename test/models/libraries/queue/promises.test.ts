@@ -1,0 +1,240 @@
+/** Queues on a log that answers in any order, late, and forgets aux data, with producers and consumers that die. */
+
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { all, append, RequestError } from "../../../../api/functions.ts";
+import type { LogRequest, LogResult, RequestResult } from "../../../../models/boki/client/log-api.ts";
+import type { FunctionSteps } from "../../../../models/functions/requests.ts";
+import {
+  type Popped,
+  pop,
+  popWaiting,
+  push,
+  type QueueMutation,
+  UNSEEN,
+} from "../../../../models/libraries/queue/queue.ts";
+import type { QueueTags } from "../../../../models/libraries/queue/replay.ts";
+import {
+  openQueue,
+  popFrom,
+  pushTo,
+  type ShardedQueue,
+  shardTags,
+} from "../../../../models/libraries/queue/shards.ts";
+import { type VacuumMutation, vacuum } from "../../../../models/libraries/queue/vacuum.ts";
+import { createWorld } from "../driver.ts";
+import { broken, type Seen, takenByPops, watched } from "./checks.ts";
+
+const QUEUES: readonly QueueTags[] = [shardTags(1, 0), shardTags(1, 1)];
+
+/** Enough to empty any queue here; with some slips it never seems to be. */
+const POPS_MAX = 100;
+
+interface Slips {
+  readonly consumer?: QueueMutation;
+  readonly vacuum?: VacuumMutation;
+  /** Q7: a producer does not wait for a push before it begins the next one. */
+  readonly producer?: "doesNotWait";
+}
+
+interface Play {
+  readonly consumers: number;
+  readonly messages: number;
+  readonly pops: number;
+  readonly vacuums: number;
+  readonly crash: boolean;
+}
+
+function* produce(producer: number, messages: number, slip: Slips["producer"]): FunctionSteps<void> {
+  for (let number = 0; number < messages; number++) {
+    const tags = QUEUES[number % 3 === 2 ? 1 : 0]!;
+    if (slip === undefined) yield* push(tags, 100, { producer, number });
+    else {
+      const { queue, pushes } = tags;
+      yield* all([number++, number].map((each) => append([queue, pushes], 100, { producer, number: each })));
+    }
+  }
+}
+
+/** Pops from a queue, and notes what comes of it. */
+function* consume(tags: QueueTags, pops: number, seen: Seen[], slip: Slips["consumer"]): FunctionSteps<void> {
+  let view = UNSEEN;
+  for (let empty = 0, i = 0; pops > 0 ? i < pops : empty < 2 && i < POPS_MAX; i++) {
+    const each: Seen = { tags, own: undefined, state: "open", popped: undefined };
+    seen.push(each);
+    const note = ({ op }: LogRequest, result: RequestResult) => {
+      if (op === "append") each.own = (result as { seqnum: number }).seqnum;
+    };
+    try {
+      const result = yield* watched(pop(tags, view, slip), note);
+      ({ view } = result);
+      each.popped = result.popped;
+      each.state = "given";
+      if (result.popped === undefined) empty++;
+    } catch (error) {
+      // It took too long, and has lost what it took.
+      if (!(error instanceof RequestError)) throw error;
+      view = UNSEEN;
+    }
+  }
+}
+
+function* clean(vacuums: number, slip: Slips["vacuum"]): FunctionSteps<void> {
+  const options = { restNanos: 0, ...(slip && { mutation: slip }) };
+  for (let i = 0; i < vacuums; i++) for (const tags of QUEUES) yield* vacuum(tags, options);
+}
+
+function play(
+  { consumers, messages, pops, vacuums, crash }: Play,
+  draws: Iterator<number>,
+  slips: Slips = {},
+) {
+  let draining = false;
+  // Once all is over, indexes are not late any more.
+  const choose = (count: number) => (draining ? count - 1 : draws.next().value % count);
+  let crashing = false;
+  const world = createWorld({
+    ...{ isIndexLate: true, choose, keepsAux: () => choose(4) > 0 },
+    crashes: () => crashing && choose(40) === 0,
+  });
+  const seen: Seen[] = [];
+  crashing = crash;
+  for (let i = 0; i < 2; i++) world.begin(produce(i, messages, slips.producer));
+  for (let i = 0; i < consumers; i++)
+    world.begin(consume(QUEUES[i % QUEUES.length]!, pops, seen, slips.consumer));
+  world.begin(clean(vacuums, slips.vacuum));
+  world.finish();
+  crashing = false;
+  draining = true;
+  // What is left goes to consumers that live.
+  for (const tags of QUEUES) world.run(consume(tags, 0, seen, slips.consumer));
+  return { broken: [...broken(world.records, QUEUES, seen)].sort(), seen, world };
+}
+
+const plays = fc.record({
+  consumers: fc.integer({ min: 2, max: 4 }),
+  messages: fc.integer({ min: 2, max: 8 }),
+  pops: fc.integer({ min: 1, max: 8 }),
+  vacuums: fc.integer({ min: 0, max: 4 }),
+  crash: fc.boolean(),
+});
+const draws = () => fc.infiniteStream(fc.nat(1_000_000));
+
+test("whatever producers, consumers and vacuums do at the same time, and wherever they die, all invariants hold", () => {
+  let trimmed = 0;
+  let failed = 0;
+  fc.assert(
+    fc.property(plays, draws(), (each, drawn) => {
+      const { broken, seen, world } = play(each, drawn);
+      expect(broken).toEqual([]);
+      if ((world.counts.trim ?? 0) > 0) trimmed++;
+      if (seen.some(({ state }) => state === "open")) failed++;
+    }),
+    { numRuns: 400 },
+  );
+  expect(trimmed).toBeGreaterThan(50);
+  expect(failed).toBeGreaterThan(20);
+});
+
+describe("each slip breaks what it is named for:", () => {
+  test.each<[string, Slips]>([
+    ["Q1", { consumer: "takesTwo" }],
+    ["Q2", { consumer: "answersFromCache" }],
+    ["Q3", { consumer: "answersFromCache" }],
+    ["Q4", { consumer: "newestFirst" }],
+    ["Q4", { consumer: "attachesBefore" }],
+    ["Q5", { consumer: "seesItself" }],
+    ["Q6", { consumer: "takesAny" }],
+    ["Q7", { producer: "doesNotWait" }],
+    ["Q1", { vacuum: "trimsToTail" }],
+    ["Q1", { vacuum: "leavesNothing" }],
+    ["Q4", { vacuum: "trimsAtOnce" }],
+  ])("%s, %o", (invariant, slips) => {
+    const found = fc.check(
+      fc.property(plays, draws(), (each, drawn) => !play(each, drawn, slips).broken.includes(invariant)),
+      { numRuns: 3_000, endOnFailure: true },
+    );
+    expect(found.failed).toBe(true);
+  });
+});
+
+test.each<[string, QueueMutation | undefined, boolean]>([
+  ["notices, and has lost its message", undefined, true],
+  ["would take another one's if it trusted what is left", "trustsTrimmed", false],
+])("a consumer that pops while the queue is vacuumed three times %s", (_, slip, notices) => {
+  const world = createWorld({ keepsAux: () => false });
+  const [tags] = QUEUES;
+  for (let number = 0; number < 3; number++) world.run(push(tags!, 100, { producer: 0, number }));
+  const slow = world.begin(pop(tags!, UNSEEN, slip));
+  while (world.records.length < 4) world.step();
+  const taken = world.run(pop(tags!, UNSEEN)).popped;
+  for (let i = 0; i < 3; i++) world.run(vacuum(tags!, { restNanos: 0 }));
+  world.finish();
+  expect(taken?.record.value).toEqual({ producer: 0, number: 1 });
+  expect(slow.error).toEqual(notices ? expect.any(RequestError) : undefined);
+  if (!notices) expect((slow.output as Popped).popped?.record.value).not.toEqual({ producer: 0, number: 0 });
+});
+
+/** Pushes once a consumer that waits has gone so many steps; whether each read that blocked from then on has found the message (Q8). */
+function pushAfter(steps: number, slip?: QueueMutation) {
+  const world = createWorld();
+  const [tags] = QUEUES;
+  const blocked: boolean[] = [];
+  const waiting = world.begin(
+    watched(popWaiting(tags!, UNSEEN, 200, slip), ({ op }, result) => {
+      if (op === "readNextBlock") blocked.push((result as LogResult).outcome === "ok");
+    }),
+  );
+  for (let i = 0; i < steps; i++) world.step();
+  const before = world.counts.readNextBlock ?? 0;
+  world.run(push(tags!, 100, "work"));
+  world.finish();
+  return {
+    value: (waiting.output as Popped).popped?.record.value,
+    woken: !blocked.slice(before).includes(false),
+  };
+}
+
+test("a consumer that waits is woken by a message whenever that comes (Q8)", () => {
+  const moments = Array.from({ length: 30 }, (_, steps) => steps);
+  expect(moments.map((steps) => pushAfter(steps))).toEqual(
+    moments.map(() => ({ value: "work", woken: true })),
+  );
+  expect(moments.every((steps) => pushAfter(steps, "waitsFromTail").woken)).toBe(false);
+  const world = createWorld();
+  expect(world.run(popWaiting(QUEUES[0]!, UNSEEN, 50)).popped).toBeUndefined();
+});
+
+test("who takes all shards in turn leaves nothing behind, unlike consumers of fewer shards than there are (Q9)", () => {
+  fc.assert(
+    fc.property(
+      fc.integer({ min: 1, max: 6 }),
+      fc.integer({ min: 0, max: 20 }),
+      draws(),
+      (shards, count, drawn) => {
+        const world = createWorld({ choose: (options) => drawn.next().value % options });
+        let own: ShardedQueue = world.run(openQueue(1, shards));
+        for (let i = 0; i < count; i++) own = world.run(pushTo(own, 100, i));
+        // A user of its own, with another order.
+        let others = world.run(openQueue(1, shards));
+        const taken: unknown[] = [];
+        for (let more = true; more; ) {
+          const { queue, popped } = world.run(popFrom(others));
+          others = queue;
+          more = popped !== undefined;
+          if (more) taken.push(popped!.record.value);
+        }
+        expect(taken.toSorted((a, b) => Number(a) - Number(b))).toEqual(
+          Array.from({ length: count }, (_, i) => i),
+        );
+        if (shards === 1) expect(taken).toEqual(taken.toSorted((a, b) => Number(a) - Number(b)));
+        const left = [...takenByPops(world.records, shardTags(1, 0)).values()].filter(
+          (push) => push !== undefined,
+        );
+        // Whoever consumes the first shard only gets that much.
+        if (shards > 1 && count >= shards) expect(left.length).toBeLessThan(count);
+      },
+    ),
+    { numRuns: 100 },
+  );
+});

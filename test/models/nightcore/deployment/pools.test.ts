@@ -1,0 +1,59 @@
+import { expect, test } from "vitest";
+import { CLUSTER_DEFAULTS } from "../../../../models/applications/deployment.ts";
+import { poolSizes } from "../../../../models/nightcore/deployment/pools.ts";
+import { START_UP_NANOS, startUpOf } from "../../../../models/nightcore/deployment/start-up.ts";
+import { MILLISECOND, SECOND } from "../../../../sim/units.ts";
+import { busyApplication, deploy } from "../noop.ts";
+
+test("a function's pool is counted on all nodes, with the calls that run and those that wait", () => {
+  const think = { kind: "constant", value: 0 } as const;
+  const clients = [{ name: "many", load: { kind: "closedLoop", clients: 60, think } as const }];
+  const deployment = deploy(busyApplication(), {}, { clients }, 2);
+  deployment.simulation.start();
+  expect(poolSizes(deployment, 2)).toEqual([
+    { workers: 0, running: 0, waiting: 0 },
+    { workers: 0, running: 0, waiting: 0 },
+  ]);
+  deployment.simulation.run(START_UP_NANOS + 50 * MILLISECOND);
+  // Eight workers a node and function; each of the 60 clients has one request, most of them at the caller.
+  const [callee, caller] = poolSizes(deployment, 2);
+  expect([callee!.workers, caller!.workers]).toEqual([16, 16]);
+  expect(caller!.running).toBeGreaterThan(8);
+  expect(caller!.running).toBeLessThanOrEqual(16);
+  expect(caller!.running + caller!.waiting).toBeGreaterThan(40);
+  expect(caller!.running + caller!.waiting).toBeLessThanOrEqual(60);
+});
+
+test("workers in C++ are not given parallel branches", () => {
+  const { functions, methods, ...rest } = busyApplication();
+  const code = [{ op: "parallel", branches: [1], behind: 2 }, { op: "end" }, { op: "end" }] as const;
+  const application = {
+    ...rest,
+    functions: functions.map((spec) => ({ ...spec, language: "cpp" as const })),
+    methods: methods.map((method) => ({ ...method, code })),
+  };
+  expect(() => deploy(application, {}, { clients: [] }, 1)).toThrow(
+    `${methods[0]!.name} is written in C++ and has parallel branches, which a worker cannot run`,
+  );
+});
+
+test.each([
+  ["cpp", 1, 3],
+  ["cpp", 8, 1],
+  ["go", 8, 2],
+] as const)(
+  "the first workers in %s have all connected when the load begins, on %i cores",
+  (language, cores, seconds) => {
+    const { functions, ...rest } = busyApplication();
+    const minWorkers = language === "cpp" ? 250 : 8_000;
+    const many = functions.map((spec) => ({ ...spec, language, minWorkers, maxWorkers: minWorkers }));
+    const application = { ...rest, functions: many };
+    const cluster = { ...CLUSTER_DEFAULTS, nodes: 1, coresPerNode: cores };
+    const startUpNanos = startUpOf({ application, cluster, costs: {} });
+    expect(startUpNanos).toBe(seconds * SECOND);
+    const deployment = deploy(application, {}, { clients: [], cluster }, 1);
+    deployment.simulation.start();
+    deployment.simulation.run(startUpNanos);
+    expect(poolSizes(deployment, 2).map(({ workers }) => workers)).toEqual([minWorkers, minWorkers]);
+  },
+);

@@ -1,0 +1,84 @@
+/** Whoever forgets `yield*` is told so. */
+
+import { expect, test } from "vitest";
+import { expectStars, starred } from "../../../models/system/missing-yield.ts";
+
+type Steps<Value> = Generator<string, Value, number>;
+
+const { read, write, begin } = starred({
+  *read(): Steps<number> {
+    return yield "read";
+  },
+  *write(_value: number): Steps<void> {
+    yield "write";
+  },
+  *begin(): Steps<{ note(): void; commit(): Steps<boolean> }> {
+    yield "begin";
+    return {
+      note: () => undefined,
+      *commit() {
+        return (yield "commit") > 0;
+      },
+    };
+  },
+});
+
+function ran(program: () => Steps<unknown>): unknown {
+  const steps = expectStars("the sale", program);
+  for (let step = steps.next(7); ; step = steps.next(7)) if (step.done) return step.value;
+}
+
+test("by the name of what does not take place", () => {
+  const forgetful = function* (): Steps<void> {
+    write(yield* read());
+  };
+  expect(() => ran(forgetful)).toThrow('the sale asks for write(...) without "yield*"');
+});
+
+test("and by the line", () => {
+  const forgetful = function* (): Steps<void> {
+    const found = yield* read();
+    write(found);
+    yield* write(found);
+  };
+  const line = /forgetful .*stars\.test\.ts\S*:\d+/;
+  let error = new Error();
+  try {
+    ran(forgetful);
+  } catch (thrown) {
+    error = thrown as Error;
+  }
+  expect(error.stack).toMatch(line);
+});
+
+test("also of what a transaction offers", () => {
+  const forgetful = function* (): Steps<boolean> {
+    const transaction = yield* begin();
+    transaction.note();
+    return transaction.commit() !== undefined;
+  };
+  expect(() => ran(forgetful)).toThrow("commit(...)");
+});
+
+test("and not who waits for it later", () => {
+  const patient = function* (): Steps<number> {
+    const later = read();
+    yield* write(2);
+    return yield* later;
+  };
+  expect(ran(patient)).toBe(7);
+});
+
+test("nor who runs at the same time as somebody who forgets", () => {
+  const forgetful = expectStars("the sale", function* (): Steps<void> {
+    write(yield* read());
+  });
+  const careful = expectStars("the other", function* (): Steps<number> {
+    return (yield* read()) + (yield* read());
+  });
+  forgetful.next();
+  careful.next();
+  expect(() => forgetful.next(1)).toThrow("the sale");
+  careful.next(1);
+  expect(careful.next(2)).toEqual({ done: true, value: 3 });
+});

@@ -1,0 +1,48 @@
+import { expect, test } from "vitest";
+import { answer, ask, askAll, pause, recall, remember } from "../../../models/system/requests.ts";
+import { sequentialRole } from "../../../models/system/sequential-role.ts";
+import type { Address, Machine, Tagged } from "../../../sim/machine.ts";
+import { Simulation } from "../../../sim/simulation.ts";
+
+const HOP = 10;
+
+/** Answers every message but each third, twice. */
+const server: Machine<undefined, { heard: number }, Tagged> = {
+  start: () => ({ heard: 0 }),
+  receive(state, from, message, out) {
+    if (++state.heard % 3 === 0) return;
+    for (let copy = 0; copy < 2; copy++) out.send(from, answer(message, { kind: `answer ${state.heard}` }));
+  },
+  timeout() {},
+};
+
+/** Each round asks once, then twice at a time, and remembers what came. */
+const asking = sequentialRole<{ readonly server: Address }>(function* ({ server: to }) {
+  const before = (yield* recall<(string | undefined)[]>()) ?? [];
+  if (before.length >= 6) {
+    yield* pause(1_000_000);
+    return;
+  }
+  const one = yield* ask(to, { kind: "question" }, 100);
+  const message = { kind: "question" };
+  const two = yield* askAll(
+    [
+      { to, message },
+      { to, message },
+    ],
+    100,
+  );
+  yield* remember([...before, ...[one, ...two].map((reply) => reply?.kind)]);
+});
+
+test.each(["fast", "checked"] as const)("a role goes round by round, in %s mode", (mode) => {
+  const link = { name: "lan", latency: { kind: "constant", value: HOP }, connections: 1 } as const;
+  const simulation = new Simulation({ seed: 1, mode, routing: () => link });
+  const to = simulation.addProcess({ name: "server", role: "server", machine: server, config: undefined });
+  const role = { name: "asking", role: "asking", machine: asking, config: { server: to } };
+  const address = simulation.addProcess(role);
+  simulation.start();
+  simulation.run(1_000);
+  const { memory } = simulation.stateOf(address) as { memory: unknown };
+  expect(memory).toEqual(["answer 1", "answer 2", undefined, "answer 4", "answer 5", undefined]);
+});

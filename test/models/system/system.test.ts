@@ -1,0 +1,94 @@
+import { describe, expect, test } from "vitest";
+import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
+import { createSystem } from "../../../models/system/deployment.ts";
+import { ok, pause } from "../../../models/system/requests.ts";
+import { defaultsOf } from "../../../models/system/settings.ts";
+import type { Arrival } from "../../../models/workloads/config.ts";
+import { MILLISECOND, SECOND } from "../../../sim/units.ts";
+import { register } from "./kit.ts";
+
+function run(
+  arrival: Arrival,
+  mutation?: string,
+  mode: "fast" | "checked" = "fast",
+  system: typeof register = register,
+) {
+  const deployment = createSystem(system, {
+    ...{ seed: 1, mode, settings: defaultsOf(register.settings), mutation, check: true, disk: DISK_DEFAULTS },
+    network: { ...NETWORK_DEFAULTS, coresPerHost: 8 },
+    clients: [
+      { name: "one", arrival, mix: { write: 1, read: 1 }, startNanos: 0, stopNanos: 100 * MILLISECOND },
+    ],
+  });
+  const { simulation, promises } = deployment;
+  simulation.start();
+  simulation.run(SECOND);
+  promises!.finish(SECOND);
+  const results = Object.fromEntries(
+    simulation.recorder.results().map(({ name, latency }) => [name, latency.totalCount]),
+  );
+  return {
+    results,
+    violations: promises!.violations,
+    digest: String(simulation.digest),
+    pending: simulation.recorder.pending(),
+  };
+}
+
+const think = { kind: "constant", value: 0 } as const;
+
+describe("clients of a system", () => {
+  test("carry out its operations, as many as their load has", () => {
+    const loads: Arrival[] = [
+      { kind: "poisson", perSecond: 10_000 },
+      { kind: "constantRate", perSecond: 10_000 },
+      { kind: "timetable", perSecond: 10_000, connections: 4, threads: 1 },
+      { kind: "paced", clients: 10, intervalNanos: MILLISECOND },
+    ];
+    for (const arrival of loads) {
+      const { results, pending } = run(arrival);
+      const total = results.write! + results.read!;
+      expect([arrival.kind, Math.abs(total - 1_000) < 130, pending.length]).toEqual([arrival.kind, true, 0]);
+    }
+  });
+
+  test("find what a system breaks, and nothing where it keeps its promises", () => {
+    const one: Arrival = { kind: "closedLoop", clients: 1, think };
+    expect(run(one).violations).toEqual([]);
+    expect(run(one, "forgets").violations[0]!.invariant).toBe("latest");
+  });
+
+  test("do the same in checked mode", () => {
+    const some: Arrival = { kind: "closedLoop", clients: 5, think };
+    expect(run(some, undefined, "checked").digest).toBe(run(some).digest);
+  });
+});
+
+describe("a slip in the program of a system", () => {
+  type Run = (typeof register.operations)[string]["run"];
+  const runOf = (more: Partial<typeof register>) => () => {
+    const one: Arrival = { kind: "closedLoop", clients: 1, think };
+    run(one, undefined, "fast", { ...register, ...more });
+  };
+  const reading = (read: unknown): Partial<typeof register> => ({
+    operations: { ...register.operations, read: { says: "Read it.", run: read as Run } },
+  });
+
+  test("is told in its own words", () => {
+    const forgetsTheStar = function* () {
+      yield (function* () {})();
+    };
+    expect(runOf(reading(forgetsTheStar))).toThrow(/read yields what is no request; is it "yield\* ask/);
+    expect(runOf(reading(() => ok()))).toThrow(/read returns no steps; is it "\*run\(\) \{ ... \}"/);
+    expect(runOf(reading(() => pause("5ms" as never)))).toThrow(/read asks for something with nanos "5ms"/);
+    expect(runOf(reading(function* () {}))).toThrow(/read ends without a word of how: it returns ok\(\)/);
+    const check: (typeof register)["check"] = ({ broken }) => ({ finish: () => broken("latent", "") });
+    expect(runOf({ check })).toThrow(/"latent" is broken, which is none of its promises/);
+    const build: (typeof register)["build"] = ({ add, ...rest }) =>
+      register.build({ ...rest, add: (_, part) => add("<b>", part) });
+    expect(runOf({ build })).toThrow(/"<b>" is no name/);
+    const lacksDisk: typeof build = ({ add, ...rest }) =>
+      register.build({ ...rest, add: (role, part) => add(role, { ...part, onDisk: [["a", 0, 0]] }) });
+    expect(runOf({ build: lacksDisk })).toThrow(/server-1 has no disk for what is to be on it/);
+  });
+});

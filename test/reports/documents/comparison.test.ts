@@ -1,0 +1,76 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { comparedValues } from "../../../reports/charts/compared-values.ts";
+import { renderComparison, verdicts } from "../../../reports/documents/comparison.ts";
+import { writeComparison } from "../../../reports/documents/comparison-page.ts";
+import { comparisonOf } from "../questions-fixture.ts";
+import { expectWellFormed } from "../well-formed.ts";
+
+test("both values stand beside each other, with how sure their difference is", async () => {
+  const sure = comparedValues(comparisonOf({ mean: -0.23, low: -0.27, high: -0.19 }));
+  expect(sure.title).toBe('Append p99 is 23 % lower with "B" than with "A"');
+  expect(sure.rows.slice(0, 2).map(({ what, variant, label }) => [what, variant, label])).toEqual([
+    ["p99", "A", "2.000 ms"],
+    ["p99", "B", "2.000 ms, −23 % · −27 % to −19 %"],
+  ]);
+  const unsure = comparedValues(comparisonOf({ mean: 0.004, low: -0.003, high: 0.011 }));
+  expect(unsure.title).toBe("No measurable difference in append p99 (2 replications)");
+  expect(unsure.rows[1]!.label).toBe("2.000 ms · no measurable difference");
+});
+
+describe("a verdict", () => {
+  test("does not round an end of its interval to no difference", () => {
+    expect(verdicts(comparisonOf({ mean: -0.0012, low: -0.0023, high: -0.00009 }))).toEqual([
+      'Append p99 is 0.1 % lower with "B" than with "A" (95 % interval 0.009 % to 0.2 %).',
+    ]);
+  });
+
+  test("says how much, which way and how sure, or that nothing can be said", () => {
+    const result = comparisonOf(
+      { mean: -0.23, low: -0.27, high: -0.19 },
+      { mean: 0.004, low: -0.003, high: 0.011 },
+      { mean: 0.052, low: 0.043, high: 0.061 },
+      { mean: 20.37, low: 19.5, high: 21.2 },
+    );
+    expect(verdicts(result)).toEqual([
+      'Append p99 is 23 % lower with "B" than with "A" (95 % interval 19 % to 27 %).',
+      'No measurable difference in append p99 between "C" and "A" (2 replications; 95 % interval −0.3 % to +1.1 %).',
+      'Append p99 is 5.2 % higher with "D" than with "A" (95 % interval 4.3 % to 6.1 %).',
+      'Append p99 is 21.4 times as high with "E" as with "A" (95 % interval 20.5 to 22.2).',
+    ]);
+    expect(renderComparison(result, false)).toMatch(/intervals\s+are\s+within\s+±2\s%,\s+as\s+asked\./);
+    expect(renderComparison({ ...result, stopped: true }, false)).toMatch(
+      /Stopped\s+early\s+after\s+2\s+replications\./,
+    );
+  });
+});
+
+test("latencies of a variant that does not serve what is offered are not taken for its own", () => {
+  const { variants, ...result } = comparisonOf({ mean: 13.7, low: 11.8, high: 15.6 });
+  const overloaded = variants.map((each, i) => (i === 1 ? { ...each, overloaded: 2 } : each));
+  expect(verdicts({ ...result, variants: overloaded }).slice(1)).toEqual([
+    'With "B" the simulated system does not serve all that is offered, and its latencies depend on the length of the run.',
+  ]);
+});
+
+test("a comparison is written as data, a page and pictures", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "bokisim-comparison-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const result = comparisonOf({ mean: -0.23, low: -0.27, high: -0.19 }, { mean: 0, low: -0.1, high: 0.1 });
+  const page = readFileSync(await writeComparison(result, directory), "utf8");
+  expect(page).toContain("&lt;cuts&gt;: append p99");
+  expect(page).toContain("Append p99 is 23 % lower with &quot;B&quot;");
+  expect(JSON.parse(readFileSync(join(directory, "comparison.json"), "utf8"))).toEqual(result);
+  expect(readdirSync(join(directory, "charts")).sort()).toEqual([
+    "by-replication.svg",
+    "compared.svg",
+    "differences.svg",
+  ]);
+  for (const name of ["by-replication", "compared", "differences"]) {
+    const svg = readFileSync(join(directory, "charts", `${name}.svg`), "utf8");
+    expectWellFormed(svg);
+    for (const words of [">B<", ">C<"]) expect(svg).toContain(words);
+  }
+});

@@ -1,0 +1,98 @@
+/** Explanations as text, chart and page. */
+
+import { describe, expect, test } from "vitest";
+import { explanationResources, explanationWaterfall } from "../../../reports/charts/explanation.ts";
+import { explainedRows, explanationSentence, renderExplanation } from "../../../reports/documents/explain.ts";
+import { explanationHtml } from "../../../reports/documents/explain-page.ts";
+import { chartSvg } from "../../../reports/render/svg.ts";
+import { EXPLANATION } from "../explanation-fixture.ts";
+import { expectWellFormed } from "../well-formed.ts";
+
+describe("the sentence", () => {
+  test("names what explains the difference, and where it is", () => {
+    expect(explanationSentence(EXPLANATION)).toBe(
+      "The p99 append takes 1.800 ms longer than the median one: 71 % of it is “wait for the global cut”, mostly at sequencer-1; 35 % “engine to storage”.",
+    );
+  });
+
+  test("is the other way round where the operations are faster", () => {
+    const { slow, usual } = EXPLANATION;
+    expect(explanationSentence({ ...EXPLANATION, slow: usual, usual: slow })).toBe(
+      "The median append takes 1.800 ms less than the p99 one.",
+    );
+  });
+});
+
+test("rows add up to the difference, whatever they are by", () => {
+  for (const by of ["phase", "resource", "place"] as const) {
+    const rows = explainedRows(EXPLANATION, by);
+    expect(rows.reduce((sum, { differenceNanos }) => sum + differenceNanos, 0)).toBe(1_800_000);
+    expect(rows.reduce((sum, { share }) => sum + share!, 0)).toBeCloseTo(1, 9);
+  }
+});
+
+const SHORT = { colour: false, details: false };
+
+test("the text has the sentence, the phases, and how many operations it goes by", () => {
+  const text = renderExplanation(EXPLANATION, SHORT);
+  expect(text).toContain("quickstart: p99 append vs. median");
+  expect(text).toContain("Compares 123 operations around p99");
+  expect(text).toMatch(/digest\s+00ff00ff00ff00ff,\s+as\s+in\s+the\s+result\./);
+  expect(text).toMatch(/wait for the local cut +400\.0 us +500\.0 us +−100\.0 us +−5\.6 %/);
+  expect(text).not.toMatch(/^ +place /m);
+  const all = renderExplanation(EXPLANATION, { ...SHORT, details: true });
+  expect(all).toMatch(/place +p99 +median +difference +share of difference/);
+});
+
+test("the text has the ten phases that differ most, and all of them with the details", () => {
+  const pieces = Array.from({ length: 30 }, (_, i) => ({
+    ...{ phase: `phase ${i}`, resource: "CPU" as const, place: "engine-1" },
+    ...{ slowNanos: 1_000 * (i + 1), usualNanos: 0 },
+  }));
+  const rowsOf = (details: boolean): number =>
+    renderExplanation({ ...EXPLANATION, pieces }, { ...SHORT, details }).match(/^ +phase \d+ /gm)!.length;
+  expect(rowsOf(false)).toBe(10);
+  expect(rowsOf(true)).toBe(30);
+  expect(renderExplanation({ ...EXPLANATION, pieces }, SHORT)).toContain("and 20 smaller differences");
+});
+
+test("the text says where paths could not be followed", () => {
+  const text = renderExplanation({ ...EXPLANATION, completeShare: 0.98 }, SHORT);
+  expect(text).toContain("2.0 % of them could not be traced back to their start");
+});
+
+test("the bars of what time goes by with are those of the table, and draw without a warning", async () => {
+  const chart = explanationResources(EXPLANATION);
+  expectWellFormed(await chartSvg(chart));
+  const bars = chart.rows.map(({ resource, group: of, nanos }) => [resource, of, nanos]);
+  expect(bars).toEqual(
+    explainedRows(EXPLANATION, "resource").flatMap(({ name, slowNanos, usualNanos }) => [
+      [name, "median", usualNanos],
+      [name, "p99", slowNanos],
+    ]),
+  );
+});
+
+describe("the waterfall", () => {
+  const { rows } = explanationWaterfall(EXPLANATION);
+
+  test("leads from one mean to the other without a gap", () => {
+    expect(rows[0]).toMatchObject({ phase: "median append", startNanos: 0, endNanos: 1_100_000 });
+    rows.slice(1, -1).forEach((row, i) => {
+      expect(row.startNanos).toBe(rows[i]!.endNanos);
+    });
+    expect(rows.at(-2)!.endNanos).toBe(2_900_000);
+    expect(rows.at(-1)).toMatchObject({ phase: "p99 append", startNanos: 0, endNanos: 2_900_000 });
+  });
+
+  test("tells what is slower from what is faster", () => {
+    expect(rows.map(({ kind }) => kind)).toEqual(["whole", "slower", "slower", "faster", "whole"]);
+  });
+
+  test("draws as a picture without a warning, and in a well-formed page", async () => {
+    expectWellFormed(await chartSvg(explanationWaterfall(EXPLANATION)));
+    const html = explanationHtml(EXPLANATION);
+    expect(html).toContain("<h1>p99 append vs. median</h1>");
+    expect(html).toContain("explain-append");
+  });
+});

@@ -1,0 +1,334 @@
+/** What is shown of faults, in the terminal, on the page and in charts. */
+
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { comparisonCharts, variantCharts } from "../../../reports/charts/all.ts";
+import { faultsOfVariants, merged } from "../../../reports/charts/common/fault-lanes.ts";
+import { faultSentences } from "../../../reports/documents/fault-costs.ts";
+import { impactRows } from "../../../reports/documents/faults.ts";
+import { renderHtml } from "../../../reports/render/html.ts";
+import { chartSvg } from "../../../reports/render/svg.ts";
+import { renderTable } from "../../../reports/render/table.ts";
+import { comparedFaultsResult, faults, faultsResult, stretch } from "../faults-fixture.ts";
+import { quickstartResult } from "../fixture.ts";
+import { expectWellFormed } from "../well-formed.ts";
+
+const tableOf = (result: ReturnType<typeof faultsResult>) =>
+  renderTable(result, { colour: false, details: true }).split("\n");
+
+test.each([
+  [105, "append stopped for 100.0 ms"],
+  [200, "trim stopped for 200.0 ms"],
+])(
+  "a rare operation that stopped for %d ms leads only if it felt a fault more than others",
+  (millis, said) => {
+    const [period] = faults.periods;
+    const stopped = (operation: string, perSecond: number, nanos: number) => ({
+      ...{ ...period!.operations[0]!, operation, before: stretch(2e9, 3e9, perSecond) },
+      ...{ outageNanos: nanos, recovery: { kind: "recovered", nanos } as const },
+    });
+    const operations = [stopped("trim", 200, millis * 1e6), stopped("append", 46_000, 100e6)];
+    expect(faultSentences({ ...faults, periods: [{ ...period!, operations }] }, 1e9)[0]).toContain(said);
+  },
+);
+
+describe("the terminal", () => {
+  const lines = tableOf(faultsResult());
+  /** Cells of the first line that begins so, behind one that begins with a title. */
+  const cells = (title: RegExp, row: string): string[] => {
+    const from = lines.findIndex((line) => title.test(line.trim()));
+    const line = lines.slice(from).find((each) => each.trim().startsWith(row));
+    return line?.trim().split(/ {2,}/) ?? [];
+  };
+
+  test("says when each fault struck whom, and what it took to get over it", () => {
+    expect(cells(/^fault .* struck/, "crash primary")).toEqual([
+      "crash primary",
+      "sequencer-1",
+      "3 s",
+      "to the end",
+      "2.030 s (append)",
+    ]);
+    expect(cells(/^fault .* struck/, "loss 1%")).toEqual([
+      "loss 1% storages",
+      "3 storages",
+      "6 s",
+      "500 ms",
+      "not felt",
+    ]);
+    expect(cells(/^fault .* struck/, "pause any")).toEqual([
+      "pause any storage",
+      "3 storages",
+      "24 times",
+      "32.50 ms on average",
+      "–",
+    ]);
+    expect(cells(/^fault .* struck/, "reconfiguration")).toEqual([
+      "reconfiguration",
+      "8 s",
+      "at once",
+      "not by the end (append)",
+    ]);
+  });
+
+  test("says first who felt each fault, how much, and how long", () => {
+    const html = renderHtml(faultsResult()).replaceAll("&quot;", '"');
+    const said = lines.join(" ").replaceAll(/ +/g, " ");
+    for (const sentence of [
+      "crash primary (from 3 s on): append was back to normal after 2.030 s.",
+      "loss 1% storages (at 6 s, for 500 ms): append did not feel it; for readNext the time after it is too short to tell.",
+      "1 more fault is in the table.",
+    ]) {
+      expect(said).toContain(sentence);
+      expect(html).toContain(sentence);
+    }
+    expect(said.indexOf("crash primary (")).toBeLessThan(said.indexOf("felt by"));
+    expect(said.indexOf("felt by")).toBeLessThan(said.indexOf("throughput"));
+    expect(html.indexOf("What each fault cost")).toBeLessThan(html.indexOf("<h3>Operations"));
+    expect(cells(/^fault .* felt by/, "crash primary").slice(0, 4)).toEqual([
+      "crash primary",
+      "append",
+      "–",
+      "2.030 s",
+    ]);
+    expect(cells(/^fault .* felt by/, "reconfiguration")[3]).toBe("not by the end");
+  });
+
+  test("says of an outage and of slowness what they were", () => {
+    const [period] = faults.periods;
+    const [impact] = period!.operations;
+    const slow = { nanos: 5e8, share: 0.3, p50Nanos: 1e6, p99Nanos: 95e6, maxNanos: 1e8 };
+    const recovery = { kind: "recovered" as const, nanos: 0 };
+    const felt = { ...impact!, recovery, outageNanos: 58e6, slow };
+    const rare = { ...impact!, operation: "readPrev", recovery, outageNanos: 0, slow: null };
+    const spared = { ...rare, operation: "readNext", during: impact!.before! };
+    const slowed = {
+      ...period!,
+      fault: "slow CPU storage-2",
+      untilNanos: 3.5e9,
+      operations: [felt, rare, spared],
+    };
+    const table = tableOf(faultsResult({ periods: [slowed], viewChanges: [] }))
+      .join(" ")
+      .replaceAll(/ +/g, " ");
+    expect(table).toContain(
+      "slow CPU storage-2 (at 3 s, for 500 ms): append stopped for 58.00 ms and was back to normal after 500.0 ms, " +
+        "with a p99 of 95.00 ms instead of 2.400 ms. Not felt by readNext.",
+    );
+  });
+
+  test("takes for the p99 of a fault also what it held up until after its end", () => {
+    const [period] = faults.periods;
+    const [impact] = period!.operations;
+    const latencies = { during: { p50Nanos: 1e6, p99Nanos: 61e6, maxNanos: 61e6 }, after: null };
+    const held = { ...impact!, outageNanos: 60e6, slow: null, latencies };
+    const table = tableOf(faultsResult({ periods: [{ ...period!, operations: [held] }], viewChanges: [] }));
+    expect(table.join(" ").replaceAll(/ +/g, " ")).toContain("with a p99 of 61.00 ms instead of 2.400 ms");
+  });
+
+  test("says what throughput and tail latency were before, during and after", () => {
+    expect(
+      lines
+        .find((line) => /p99 before .*during/.test(line))
+        ?.trim()
+        .split(/ {2,}/),
+    ).toEqual(["fault", "operation", "before", "during", "after", "p99 before", "during", "after"]);
+    const rows = lines.slice(lines.findIndex((line) => /p99 before .*during/.test(line)) + 1);
+    const crash = rows.find((line) => line.trim().startsWith("crash primary"));
+    expect(crash?.trim().split(/ {2,}/)).toEqual([
+      "crash primary",
+      "append",
+      "46.00 k/s",
+      "0 /s",
+      "45.00 k/s",
+      "2.400 ms",
+      "–",
+      "2.400 ms",
+    ]);
+  });
+
+  test("says what the end of a view consisted of, and which phase never came", () => {
+    expect(cells(/^view /, "view 0 to 1").slice(0, 2)).toEqual(["view 0 to 1", "crash primary"]);
+    expect(cells(/^view /, "view 0 to 1")[2]).toMatch(/^2\.001 s ±/);
+    expect(cells(/^view /, "view 0 to 1")[3]).toMatch(/^6\.000 ms ±/);
+    expect(cells(/^view /, "view 0 to 1")[4]).toMatch(/^7\.000 ms ±/);
+    expect(cells(/^view /, "view 1 to 2").slice(-2)).toEqual(["never", "never"]);
+  });
+
+  test("keeps to its width, whatever the names", () => {
+    const long = faults.periods.map((period) => ({
+      ...period,
+      fault: `partition ${"storage-1, ".repeat(9)}`,
+    }));
+    for (const line of [...lines, ...tableOf(faultsResult({ periods: long }))]) {
+      expect(line.length, line).toBeLessThanOrEqual(112);
+    }
+  });
+
+  test("says nothing of faults where there were none to come", () => {
+    expect(tableOf(quickstartResult()).join("\n")).not.toMatch(/outage|struck|detection/);
+  });
+});
+
+test("the page has the same tables", () => {
+  const html = renderHtml(faultsResult());
+  for (const title of ["Faults", "Before, during and after", "Longest outage", "Reconfigurations"]) {
+    expect(html).toContain(`<h3>${title}</h3>`);
+  }
+  expect(html).toContain("2.030 s (append)");
+  expect(renderHtml(quickstartResult())).not.toContain("<h3>Faults</h3>");
+});
+
+describe("charts", () => {
+  const charts = variantCharts(faultsResult(), faultsResult().variants[0]!);
+  const named = (name: string) => charts.find((chart) => chart.name === name)!;
+
+  test("over time have a lane for each fault and one for the ends of views", async () => {
+    for (const name of ["throughput", "latency"]) {
+      const svg = await chartSvg(named(name));
+      expectWellFormed(svg);
+      for (const lane of [
+        "crash primary",
+        "loss 1% storages",
+        "pause any storage (12 times)",
+        "ends of views (2 times)",
+      ]) {
+        expect(svg).toContain(`>${lane}<`);
+      }
+    }
+  });
+
+  test("put what has no lane of its own into one together", async () => {
+    const many = Array.from({ length: 9 }, (_, i) => ({ ...faults.periods[0]!, fault: `fault ${i}` }));
+    const result = faultsResult({ periods: many });
+    const throughput = variantCharts(result, result.variants[0]!).find(({ name }) => name === "throughput")!;
+    const svg = await chartSvg(throughput);
+    expect(svg).toContain(">fault 4<");
+    expect(svg).not.toContain(">fault 5<");
+    expect(svg).toContain(">4 more faults (4 times)<");
+  });
+
+  test("put what an operation was before a fault beside what it was then, in panels", async () => {
+    const { rows, ...chart } = named("before-after-2");
+    expectWellFormed(await chartSvg({ rows, ...chart }));
+    expect(chart.title).toBe("Before, during and after crash primary");
+    const told = rows.map(({ operation, measure, stretch, times, text }) => ({
+      ...{ operation, measure, stretch, times, text },
+    }));
+    const append = { operation: "append", measure: "throughput" };
+    expect(told.filter((row) => row.operation === "append" && row.measure === "throughput")).toEqual([
+      { ...append, stretch: "before", times: "1 x", text: "46.00 k/s" },
+      { ...append, stretch: "during", times: "0 x", text: "0 /s" },
+      { ...append, stretch: "after", times: "0.978 x", text: "45.00 k/s" },
+    ]);
+    // Nothing completed that would have a latency.
+    expect(told.filter((row) => row.measure === "p99").map((row) => row.stretch)).toEqual([
+      ...["before", "after", "before", "after"],
+    ]);
+    expect(charts.filter(({ name }) => name.startsWith("before-after"))).toHaveLength(4);
+  });
+
+  test("show as during a fault the latencies of what it held up, as the table does", async () => {
+    const all = (nanos: number) => ({ p50Nanos: nanos, p99Nanos: nanos, maxNanos: nanos });
+    const period = faults.periods[0]!;
+    const latencies = { during: all(240_000_000), after: all(1_200_000) };
+    const periods = [{ ...period, operations: [{ ...period.operations[0]!, latencies }] }];
+    const result = faultsResult({ periods });
+    const chart = variantCharts(result, result.variants[0]!).find(({ name }) => name === "before-after-1")!;
+    const tails = chart.rows.filter(({ measure }) => measure === "p99");
+    expect(tails.map(({ times }) => times)).toEqual(["1 x", "100 x", "0.5 x"]);
+    expect(chart.description).toContain("under way");
+    expect((await chartSvg(chart)).match(/>\d+ x</g)?.at(-1)).toBe(">100 x<");
+    expect(impactRows({ ...faults, periods }).rows[0]!.slice(-3)).toEqual(tails.map(({ text }) => text));
+  });
+
+  test("say that a result of an earlier version has latencies by when operations completed", () => {
+    expect(named("before-after-2").description).toContain("counts when it completed");
+  });
+
+  test("leave out what nothing was known of before", () => {
+    const periods = faults.periods.map((period) => ({
+      ...period,
+      operations: period.operations.map((each) => ({ ...each, before: null })),
+    }));
+    const result = faultsResult({ periods });
+    const names = variantCharts(result, result.variants[0]!).map(({ name }) => name);
+    expect(names.filter((name) => name.startsWith("before-after"))).toEqual([]);
+  });
+
+  test("show the time around a fault, and say what the outage consisted of", async () => {
+    for (const name of ["fault-1-latency", "fault-1-throughput"]) {
+      expectWellFormed(await chartSvg(named(name)));
+      expect(named(name).description).toContain(
+        "View 0 ended: detection 2.000 s, seal 6.000 ms, next view 7.000 ms.",
+      );
+    }
+  });
+
+  test("show the phases of a reconfiguration, those that never came by name", async () => {
+    const svg = await chartSvg(named("view-changes"));
+    expectWellFormed(svg);
+    for (const text of ["view 0 to 1, crash primary", "detection", "2.001 s", "next view never came"]) {
+      expect(svg).toContain(`>${text}<`);
+    }
+  });
+
+  test("compare the phases of several variants", async () => {
+    const compared = comparisonCharts(comparedFaultsResult()).find(
+      ({ name }) => name === "compare-view-changes",
+    )!;
+    const svg = await chartSvg(compared);
+    for (const variant of ["one", "two"]) expect(svg).toContain(`>${variant}: view 0 to 1, crash primary<`);
+  });
+
+  test("compare what variants carried out over time", async () => {
+    const compared = comparisonCharts(comparedFaultsResult()).find(
+      ({ name }) => name === "compare-throughput-over-time",
+    )!;
+    const svg = await chartSvg(compared);
+    expectWellFormed(svg);
+    for (const text of ["one", "two", "crash primary"]) expect(svg).toContain(`>${text}<`);
+  });
+
+  test("are as they were without faults", () => {
+    const result = quickstartResult();
+    const names = variantCharts(result, result.variants[0]!).map(({ name }) => name);
+    expect(names.filter((name) => /fault|view/.test(name))).toEqual([]);
+  });
+});
+
+test("shaded spans do not overlap and cover what was given", () => {
+  const span = fc
+    .tuple(fc.nat(100), fc.nat(20))
+    .map(([fromNanos, length]) => ({ fromNanos, untilNanos: fromNanos + length }));
+  fc.assert(
+    fc.property(fc.array(span, { maxLength: 12 }), (spans) => {
+      const result = merged(spans);
+      for (const [i, each] of result.entries()) {
+        if (i > 0) expect(each.fromNanos).toBeGreaterThan(result[i - 1]!.untilNanos);
+      }
+      for (let at = 0; at <= 120; at++) {
+        const covers = (each: { fromNanos: number; untilNanos: number }) =>
+          each.fromNanos <= at && at <= each.untilNanos;
+        expect(result.some(covers)).toBe(spans.some(covers));
+      }
+    }),
+  );
+});
+
+test("faults that differ between variants are named with theirs", () => {
+  const [first] = faultsResult().variants;
+  const other = {
+    ...first!.faults!,
+    periods: first!.faults!.periods.map((period) => ({ ...period, fault: "crash engine-3" })),
+  };
+  const named = (variants: Parameters<typeof faultsOfVariants>[0]) => [
+    ...new Set(faultsOfVariants(variants).periods.map(({ fault }) => fault)),
+  ];
+  const same = named([first!, { ...first!, variant: "B" }]);
+  expect(same).toContain("crash primary");
+  expect(named([first!, { variant: "B", faults: other }])).toEqual([
+    ...same.map((fault) => `${fault} (${first!.variant})`),
+    "crash engine-3 (B)",
+  ]);
+});

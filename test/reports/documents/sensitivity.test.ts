@@ -1,0 +1,65 @@
+import { describe, expect, test } from "vitest";
+import type { SweepPoint, SweepResult } from "../../../experiments/sweep/sweep.ts";
+import { sensitivityChart } from "../../../reports/charts/sensitivity.ts";
+import { sensitivities } from "../../../reports/documents/sensitivity.ts";
+import { renderSweep } from "../../../reports/documents/sweep.ts";
+import { renderSweepPage } from "../../../reports/export/sweep-files.ts";
+import { chartSvg } from "../../../reports/render/svg.ts";
+import { SWEEP, sweptRun } from "../questions-fixture.ts";
+
+const QUESTION = { operation: "append", metric: "p99", isAsked: true } as const;
+
+/** Of two seeds, in milliseconds. */
+const at = (first: number, second: number): SweepPoint => ({
+  values: [],
+  runs: [sweptRun(first, "a"), sweptRun(second, "b")],
+});
+const path = (name: string, usual: string) => ({ path: name, values: ["less", usual, "more"] });
+const CONSTANTS: SweepResult = {
+  ...{ ...SWEEP, stopped: false },
+  constants: { share: 0.2, variant: "3,000/s", operation: "append", unused: ["costs.mysqlRow"] },
+  over: [
+    path("costs.tcpSend", "7.5us"),
+    path("network.latency", '{"lognormal":{"median":"30us","sigma":0.2}}'),
+    path("costs.handOff", "1us"),
+    path("costs.append", "1us"),
+  ],
+  points: [
+    at(10, 10),
+    ...[at(9.5, 9.49), at(10.5, 10.51)],
+    ...[at(8, 8.01), at(13, 13.01)],
+    // Whatever it does is chance.
+    ...[at(10, 10.01), at(10, 10)],
+    // One seed alone shows an effect.
+    ...[at(10, 10), at(12, 10)],
+  ],
+};
+
+describe("a sweep over constants", () => {
+  test("ranks them by how far they move the result, and leaves out what may be chance", () => {
+    const text = renderSweep(CONSTANTS, QUESTION, false);
+    expect(text.replaceAll(/\s+/g, " ")).toContain(
+      "Append p99 hangs most on network.latency (+30.0 % with 20 % more of it) and costs.tcpSend (+5.0 %).",
+    );
+    expect(text).toMatch(
+      /network\.latency +~30us +−19\.9 % +\+30\.0 %\n +costs\.tcpSend +7\.5us +−5\.1 % +\+5\.0 %\n\n/,
+    );
+    expect(text).not.toContain("costs.append");
+    expect(text).toContain("3 other constants have no measurable effect here.");
+    expect(renderSweepPage(CONSTANTS, QUESTION)).toContain("network.latency");
+  });
+
+  test("says nothing of any of them before there are two seeds", () => {
+    const points = CONSTANTS.points.map((each) => ({ ...each, runs: [each.runs[0], undefined] }));
+    const text = renderSweep({ ...CONSTANTS, points, stopped: true }, QUESTION, false);
+    expect(text).toContain("Each constant needs runs with two seeds");
+    expect(text).not.toContain("network.latency");
+  });
+
+  test("draws how far less and more of each go, and what may be chance", async () => {
+    const [only] = sensitivities(CONSTANTS, QUESTION);
+    const svg = await chartSvg(sensitivityChart(CONSTANTS, only!)!);
+    for (const text of ["What append p99 hangs on", "20 % less", "20 % more", "costs.tcpSend"])
+      expect(svg).toContain(`>${text}<`);
+  });
+});

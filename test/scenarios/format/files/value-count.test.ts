@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import { readSource } from "../../../../scenarios/format/files/source.ts";
+import { offsetOfValue } from "../../../../scenarios/format/files/value-count.ts";
+
+test.each([
+  ["a: 1\nb: 2\nc: 3\n", 3],
+  ["- a\n- - b\n", 3],
+  ["[1, [2], [], {a: 1, b: 2},]", 7],
+  ["# a: 1\n\n# - b, c\nd: |\n  - e: 1\n  - f\ng: 'h: 1,\n  # i\n  # j'\nk: 1\n", 3],
+])("%j has %i values", (text, values) => {
+  expect(offsetOfValue(text, values)).toBeDefined();
+  expect(offsetOfValue(text, values + 1)).toBe(undefined);
+});
+
+test.each(["[", "]", '"a" ', "&a ", "? a\n", "---\n"])("what has %j without end is too much", (part) => {
+  expect(offsetOfValue(part.repeat(100), 10)).toBeLessThan(25 * part.length);
+});
+
+test("a text of too many values is refused at its place, before anything is parsed", () => {
+  // The parser would tell of the bracket that is never closed.
+  const { problems } = readSource(`# one\n# two\nx: [\n${" 1,\n".repeat(100_000)}`, "long.yaml");
+  expect(problems).toMatchObject([
+    { line: 100_002, message: expect.stringContaining("more than 100000 values") },
+  ]);
+});

@@ -1,0 +1,209 @@
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import type { IdleCosts } from "../../../sim/machine.ts";
+import type { HostOptions } from "../../../sim/processes/process.ts";
+import { stationMeans } from "../../../sim/simulation.ts";
+import { restoreSimulation, saveSimulation } from "../../../sim/snapshot.ts";
+import { add, costs, link, logging, logOf, type Note, note, simulate } from "../kit.ts";
+
+interface PlannedJob {
+  readonly atNanos: number;
+  readonly lengthNanos: number;
+  /** Which of the threads, each of a process of its own. */
+  readonly thread: number;
+}
+
+const IDLE: IdleCosts = { leaveNanos: 100, wakeNanos: 50 };
+
+const job = (atNanos: number, lengthNanos: number, thread = 0): PlannedJob => ({
+  atNanos,
+  lengthNanos,
+  thread,
+});
+
+/** Jobs come to threads that share a host; `ends` is when each was done. */
+function build(jobs: readonly PlannedJob[], host: Partial<HostOptions>, idle?: IdleCosts) {
+  const simulation = simulate({ link: link(0, { connections: 0 }) });
+  const shared = simulation.addHost({ name: "host", cores: 1, ...host });
+  const done = add(simulation, "done", logging({}));
+  const worker = logging({ receive: ({ kind }, out) => out.send(done, note(kind)) });
+  const model = costs({
+    receiveNanos: (message) => (message as Note).value as number,
+    ...(idle === undefined ? {} : { idle }),
+  });
+  const count = 1 + Math.max(...jobs.map(({ thread }) => thread));
+  const threads = Array.from({ length: count }, (_, i) =>
+    add(simulation, `thread ${i}`, worker, { host: shared, costs: model }),
+  );
+  const source = logging({
+    start: (out) => {
+      for (const [i, { atNanos }] of jobs.entries()) out.setTimer(i, atNanos);
+    },
+    timeout: (timer, out) => {
+      const { thread, lengthNanos } = jobs[timer as number]!;
+      out.send(threads[thread]!, note(`${timer}`, lengthNanos));
+    },
+  });
+  add(simulation, "source", source);
+  const ends = () => jobs.map((_, i) => logOf(simulation, done).find(([, kind]) => kind === `${i}`)?.[0]);
+  const cores = () => simulation.stations().find(({ station }) => station === "host/cores")!;
+  return { simulation, ends, cores };
+}
+
+function run(jobs: readonly PlannedJob[], host: Partial<HostOptions>, idle?: IdleCosts) {
+  const { simulation, ends, cores } = build(jobs, host, idle);
+  simulation.start();
+  simulation.run(1e6);
+  return { ends: ends(), busyNanos: cores().counts.busyNanos };
+}
+
+describe("a thread that runs out of work", () => {
+  test("keeps its core for a while, and has to be woken afterwards", () => {
+    expect(run([job(1_000, 10), job(2_000, 10)], {}, IDLE)).toEqual({
+      ends: [1_060, 2_060],
+      busyNanos: 2 * (50 + 10 + 100),
+    });
+  });
+
+  test("takes at once what comes in this while, on the core that it has, and looks as long again", () => {
+    // The other core would be free for it as well; it is not taken.
+    const jobs = [job(1_000, 10), job(1_100, 10), job(1_200, 10)];
+    expect(run(jobs, { cores: 2, runQueues: true }, IDLE)).toEqual({
+      ends: [1_060, 1_110, 1_210],
+      busyNanos: 1_210 + 100 - 1_000,
+    });
+  });
+
+  test("lets others wait for its core meanwhile, also when it works on", () => {
+    // Thread 1 could have had the core at 1160. Thread 0 has it until 1250, and looks for work until 1350.
+    const jobs = [job(1_000, 10), job(1_100, 10, 1), job(1_150, 100)];
+    expect(run(jobs, {}, IDLE).ends).toEqual([1_060, 1_350 + 50 + 10, 1_250]);
+  });
+
+  test("has to be woken after a wait for a core too", () => {
+    // Both slept when their work came. The first has the core from 1000 to 1160.
+    expect(run([job(1_000, 10), job(1_010, 10, 1)], {}, IDLE).ends).toEqual([1_060, 1_160 + 50 + 10]);
+  });
+
+  test("goes on from a snapshot that was taken while it left its core as it would have", () => {
+    const jobs = [job(1_000, 10), job(1_090, 10, 1), job(1_120, 10), job(3_000, 10)];
+    fc.assert(
+      fc.property(fc.integer({ min: 1_060, max: 1_400 }), (cut) => {
+        const original = build(jobs, { coldCachesNanos: 30 }, IDLE);
+        original.simulation.start();
+        original.simulation.run(cut);
+        const copy = build(jobs, { coldCachesNanos: 30 }, IDLE);
+        restoreSimulation(copy.simulation, saveSimulation(original.simulation));
+        for (const { simulation } of [original, copy]) simulation.run(1e6);
+        expect(copy.simulation.digest.toString()).toBe(original.simulation.digest.toString());
+        expect(copy.ends()).toEqual(original.ends());
+        expect(copy.cores()).toEqual(original.cores());
+      }),
+      { examples: [[1_060], [1_119], [1_120]] },
+    );
+  });
+});
+
+describe("a thread of a runtime that processes share", () => {
+  const SHARED: IdleCosts = { ...IDLE, shared: true };
+
+  test("takes the work of another of them while it looks for some, and nobody is woken", () => {
+    const jobs = [job(1_000, 10), job(1_100, 10, 1)];
+    const host = { cores: 2, runQueues: true, coldCachesNanos: 40 };
+    const { ends, busyNanos } = run(jobs, host, SHARED);
+    expect(ends).toEqual([1_060, 1_110]);
+    expect(busyNanos).toBe(1_110 + 100 - 1_000);
+    expect(run(jobs, host, IDLE).ends[1]).toBeGreaterThanOrEqual(1_100 + 50 + 10);
+  });
+
+  test("takes none while it works, and none when it has left", () => {
+    expect(run([job(1_000, 10), job(1_059, 10, 1)], { cores: 2 }, SHARED).ends).toEqual([1_060, 1_119]);
+    expect(run([job(1_000, 10), job(1_160, 10, 1)], { cores: 2 }, SHARED).ends).toEqual([1_060, 1_220]);
+  });
+
+  test("is still found after a snapshot", () => {
+    const jobs = [job(1_000, 10), job(1_100, 10, 1)];
+    const original = build(jobs, {}, SHARED);
+    original.simulation.start();
+    original.simulation.run(1_080);
+    const copy = build(jobs, {}, SHARED);
+    restoreSimulation(copy.simulation, saveSimulation(original.simulation));
+    copy.simulation.run(1e6);
+    expect(copy.ends()).toEqual([1_060, 1_110]);
+  });
+});
+
+describe("cold caches", () => {
+  const host = { cores: 2, coldCachesNanos: 40 };
+
+  test("cost a thread nothing on a machine that does nothing else", () => {
+    expect(run([job(1_000, 10), job(9_000, 10)], host).ends).toEqual([1_010, 9_010]);
+  });
+
+  test("cost a thread an eighth of what others have worked on its core since, up to a limit", () => {
+    const jobs = [job(1_000, 2_000, 1), job(1_100, 10), job(1_130, 10), job(2_000, 10)];
+    // It is idle for long enough twice. In between it comes from its last job, as that took until 1150.
+    expect(run(jobs, host).ends.slice(1)).toEqual([1_150, 1_160, 2_050]);
+    // Idle for 160, while others work on one of two cores.
+    expect(run([job(1_000, 2_000, 1), job(1_100, 10), job(1_310, 10)], host).ends[2]).toBe(1_310 + 10 + 10);
+  });
+
+  test("cost a thread that goes on with another core the limit", () => {
+    // Thread 0 was on core 0 until 1010; at 1030 thread 1 has that.
+    const jobs = [job(1_000, 10), job(1_020, 500, 1), job(1_030, 10)];
+    const onEither = { ...host, runQueues: true };
+    expect(run(jobs, onEither).ends).toEqual([1_010, expect.any(Number), 1_030 + 40 + 10]);
+  });
+
+  test("cost it after a wait for a core too", () => {
+    const jobs = [job(1_000, 500, 1), job(1_000, 700, 2), job(1_200, 10)];
+    // Thread 1 leaves it a core at 1500.
+    expect(run(jobs, host).ends[2]).toBe(1_500 + 40 + 10);
+  });
+});
+
+const plans = fc.record({
+  cores: fc.integer({ min: 1, max: 3 }),
+  runQueues: fc.boolean(),
+  leaveNanos: fc.nat({ max: 300 }),
+  wakeNanos: fc.nat({ max: 300 }),
+  shared: fc.boolean(),
+  coldCachesNanos: fc.nat({ max: 300 }),
+  jobs: fc.array(
+    fc
+      .record({
+        atNanos: fc.nat({ max: 5_000 }),
+        lengthNanos: fc.integer({ min: 1, max: 500 }),
+        thread: fc.nat({ max: 4 }),
+      })
+      .map(({ atNanos, ...rest }) => ({ ...rest, atNanos })),
+    { minLength: 1, maxLength: 30 },
+  ),
+});
+
+test("cores are never busier than they can be, whenever one looks, and do no more than their threads' costs", () => {
+  fc.assert(
+    fc.property(
+      plans,
+      fc.array(fc.nat({ max: 10_000 }), { maxLength: 5 }),
+      ({ jobs, leaveNanos, wakeNanos, shared, ...host }, looks) => {
+        const { simulation, cores } = build(jobs, host, { leaveNanos, wakeNanos, shared });
+        simulation.start();
+        let before = 0;
+        for (const look of looks.sort((a, b) => a - b)) {
+          simulation.run(look);
+          const { counts, capacityNanos } = cores();
+          if (look > 0) expect(stationMeans(counts, capacityNanos, look).utilisation).toBeLessThanOrEqual(1);
+          expect(counts.busyNanos).toBeGreaterThanOrEqual(before);
+          before = counts.busyNanos;
+        }
+        simulation.run(1e6);
+        const work = jobs.reduce((sum, { lengthNanos }) => sum + lengthNanos, 0);
+        const { busyNanos } = cores().counts;
+        const most = work + jobs.length * (leaveNanos + wakeNanos + host.coldCachesNanos);
+        expect(busyNanos).toBeGreaterThanOrEqual(work);
+        expect(busyNanos).toBeLessThanOrEqual(most);
+      },
+    ),
+  );
+});
