@@ -1,4 +1,4 @@
-/** What code of functions is written with, for applications to run by its name, as `bokisim/functions` (docs/function-programs.md). */
+/** What code of functions is written with, for applications to run by its name, as `bokisim/functions` (docs/guides/functions.md). */
 
 import * as log from "../models/boki/client/log-api.ts";
 import * as requests from "../models/functions/requests.ts";

@@ -1,4 +1,4 @@
-/** Whether what clients saw of a system is right, as `bokisim/histories`: for histories of any system (docs/histories.md). */
+/** Whether what clients saw of a system is right, as `bokisim/histories`: for histories of any system (docs/guides/histories.md). */
 
 export {
   type CheckOptions,

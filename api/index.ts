@@ -1,6 +1,6 @@
 /**
  * What programs import from "bokisim". For test suites: arbitraries for cases, the simulation of a case under all checkers, and shrinking
- * (docs/property-tests.md). For experiments: running, comparing, sweeping and explaining scenarios, and reports (docs/experiments.md, "From TypeScript").
+ * (docs/guides/property-tests.md). For experiments: running, comparing, sweeping and explaining scenarios, and reports (docs/guides/experiments.md, "From TypeScript").
  */
 
 import type { SweepResult as Swept } from "../experiments/sweep/sweep.ts";

@@ -1,5 +1,5 @@
 /**
- * What a model of your own needs, as `bokisim/kernel`: the simulation, the contract of a machine, and what surrounds it (docs/kernel.md).
+ * What a model of your own needs, as `bokisim/kernel`: the simulation, the contract of a machine, and what surrounds it (docs/guides/kernel.md).
  */
 
 export { type Damage, type Damaged, damageOf } from "../sim/faults/damage.ts";

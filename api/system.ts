@@ -1,4 +1,4 @@
-/** What describing a system of your own needs beside `bokisim/kernel`, as `bokisim/system` (docs/your-own-system.md). */
+/** What describing a system of your own needs beside `bokisim/kernel`, as `bokisim/system` (docs/guides/custom-protocol.md). */
 
 import { starred } from "../models/system/missing-yield.ts";
 import * as requests from "../models/system/requests.ts";

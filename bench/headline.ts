@@ -1,5 +1,5 @@
 /**
- * Draws the ratios of the first table in docs/headline.md, so that each figure stands in one place:
+ * Draws the ratios of the first table in docs/results/validation.md, so that each figure stands in one place:
  *
  *     node bench/headline.ts
  */
@@ -12,7 +12,7 @@ import { writeWhole } from "../scenarios/format/files/whole-file.ts";
 const KINDS = ["published", "simulated"];
 const RATIO = /^([\d.]+)(?: to ([\d.]+))? times$/;
 
-const rows = readFileSync("docs/headline.md", "utf8")
+const rows = readFileSync("docs/results/validation.md", "utf8")
   .split("\n")
   .flatMap((line) => {
     const [, claim = "", ...cells] = line.split("|").map((cell) => cell.trim());

@@ -1,5 +1,5 @@
 /**
- * Runs all scenarios that have published latencies beside them, prints how close the simulated ones are, and draws the picture of docs/headline.md:
+ * Runs all scenarios that have published latencies beside them, prints how close the simulated ones are, and draws the picture of docs/results/validation.md:
  *
  *     node bench/predictions.ts [--out docs/images] [--tables] [RESULT.json ...]
  *
@@ -18,7 +18,7 @@ import { writeWhole } from "../scenarios/format/files/whole-file.ts";
 import { MILLISECOND } from "../sim/units.ts";
 
 const CATALOGUE = new URL("../scenarios", import.meta.url).pathname;
-/** The measurements of `queues-compared` once more, without functions; and those of other papers (docs/logs.md). */
+/** The measurements of `queues-compared` once more, without functions; and those of other papers (docs/results/studies.md). */
 const LEFT_OUT = ["published-queue.yaml", "logs-published.yaml"];
 
 const { values, positionals } = parseArgs({

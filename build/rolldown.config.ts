@@ -27,7 +27,7 @@ const options: RolldownOptions = {
     "fast-check",
     // Threads of another priority, which piscina does without where it is not installed.
     "@napi-rs/nice",
-    // For whoever works on several machines (docs/machines.md).
+    // For whoever works on several machines (docs/guides/distributed-runs.md).
     ...["bullmq", "ioredis"],
   ],
   // The histogram library has an eval() in what writes its own format, which nobody calls.

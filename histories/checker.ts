@@ -16,7 +16,7 @@ import type { Sample } from "./sample.ts";
 
 export type { Sample } from "./sample.ts";
 
-/** Rules that a whole history has to keep (docs/histories.md, "A checker of your own"). */
+/** Rules that a whole history has to keep (docs/guides/histories.md, "A checker of your own"). */
 export interface Checker {
   /** As `--model` takes it: `set-full`. */
   readonly name: string;

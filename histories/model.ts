@@ -1,4 +1,4 @@
-/** What an object is supposed to do, for the checker (docs/histories.md, "A model of your own"). */
+/** What an object is supposed to do, for the checker (docs/guides/histories.md, "A model of your own"). */
 
 import type { Operation } from "./history.ts";
 import type { Sample } from "./sample.ts";

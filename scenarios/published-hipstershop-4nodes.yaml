@@ -2,7 +2,7 @@
 # HipsterShop on four worker servers of 4 cores each, with the flags of its authors.
 #
 # Pools grow by themselves, as they do in the release. Of 5,000/s a measurement is given; the other loads are predictions.
-# docs/calibration-nightcore.md has what comes of it.
+# docs/results/calibration-nightcore.md has what comes of it.
 name: published-hipstershop-4nodes
 summary: HipsterShop on four nodes, against one published latency and as a prediction
 system: nightcore

@@ -3,7 +3,7 @@
 # authors. How often reads find their posts, and where, follows from how much had been written by then.
 #
 # A prediction: no latency of such a run was looked at when costs were chosen, and pools grow by themselves, as they do in the release.
-# docs/calibration-nightcore.md has what comes of it.
+# docs/results/calibration-nightcore.md has what comes of it.
 name: published-socialnetwork-mixed-4nodes
 summary: SocialNetwork, mixed, on four nodes, with the published set-up, as a prediction
 system: nightcore

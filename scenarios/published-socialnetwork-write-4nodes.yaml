@@ -4,7 +4,7 @@
 # post: `posts` is their mean for the number of posts that a run of theirs makes.
 #
 # A prediction: no latency of such a run was looked at when costs were chosen, and pools grow by themselves, as they do in the release.
-# docs/calibration-nightcore.md has what comes of it.
+# docs/results/calibration-nightcore.md has what comes of it.
 name: published-socialnetwork-write-4nodes
 summary: SocialNetwork, writes only, on four nodes, as a prediction
 system: nightcore

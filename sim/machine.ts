@@ -1,6 +1,6 @@
 /**
  * The contract of a machine: how one role of a protocol is written, once, for timing, fault testing, exploration and
- * replay (docs/kernel.md, "The contract").
+ * replay (docs/guides/kernel.md, "The contract").
  *
  * A step (`start`, `receive`, `timeout`) is a pure function of the state, the input and what `out` hands back. It is
  * written as a recipe that assigns to the state it is given. In fast mode the kernel lets it change the state in place;

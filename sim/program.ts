@@ -1,5 +1,5 @@
 /**
- * Sequential programs inside machines: function bodies, library calls, client loops (docs/kernel.md, "Programs").
+ * Sequential programs inside machines: function bodies, library calls, client loops (docs/guides/kernel.md, "Programs").
  *
  * A program is a generator function that yields requests and is resumed with their results. Its state is what it was
  * started with and the list of results so far: everything else follows by running it again on that list. In fast mode the

@@ -1,5 +1,5 @@
 /**
- * The simulation: processes on hosts, exchanging messages over a network on a virtual clock (docs/kernel.md).
+ * The simulation: processes on hosts, exchanging messages over a network on a virtual clock (docs/guides/kernel.md).
  *
  * Hot code, guarded by `npm run bench -- --only phold` (the contract alone) and `--only boki` (with hosts and costs). One
  * event is a few integers in the queue's arrays and at most one reference. The loop switches on the event's type; a step of
@@ -410,7 +410,7 @@ export class Simulation {
     return control;
   }
 
-  // ---- Who is up, and what goes wrong: docs/kernel.md, "Faults" --------------------------------------------------------
+  // ---- Who is up, and what goes wrong: docs/guides/kernel.md, "Faults" --------------------------------------------------------
 
   /** Whether the process runs; one that is paused does. */
   isUp(address: Address): boolean {

@@ -1,5 +1,5 @@
 /**
- * Save and restore of everything (docs/kernel.md, "Snapshots"): the clock, every pending event in order, the state of
+ * Save and restore of everything (docs/guides/kernel.md, "Snapshots"): the clock, every pending event in order, the state of
  * every process, disk, station, link and random stream, the records and the digest. A run restored from a snapshot
  * continues exactly as the original did.
  *

@@ -9,7 +9,7 @@ import { queueAddress, threadsFor } from "../workers.ts";
 
 const HELP = `
 Takes runs from the queue on a Redis server, and works until it is told to end (Ctrl-C, SIGTERM). What it has not finished then is made by
-others. Start one on each machine; docs/machines.md has the set-up.
+others. Start one on each machine; docs/guides/distributed-runs.md has the set-up.
 
 Only commands of the same version get anything from it, and with --load only those that load the same files. Whoever can write to the queue
 decides what it computes.

@@ -1,6 +1,6 @@
 /**
  * `bokisim capacity`: the largest load at which a scenario keeps what is asked of it, for each of its variants, with a
- * confidence interval over seeds (docs/capacity.md).
+ * confidence interval over seeds (docs/guides/capacity.md).
  */
 
 import { parseExpectation } from "../../scenarios/format/expectation-text.ts";

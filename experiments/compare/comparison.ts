@@ -1,5 +1,5 @@
 /**
- * `bokisim compare`: variants of a scenario, or scenarios, side by side (docs/experiments.md, "Comparing variants").
+ * `bokisim compare`: variants of a scenario, or scenarios, side by side (docs/guides/experiments.md, "Comparing variants").
  *
  * All of them are run with the same seeds. A seed's named random streams give each of them the same arrivals, sizes and delays, as far as
  * what they do is the same; so what a replication of one measured is held against the same replication of the other, and what both have in common by

@@ -1,4 +1,4 @@
-/** The state of one process at a moment of a run, and what each of its steps changed up to another (docs/reports.md, "States"). */
+/** The state of one process at a moment of a run, and what each of its steps changed up to another (docs/guides/reports.md, "States"). */
 
 import { suggestion } from "../../scenarios/format/problems.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";

@@ -1,6 +1,6 @@
 /**
  * What faults did to a run, from the moments at which its operations completed: throughput and latency before, during and
- * after each fault, how long it took to recover, and the longest outage (docs/scenarios.md, "What faults did").
+ * after each fault, how long it took to recover, and the longest outage (docs/guides/scenarios.md, "What faults did").
  */
 
 import { log } from "../../sim/random/deterministic-math.ts";

@@ -1,6 +1,6 @@
 /**
  * The operations that a fault made fail or left without an answer. Throughput does not show them where it is judged over seconds, and latencies
- * never do, being those of successes (docs/scenarios.md, "What faults did").
+ * never do, being those of successes (docs/guides/scenarios.md, "What faults did").
  */
 
 import type { Nanos } from "../../sim/units.ts";

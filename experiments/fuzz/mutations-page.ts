@@ -1,4 +1,4 @@
-/** docs/mutations.md, from what the hunts brought home: a part for each system. */
+/** docs/reference/mutations.md, from what the hunts brought home: a part for each system. */
 
 import type { Bug } from "../../models/system/bugs.ts";
 import { describeSize } from "../../scenarios/cases/size.ts";

@@ -1,5 +1,5 @@
 /**
- * `npm run mutations`: hunts every bug that can be switched on with one and the same campaign, prints the table, and writes it to docs/mutations.md.
+ * `npm run mutations`: hunts every bug that can be switched on with one and the same campaign, prints the table, and writes it to docs/reference/mutations.md.
  *
  *     npm run mutations -- [--runs 1000] [--jobs J] [--seed 1] [--system NAME] [--only NAME]...
  *
@@ -18,7 +18,7 @@ import { CAMPAIGN } from "./campaign-work.ts";
 import type { Quarry } from "./hunt.ts";
 import { type Entry, headingOf, isAsExpected, PAGE_HEAD, rowOf, sectionOf } from "./mutations-page.ts";
 
-const PAGE = "docs/mutations.md";
+const PAGE = "docs/reference/mutations.md";
 /** How many runs of a system take as long as one of the log, about. */
 const RUNS_FACTOR: Readonly<Record<string, number>> = { boki: 1, nightcore: 5 };
 const RUNS_FACTOR_OTHERS = 10;

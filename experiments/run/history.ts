@@ -1,5 +1,5 @@
 /**
- * The history of a run as lines that `bokisim check --model log` reads (docs/histories.md): what function code asked of the log
+ * The history of a run as lines that `bokisim check --model log` reads (docs/guides/histories.md): what function code asked of the log
  * and was given, a line an operation, in the order in which they were begun.
  *
  * The object is the LogBook and the process the function worker. Aux data and calls are left out: the model of a log has none.

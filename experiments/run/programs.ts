@@ -1,5 +1,5 @@
 /**
- * What programs call: the commands, by their names, with their options and defaults (docs/experiments.md, "From TypeScript").
+ * What programs call: the commands, by their names, with their options and defaults (docs/guides/experiments.md, "From TypeScript").
  *
  * A scenario is named as on the command line, by a path or a name of the catalogue, or given as text. What is wrong with it is a
  * `ScenarioError` with every mistake; what is wrong with the question is an error that says so.
@@ -50,7 +50,7 @@ interface Changes {
   readonly seed?: number | undefined;
 }
 
-/** As `--on`: the address of a queue, whose workers make the runs (docs/machines.md). */
+/** As `--on`: the address of a queue, whose workers make the runs (docs/guides/distributed-runs.md). */
 interface Elsewhere {
   readonly on?: string | undefined;
 }
@@ -63,7 +63,7 @@ type Given<Options, Required extends keyof Options = never> = Partial<
   Changes &
   Elsewhere;
 
-/** A case of a campaign, under every checker: its verdict (docs/property-tests.md). */
+/** A case of a campaign, under every checker: its verdict (docs/guides/property-tests.md). */
 export function simulate(subject: Case): Verdict;
 /** A scenario: every variant and replication of it. */
 export function simulate(source: ScenarioSource, options?: Given<RunOptions>): Promise<ScenarioResult>;

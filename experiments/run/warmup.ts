@@ -1,4 +1,4 @@
-/** `warmup: auto`: how long a scenario takes to settle, found in runs made for that alone (docs/experiments.md, "Warm-up"). */
+/** `warmup: auto`: how long a scenario takes to settle, found in runs made for that alone (docs/guides/experiments.md, "Warm-up"). */
 
 import { formatQuantity, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";

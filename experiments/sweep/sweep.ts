@@ -1,5 +1,5 @@
 /**
- * `bokisim sweep`: a scenario at every combination of some fields' values, with several seeds each (docs/experiments.md, "Sweeps"). Every
+ * `bokisim sweep`: a scenario at every combination of some fields' values, with several seeds each (docs/guides/experiments.md, "Sweeps"). Every
  * point has the same seeds, so points differ by what was varied and not by chance.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Histories as lists of invocations and completions, as Jepsen and Porcupine have them (docs/histories.md, "Events"). Events are read one by one
+ * Histories as lists of invocations and completions, as Jepsen and Porcupine have them (docs/guides/histories.md, "Events"). Events are read one by one
  * and not kept, because files have millions.
  */
 

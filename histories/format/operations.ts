@@ -1,4 +1,4 @@
-/** Histories as lists of whole operations (docs/histories.md, "Operations"). */
+/** Histories as lists of whole operations (docs/guides/histories.md, "Operations"). */
 
 import type { Clock, Ending, Operation } from "../history.ts";
 import { Complaints, type Item, isIdentity, isTime, shown, timeIn } from "./items.ts";

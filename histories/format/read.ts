@@ -1,5 +1,5 @@
 /**
- * Reads a history from text: operations or events, as JSON, JSON Lines, EDN or the columns of a log (docs/histories.md, "The format").
+ * Reads a history from text: operations or events, as JSON, JSON Lines, EDN or the columns of a log (docs/guides/histories.md, "The format").
  */
 
 import type { Format, History } from "../history.ts";
@@ -15,7 +15,7 @@ import type { Places } from "./places.ts";
 import { isPorcupineLog, parsePorcupineLog } from "./porcupine.ts";
 
 /**
- * Reads a history from the text of a file, in any format that `bokisim check` takes (docs/histories.md, "The format").
+ * Reads a history from the text of a file, in any format that `bokisim check` takes (docs/guides/histories.md, "The format").
  * `text`: all of it, or, where that is longer than a text can be, its parts in their order, each of which begins with a line that begins a record.
  * `model`: whose operations they are; without one they may be any. Throws a `HistoryError` with everything that is wrong.
  */
@@ -28,7 +28,7 @@ export function parseHistory(
 }
 
 /**
- * The same of values that a program has: objects with the fields of a file's operations, or of its events (docs/histories.md, "The format").
+ * The same of values that a program has: objects with the fields of a file's operations, or of its events (docs/guides/histories.md, "The format").
  * What a simulation has recorded (`simulation.recorder.history`) is such a list. Throws a `HistoryError` with everything that is wrong.
  *
  *     const history = historyOf(

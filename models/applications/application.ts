@@ -3,7 +3,7 @@
  * that runs functions (Nightcore, RPC servers, other function services) runs the same applications, so that they can be compared.
  *
  * This is the compiled form, plain data with everything numbered. Files describe applications by names and nested steps
- * (docs/applications.md); scenarios/systems/runtime/applications/ turns them into this.
+ * (docs/guides/applications.md); scenarios/systems/runtime/applications/ turns them into this.
  */
 
 import type { Distribution } from "../../sim/random/distribution.ts";
@@ -89,7 +89,7 @@ export type Instruction =
   /** Gives a message to a queue and waits for its acknowledgement; a consumer runs its code later. */
   | { readonly op: "publish"; readonly queue: number; readonly bytes: Amount }
   /**
-   * One operation of the shared log, and its result; only where the runtime has a log (docs/models/stack.md). `tag` 0: an append
+   * One operation of the shared log, and its result; only where the runtime has a log (docs/models/nightcore-boki.md). `tag` 0: an append
    * without tags, a read or trim of all records. `bytes`: of an append's payload and of aux data. `place`: of reads, aux
    * data and trims. A read that finds nothing has not failed.
    */

@@ -6,7 +6,7 @@ import { MICROSECOND, SECOND } from "../../sim/units.ts";
 import { MACHINES } from "../system/hardware.ts";
 import { defaultsOf, time, times, type ValuesOf } from "../system/settings.ts";
 
-const CALIBRATED = "docs/calibration-nightcore.md";
+const CALIBRATED = "docs/results/calibration-nightcore.md";
 /** Reasons: docs/models/nightcore.md, "Costs". */
 export const NETWORK_SETTINGS = {
   latency: MACHINES.latency,

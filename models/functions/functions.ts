@@ -1,4 +1,4 @@
-/** Function code as generator functions, by the names that applications have for it: `run: transfer` (docs/function-programs.md). */
+/** Function code as generator functions, by the names that applications have for it: `run: transfer` (docs/guides/functions.md). */
 
 import type { Programs } from "../../sim/machine.ts";
 import { WORKFLOW_DEFAULTS, type WorkflowSettings } from "../libraries/workflows/settings.ts";

@@ -1,4 +1,4 @@
-/** Programs that ship, for applications to name: what the libraries of the log do, in functions (docs/function-programs.md). */
+/** Programs that ship, for applications to name: what the libraries of the log do, in functions (docs/guides/functions.md). */
 
 import { MILLISECOND, SECOND } from "../../sim/units.ts";
 import { type ObjectsOptions, RELEASED_DEFECTS } from "../libraries/objects/replay.ts";
@@ -19,7 +19,7 @@ import * as retwisMongodb from "../workloads/retwis-mongodb.ts";
 import { TRAVEL } from "../workloads/travel.ts";
 import { defineFunctions } from "./functions.ts";
 
-/** The library of objects as designed, or with all defects of the released one (docs/objects.md, "The released library"). */
+/** The library of objects as designed, or with all defects of the released one (docs/guides/objects.md, "The released library"). */
 const objectsAs = (released: number): ObjectsOptions => (released > 0 ? { defects: RELEASED_DEFECTS } : {});
 
 export const { functions: LIBRARY } = defineFunctions({

@@ -1,6 +1,6 @@
 /**
  * What function code is written with where a list of steps does not do: a generator function that asks for things and gets what they came to
- * (docs/function-programs.md). It may ask for all that a client of the log may (models/boki/client/log-api.ts), so that a library on the log runs in
+ * (docs/guides/functions.md). It may ask for all that a client of the log may (models/boki/client/log-api.ts), so that a library on the log runs in
  * functions as well, and for what else an application has.
  */
 

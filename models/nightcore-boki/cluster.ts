@@ -1,5 +1,5 @@
 /**
- * Builds a deployment of functions that use the shared log (docs/models/stack.md, "The deployment"): Nightcore's, in which every node's engine
+ * Builds a deployment of functions that use the shared log (docs/models/nightcore-boki.md, "The deployment"): Nightcore's, in which every node's engine
  * has Boki's in it, and Boki's own nodes beside it, each on a machine of its own. ZooKeeper and the controller share the gateway's.
  */
 

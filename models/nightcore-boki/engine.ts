@@ -1,5 +1,5 @@
 /**
- * The engine of a node of the stack: Nightcore's and Boki's in one process (docs/models/stack.md). Each keeps its state, its
+ * The engine of a node of the stack: Nightcore's and Boki's in one process (docs/models/nightcore-boki.md). Each keeps its state, its
  * messages and its timers; what connects them is that every call that the runtime takes has a context in the log, from its
  * arrival to its end, whatever end that is.
  *

@@ -1,5 +1,5 @@
 /**
- * The gateway of the stack: Nightcore's, which ZooKeeper tells which engines there are (docs/models/stack.md, "The runtime's copy").
+ * The gateway of the stack: Nightcore's, which ZooKeeper tells which engines there are (docs/models/nightcore-boki.md, "The runtime's copy").
  *
  * An engine that is not in the view takes no appends, so calls go to those of the view while any of them is online. As long as
  * ZooKeeper has told of none, calls wait.

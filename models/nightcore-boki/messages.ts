@@ -1,4 +1,4 @@
-/** Messages of a node of the stack: the runtime's, and the log's but for those of its own runtime (docs/models/stack.md). */
+/** Messages of a node of the stack: the runtime's, and the log's but for those of its own runtime (docs/models/nightcore-boki.md). */
 
 import type { BokiMessage, CallMessage, EngineToWorker, WorkerToEngine } from "../boki/protocol/messages.ts";
 import type { NightcoreMessage } from "../nightcore/protocol/messages.ts";

@@ -1,6 +1,6 @@
 /**
  * What the pieces of a request's critical path are called where its functions use the log, and which steps take up what has come before
- * (docs/models/stack.md, "Where the time of a request goes"): as in the two models.
+ * (docs/models/nightcore-boki.md, "Where the time of a request goes"): as in the two models.
  */
 
 import type { Tagged } from "../../sim/machine.ts";

@@ -1,6 +1,6 @@
 /**
  * Bugs of a model that can be switched on, to prove that its checks fire. Each is declared once, beside the others of its model; the lists of the
- * command and docs/mutations.md follow from that.
+ * command and docs/reference/mutations.md follow from that.
  */
 
 export interface Bug<Promise extends string = string> {

@@ -1,6 +1,6 @@
 /**
  * What processes of any system cost unless they say more: to take a message off a TCP connection and to put one on it, as measured for Boki
- * (docs/calibration.md), so that systems are compared by their protocols.
+ * (docs/results/calibration.md), so that systems are compared by their protocols.
  */
 
 import type { CostModel, Tagged } from "../../sim/machine.ts";

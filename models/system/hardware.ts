@@ -1,12 +1,12 @@
 /**
  * What the machines of the published experiments are like, and their kernel: one set of numbers for all systems, so that these differ by
- * what they do (docs/calibration.md has the reason of each).
+ * what they do (docs/results/calibration.md has the reason of each).
  */
 
 import { MICROSECOND } from "../../sim/units.ts";
 import { bitRate, factor, factors, onOff, time, times, type ValuesOf } from "./settings.ts";
 
-const SOURCE = "docs/calibration.md";
+const SOURCE = "docs/results/calibration.md";
 
 /** CPU times in nanoseconds. */
 export const MACHINE_COSTS = {
@@ -25,7 +25,7 @@ export const MACHINE_COSTS = {
 /** A byte of JSON in Go, by reflection. */
 export const JSON_GO_NANOS = 12;
 
-/** How the processors of a machine are shared (docs/kernel.md, "Hosts"). */
+/** How the processors of a machine are shared (docs/guides/kernel.md, "Hosts"). */
 export const PROCESSORS = {
   siblingSlowdown: factor(
     1.6,

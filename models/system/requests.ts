@@ -1,5 +1,5 @@
 /**
- * What an operation of a client is written with: a generator function that asks and waits (docs/your-own-system.md).
+ * What an operation of a client is written with: a generator function that asks and waits (docs/guides/custom-protocol.md).
  *
  *     *append(client) {
  *       const token = yield* ask<Token>(client.places.sequencer, { kind: "token" });

@@ -1,5 +1,5 @@
 /**
- * A system: everything that is particular to it, in one value (docs/your-own-system.md). All that the product does with systems follows from
+ * A system: everything that is particular to it, in one value (docs/guides/custom-protocol.md). All that the product does with systems follows from
  * it: scenarios, runs, comparisons, sweeps, searches for capacity, explanations, campaigns.
  *
  * Only `name`, `summary`, `settings`, `build` and `operations` are needed; each of the others switches on what it is for.

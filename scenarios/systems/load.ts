@@ -84,7 +84,7 @@ function load<S extends AnyScenario>(text: string, file: string, overrides: Over
   const { source, problems } = readSource(text, file);
   if (problems.length > 0) throw new ScenarioError(problems);
   if (isApplicationText(text)) {
-    const message = `this is an application, not a scenario; a scenario names it, as "application: ${basename(file)}", and says for how long and what the load is (docs/scenarios.md)`;
+    const message = `this is an application, not a scenario; a scenario names it, as "application: ${basename(file)}", and says for how long and what the load is (docs/guides/scenarios.md)`;
     throw new ScenarioError([problemAt(source, spanAt(source, ["functions"], "key"), "functions", message)]);
   }
   if ("bokisimVersion" in source.value) {

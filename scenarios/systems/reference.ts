@@ -37,9 +37,9 @@ export interface ReferencePage {
 }
 
 export const PAGES: readonly ReferencePage[] = [
-  { file: "docs/scenarios.md", readBroken: (text) => loadScenario(text, "broken.yaml") },
+  { file: "docs/guides/scenarios.md", readBroken: (text) => loadScenario(text, "broken.yaml") },
   {
-    file: "docs/scenario-fields.md",
+    file: "docs/reference/scenario-fields.md",
     tables: () =>
       [
         ...tablesOf(scenarioFormat, { title: "The scenario" }),
@@ -59,7 +59,7 @@ export const PAGES: readonly ReferencePage[] = [
       ].join("\n\n"),
   },
   {
-    file: "docs/applications.md",
+    file: "docs/guides/applications.md",
     tables: () =>
       [
         ...tablesOf(applicationFormat, { title: "The application" }),
@@ -97,7 +97,7 @@ export const PAGES: readonly ReferencePage[] = [
     tables: () => settingsTable(name),
   })),
   {
-    file: "docs/state-machines.md",
+    file: "docs/guides/state-machines.md",
     // Those of the logs are on their own pages.
     tables: () => settingsTable("replicated-kv").replaceAll(/\n\| `(?:corfu|raft|scalog|erwin)[A-Z].*/g, ""),
   },

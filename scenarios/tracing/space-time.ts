@@ -1,4 +1,4 @@
-/** What a space-time diagram shows: of an interval of a run, or of one operation and all that it caused (docs/reports.md, "Space-time diagrams"). */
+/** What a space-time diagram shows: of an interval of a run, or of one operation and all that it caused (docs/guides/reports.md, "Space-time diagrams"). */
 
 import type { OperationId, TimerName } from "../../sim/machine.ts";
 import type { InputKind } from "../../sim/trace/records.ts";

@@ -1,6 +1,6 @@
 /**
  * Executes simultaneous events in an order drawn at random, in the place of the order in which they were scheduled
- * (docs/kernel.md, "Time and order"). Messages from one process to another keep their order, as do the controls of a run.
+ * (docs/guides/kernel.md, "Time and order"). Messages from one process to another keep their order, as do the controls of a run.
  *
  * Events of the moment that has come are taken out of the queue into lanes, each first in, first out; the next one comes
  * from a lane drawn at random. It passes through the empty moment of the queue once more, so that the loop of the

@@ -1,4 +1,4 @@
-/** The wrong clock of a process (docs/kernel.md, "Faults"). A process whose clock is right has none of these. */
+/** The wrong clock of a process (docs/guides/kernel.md, "Faults"). A process whose clock is right has none of these. */
 
 import { FOREVER, type Nanos, toNanos } from "../units.ts";
 

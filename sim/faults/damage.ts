@@ -1,4 +1,4 @@
-/** What a machine reads from a disk where a fault has been at work (docs/kernel.md, "Faults"). */
+/** What a machine reads from a disk where a fault has been at work (docs/guides/kernel.md, "Faults"). */
 
 /** `unreadable`: this read failed, the next may not. */
 export type Damage = "torn" | "corrupt" | "unreadable";

@@ -1,5 +1,5 @@
 /**
- * What is wrong with a disk at the moment: rules, all of which act together (docs/kernel.md, "Faults"). Each draws from a
+ * What is wrong with a disk at the moment: rules, all of which act together (docs/guides/kernel.md, "Faults"). Each draws from a
  * stream of its own, for every write and every read, whatever the others do to it.
  */
 

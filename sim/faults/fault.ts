@@ -1,5 +1,5 @@
 /**
- * What can go wrong, as plain data (docs/kernel.md, "Faults"). A plan is a list of these with their times; it crosses threads,
+ * What can go wrong, as plain data (docs/guides/kernel.md, "Faults"). A plan is a list of these with their times; it crosses threads,
  * is written into scenario files, drawn by campaigns and shrunk. sim/faults/injector.ts makes them happen.
  *
  * Whom a fault strikes is worked out at the moment it strikes, so that "the primary" is the one of that moment.
@@ -61,7 +61,7 @@ export interface DiskRule {
 }
 
 /**
- * Something that goes wrong, and with whom. What each does to messages, timers and disks: docs/kernel.md, "Faults".
+ * Something that goes wrong, and with whom. What each does to messages, timers and disks: docs/guides/kernel.md, "Faults".
  */
 export type Fault =
   /**

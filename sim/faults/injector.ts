@@ -1,5 +1,5 @@
 /**
- * Makes the faults of a plan happen (docs/kernel.md, "Faults").
+ * Makes the faults of a plan happen (docs/guides/kernel.md, "Faults").
  *
  * What holds at a moment follows from the faults that are active then: a process is down while a crash holds it, its clock
  * is the sum of what is wrong with it, and so on. So faults overlap in any way, and one that ends takes away only its own.

@@ -1,6 +1,6 @@
 /**
  * What is wrong with the network at the moment: rules, each for the messages from some processes to others. All rules that
- * cover a message act on it together (docs/kernel.md, "Faults").
+ * cover a message act on it together (docs/guides/kernel.md, "Faults").
  *
  * A rule draws for every message it covers, whatever the other rules do to it, and from a stream of its own for each pair
  * of processes. So the n-th message from one process to another meets the same fate under a rule whether or not there are

@@ -1,5 +1,5 @@
 /**
- * A host's disk: tables of numbered values in a write-back cache over a device (docs/kernel.md, "Disks").
+ * A host's disk: tables of numbered values in a write-back cache over a device (docs/guides/kernel.md, "Disks").
  *
  * A write is readable at once and durable after the next sync, or once it is so old that the cache writes it back on its
  * own. Either way the device is busy for the transfer. A crash takes back what was not durable. Values are kept by

@@ -1,6 +1,6 @@
 /**
  * Steps of processes with a cost model: a job first gets its thread, then a core of the host, then runs
- * (docs/kernel.md, "Hosts").
+ * (docs/guides/kernel.md, "Hosts").
  *
  * Hot code, guarded by `npm run bench -- --only boki`. A job that finds thread and core free runs straight from the event
  * that brought it. Jobs that wait share one pending wake-up per station, at the moment its next server is free.

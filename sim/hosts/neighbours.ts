@@ -1,6 +1,6 @@
 /**
  * Noisy neighbours: other virtual machines share a host's last cache, its memory and its clock rate, so that all its steps are slower for a while,
- * and then faster (docs/kernel.md, "Hosts"). Jitter that each step draws for itself averages out over the hundred steps of a request; this does not.
+ * and then faster (docs/guides/kernel.md, "Hosts"). Jitter that each step draws for itself averages out over the hundred steps of a request; this does not.
  *
  * Hot code: a comparison for each step.
  */

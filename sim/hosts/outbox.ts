@@ -1,5 +1,5 @@
 /**
- * What an event loop has to send at the end of its turn (docs/kernel.md, "Event loops"): steps put messages in, and one write for each peer
+ * What an event loop has to send at the end of its turn (docs/guides/kernel.md, "Event loops"): steps put messages in, and one write for each peer
  * takes them out.
  *
  * Hot code, guarded by `npm run bench -- --only boki`. Places are used again, so that a message allocates nothing here.

@@ -1,5 +1,5 @@
 /**
- * Stations: the places where work queues (docs/kernel.md, "Stations").
+ * Stations: the places where work queues (docs/guides/kernel.md, "Stations").
  *
  * Hot code, guarded by `npm run bench -- --only boki`. A thread is a station with one server, the cores of a host are one
  * with several. A job that finds its server free starts at once and needs no event of its own: the server just remembers

@@ -1,6 +1,6 @@
 /**
  * What clients saw: latency histograms and series per operation, named counters, and, when asked for, the history of
- * invocations and completions that the checkers read (docs/kernel.md, "What is recorded").
+ * invocations and completions that the checkers read (docs/guides/kernel.md, "What is recorded").
  */
 
 import { build, type Histogram, type JsHistogram } from "hdr-histogram-js";

@@ -1,6 +1,6 @@
 /**
  * The network: what happens to a message between the end of the step that sent it and its arrival
- * (docs/kernel.md, "The network").
+ * (docs/guides/kernel.md, "The network").
  *
  * Hot code, guarded by `npm run bench -- --only phold` and `--only boki`. A message draws its delay when it is sent, so it
  * costs one event. Order is kept only within a connection: a pair of processes has several, and consecutive steps of a

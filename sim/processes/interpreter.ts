@@ -1,5 +1,5 @@
 /**
- * The two interpreters of a step (docs/kernel.md, "Two modes").
+ * The two interpreters of a step (docs/guides/kernel.md, "Two modes").
  *
  * Fast: the recipe changes the state in place. Checked: the recipe runs on an Immer draft of a frozen state, messages are
  * frozen when they leave, and generators are rebuilt from their recorded results at every resumption. Both give the same

@@ -1,5 +1,5 @@
 /**
- * Whether processes are up: booting, crashing, pausing (docs/kernel.md, "Faults").
+ * Whether processes are up: booting, crashing, pausing (docs/guides/kernel.md, "Faults").
  *
  * An event belongs to one incarnation of its process. A crash changes the process's incarnation, and all events for the
  * old one are void. A pause marks it, so that events for it are noticed to miss and are held, in order, until it goes on.

@@ -1,6 +1,6 @@
 /**
  * Named random streams, split from the seed of a run by name alone: a new stream never shifts another, and two variants
- * of a scenario draw the same numbers on every link they share (docs/kernel.md, "Randomness").
+ * of a scenario draw the same numbers on every link they share (docs/guides/kernel.md, "Randomness").
  *
  * The generator is Alea (a multiply-with-carry over 96 bits, period about 2^116) from seedrandom. Of that package's fast
  * algorithms it is the only one that is not linear over bits: xor128 and xorshift7 fail rank and linear complexity tests,

@@ -1,6 +1,6 @@
 /**
  * The critical path of an operation: what it was waiting for at every moment between its begin and its end, found by walking back
- * from the step that completed it over what caused what (docs/kernel.md, "Causes"). The pieces follow each other without gaps and
+ * from the step that completed it over what caused what (docs/guides/kernel.md, "Causes"). The pieces follow each other without gaps and
  * their sum is the operation's latency, to the nanosecond.
  *
  * Causes alone lead astray where a process works on many operations together. A timer that gathers was set by whoever came first; a

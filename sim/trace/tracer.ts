@@ -1,5 +1,5 @@
 /**
- * The tracer: for every step of a run, which step caused it and where its time went (docs/kernel.md, "Causes").
+ * The tracer: for every step of a run, which step caused it and where its time went (docs/guides/kernel.md, "Causes").
  *
  * An *input* is what a step takes in: a message, a timer, the end of a sync, a message handed over between threads, a start. It is
  * recorded when it is sent or set, together with the step that did so, and its moments are filled in as it moves on. They follow

@@ -1,4 +1,4 @@
-/** The functions that docs/applications.md begins with are limited by what it says. */
+/** The functions that docs/guides/applications.md begins with are limited by what it says. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { runScenario } from "../../experiments/run/run.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
-const page = readFileSync("docs/applications.md", "utf8");
+const page = readFileSync("docs/guides/applications.md", "utf8");
 const [section = ""] = page.split("## Your own functions")[1]!.split("\n## ");
 const [application, scenario] = [...section.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, text]) => text!);
 

@@ -28,7 +28,7 @@ describe("docs/models/boki.md", () => {
   });
 
   test("has the flags for which the experiments, and so the quickstart, have another value than the release", () => {
-    const reference = tableOf(readFileSync("docs/scenario-fields.md", "utf8"), "`boki`");
+    const reference = tableOf(readFileSync("docs/reference/scenario-fields.md", "utf8"), "`boki`");
     const quickstart = parse(readFileSync("scenarios/quickstart.yaml", "utf8")).boki as Record<
       string,
       unknown

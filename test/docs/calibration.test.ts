@@ -1,4 +1,4 @@
-/** docs/calibration.md names every number of the cost model with the value it has. */
+/** docs/results/calibration.md names every number of the cost model with the value it has. */
 
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
@@ -7,7 +7,7 @@ import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../models/boki/protocol/conf
 import { PROCESSORS } from "../../models/system/hardware.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 
-const page = readFileSync("docs/calibration.md", "utf8");
+const page = readFileSync("docs/results/calibration.md", "utf8");
 
 /** The rows of the tables: the cells of each. */
 const rows = page
@@ -51,7 +51,7 @@ function quantity(nanos: number): string {
   return nanos >= 1_000_000 ? `${nanos / 1_000_000} ms` : `${nanos / 1_000} us`;
 }
 
-describe("docs/calibration.md", () => {
+describe("docs/results/calibration.md", () => {
   test.each(Object.entries(COSTS))("has the value of %s", (name, value) => {
     expect(documented.get(name)).toBe(value);
   });

@@ -1,4 +1,4 @@
-/** The program of docs/experiments.md, "From TypeScript": it runs, and finds what it looks for. */
+/** The program of docs/guides/experiments.md, "From TypeScript": it runs, and finds what it looks for. */
 
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,7 +18,7 @@ import {
 import { expect, onTestFinished, test } from "vitest";
 import { programsOfPages } from "./programs.ts";
 
-const { programs } = programsOfPages().find(({ page }) => page === "docs/experiments.md")!;
+const { programs } = programsOfPages().find(({ page }) => page === "docs/guides/experiments.md")!;
 const program = programs[0]!.text;
 const [, text = ""] = /const text = `\n([\s\S]*?)`;/.exec(program) ?? [];
 

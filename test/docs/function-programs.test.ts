@@ -1,4 +1,4 @@
-/** The example of docs/function-programs.md runs as the page has it, and the page names all programs that ship. */
+/** The example of docs/guides/functions.md runs as the page has it, and the page names all programs that ship. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,7 +9,7 @@ import { LIBRARY } from "../../models/functions/library.ts";
 import { loadSystems } from "../../scenarios/systems/defined/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
-const page = readFileSync("docs/function-programs.md", "utf8");
+const page = readFileSync("docs/guides/functions.md", "utf8");
 const [, program = "", application = "", scenario = ""] = page
   .split(/^```(?:ts|yaml)\n/m)
   .map((each) => each.split("```")[0]!);

@@ -1,4 +1,4 @@
-/** docs/mutations.md is what `npm run mutations` wrote: a row for every mutation and every defect, as the code has them. */
+/** docs/reference/mutations.md is what `npm run mutations` wrote: a row for every mutation and every defect, as the code has them. */
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -8,7 +8,7 @@ import type { Bug } from "../../models/system/bugs.ts";
 import { definedNames } from "../../scenarios/systems/defined/known.ts";
 import { systemOf } from "../../scenarios/systems/targets.ts";
 
-const whole = readFileSync("docs/mutations.md", "utf8");
+const whole = readFileSync("docs/reference/mutations.md", "utf8");
 const [, page = ""] = whole.split("\n## The system boki\n");
 const rows = new Map(
   [...page.matchAll(/^\| (\w+) \| `(\w+)` \| ([^|]*) \| ([^|]*) \| ([^|]*) \|(?: [^|]* \|){3}$/gm)].map(

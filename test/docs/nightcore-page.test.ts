@@ -51,7 +51,7 @@ test("the invariants on the page are those of the code", () => {
 
 describe("bugs", () => {
   test("in the table of mutations are those of the code, in its words, each found by what it was expected to break", () => {
-    const rows = cellsOf(readFileSync("docs/mutations.md", "utf8"), "The system nightcore");
+    const rows = cellsOf(readFileSync("docs/reference/mutations.md", "utf8"), "The system nightcore");
     const bugs = Object.entries(BUGS).map(([name, { number, says, breaks }]) => [
       ...[`B${number}`, name, says, breaks.join(" ")],
     ]);

@@ -1,4 +1,4 @@
-/** The example of docs/objects.md runs as the page has it, and no money is lost or made. */
+/** The example of docs/guides/objects.md runs as the page has it, and no money is lost or made. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,7 +8,7 @@ import { runReplication } from "../../experiments/run/replication.ts";
 import { loadSystems } from "../../scenarios/systems/defined/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
-const page = readFileSync("docs/objects.md", "utf8");
+const page = readFileSync("docs/guides/objects.md", "utf8");
 const [, program = "", application = "", scenario = ""] = page
   .split(/^```(?:ts|yaml)\n/m)
   .map((each) => each.split("```")[0]!);

@@ -14,16 +14,16 @@ interface Program {
 }
 
 const PAGES = [
-  "docs/kernel.md",
-  "docs/histories.md",
-  "docs/transactions.md",
-  "docs/property-tests.md",
-  "docs/experiments.md",
-  "docs/your-own-system.md",
-  "docs/function-programs.md",
-  "docs/workflows.md",
-  "docs/objects.md",
-  "docs/state-machines.md",
+  "docs/guides/kernel.md",
+  "docs/guides/histories.md",
+  "docs/reference/history-transactions.md",
+  "docs/guides/property-tests.md",
+  "docs/guides/experiments.md",
+  "docs/guides/custom-protocol.md",
+  "docs/guides/functions.md",
+  "docs/guides/workflows.md",
+  "docs/guides/objects.md",
+  "docs/guides/state-machines.md",
 ];
 const PROGRAM = /<!-- program: (\S+) -->\n```ts\n(.*?)^```\n(?:\n<!-- prints -->\n```\w*\n(.*?)^```\n)?/gms;
 

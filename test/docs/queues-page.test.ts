@@ -1,4 +1,4 @@
-/** The program of docs/queues.md runs as the page has it. */
+/** The program of docs/guides/queues.md runs as the page has it. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,7 +8,7 @@ import { runReplication } from "../../experiments/run/replication.ts";
 import { loadSystems } from "../../scenarios/systems/defined/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
-const [, program = ""] = readFileSync("docs/queues.md", "utf8").split(/^```ts\n/m);
+const [, program = ""] = readFileSync("docs/guides/queues.md", "utf8").split(/^```ts\n/m);
 const folder = mkdtempSync(join(tmpdir(), "bokisim-queues-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 mkdirSync(join(folder, "node_modules"));

@@ -1,4 +1,4 @@
-/** The state machine of docs/state-machines.md runs as the page has it, and keeps its promises. */
+/** The state machine of docs/guides/state-machines.md runs as the page has it, and keeps its promises. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,7 +9,7 @@ import { runReplication } from "../../experiments/run/replication.ts";
 import { useSystem } from "../../scenarios/systems/defined/known.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
-const page = readFileSync("docs/state-machines.md", "utf8");
+const page = readFileSync("docs/guides/state-machines.md", "utf8");
 const blockOf = (language: string): string => page.split(`\`\`\`${language}\n`)[1]!.split("```")[0]!;
 
 const folder = mkdtempSync(join(tmpdir(), "bokisim-machine-"));

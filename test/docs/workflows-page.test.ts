@@ -1,4 +1,4 @@
-/** The example of docs/workflows.md runs as the page has it, on every library. */
+/** The example of docs/guides/workflows.md runs as the page has it, on every library. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,7 +9,7 @@ import { loadSystems } from "../../scenarios/systems/defined/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
 const [, program = "", application = "", scenario = "", audit = "", audited = "", crashes = ""] =
-  readFileSync("docs/workflows.md", "utf8")
+  readFileSync("docs/guides/workflows.md", "utf8")
     .split(/^```(?:ts|yaml)\n/m)
     .map((each) => each.split("```")[0]!);
 

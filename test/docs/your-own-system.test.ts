@@ -1,4 +1,4 @@
-/** The system that docs/your-own-system.md begins with breaks as it says, its mended form does not, and the scenario runs. */
+/** The system that docs/guides/custom-protocol.md begins with breaks as it says, its mended form does not, and the scenario runs. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,7 +15,7 @@ import { useSystem } from "../../scenarios/systems/defined/known.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { systemOf } from "../../scenarios/systems/targets.ts";
 
-const page = readFileSync("docs/your-own-system.md", "utf8");
+const page = readFileSync("docs/guides/custom-protocol.md", "utf8");
 const block = (before: string): string =>
   page
     .split(before)[1]!

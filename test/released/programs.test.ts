@@ -1,4 +1,4 @@
-/** Programs and command lines that were written against version 0.1.0 do in this one what they did (docs/versions.md). */
+/** Programs and command lines that were written against version 0.1.0 do in this one what they did (docs/reference/compatibility.md). */
 
 import {
   copyFileSync,

@@ -1,4 +1,4 @@
-/** What people stored with version 0.1.0 opens in this one and is answered, and within one version the answer never changes (docs/versions.md). */
+/** What people stored with version 0.1.0 opens in this one and is answered, and within one version the answer never changes (docs/reference/compatibility.md). */
 
 import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -110,7 +110,7 @@ describe("a sweep", () => {
 const version = manifest.version.split(".", 2).join(".");
 const ADVICE = `These runs have other digests than test/released/digests.json has under "${version}".
 
-Within a version a digest never changes (docs/versions.md). If a run should do what it did, this is a mistake. If it should not,
+Within a version a digest never changes (docs/reference/compatibility.md). If a run should do what it did, this is a mistake. If it should not,
 give package.json the next minor version, and write down the digests of that; those that are there stay as they are:
 
     RECORD_DIGESTS=1 npx vitest run test/released/stored.test.ts

@@ -172,8 +172,8 @@ const blocksOf = (page: string): string[] =>
     .map(([, text]) => text!)
     .filter((text) => !text.startsWith("name: broken"));
 
-test("docs/scenarios.md shows parts of scenarios that are right", () => {
-  const blocks = blocksOf("docs/scenarios.md");
+test("docs/guides/scenarios.md shows parts of scenarios that are right", () => {
+  const blocks = blocksOf("docs/guides/scenarios.md");
   const [first] = blocks as [string];
   expect(loadAny(first, "first.yaml").name).toBe("first");
   const { workload } = parse(first);
@@ -184,14 +184,14 @@ test("docs/scenarios.md shows parts of scenarios that are right", () => {
   }
 });
 
-test("docs/scenarios.md shows what is said of a scenario with mistakes", () => {
+test("docs/guides/scenarios.md shows what is said of a scenario with mistakes", () => {
   const example = /```yaml\n(name: broken[\s\S]*?)```[\s\S]*?```text\n([\s\S]*?)\n```/;
-  const [, broken, answer] = example.exec(readPage("docs/scenarios.md"))!;
+  const [, broken, answer] = example.exec(readPage("docs/guides/scenarios.md"))!;
   expect(() => loadAny(broken!, "broken.yaml")).toThrow(expect.objectContaining({ message: answer }));
 });
 
-test("docs/applications.md shows the application that comes with bokisim, and parts that fit into it", () => {
-  const [first, ...parts] = blocksOf("docs/applications.md") as [string, ...string[]];
+test("docs/guides/applications.md shows the application that comes with bokisim, and parts that fit into it", () => {
+  const [first, ...parts] = blocksOf("docs/guides/applications.md") as [string, ...string[]];
   expect(first).toBe(readPage("scenarios/apps/guestbook.yaml"));
   const functions = (name: string) => ({ [name]: { language: "go", methods: { Write: {}, Store: {} } } });
   // Whole files are run by a test of their own.

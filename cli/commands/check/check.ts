@@ -28,7 +28,7 @@ interface Options extends Meaning {
 const HELP = `
 A file holds what clients asked and were told: Jepsen's history.edn, history.txt or log, Porcupine's key-value logs, or operations or events as
 JSON, JSON Lines or EDN. A folder stands for the history of the run in it, "-" for standard input. What the operations are called tells the
-model; docs/histories.md describes formats and models.
+model; docs/guides/histories.md describes formats and models.
 
 Models:
 ${JUDGES.map(modelLine).join("\n")}

@@ -1,4 +1,4 @@
-/** The result of `bokisim check` as data (docs/histories.md, "The result as data"). */
+/** The result of `bokisim check` as data (docs/guides/histories.md, "The result as data"). */
 
 import type { AnomalyCase, Judgement } from "../../../histories/checker.ts";
 import type { Operation } from "../../../histories/history.ts";

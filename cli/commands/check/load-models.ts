@@ -1,4 +1,4 @@
-/** Models and checkers of one's own, for `bokisim check --load` (docs/histories.md, "A model of your own"). */
+/** Models and checkers of one's own, for `bokisim check --load` (docs/guides/histories.md, "A model of your own"). */
 
 import type { Checker } from "../../../histories/checker.ts";
 import type { Model } from "../../../histories/model.ts";

@@ -43,7 +43,7 @@ log, it takes the cluster, the flags of Boki and the network from there.
 --system nightcore tests the function runtime: random applications, loads and settings, with faults of workers, launchers, engines,
 hosts, gateway, clients and connections.
 
-Any other system is tried with what it says of itself (docs/your-own-system.md); --load takes the file of one of your own.
+Any other system is tried with what it says of itself (docs/guides/custom-protocol.md); --load takes the file of one of your own.
 
 The first case of each kind of failure is reduced to a small one and saved. Replay it with "bokisim run"; its space-time diagram is
 saved next to it.

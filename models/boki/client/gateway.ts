@@ -5,7 +5,7 @@
  *
  * Engines that are not in the view take no appends, so calls go to those of the view while any of them is online. When an engine
  * leaves the directory, or comes back with no memory of its calls, their clients are told that they are lost
- * (docs/models/reconfiguration.md, "Failures").
+ * (docs/models/boki-recovery.md, "Failures").
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";

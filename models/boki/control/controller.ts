@@ -1,6 +1,6 @@
 /**
  * The controller: decides who plays which part, publishes it as a view, and moves the log from one view to the next
- * (docs/models/reconfiguration.md). Everything it tells the cluster goes through ZooKeeper, so that all nodes see the same
+ * (docs/models/boki-recovery.md). Everything it tells the cluster goes through ZooKeeper, so that all nodes see the same
  * freezes, ends and views in the same order.
  *
  * What it knows it has read from ZooKeeper's log, its own publications included, so one that restarts knows the same again;

@@ -1,5 +1,5 @@
 /**
- * Who may be in a view: those registered with ZooKeeper (docs/models/reconfiguration.md, "Failures"). A view keeps the members
+ * Who may be in a view: those registered with ZooKeeper (docs/models/boki-recovery.md, "Failures"). A view keeps the members
  * that are still there in the same life, and fills the places of those that are not with others that are online.
  */
 

@@ -1,6 +1,6 @@
 /**
  * ZooKeeper, as far as Boki uses it: one totally ordered log of changes that every session reads at its own pace
- * (docs/models/boki.md, "ZooKeeper and the controller"; docs/models/reconfiguration.md, "Sessions").
+ * (docs/models/boki.md, "ZooKeeper and the controller"; docs/models/boki-recovery.md, "Sessions").
  *
  * A session is notified that something has changed on the topics it watches, and of nothing else until it has listed them,
  * which renews its watch; what the list names and it does not know it reads. Changes of the node directory coalesce, because a

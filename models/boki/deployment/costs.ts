@@ -1,5 +1,5 @@
 /**
- * What Boki's work costs, beside the model and never in it (docs/calibration.md gives the reason of each number).
+ * What Boki's work costs, beside the model and never in it (docs/results/calibration.md gives the reason of each number).
  *
  * The costs are micro-costs of one machine type, c5d.2xlarge: what it takes to receive one message, to send one, to insert
  * one tuple. None is fitted to a data point of its own. A scenario may override any of them by name.

@@ -1,5 +1,5 @@
 /**
- * When each view ended and the next one took over: an observer for the anatomy of an outage (docs/models/reconfiguration.md,
+ * When each view ended and the next one took over: an observer for the anatomy of an outage (docs/models/boki-recovery.md,
  * "Phases of a view").
  *
  * A change has four moments: the first node learns of the freeze, the controller has what it needs to end the logs, the

@@ -4,7 +4,7 @@
  * storage to engine; the metalog entry is the acknowledgement.
  *
  * At the end of a view the tail of the metalog is applied first. Only then is what has no place certainly not in the log, and
- * discarded: its worker may try again (docs/models/reconfiguration.md, "Phases of a view").
+ * discarded: its worker may try again (docs/models/boki-recovery.md, "Phases of a view").
  */
 
 import type { Address } from "../../../sim/machine.ts";

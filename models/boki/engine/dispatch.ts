@@ -9,7 +9,7 @@
  *
  * An engine that has booted knows of no call. It tells its workers, which give up what they run, and takes all of them to
  * be idle; a worker that is given a call has given up the one before. A worker that boots says so as well, and the call it had
- * is lost (docs/models/reconfiguration.md, "Failures").
+ * is lost (docs/models/boki-recovery.md, "Failures").
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -137,7 +137,7 @@ function closeContext(state: EngineState, { call, parent, progress }: CallContex
     raiseProgress(state, parent, progress);
 }
 
-// ---- Calls that a function runtime runs (docs/models/stack.md) -----------------------------------------------------------
+// ---- Calls that a function runtime runs (docs/models/nightcore-boki.md) -----------------------------------------------------------
 
 /** A call from outside has come to the runtime of this node. */
 export function openExternalCall(

@@ -5,7 +5,7 @@
  * node's views and who gets which message.
  *
  * From the freeze of a view on it takes no appends. At its end it comes to the end of each log, and at the next view it
- * takes part again, if the view counts on this life of it (docs/models/reconfiguration.md, "Phases of a view").
+ * takes part again, if the view counts on this life of it (docs/models/boki-recovery.md, "Phases of a view").
  */
 
 import type { Machine } from "../../../sim/machine.ts";

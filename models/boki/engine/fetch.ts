@@ -1,6 +1,6 @@
 /**
  * What an engine asks for when something is overdue: committed entries of a metalog, and records that its index lacks
- * (docs/models/reconfiguration.md, "Catching up").
+ * (docs/models/boki-recovery.md, "Catching up").
  */
 
 import { has } from "../../../sim/structures/in-flight.ts";

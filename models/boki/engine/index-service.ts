@@ -1,6 +1,6 @@
 /**
  * The side of an engine that holds indexes: takes in what they are told, puts reads to them, its own and those of other
- * engines, and carries their answers on (docs/models/boki.md, "The read path"; docs/models/reconfiguration.md, "Reads across
+ * engines, and carries their answers on (docs/models/boki.md, "The read path"; docs/models/boki-recovery.md, "Reads across
  * views").
  *
  * A record that was found is looked up in the cache; otherwise a storage node of the record's shard, in the view the record

@@ -1,7 +1,7 @@
 /**
  * An engine's producer for one physical log: numbers the appends of this engine and learns their seqnums from the metalog
  * (docs/models/boki.md, "The append path"). At the end of its view it learns of the last ones; what is left then is
- * certainly not in the log (docs/models/reconfiguration.md, "Phases of a view").
+ * certainly not in the log (docs/models/boki-recovery.md, "Phases of a view").
  */
 
 import type { Address, Effects } from "../../../sim/machine.ts";

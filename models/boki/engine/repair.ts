@@ -1,5 +1,5 @@
 /**
- * What an engine does about what is overdue, at its repair tick (docs/models/reconfiguration.md, "Catching up"). The tick is
+ * What an engine does about what is overdue, at its repair tick (docs/models/boki-recovery.md, "Catching up"). The tick is
  * set while something is open, and looks only after what has been so since the look before: in a run without faults that is
  * next to nothing.
  */

@@ -1,5 +1,5 @@
 /**
- * Trims at an engine (docs/models/reconfiguration.md, "Trim"): a trim goes to the primary of the LogBook's log and comes back
+ * Trims at an engine (docs/models/boki-recovery.md, "Trim"): a trim goes to the primary of the LogBook's log and comes back
  * once the metalog has it. One that is still under way when the view ends fails; whether it took place is not known then.
  */
 

@@ -6,7 +6,7 @@
  * storage replica of it sends. It advances by whole cuts, when all records of the next cut are known, so that what it
  * shows is always the log up to a metalog position and nothing else. A read that has seen more than the index waits.
  *
- * At the end of its view it comes to the final position; from then on it never changes (docs/models/reconfiguration.md).
+ * At the end of its view it comes to the final position; from then on it never changes (docs/models/boki-recovery.md).
  */
 
 import type { Effects } from "../../../sim/machine.ts";

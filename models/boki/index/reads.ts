@@ -1,6 +1,6 @@
 /**
  * Reads at the index of one physical log: what they find, what they wait for, and when they have to go on into another view
- * (docs/models/boki.md, "The read path"; docs/models/reconfiguration.md, "Reads across views").
+ * (docs/models/boki.md, "The read path"; docs/models/boki-recovery.md, "Reads across views").
  *
  * A read that begins here waits until the index shows what the reader has seen. One that comes from a newer view waits until
  * this one is complete: nothing will be added to it any more then, so what it shows is all there is of it.

@@ -1,6 +1,6 @@
 /**
  * What an index has given up: below which seqnum it shows nothing of a LogBook, or of one tag of it
- * (docs/models/reconfiguration.md, "Trim").
+ * (docs/models/boki-recovery.md, "Trim").
  */
 
 import type { Trim } from "../metalog/entry.ts";

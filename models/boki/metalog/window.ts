@@ -1,6 +1,6 @@
 /**
  * The newest entries of a metalog, as a sequencer keeps them: for seal reports, for backups that lost one, and for nodes that
- * lack some (docs/models/reconfiguration.md, "Catching up"). Older ones are dropped a chunk at a time.
+ * lack some (docs/models/boki-recovery.md, "Catching up"). Older ones are dropped a chunk at a time.
  */
 
 import type { MetalogEntry } from "./entry.ts";

@@ -204,8 +204,8 @@ export type BokiConfig = ValuesOf<typeof BOKI_SETTINGS>;
 /** The defaults of the released flags. */
 export const BOKI_DEFAULTS: BokiConfig = defaultsOf(BOKI_SETTINGS);
 
-const CALIBRATED = "docs/calibration.md";
-/** Delays between hosts, inside an engine's host and of ZooKeeper, and the scheduling of the machines; docs/calibration.md has the reasons. */
+const CALIBRATED = "docs/results/calibration.md";
+/** Delays between hosts, inside an engine's host and of ZooKeeper, and the scheduling of the machines; docs/results/calibration.md has the reasons. */
 export const NETWORK_SETTINGS = {
   latency: MACHINES.latency,
   bitsPerSecond: { ...MACHINES.bitsPerSecond, source: "c5d.2xlarge" },

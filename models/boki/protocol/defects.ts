@@ -1,5 +1,5 @@
 /**
- * Defects of the released code, P1 to P21, each a switch (docs/models/reconfiguration.md, "Defects of the release").
+ * Defects of the released code, P1 to P21, each a switch (docs/models/boki-recovery.md, "Defects of the release").
  * None is on in the `intended` profile, all that the release has are on in `published`. A role reads its switches from its
  * configuration by their names, so the place of each is found by searching for it.
  */

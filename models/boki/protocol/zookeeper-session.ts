@@ -1,5 +1,5 @@
 /**
- * A process's session with ZooKeeper, as its client library keeps it (docs/models/reconfiguration.md, "Sessions").
+ * A process's session with ZooKeeper, as its client library keeps it (docs/models/boki-recovery.md, "Sessions").
  *
  * Whatever is new takes three round trips: ZooKeeper notifies the session, which lists what it watches, and reads what the list
  * has that it does not know. It may list again while it still reads.

@@ -4,7 +4,7 @@
  * what a node adds: views from their beginning to their end, routing to the right component, and the clock of the cuts.
  *
  * A frozen sequencer makes no cut, takes no entry and counts no acknowledgement: what it has reported to the controller must
- * stay all there is (docs/models/reconfiguration.md, "Sealing").
+ * stay all there is (docs/models/boki-recovery.md, "Sealing").
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";

@@ -1,5 +1,5 @@
 /**
- * Collecting what a trim has given up, in one physical log of a storage node (docs/models/reconfiguration.md, "Trim"): the record leaves
+ * Collecting what a trim has given up, in one physical log of a storage node (docs/models/boki-recovery.md, "Trim"): the record leaves
  * memory, the journal and the database, where a mark takes its place: who reads it hears what became of it, and an index that
  * still lacks it is told what it needs to go on.
  */

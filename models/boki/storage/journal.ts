@@ -1,5 +1,5 @@
 /**
- * The journal of a storage node (docs/models/reconfiguration.md, "Journal"): with it a record counts once it is on the disk. Records
+ * The journal of a storage node (docs/models/boki-recovery.md, "Journal"): with it a record counts once it is on the disk. Records
  * are written as they come, and made durable together: while one sync is under way, those that come wait for the next.
  *
  * A node that has booted anew has its journal by localid, its database by position, and a mark up to which metalog entry the database is

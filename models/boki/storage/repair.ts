@@ -1,5 +1,5 @@
 /**
- * What a storage node does about what is overdue, at its repair tick (docs/models/reconfiguration.md, "Catching up"). The tick
+ * What a storage node does about what is overdue, at its repair tick (docs/models/boki-recovery.md, "Catching up"). The tick
  * is set while something is open, and acts only on what has been so since the look before.
  */
 

@@ -5,7 +5,7 @@
  * A record comes in unordered and is filed under its localid. The node reports how long a gap-free run it holds of each
  * shard, because only that can be ordered. Once a cut orders it, a record is live under its seqnum, is announced to the
  * index, is written to the database by the flush thread, and may leave memory after that, oldest first. Records that no cut
- * has ordered when the view ends are given up (docs/models/reconfiguration.md, "Phases of a view").
+ * has ordered when the view ends are given up (docs/models/boki-recovery.md, "Phases of a view").
  */
 
 import type { Effects } from "../../../sim/machine.ts";

@@ -6,7 +6,7 @@
  *
  * It takes no notice of a freeze: until the end of a view it goes on storing and reporting. At the end it orders what the tail
  * orders, gives up what was not ordered, and answers the reads that still wait. A log that the tail does not bring to its end is
- * brought there by its sequencers, whatever view the node is in by then (docs/models/reconfiguration.md).
+ * brought there by its sequencers, whatever view the node is in by then (docs/models/boki-recovery.md).
  */
 
 import type { Machine } from "../../../sim/machine.ts";

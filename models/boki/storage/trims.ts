@@ -1,5 +1,5 @@
 /**
- * Trims at a storage node (docs/models/reconfiguration.md, "Trim"). An entry says itself how far it reaches, so a trim is noted as it
+ * Trims at a storage node (docs/models/boki-recovery.md, "Trim"). An entry says itself how far it reaches, so a trim is noted as it
  * arrives, whatever has been applied by then; collected is every 100 ms, while there is something to collect. Trims of a single
  * tag leave the records to the others.
  */

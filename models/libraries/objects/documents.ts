@@ -63,7 +63,7 @@ export interface Changed {
   readonly fits: boolean;
 }
 
-/** Defects of the released library that concern documents (docs/objects.md, "The released library"). */
+/** Defects of the released library that concern documents (docs/guides/objects.md, "The released library"). */
 export interface DocumentDefects {
   /** REF-10: a push to an array that has its limit drops the oldest value and the new one. */
   readonly fullArrayLosesPush?: boolean;

@@ -17,7 +17,7 @@ export interface View {
 
 export const UNREAD: View = { document: EMPTY, next: 0 };
 
-/** Defects of the released library, each a switch (docs/objects.md, "The released library"). */
+/** Defects of the released library, each a switch (docs/guides/objects.md, "The released library"). */
 export interface ObjectsDefects extends DocumentDefects {
   /** REF-12: a snapshot of an empty log cannot be read. */
   readonly emptySnapshotFails?: boolean;
@@ -33,7 +33,7 @@ export const RELEASED_DEFECTS: ObjectsDefects = {
   largeViewsFail: true,
 };
 
-/** Slips that checkers must find (docs/objects.md, "What it promises"). */
+/** Slips that checkers must find (docs/guides/objects.md, "What it promises"). */
 export type ObjectsMutation =
   /** S1: a view is attached to the newest record that was read instead of the one that it is behind. */
   | "viewOfNewest"

@@ -42,7 +42,7 @@ export type LeasedView = View<LeasedState>;
 /** Of a consumer that has read nothing yet. */
 export const NOTHING_LEASED: LeasedView = { consumed: 0, tail: 0, leases: [], returned: [], next: 0 };
 
-/** Slips that checkers must find (docs/queues.md, "What always holds"). */
+/** Slips that checkers must find (docs/guides/queues.md, "What always holds"). */
 export type LeaseMutation =
   /** L1: a message whose consumer is gone stays with it. */
   | "neverReturns"

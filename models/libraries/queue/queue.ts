@@ -39,7 +39,7 @@ export type QueueView = View<QueueState>;
 /** Of a consumer that has read nothing yet. */
 export const UNSEEN: QueueView = { consumed: 0, tail: 0, next: 0 };
 
-/** Slips that checkers must find (docs/queues.md, "What always holds"). */
+/** Slips that checkers must find (docs/guides/queues.md, "What always holds"). */
 export type QueueMutation =
   /** Q1: a pop takes two messages, if the second one comes right behind the first. */
   | "takesTwo"

@@ -16,7 +16,7 @@ import { slip } from "../../system/user-code-error.ts";
 import { RULES, UNSEEN } from "./queue.ts";
 import { catchUp, leftIn, type QueueRules, type QueueState, type QueueTags, type Steps } from "./replay.ts";
 
-/** Slips that checkers must find (docs/queues.md, "What always holds"). */
+/** Slips that checkers must find (docs/guides/queues.md, "What always holds"). */
 export type VacuumMutation =
   /** Q10: messages that nobody has taken are trimmed. */
   | "trimsToTail"

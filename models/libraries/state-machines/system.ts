@@ -75,7 +75,7 @@ const phases: PhaseTable = {
 };
 
 /**
- * A system of copies of this state machine on a shared log, to be run, compared and attacked like any other (docs/state-machines.md):
+ * A system of copies of this state machine on a shared log, to be run, compared and attacked like any other (docs/guides/state-machines.md):
  *
  *     export default defineStateMachine({
  *       name: "counter",

@@ -1,4 +1,4 @@
-/** What workflows run on, and in which points the released code departs from its design (docs/models/workflows.md). */
+/** What workflows run on, and in which points the released code departs from its design (docs/models/libraries.md). */
 
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { count, defaultsOf, onOff, time, type ValuesOf, word } from "../../system/settings.ts";

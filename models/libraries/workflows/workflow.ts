@@ -1,5 +1,5 @@
 /**
- * Workflows: functions whose effects happen once, however often they are run (docs/workflows.md).
+ * Workflows: functions whose effects happen once, however often they are run (docs/guides/workflows.md).
  *
  * A function's body is written once. What it asks for is carried out by BokiFlow, by Beldi or without any guarantee, as the scenario says: each is
  * a `Workflow` of its own.

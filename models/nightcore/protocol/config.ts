@@ -171,7 +171,7 @@ export const RELEASED: Partial<NightcoreConfig> = {
 /** What is other where a log with ZooKeeper is beside the runtime, also as designed. */
 export const DESIGNED_WITH_BOKI: Partial<NightcoreConfig> = { membership: "zookeeper" };
 
-/** What `published` changes where the runtime is the copy that was released with Boki (docs/models/stack.md, "The runtime's copy"). */
+/** What `published` changes where the runtime is the copy that was released with Boki (docs/models/nightcore-boki.md, "The runtime's copy"). */
 export const RELEASED_WITH_BOKI: Partial<NightcoreConfig> = {
   ...RELEASED,
   ...DESIGNED_WITH_BOKI,

@@ -1,5 +1,5 @@
 /**
- * Operations of the shared log that a worker's code asks for, where the runtime has a log (docs/models/stack.md, "Operations"):
+ * Operations of the shared log that a worker's code asks for, where the runtime has a log (docs/models/nightcore-boki.md, "Operations"):
  * what the log's own worker library does (models/boki/client/log-client.ts), for the slots of a process.
  *
  * An operation goes over the slot's channel as one message and its result comes back as one, told apart by a number that is

@@ -1,4 +1,4 @@
-/** Calls that last as long as the load (docs/function-programs.md). Looking changes nothing. */
+/** Calls that last as long as the load (docs/guides/functions.md). Looking changes nothing. */
 
 import type { OperationId } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";

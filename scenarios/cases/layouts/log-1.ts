@@ -1,4 +1,4 @@
-/** The first layout of cases of Boki's log, and the one in which programs have them (docs/property-tests.md). They do not name their system. */
+/** The first layout of cases of Boki's log, and the one in which programs have them (docs/guides/property-tests.md). They do not name their system. */
 
 import type { Layout } from "./layout.ts";
 

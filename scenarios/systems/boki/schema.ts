@@ -1,6 +1,6 @@
 /**
  * The scenario format. This is its only definition: the loader reads with it, the JSON Schema for editors and the field
- * tables of docs/scenario-fields.md are made from it. A default that the models own is taken from there.
+ * tables of docs/reference/scenario-fields.md are made from it. A default that the models own is taken from there.
  */
 
 import { z } from "zod";
@@ -30,7 +30,7 @@ export const scenarioFields = z
       .array(word({ description: "A defect of the release." }, DEFECT_IDS))
       .meta({
         description:
-          "Defects of the release that are switched on besides those of the profile, `P1` to `P21`; docs/models/reconfiguration.md says what each is.",
+          "Defects of the release that are switched on besides those of the profile, `P1` to `P21`; docs/models/boki-recovery.md says what each is.",
       })
       .prefault([]),
     mutation: word({ description: "A bug to switch on." }, Object.keys(Mutation) as MutationName[])
@@ -44,7 +44,7 @@ export const scenarioFields = z
     disk: diskFields.prefault({}),
     costs: sectionOf(
       COST_SETTINGS,
-      "CPU times of single steps, instead of the calibrated ones of `models/boki/deployment/costs.ts`, which docs/calibration.md gives the reasons of.",
+      "CPU times of single steps, instead of the calibrated ones of `models/boki/deployment/costs.ts`, which docs/results/calibration.md gives the reasons of.",
       { open: allOpen(COST_SETTINGS) },
     ).prefault({}),
     workload: z

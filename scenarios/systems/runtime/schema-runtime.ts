@@ -152,7 +152,7 @@ export const runtimeFields = z
     system: word({ description: "What runs the application." }, RUNTIMES),
     ...commonFields,
     application: text(
-      { description: "The application's file, relative to this one; see docs/applications.md." },
+      { description: "The application's file, relative to this one; see docs/guides/applications.md." },
       /\S/,
       "apps/guestbook.yaml",
       "is not the path of a file",

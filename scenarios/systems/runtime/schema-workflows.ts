@@ -7,7 +7,7 @@ const released: Readonly<Record<string, unknown>> = WORKFLOWS_RELEASED;
 
 export const workflowFields = sectionOf(
   WORKFLOW_SETTINGS,
-  "What makes the effects of workflows happen once (docs/workflows.md), and where the released libraries depart from their design a field each; `profile: published` is the release.",
+  "What makes the effects of workflows happen once (docs/guides/workflows.md), and where the released libraries depart from their design a field each; `profile: published` is the release.",
   {
     open: allOpen(WORKFLOW_SETTINGS, (setting, name) => {
       const designed = String(writtenAs(setting, setting.byDefault));

@@ -102,7 +102,7 @@ describe.each(FILES)("the first layout $layout", ({ before, now, wrong: [right, 
 });
 
 test("the case on the page is one, and breaks what its bug does", () => {
-  const page = readFileSync("docs/campaigns.md", "utf8");
+  const page = readFileSync("docs/guides/fuzzing.md", "utf8");
   const [text] = /^format: bokisim-case-2$[^`]*/m.exec(page)!;
   const { system, case: subject } = openCase(text, "page.yaml");
   expect(Object.keys(runCase(system, subject).counts)).toContain("R1");

@@ -1,5 +1,5 @@
 /**
- * fast-check arbitraries for a user's own property tests (docs/property-tests.md): clusters, workloads, networks, fault
+ * fast-check arbitraries for a user's own property tests (docs/guides/property-tests.md): clusters, workloads, networks, fault
  * schedules and whole cases. What they draw shrinks with `fc.assert` towards few nodes, few operations, no faults and short times: for that
  * fast-check has to make every choice itself, so campaigns draw in another way (draw.ts, risks.ts).
  */

@@ -1,5 +1,5 @@
 /**
- * How much may go wrong in a case before the protocol's promises end (docs/models/reconfiguration.md, "Failures").
+ * How much may go wrong in a case before the protocol's promises end (docs/models/boki-recovery.md, "Failures").
  *
  * What counts is memory that is lost for good, over the whole run: which processes crash, whose disks are damaged. Pauses,
  * partitions, losses on links, wrong clocks, slow processors and lines take nothing away, so there may be any number of them as long

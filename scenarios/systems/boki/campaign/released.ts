@@ -1,5 +1,5 @@
 /**
- * Cases of the log as programs have them (docs/property-tests.md): in their first layout, with bugs by their numbers.
+ * Cases of the log as programs have them (docs/guides/property-tests.md): in their first layout, with bugs by their numbers.
  */
 
 import type { LogFailure } from "../../../../models/boki/invariants/violations.ts";

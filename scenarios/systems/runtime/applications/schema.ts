@@ -1,5 +1,5 @@
 /**
- * The form of application files (docs/applications.md). This is its only definition: the loader reads with it, and the reference
+ * The form of application files (docs/guides/applications.md). This is its only definition: the loader reads with it, and the reference
  * page is made from it. What a name in a file stands for is looked up later, in compile.ts.
  */
 

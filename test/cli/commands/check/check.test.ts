@@ -28,7 +28,7 @@ const bokisim = (
     child.stdin!.end(input);
   });
 
-const PAGE = ["histories", "transactions", "kafka"]
+const PAGE = ["guides/histories", "reference/history-transactions", "reference/history-kafka"]
   .map((page) => readFileSync(`docs/${page}.md`, "utf8"))
   .join("\n");
 

@@ -1,4 +1,4 @@
-/** What always holds of queues on the log (docs/queues.md), decided on the whole log and on what consumers were given. */
+/** What always holds of queues on the log (docs/guides/queues.md), decided on the whole log and on what consumers were given. */
 
 import type { LogEntry, LogRequest, RequestResult } from "../../../../models/boki/client/log-api.ts";
 import { join, logspaceId, type Seqnum } from "../../../../models/boki/protocol/identifiers.ts";

@@ -108,7 +108,7 @@ test("an append waits for the zones that its copies and its metalog are in", asy
 });
 
 test("sequencers in three zones make appends slower, and five of them do not", async () => {
-  const page = readFileSync(join(import.meta.dirname, "../../../../docs/scenarios.md"), "utf8");
+  const page = readFileSync(join(import.meta.dirname, "../../../../docs/guides/scenarios.md"), "utf8");
   const [, text] = /```yaml\n(name: sequencers-in-zones\n[\s\S]*?)```/.exec(page)!;
   const scenario = loadAny(text!, FILE, { set: ["duration=300ms", "warmup=100ms", "replications=1"] });
   const { variants } = await runScenario(scenario, { jobs: 1, checked: false });
