@@ -24,7 +24,10 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          ...{ name: "tests", include: ["test/**/*.test.ts"], exclude: LOADING_PROGRAMS, isolate: false },
+          name: "tests",
+          include: ["test/**/*.test.ts"],
+          exclude: LOADING_PROGRAMS,
+          isolate: false,
           globalSetup: "test/package/place.ts",
         },
       },

@@ -8,13 +8,13 @@ import type { Campaign } from "../scenarios/cases/case.ts";
 import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
 
 const GENERAL: Campaign = { system: "boki", seed: 1, mutation: "none", calm: false, given: {} };
-const NINE_NODES: Campaign = {
-  ...GENERAL,
-  given: {
-    population: { engines: 3, storages: 3, sequencers: 3 },
-    ...{ settings: {}, network: {}, operations: 200 },
-  },
+const NINE_NODES_GIVEN = {
+  population: { engines: 3, storages: 3, sequencers: 3 },
+  settings: {},
+  network: {},
+  operations: 200,
 };
+const NINE_NODES: Campaign = { ...GENERAL, given: NINE_NODES_GIVEN };
 
 const CONTENDERS = [
   ["9 nodes, 200 operations, no faults", { ...NINE_NODES, calm: true }],

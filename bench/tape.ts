@@ -9,8 +9,19 @@ import type { Simulation } from "../sim/simulation.ts";
 
 /** Effects by which the course of a run changes. On the tape each is its place here, then three arguments. */
 const CALLS = [
-  ...["send", "setTimer", "work", "begin", "complete", "setTimerAtTick", "cancelTimer"],
-  ...["put", "get", "sync", "watch", "crash", "setParallelism"],
+  "send",
+  "setTimer",
+  "work",
+  "begin",
+  "complete",
+  "setTimerAtTick",
+  "cancelTimer",
+  "put",
+  "get",
+  "sync",
+  "watch",
+  "crash",
+  "setParallelism",
 ] as const;
 type Call = (typeof CALLS)[number];
 const END_OF_STEP = -1;
@@ -101,19 +112,16 @@ function costsOf({ processes }: Simulation, from: Address, to: Address, message:
   const sender = processes[from]!.costs;
   const receiver = processes[to]!.costs;
   return JSON.stringify([
-    ...[
-      message.kind,
-      sender?.sizeBytes(message),
-      sender?.sendNanos(message),
-      sender?.writeNanos?.(message),
-      sender?.writerNanos?.(message),
-    ],
-    ...[
-      receiver?.receiveNanos(message),
-      receiver?.readNanos?.(message),
-      receiver?.skipsReader?.(message),
-      receiver?.pool?.(message, undefined),
-    ],
+    message.kind,
+    sender?.sizeBytes(message),
+    sender?.sendNanos(message),
+    sender?.writeNanos?.(message),
+    sender?.writerNanos?.(message),
+
+    receiver?.receiveNanos(message),
+    receiver?.readNanos?.(message),
+    receiver?.skipsReader?.(message),
+    receiver?.pool?.(message, undefined),
   ]);
 }
 

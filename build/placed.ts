@@ -37,7 +37,8 @@ export function placed(assets: "compressed" | "plain" = "compressed"): Plugin {
         })
         .replaceAll(LIBRARY_FILE, (_, library: string) => {
           const file = this.emitFile({
-            ...{ type: "asset", ...assetOf(library, assets === "compressed") },
+            type: "asset",
+            ...assetOf(library, assets === "compressed"),
             // Of whom the notices have to speak.
             originalFileName: `node_modules/${library}`,
           });

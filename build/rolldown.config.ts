@@ -28,7 +28,8 @@ const options: RolldownOptions = {
     // Threads of another priority, which piscina does without where it is not installed.
     "@napi-rs/nice",
     // For whoever works on several machines (docs/guides/distributed-runs.md).
-    ...["bullmq", "ioredis"],
+    "bullmq",
+    "ioredis",
   ],
   // The histogram library has an eval() in what writes its own format, which nobody calls.
   checks: { eval: false, bundlerTimings: false },

@@ -140,8 +140,20 @@ const withoutPasswords = (text: string): string => text.replaceAll(/(rediss?:\/\
  * `report.html`, a link that leads nowhere.
  */
 const REFUSALS: readonly unknown[] = [
-  ...["EACCES", "EPERM", "EROFS", "ENOSPC", "EDQUOT", "EFBIG", "EIO"],
-  ...["ENOENT", "ENOTDIR", "EISDIR", "EEXIST", "ENOTEMPTY", "ELOOP", "ENAMETOOLONG"],
+  "EACCES",
+  "EPERM",
+  "EROFS",
+  "ENOSPC",
+  "EDQUOT",
+  "EFBIG",
+  "EIO",
+  "ENOENT",
+  "ENOTDIR",
+  "EISDIR",
+  "EEXIST",
+  "ENOTEMPTY",
+  "ELOOP",
+  "ENAMETOOLONG",
 ];
 
 function isRefusal(error: unknown): error is Error {

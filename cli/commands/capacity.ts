@@ -95,7 +95,8 @@ async function capacity(services: Services, name: string, options: Options): Pro
         seed: options.seed,
         set: options.set ?? [],
         variant: options.variant,
-        ...{ jobs, workers: kept?.workers ?? workers },
+        jobs,
+        workers: kept?.workers ?? workers,
         curve: options.out !== undefined,
         signal,
         ...(options.quiet === true ? {} : tellRuns(atATime)),
@@ -149,7 +150,9 @@ function tellRuns(jobs: () => number): Pick<CapacityOptions, "onProbe" | "onCurv
   return {
     onProbe: ({ variant, seed, perSecond, held, runsDone, runsExpected }) => {
       tell(`${variant}, seed ${seed}: ${formatPerSecond(perSecond)} ${held ? "holds" : "fails"}`, {
-        ...{ runsDone, runs: runsExpected, about: true },
+        runsDone,
+        runs: runsExpected,
+        about: true,
       });
       tellCurve = runLines(jobs);
     },

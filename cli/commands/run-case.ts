@@ -54,7 +54,10 @@ export async function replay(text: string, file: string, options: ReplayOptions)
   } else {
     const lines = [
       ...failuresText(verdict, system.promises),
-      ...["", renderTimeline(timeline), "", `digest ${verdict.digest}`],
+      "",
+      renderTimeline(timeline),
+      "",
+      `digest ${verdict.digest}`,
     ];
     if (reproduced === true) lines.push("Reproduced: same digest and same failures as in the file.");
     if (reproduced === false) {

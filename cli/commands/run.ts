@@ -174,7 +174,8 @@ async function run(services: Services, name: string, options: Options): Promise<
   const result = await withInterrupt((signal) =>
     withWorkers(options, ({ jobs, workers }) =>
       scenario.run({
-        ...{ jobs, workers: kept?.workers ?? workers },
+        jobs,
+        workers: kept?.workers ?? workers,
         checked: options.checked === true,
         onProgress: (progress) => {
           display.update(progress);

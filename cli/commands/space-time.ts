@@ -102,7 +102,8 @@ async function spaceTime(services: Services, name: string, options: Options): Pr
       .split(",")
       .map((each) => each.trim())
       .filter((each) => each !== ""),
-    ...{ variant, replication },
+    variant,
+    replication,
   };
   const diagram = await withInterrupt((signal) =>
     runSpaceTime(scenario, request, result, {

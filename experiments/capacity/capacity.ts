@@ -206,7 +206,8 @@ export async function findCapacity(
           perSecond,
           held: probe.held,
           searchesDone,
-          ...{ searches: searches.length, runsDone },
+          searches: searches.length,
+          runsDone,
           runsExpected: Math.max(runsDone, searches.length * probesExpected(options.precision)),
         });
         return probe;
@@ -407,7 +408,10 @@ async function runAt(
   const scenario = loadAny(text, file, { set, seed, ...applicationsOf(base) });
   let backlog: Backlog | undefined;
   const result = await runScenario(scenario, {
-    ...{ jobs: 1, workers, checked: false, ...(signal && { signal }) },
+    jobs: 1,
+    workers,
+    checked: false,
+    ...(signal && { signal }),
     onPlaces: (places) => {
       backlog = growingBacklog(places, scenario.warmupNanos);
     },
@@ -454,7 +458,8 @@ async function probeAt(
         expression: conditions.length === judged.length ? expression : `${expression} #${i + 1}`,
         value: measured,
       })),
-      ...{ broken, ...busyStations(variant) },
+      broken,
+      ...busyStations(variant),
       violationCounts: variant.violationCounts,
     },
   };

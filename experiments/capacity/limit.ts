@@ -62,7 +62,10 @@ export function busyStations({ stations, bottleneck }: VariantResult): BusyStati
 }
 
 const busy = ({ station, role, kind, servers, utilisation }: StationResult): BusyStation => ({
-  ...{ station, role, kind, servers },
+  station,
+  role,
+  kind,
+  servers,
   utilisation: utilisation.mean,
 });
 

@@ -179,7 +179,12 @@ export async function compareScenarios(
     return {
       format: "bokisim-comparison-1",
       bokisimVersion: version,
-      ...{ scenario, metric, precision, seeds, precise, variants },
+      scenario,
+      metric,
+      precision,
+      seeds,
+      precise,
+      variants,
       ...(stopped ? { stopped } : {}),
       ...(warmup === undefined ? {} : { warmup }),
     };
@@ -222,7 +227,10 @@ function contendersOf(texts: readonly ScenarioText[], options: ComparisonOptions
     );
   }
   return variants.map(({ name, settings }) => ({
-    ...{ name, text, file, settings },
+    name,
+    text,
+    file,
+    settings,
     set: [...options.set, ...settingsAlone({ settings })],
   }));
 }

@@ -69,7 +69,11 @@ export async function runExplain(
   const spec: ExplainSpec = {
     scenario: chosen,
     seed: chosen.seed + replication,
-    ...{ replication, variant, operation, percentile, usualPercentile },
+    replication,
+    variant,
+    operation,
+    percentile,
+    usualPercentile,
     ...digestOf(theirs, chosen.seed + replication),
   };
   const explained = await perform(EXPLANATION, spec, options);

@@ -107,7 +107,17 @@ export function statesOf(
     changed([]);
   }
   return {
-    ...{ format: "bokisim-states-1", bokisimVersion: version, scenario: scenario.name, file: scenario.file },
-    ...{ variant, seed, node, atNanos, untilNanos: untilNanos ?? null, up, state, changes },
+    format: "bokisim-states-1",
+    bokisimVersion: version,
+    scenario: scenario.name,
+    file: scenario.file,
+    variant,
+    seed,
+    node,
+    atNanos,
+    untilNanos: untilNanos ?? null,
+    up,
+    state,
+    changes,
   };
 }

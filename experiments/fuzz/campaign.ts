@@ -135,7 +135,9 @@ export async function runCampaign(campaign: Campaign, options: CampaignOptions):
     const original = drawCase(system, campaign, run);
     const kind = kindOf(first);
     const task: CampaignTask = {
-      ...{ kind: "shrink", campaign, run },
+      kind: "shrink",
+      campaign,
+      run,
       failure: kind,
       // Without determinism nothing that is left out means anything.
       attempts: first.name === UNSTEADY || signal?.aborted ? 1 : options.shrinkAttempts,
@@ -149,8 +151,14 @@ export async function runCampaign(campaign: Campaign, options: CampaignOptions):
   const failures: Partial<Record<string, number>> = {};
   for (const { first } of failed) failures[first.name] = (failures[first.name] ?? 0) + 1;
   return {
-    ...{ campaign, runs: runsDone, failedRuns: failed.length, failures, marks },
-    ...{ events, simulatedNanos, settledNanosMax },
+    campaign,
+    runs: runsDone,
+    failedRuns: failed.length,
+    failures,
+    marks,
+    events,
+    simulatedNanos,
+    settledNanosMax,
     wallMillis: performance.now() - startedMillis,
     findings,
     stopped: runsDone < runs,

@@ -42,7 +42,8 @@ export function hunt({ campaign, runs, shrinkAttempts }: Hunt): Quarry {
   return {
     runs: made,
     found: first && {
-      ...{ first: first.first.name, names: first.names },
+      first: first.first.name,
+      names: first.names,
       shrunk: sizeOf(system, shrunk!.case),
     },
     millis: performance.now() - startedMillis,

@@ -18,7 +18,10 @@ const HEAD = ["id", "name", "what is wrong", "expected", "broke", "runs until fo
 export function rowOf({ id, name, says, breaks, quarry: { found, runs, millis } }: Entry): string[] {
   const made = runs.toLocaleString("en-US");
   return [
-    ...[id, `\`${name}\``, says, breaks.join(" ") || "nothing"],
+    id,
+    `\`${name}\``,
+    says,
+    breaks.join(" ") || "nothing",
     found === undefined ? "nothing" : [...new Set([found.first, ...found.names])].join(" "),
     found === undefined ? `none of ${made}` : made,
     found === undefined ? "" : describeSize(found.shrunk),

@@ -42,11 +42,16 @@ function bugsOf(system: string): Wanted[] {
   const campaign = { system, seed, mutation: "none", calm: false, given: {} };
   return [
     ...Object.entries(bugs).map(([name, bug], i) => ({
-      ...{ ...bug, id: `B${bug.number ?? i + 1}`, name, isDefect: false },
+      ...bug,
+      id: `B${bug.number ?? i + 1}`,
+      name,
+      isDefect: false,
       campaign: { ...campaign, mutation: name },
     })),
     ...Object.entries(defects).map(([id, bug]) => ({
-      ...{ ...bug, id, isDefect: true },
+      ...bug,
+      id,
+      isDefect: true,
       campaign: { ...campaign, given: { defects: [id] } },
     })),
   ];

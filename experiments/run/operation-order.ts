@@ -2,8 +2,17 @@
 
 /** Those that people ask of first: all requests of an application, then the log's, as they are asked of it. */
 const FIRST = [
-  ...["request", "push", "pop", "delivery"],
-  ...["append", "readPrev", "readNext", "readNextBlock", "checkTail", "setAuxData", "trim"],
+  "request",
+  "push",
+  "pop",
+  "delivery",
+  "append",
+  "readPrev",
+  "readNext",
+  "readNextBlock",
+  "checkTail",
+  "setAuxData",
+  "trim",
 ];
 
 /** Known operations first, then everything with its own name: `request compose_post`, `call appends`. */

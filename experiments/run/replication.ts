@@ -120,8 +120,8 @@ const SLICES = 200;
 const LOOK_SHIFT = (Math.sqrt(5) - 1) / 2;
 /** Intervals of the series, up to what a warm-up and a run of seven days each need. */
 const INTERVALS_MILLIS = [
-  ...[1, 2, 5, 10, 20, 50, 100, 200, 400, 600, 1_200, 2_400, 6_000, 12_000, 30_000, 60_000, 120_000],
-  ...[300_000, 600_000, 1_200_000, 3_600_000, 7_200_000, 18_000_000],
+  1, 2, 5, 10, 20, 50, 100, 200, 400, 600, 1_200, 2_400, 6_000, 12_000, 30_000, 60_000, 120_000, 300_000,
+  600_000, 1_200_000, 3_600_000, 7_200_000, 18_000_000,
 ];
 /** Longer ones are put together of these, whose ends are events of the run: without them it would have another digest. */
 const STEP_NANOS_MAX = 1_200 * MILLISECOND;

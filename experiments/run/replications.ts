@@ -69,7 +69,11 @@ export async function runUntilStopped(
   const report = ({ variant, spec: { replication } }: Run, i: number, state: ReplicationProgress): void => {
     progress[i] = state;
     onProgress?.({
-      ...{ variant, replication, runs: runs.length, runsDone, totalNanos },
+      variant,
+      replication,
+      runs: runs.length,
+      runsDone,
+      totalNanos,
       simulatedNanos: progress.reduce((sum, each) => sum + each.simulatedNanos, 0),
       events: progress.reduce((sum, each) => sum + each.events, 0),
     });
@@ -112,13 +116,14 @@ function lostRun(
   { message }: WorkLost,
 ): InputError {
   const words = [
-    ...["bokisim run", shellWord(scenario.file)],
+    "bokisim run",
+    shellWord(scenario.file),
     ...(source?.variant === undefined && variant !== "base" ? [`--variant ${shellWord(variant)}`] : []),
     ...(source?.variant === undefined ? [] : [`--variant ${shellWord(source.variant)}`]),
     ...(source?.set ?? [])
       .filter((each) => !each.startsWith("replications="))
       .map((each) => `--set ${shellWord(each)}`),
-    ...[`--set replications=1 --seed ${seed}`],
+    `--set replications=1 --seed ${seed}`,
     ...loadedPrograms().files.map((file) => `--load ${shellWord(relative(process.cwd(), file))}`),
   ];
   return new InputError(

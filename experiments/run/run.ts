@@ -135,8 +135,11 @@ function variantResult(
     operations,
     stations,
     bottleneck: limitSentence({
-      ...{ stations, warmupNanos: scenario.warmupNanos },
-      ...{ series: first.series, places: first.places, disturbed: disturbedBy(first.faults) },
+      stations,
+      warmupNanos: scenario.warmupNanos,
+      series: first.series,
+      places: first.places,
+      disturbed: disturbedBy(first.faults),
       short,
     }),
     ...(short === undefined ? {} : { shortfall: short }),

@@ -133,7 +133,10 @@ function starPlan(
   const applications = applicationsHash(loadPoint(subject, always, variant));
   const pointOf = (values: readonly string[], settings: readonly string[], told: string): Point => ({
     ...(variant !== undefined && { variant }),
-    ...{ values, settings: [...settings, ...always], applications, told },
+    values,
+    settings: [...settings, ...always],
+    applications,
+    told,
   });
   return {
     over: constants,

@@ -60,11 +60,19 @@ const run = z.object({
   operations: z
     .array(
       z.object({
-        ...{ operation: z.string(), count, failed: count, unknown: count },
-        ...{ throughputPerSecond: z.number(), meanNanos: z.number(), p50Nanos: z.number() },
-        ...{ p75Nanos: z.number().exactOptional(), p90Nanos: z.number() },
-        ...{ p95Nanos: z.number().exactOptional(), p99Nanos: z.number() },
-        ...{ p999Nanos: z.number(), maxNanos: z.number() },
+        operation: z.string(),
+        count,
+        failed: count,
+        unknown: count,
+        throughputPerSecond: z.number(),
+        meanNanos: z.number(),
+        p50Nanos: z.number(),
+        p75Nanos: z.number().exactOptional(),
+        p90Nanos: z.number(),
+        p95Nanos: z.number().exactOptional(),
+        p99Nanos: z.number(),
+        p999Nanos: z.number(),
+        maxNanos: z.number(),
       }),
     )
     .readonly(),

@@ -183,7 +183,8 @@ function joined(versions: readonly (readonly FinishedRun[])[]): Pick<Finished, "
 export function repetition({ variant, settings, seed, run }: FinishedRun, again: FinishedRun): RepeatedRun {
   return {
     ...(variant !== undefined && { variant }),
-    ...{ settings, seed },
+    settings,
+    seed,
     bokisimVersion: run.bokisimVersion,
     repeatedBy: again.run.bokisimVersion,
     same: run.digest === again.run.digest,

@@ -33,7 +33,9 @@ export interface Plan {
 
 export const runOf = ({ variant, settings, applications }: Point, seed: number): RunOf => ({
   ...(variant !== undefined && { variant }),
-  ...{ settings, seed, applications },
+  settings,
+  seed,
+  applications,
 });
 
 /** Every combination of the values. */
@@ -82,9 +84,11 @@ export function loadPlan(subject: Subject): Plan {
     const { variant, offeredPerSecond } = load;
     const value = formatQuantity(RATE, Number(offeredPerSecond.toPrecision(4)));
     return {
-      ...{ values: [value], told: `load=${value}` },
+      values: [value],
+      told: `load=${value}`,
       ...(variant !== undefined && { variant }),
-      ...{ settings, load },
+      settings,
+      load,
       applications: applicationsHash(loadPoint(subject, settings, variant)),
     };
   });

@@ -71,7 +71,10 @@ export async function runOnce(
     ...violatedIn(result.variants),
     ...(variant!.shortfall && { shortfall: variant!.shortfall }),
     operations: variant!.operations.map(({ operation, count, failed, unknown, ...each }) => ({
-      ...{ operation, count, failed, unknown },
+      operation,
+      count,
+      failed,
+      unknown,
       throughputPerSecond: each.throughputPerSecond.mean,
       meanNanos: each.meanNanos.mean,
       p50Nanos: each.p50Nanos.mean,

@@ -263,7 +263,8 @@ async function sweepAlone(
   const head: JournalHead = {
     format: "bokisim-sweep-journal-1",
     bokisimVersion: version,
-    ...{ text, set: asked.set },
+    text,
+    set: asked.set,
     ...(renewedFor !== undefined && { renewedFor }),
   };
   const wanted = seeds.flatMap((seed) =>
@@ -344,7 +345,10 @@ async function sweepAlone(
     format: "bokisim-sweep-1",
     bokisimVersion: version,
     scenario: subject.scenario.name,
-    ...{ file, over, seeds, resumed },
+    file,
+    over,
+    seeds,
+    resumed,
     points: points.map((point) => ({
       values: point.values,
       runs: seeds.map((seed) => findRun(finished.runs, runOf(point, seed))?.run),

@@ -57,7 +57,9 @@ export function createBuilder(
       let host = hosts.get(name);
       if (host === undefined) {
         host = simulation.addHost({
-          ...{ name, cores, ...(processors && processorsOf(processors)) },
+          name,
+          cores,
+          ...(processors && processorsOf(processors)),
           bitsPerSecond: free ? 0 : bitsPerSecond,
         });
         hosts.set(name, host);

@@ -197,7 +197,9 @@ export function addClients(
         ? plan.machine(`client-${name}`, GO_CLIENT_CORES, plan.config.cluster)
         : plan.machine(`client-${name}`, CLIENT_CORES),
       {
-        ...{ name: `client-${name}`, machine: client, config },
+        name: `client-${name}`,
+        machine: client,
+        config,
         ...(isGo
           ? {
               costs: goClientCosts(plan.applicationCosts),

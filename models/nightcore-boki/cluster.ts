@@ -112,7 +112,10 @@ export function createStack(config: StackDeploymentConfig): StackDeployment {
     addNodes({ simulation, add }, front) {
       const plan: LogPlan = {
         cluster: {
-          ...{ storages, sequencers, spareStorages, spareSequencers },
+          storages,
+          sequencers,
+          spareStorages,
+          spareSequencers,
           engines: config.cluster.nodes,
           spareEngines: 0,
         },

@@ -45,7 +45,10 @@ type BookieEffects = Effects<ApplicationMessage, BookieTimer>;
 
 export const bookie: Machine<undefined, BookieState, ApplicationMessage, BookieTimer> = {
   start: (_, out) => ({
-    ...{ group: [], ready: [], syncing: [], pauseNanos: 0 },
+    group: [],
+    ready: [],
+    syncing: [],
+    pauseNanos: 0,
     entries: out.choose(COLLECTION_ENTRIES),
   }),
 

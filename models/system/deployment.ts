@@ -138,7 +138,11 @@ export function createSystem<S extends Settings, Places>(
         throw slip(`${named} has no disk for what is to be on it`);
       for (const [table, key, value] of onDisk) host.disk!.setUp(table, key, value);
       const address = simulation.addProcess({
-        ...{ name: named, role, machine, config: given as never, host },
+        name: named,
+        role,
+        machine,
+        config: given as never,
+        host,
         ...(!free && {
           costs:
             costs === undefined ? MESSAGE_COSTS : { ...MESSAGE_COSTS, ...(costs as typeof MESSAGE_COSTS) },
@@ -156,7 +160,10 @@ export function createSystem<S extends Settings, Places>(
   const machine = createClient(system.operations as Parameters<typeof createClient>[0]);
   const clientAddresses = clients.map(({ name, ...client }) =>
     simulation.addProcess({
-      ...{ name: `client-${name}`, role: "client", machine, config: { ...client, places } },
+      name: `client-${name}`,
+      role: "client",
+      machine,
+      config: { ...client, places },
       host: hostOf(`client-${name}`, 1, false, 0),
       ...(!free && { costs: CLIENT_COSTS }),
     }),

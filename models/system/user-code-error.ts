@@ -26,8 +26,19 @@ export const onOneLine = (sentences: Readonly<Record<string, string>> = {}): Rec
 
 /** Fields of requests that measure or count. */
 const NUMBERS: ReadonlySet<string> = new Set([
-  ...["nanos", "withinNanos", "sinceNanos", "amount", "units", "options", "tag", "seqnum"],
-  ...["bytes", "dataBytes", "inputBytes", "requestBytes", "replyBytes"],
+  "nanos",
+  "withinNanos",
+  "sinceNanos",
+  "amount",
+  "units",
+  "options",
+  "tag",
+  "seqnum",
+  "bytes",
+  "dataBytes",
+  "inputBytes",
+  "requestBytes",
+  "replyBytes",
 ]);
 
 /** Whoever misspells an argument has undefined, and what is reckoned with it is no number: times and results would follow from nothing. */

@@ -37,7 +37,8 @@ export function anatomy(result: AnatomyResult): Chart | undefined {
   const isBehind = "width - scale('x', datum.endNanos) > scale('x', datum.startNanos)";
   const label = {
     mark: {
-      ...{ type: "text", baseline: "middle" },
+      type: "text",
+      baseline: "middle",
       align: { expr: `${isBehind} ? 'left' : 'right'` },
       x: { expr: `${isBehind} ? scale('x', datum.endNanos) + 5 : scale('x', datum.startNanos) - 5` },
       text: {

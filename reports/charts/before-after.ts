@@ -66,7 +66,9 @@ function rowsOf(impacts: readonly Impact[]): Row[] {
         const ratios = compared.map(({ ratio }) => ratio);
         return [
           {
-            ...{ operation, measure: measure.name, stretch },
+            operation,
+            measure: measure.name,
+            stretch,
             ratio: Math.max(RATIO_MIN, compact(mean(ratios))),
             low: Math.max(RATIO_MIN, compact(Math.min(...ratios))),
             high: Math.max(RATIO_MIN, compact(Math.max(...ratios))),
@@ -105,23 +107,37 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
   // The scale clamps, so a tick beyond it would label its edge.
   const ticks = TICKS.filter((tick) => domain[0] <= tick && tick <= domain[1]);
   const x = {
-    ...{ field: "operation", type: "nominal", sort: operations },
+    field: "operation",
+    type: "nominal",
+    sort: operations,
     scale: { paddingInner: 0.2, paddingOuter: 0.1 },
     axis: {
-      ...{ title: null, orient: "top", labelAngle: 0, domain: false, ticks: false, grid: false },
-      ...{ labelFontSize: 12, labelPadding: 8, labelLimit: 160 },
+      title: null,
+      orient: "top",
+      labelAngle: 0,
+      domain: false,
+      ticks: false,
+      grid: false,
+      labelFontSize: 12,
+      labelPadding: 8,
+      labelLimit: 160,
     },
   };
   const xOffset = { field: "stretch", type: "nominal", sort: STRETCHES, scale: { domain: STRETCHES } };
   const y = {
-    ...{ field: "ratio", type: "quantitative", scale },
+    field: "ratio",
+    type: "quantitative",
+    scale,
     axis: {
-      ...{ title: "times the level before", values: ticks },
+      title: "times the level before",
+      values: ticks,
       labelExpr: "format(datum.value, '~r') + ' x'",
     },
   };
   const color = {
-    ...{ field: "measure", type: "nominal", sort: measures },
+    field: "measure",
+    type: "nominal",
+    sort: measures,
     scale: { domain: measures },
     legend: { title: null },
   };
@@ -178,7 +194,10 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
           name: `${HOVER_LAYER}-points`,
           mark: { type: "point", size: 220, opacity: 0 },
           encoding: {
-            ...{ x, xOffset, y, color },
+            x,
+            xOffset,
+            y,
+            color,
             tooltip: [
               { field: "operation", type: "nominal" },
               { field: "measure", type: "nominal" },

@@ -27,7 +27,10 @@ export function comparedValues(result: ComparisonResult): Chart {
   const domain = variantsOf(result);
   const color = colourOf("variant", domain, { names: domain });
   const y = {
-    ...{ field: "what", type: "nominal", sort: what, scale: { paddingInner: 0, paddingOuter: 0 } },
+    field: "what",
+    type: "nominal",
+    sort: what,
+    scale: { paddingInner: 0, paddingOuter: 0 },
     axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 160, labelFontSize: 12 },
   };
   const yOffset = {
@@ -61,7 +64,10 @@ export function comparedValues(result: ComparisonResult): Chart {
         {
           mark: { type: "bar", cornerRadiusEnd: 2 },
           encoding: {
-            ...{ x, y, yOffset, color },
+            x,
+            y,
+            yOffset,
+            color,
             tooltip: [
               { field: "variant", type: "nominal" },
               { field: "what", type: "nominal", title: "of" },
@@ -80,8 +86,12 @@ export function comparedValues(result: ComparisonResult): Chart {
           : []),
         {
           mark: {
-            ...{ type: "text", align: "left", baseline: "middle", dx: 6 },
-            ...{ fontSize: LABEL_PIXELS, text: labels.text },
+            type: "text",
+            align: "left",
+            baseline: "middle",
+            dx: 6,
+            fontSize: LABEL_PIXELS,
+            text: labels.text,
           },
           encoding: { x: { field: "end", type: "quantitative" }, y, yOffset },
         },
@@ -96,7 +106,10 @@ function barOf(variant: string, compared: ComparedValue, greatest: number): Row 
   const share = (part: number): number => (greatest === 0 ? 0 : compact(Math.max(0, part) / greatest));
   const change = difference === null ? "" : differenceText(difference);
   return {
-    ...{ what: shownMetric(compared.metric), variant, value: compact(value.mean), length: share(value.mean) },
+    what: shownMetric(compared.metric),
+    variant,
+    value: compact(value.mean),
+    length: share(value.mean),
     low: value.low === null ? null : share(value.low),
     high: value.high === null ? null : share(value.high),
     end: Math.max(share(value.mean), value.high === null ? 0 : share(value.high)),

@@ -91,7 +91,9 @@ export function byReplication({ variants, seeds, metric }: ComparisonResult): Ch
   const isRate = metric.metric === "throughput";
   const rows = variants.flatMap(({ variant, compared }): Row[] =>
     compared[0]!.values.map((value, i) => ({
-      ...{ variant, seed: seeds[i]!, value: compact(value) },
+      variant,
+      seed: seeds[i]!,
+      value: compact(value),
       text: isRate ? formatPerSecond(value) : formatNanos(value),
     })),
   );

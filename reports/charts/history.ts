@@ -52,7 +52,11 @@ export function historyChart(story: Story, clock: Clock, name = "check"): Chart 
     const { index, process, invoked, returned } = operation;
     const isOpen = !Number.isFinite(returned);
     return {
-      ...{ lane, start, end, index, process: String(process) },
+      lane,
+      start,
+      end,
+      index,
+      process: String(process),
       call: texts?.[place] ?? callText(operation),
       label: fitting(textOf(bar), roomOf(bar, bars, columns.width)),
       invoked: timeOf(invoked),
@@ -99,7 +103,11 @@ export function historyChart(story: Story, clock: Clock, name = "check"): Chart 
         {
           mark: { type: "rule", strokeWidth: 9 },
           encoding: {
-            ...{ x: x("start"), x2: { field: "end" }, y: y("lane"), color, tooltip },
+            x: x("start"),
+            x2: { field: "end" },
+            y: y("lane"),
+            color,
+            tooltip,
             opacity: { condition: { test: "datum.kind === 'other'", value: 0.35 }, value: 1 },
           },
         },
@@ -189,8 +197,13 @@ function edgeLayers(edges: Story["edges"], bars: readonly Bar[], x: Axis, y: Axi
     const shift = (number % 2 === 0 ? 0.12 : -0.12) * Math.max(1, a.end - a.start);
     const [startX, endX] = a.lane === b.lane ? [a.end, b.start] : [middle(a) + shift, middle(b) + shift];
     return {
-      ...{ name, startX, endX, startY: a.lane, endY: b.lane },
-      ...{ nameX: (startX + endX) / 2, nameY: (a.lane + b.lane) / 2 },
+      name,
+      startX,
+      endX,
+      startY: a.lane,
+      endY: b.lane,
+      nameX: (startX + endX) / 2,
+      nameY: (a.lane + b.lane) / 2,
       head: b.lane > a.lane ? "triangle-down" : b.lane < a.lane ? "triangle-up" : "triangle-right",
     };
   });
@@ -204,7 +217,8 @@ function edgeLayers(edges: Story["edges"], bars: readonly Bar[], x: Axis, y: Axi
       data: { values },
       mark: { type: "point", filled: true, size: 60, opacity: 1, color: EDGE_COLOUR },
       encoding: {
-        ...{ x: x("endX"), y: y("endY") },
+        x: x("endX"),
+        y: y("endY"),
         shape: { field: "head", type: "nominal", scale: null, legend: null },
       },
     },

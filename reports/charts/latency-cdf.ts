@@ -152,7 +152,13 @@ function cdfChart(
 
 /** How many were slower than what a measured percentile says; a mean has no place among percentiles. */
 const SLOWER: Readonly<Record<MeasurementResult["metric"], number | undefined>> = {
-  ...{ p50: 0.5, p75: 0.25, p90: 0.1, p95: 0.05, p99: 0.01, p999: 0.001, mean: undefined },
+  p50: 0.5,
+  p75: 0.25,
+  p90: 0.1,
+  p95: 0.05,
+  p99: 0.01,
+  p999: 0.001,
+  mean: undefined,
 };
 
 function measuredPoint(series: string, { metric, measuredNanos }: MeasurementResult): Row[] {

@@ -23,7 +23,9 @@ export function loadLatency(result: SweepResult, shown: ShownOperation): Chart |
           ? []
           : [
               {
-                ...{ ...at, what: SIMULATED, latency: compact(simulated.mean) },
+                ...at,
+                what: SIMULATED,
+                latency: compact(simulated.mean),
                 low: isKnown ? compact(Math.max(0, simulated.low!)) : null,
                 high: isKnown ? compact(simulated.high!) : null,
                 text: onOneLine(estimateNanos(simulated)),
@@ -33,7 +35,11 @@ export function loadLatency(result: SweepResult, shown: ShownOperation): Chart |
           ? []
           : [
               {
-                ...{ ...at, what: MEASURED, latency: measuredNanos, low: null, high: null },
+                ...at,
+                what: MEASURED,
+                latency: measuredNanos,
+                low: null,
+                high: null,
                 text: formatNanos(measuredNanos),
               },
             ]),
@@ -47,16 +53,21 @@ export function loadLatency(result: SweepResult, shown: ShownOperation): Chart |
   const x = { field: "load", ...perSecondEncoding("offered per second") };
   const scale = { domain: [0, topOf(rows)], clamp: true, nice: false };
   const y = {
-    ...{ field: "latency", type: "quantitative", scale },
+    field: "latency",
+    type: "quantitative",
+    scale,
     axis: { title: "latency", labelExpr: nanosExpression("datum.value", 3), tickCount: 7 },
   };
   const color = {
-    ...{ field: "percentile", type: "nominal", sort: percentiles },
+    field: "percentile",
+    type: "nominal",
+    sort: percentiles,
     scale: { domain: percentiles },
     legend: percentiles.length > 1 ? { title: null, symbolType: "stroke" } : null,
   };
   const shape = {
-    ...{ field: "what", type: "nominal" },
+    field: "what",
+    type: "nominal",
     scale: { domain: [SIMULATED, MEASURED], range: ["circle", "diamond"] },
     legend: hasMeasured ? { title: null, symbolFillColor: "#8b949e" } : null,
   };

@@ -55,7 +55,10 @@ function simulatedRow(row: string, percentile: string, { mean, low, high }: Esti
   // Two or three replications may leave an interval that reaches below nothing: a line across the chart would hide the others.
   const isKnown = low !== null && high !== null && low > 0;
   return {
-    ...{ row, percentile, what: SIMULATED, latencyNanos: compact(mean) },
+    row,
+    percentile,
+    what: SIMULATED,
+    latencyNanos: compact(mean),
     lowNanos: isKnown ? compact(low) : null,
     highNanos: isKnown ? compact(high) : null,
     text: onOneLine(estimateNanos({ mean, low, high })),
@@ -63,7 +66,12 @@ function simulatedRow(row: string, percentile: string, { mean, low, high }: Esti
 }
 
 const measuredRow = (row: string, percentile: string, nanos: number): Row => ({
-  ...{ row, percentile, what: MEASURED, latencyNanos: nanos, lowNanos: null, highNanos: null },
+  row,
+  percentile,
+  what: MEASURED,
+  latencyNanos: nanos,
+  lowNanos: null,
+  highNanos: null,
   text: formatNanos(nanos),
 });
 
@@ -81,11 +89,15 @@ function pointChart(name: string, title: string, rowTitle: string, rows: readonl
     .filter((value) => value !== null && value >= least && value <= greatest);
   const x = { field: "latencyNanos", ...latencyEncoding(values, "latency") };
   const y = {
-    ...{ field: "row", type: "nominal", sort: order },
+    field: "row",
+    type: "nominal",
+    sort: order,
     axis: { title: null, grid: true, ticks: false, domain: false, labelLimit: 260 },
   };
   const color = {
-    ...{ field: "percentile", type: "nominal", sort: shown },
+    field: "percentile",
+    type: "nominal",
+    sort: shown,
     scale: { domain: shown },
     legend: { title: null },
   };
@@ -114,7 +126,9 @@ function pointChart(name: string, title: string, rowTitle: string, rows: readonl
         {
           mark: { type: "point", strokeWidth: 2, opacity: 1 },
           encoding: {
-            ...{ x, y, color },
+            x,
+            y,
+            color,
             shape: {
               field: "what",
               type: "nominal",

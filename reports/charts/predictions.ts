@@ -27,8 +27,11 @@ export function predictionsChart(predictions: readonly Prediction[]): Chart {
   const rows = predictions.map(({ group, what, isTail, measuredNanos, simulatedNanos }) => {
     const difference = simulatedNanos / measuredNanos - 1;
     return {
-      ...{ group, what, kind: KINDS[isTail ? 1 : 0] },
-      ...{ measured: compact(measuredNanos), difference: compact(difference) },
+      group,
+      what,
+      kind: KINDS[isTail ? 1 : 0],
+      measured: compact(measuredNanos),
+      difference: compact(difference),
       measuredText: formatNanos(measuredNanos),
       simulatedText: formatNanos(simulatedNanos),
       differenceText: formatDifference(difference),
@@ -68,15 +71,15 @@ export function predictionsChart(predictions: readonly Prediction[]): Chart {
             },
             y: { field: "difference", ...y },
             color: {
-              ...{ field: "group", type: "nominal", scale: { domain: groups } },
+              field: "group",
+              type: "nominal",
+              scale: { domain: groups },
               legend: { title: null },
             },
             shape: {
-              ...{
-                field: "kind",
-                type: "nominal",
-                scale: { domain: KINDS, range: ["circle", "triangle-up"] },
-              },
+              field: "kind",
+              type: "nominal",
+              scale: { domain: KINDS, range: ["circle", "triangle-up"] },
               legend: { title: null },
             },
             tooltip: [

@@ -21,18 +21,24 @@ export function sensitivityChart(result: SweepResult, sensitivity: Sensitivity):
   const rows = paths.flatMap((path): Row[] => {
     const found = moved.get(path)!;
     const row = (how: string, change: number) => ({
-      ...{ constant: path, how, change: compact(change) },
+      constant: path,
+      how,
+      change: compact(change),
       text: formatDifference(change),
     });
     return [row(less, found.less), row(more, found.more)];
   });
   const y = {
-    ...{ field: "constant", type: "nominal", sort: paths },
+    field: "constant",
+    type: "nominal",
+    sort: paths,
     axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 260 },
   };
   const x = {
     // Both may be on the same side.
-    ...{ field: "change", type: "quantitative", stack: null },
+    field: "change",
+    type: "quantitative",
+    stack: null,
     axis: { title: `change of ${name}`, format: "+.2~%", tickCount: 6 },
   };
   return {
@@ -51,9 +57,11 @@ export function sensitivityChart(result: SweepResult, sensitivity: Sensitivity):
         {
           mark: { type: "bar", height: { band: 0.7 } },
           encoding: {
-            ...{ x, y },
+            x,
+            y,
             color: {
-              ...{ field: "how", type: "nominal" },
+              field: "how",
+              type: "nominal",
               scale: { domain: [less, more] },
               legend: { title: null },
             },

@@ -33,7 +33,10 @@ export function spaceTimeChart(diagram: SpaceTime): Chart {
   const at = (nanos: number): number => compact((nanos - fromNanos) / unit.size);
   const classes = classesOf(diagram);
   const rows: Row[] = messages.map(({ kind, from, to, sentNanos, arrivedNanos, onPath }) => ({
-    ...{ kind, from: nodes[from]!, to: nodes[to]!, fromNode: from },
+    kind,
+    from: nodes[from]!,
+    to: nodes[to]!,
+    fromNode: from,
     toNode: arrivedNanos === null ? from + LOST_WAY * (to - from) : to,
     sent: at(sentNanos),
     arrived: arrivedNanos === null ? at(sentNanos + LOST_TIME * lengthNanos) : at(arrivedNanos),
@@ -103,13 +106,19 @@ export function spaceTimeChart(diagram: SpaceTime): Chart {
         {
           data: {
             values: diagram.steps.map(({ node, input, fromNanos: from, untilNanos: until, onPath }) => ({
-              ...{ node, input, start: at(from), end: at(until), length: formatNanos(until - from) },
+              node,
+              input,
+              start: at(from),
+              end: at(until),
+              length: formatNanos(until - from),
               class: operation === null || onPath ? "" : BESIDES,
             })),
           },
           mark: { type: "rule", strokeWidth: 7, color: "#57606a", clip: true },
           encoding: {
-            ...{ x: x("start"), x2: { field: "end" }, y: y("node") },
+            x: x("start"),
+            x2: { field: "end" },
+            y: y("node"),
             opacity: { condition: { test: `datum.class === '${BESIDES}'`, value: 0.4 }, value: 0.9 },
             tooltip: [
               { field: "input", type: "nominal", title: "step on" },
@@ -121,14 +130,21 @@ export function spaceTimeChart(diagram: SpaceTime): Chart {
         {
           mark: { type: "rule", strokeWidth: 1.2, clip: true },
           encoding: {
-            ...{ x: x("sent"), x2: { field: "arrived" }, y: y("fromNode"), y2: { field: "toNode" }, color },
+            x: x("sent"),
+            x2: { field: "arrived" },
+            y: y("fromNode"),
+            y2: { field: "toNode" },
+            color,
             tooltip: messageTooltip,
           },
         },
         {
           mark: { type: "point", filled: true, size: 42, opacity: 1, clip: true },
           encoding: {
-            ...{ x: x("arrived"), y: y("toNode"), color, tooltip: messageTooltip },
+            x: x("arrived"),
+            y: y("toNode"),
+            color,
+            tooltip: messageTooltip,
             shape: {
               field: "head",
               type: "nominal",
@@ -143,11 +159,17 @@ export function spaceTimeChart(diagram: SpaceTime): Chart {
         ...messageLabels(rows, at(untilNanos)).map(({ align, values }) => ({
           data: { values },
           mark: {
-            ...{ type: "text", fontSize: LABEL_PIXELS, align, baseline: "middle", clip: true },
+            type: "text",
+            fontSize: LABEL_PIXELS,
+            align,
+            baseline: "middle",
+            clip: true,
             dx: align === "left" ? 5 : -5,
           },
           encoding: {
-            ...{ x: x("at"), y: y("node"), color },
+            x: x("at"),
+            y: y("node"),
+            color,
             text: { field: "label", type: "nominal" },
           },
         })),
@@ -209,7 +231,13 @@ function operationLayers({ operations, untilNanos: endNanos }: SpaceTime, at: At
   const values = operations.map(({ name, node, fromNanos, untilNanos, outcome, broken }) => {
     const length = outcome === OPEN ? "without an answer" : formatNanos(untilNanos - fromNanos);
     return {
-      ...{ name, node: node - 0.2, start: at(fromNanos), end: at(untilNanos), outcome, length, broken },
+      name,
+      node: node - 0.2,
+      start: at(fromNanos),
+      end: at(untilNanos),
+      outcome,
+      length,
+      broken,
       label: operations.length <= LABELS_MAX || broken ? `${name} ${length}` : "",
       labelAt: Math.max(0, at(fromNanos)),
     };
@@ -220,7 +248,10 @@ function operationLayers({ operations, untilNanos: endNanos }: SpaceTime, at: At
       data: { values },
       mark: { type: "rule", opacity: 1, clip: true },
       encoding: {
-        ...{ x: x("start"), x2: { field: "end" }, y: y("node"), color },
+        x: x("start"),
+        x2: { field: "end" },
+        y: y("node"),
+        color,
         strokeWidth: { condition: { test: "datum.broken", value: 5 }, value: 3 },
         tooltip: ["name", "length", "outcome"].map((field) => ({ field, type: "nominal" })),
       },
@@ -228,7 +259,10 @@ function operationLayers({ operations, untilNanos: endNanos }: SpaceTime, at: At
     ...(["left", "right"] as const).map((align) => ({
       data: { values: values.filter(({ labelAt }) => labelAt > edge === (align === "right")) },
       mark: {
-        ...{ type: "text", fontSize: 10, align, dx: align === "left" ? 0 : -2 },
+        type: "text",
+        fontSize: 10,
+        align,
+        dx: align === "left" ? 0 : -2,
         baseline: "bottom",
         dy: -3,
       },
@@ -240,7 +274,9 @@ function operationLayers({ operations, untilNanos: endNanos }: SpaceTime, at: At
 function markLayers({ marks, untilNanos }: SpaceTime, at: At, x: Axis) {
   if (marks.length === 0) return [];
   const values = marks.map(({ name, atNanos, broken }, i) => ({
-    ...{ name, at: at(atNanos), broken },
+    name,
+    at: at(atNanos),
+    broken,
     align: at(atNanos) < (1 - LABEL_LEFT_SHARE) * at(untilNanos) ? ("left" as const) : ("right" as const),
     // Names that are close to each other stand on two lines.
     line: i % 2,
@@ -271,14 +307,21 @@ function markLayers({ marks, untilNanos }: SpaceTime, at: At, x: Axis) {
 function faultLayers({ faults }: SpaceTime, at: At, x: Axis, y: Axis) {
   if (faults.length === 0) return [];
   const values = faults.map(({ fault, node, fromNanos, untilNanos }) => ({
-    ...{ fault, top: node - 0.42, bottom: node + 0.42, start: at(fromNanos), end: at(untilNanos) },
+    fault,
+    top: node - 0.42,
+    bottom: node + 0.42,
+    start: at(fromNanos),
+    end: at(untilNanos),
   }));
   return [
     {
       data: { values },
       mark: { type: "rect", color: FAULT_COLOUR, opacity: 0.18, clip: true },
       encoding: {
-        ...{ x: x("start"), x2: { field: "end" }, y: y("top"), y2: { field: "bottom" } },
+        x: x("start"),
+        x2: { field: "end" },
+        y: y("top"),
+        y2: { field: "bottom" },
         tooltip: [{ field: "fault", type: "nominal" }],
       },
     },

@@ -190,7 +190,8 @@ export function sweepEffects(effects: readonly Effect[], question: SweepQuestion
   if (effects.length < 2) return undefined;
   const rows = effects.map(
     ({ path, range, bySeed }): Row => ({
-      ...{ path, range: compact(range) },
+      path,
+      range: compact(range),
       low: bySeed === null ? null : compact(bySeed.low!),
       high: bySeed === null ? null : compact(bySeed.high!),
     }),

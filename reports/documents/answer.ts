@@ -14,7 +14,9 @@ export interface Answer {
 export type Verdict = "held" | "failed" | "untested";
 
 export const VERDICT_WORDS: Readonly<Record<Verdict, string>> = {
-  ...{ held: "✔ held", failed: "✘ failed", untested: "not tested" },
+  held: "✔ held",
+  failed: "✘ failed",
+  untested: "not tested",
 };
 
 const VARIANTS_SHOWN_MAX = 4;

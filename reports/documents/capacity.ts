@@ -19,12 +19,14 @@ export function capacityTable(result: CapacityResult): {
   const isLimited = variants.some(({ limit }) => limit !== undefined);
   return {
     titles: [
-      ...["variant", "highest load"],
+      "variant",
+      "highest load",
       ...(isCompared ? [`vs. ${reference!.variant}`] : []),
       ...(isLimited ? ["limited by", "lifted by"] : []),
     ],
     rows: variants.map((each) => [
-      ...[each.variant, capacityOf(each)],
+      each.variant,
+      capacityOf(each),
       ...(isCompared ? [ratio(each, reference!)] : []),
       ...(isLimited
         ? each.limit === undefined

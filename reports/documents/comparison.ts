@@ -40,7 +40,9 @@ export function comparedRows({ variants }: ComparisonResult, asked: boolean): st
       const each = compared[place]!;
       const { difference } = each;
       return [
-        ...[variant, metricName(each), onOneLine(shownValue(each, each.value))],
+        variant,
+        metricName(each),
+        onOneLine(shownValue(each, each.value)),
         ...(difference === null ? ["", ""] : [percent(difference.mean), interval(difference)]),
       ];
     }),

@@ -96,8 +96,11 @@ export const explanationTitle = ({ operation, slow, usual }: Explanation): strin
   `${percentileName(slow)} ${operation} vs. ${percentileName(usual)}`;
 
 export const explainedTitles = ({ slow, usual }: Explanation, by: By): string[] => [
-  ...[by, percentileName(slow), percentileName(usual)],
-  ...["difference", "share of difference"],
+  by,
+  percentileName(slow),
+  percentileName(usual),
+  "difference",
+  "share of difference",
 ];
 
 /** The rows that differ most, either way, in their order. */

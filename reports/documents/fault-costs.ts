@@ -181,7 +181,10 @@ export function costRows(faults: FaultsResult): Rows | undefined {
   const isAnyUnserved = groups.some(({ costs }) => costs.some((cost) => unservedCount(cost) > 0));
   const figures = [
     ...(isAnyUnserved ? ["not served"] : []),
-    ...["stopped for", "normal after", "usual p99", "p99 until normal"],
+    "stopped for",
+    "normal after",
+    "usual p99",
+    "p99 until normal",
   ];
   return {
     title: "What each fault cost",
@@ -192,7 +195,10 @@ export function costRows(faults: FaultsResult): Rows | undefined {
         i === 0 ? fault : "",
         cost.operation,
         ...(isAnyUnserved ? [unservedCell(cost)] : []),
-        ...[shown(cost.outageNanos), recovered(cost), shown(cost.usualNanos), shown(cost.slowNanos)],
+        shown(cost.outageNanos),
+        recovered(cost),
+        shown(cost.usualNanos),
+        shown(cost.slowNanos),
       ]);
     }),
   };
@@ -226,15 +232,21 @@ export function comparedCostRows({ variants }: ScenarioResult): Rows | undefined
   return {
     title: "What the faults cost",
     columns: [
-      ...[text("variant"), ...(several ? [text("fault")] : []), text("felt most by")],
-      ...[number("stopped for"), ...CHANGE_PHASES.map(number), number("normal after")],
+      text("variant"),
+      ...(several ? [text("fault")] : []),
+      text("felt most by"),
+      number("stopped for"),
+      ...CHANGE_PHASES.map(number),
+      number("normal after"),
     ],
     rows: all.map(({ variant, faults, fault, episodes }, i) => {
       const [worst] = costsOf(episodes);
       const phases = phasesAfter(faults, episodes);
       return [
-        ...[all[i - 1]?.variant === variant ? "" : variant, ...(several ? [fault] : [])],
-        ...[worst?.operation ?? nobodyOf(episodes), shown(worst?.outageNanos)],
+        all[i - 1]?.variant === variant ? "" : variant,
+        ...(several ? [fault] : []),
+        worst?.operation ?? nobodyOf(episodes),
+        shown(worst?.outageNanos),
         ...CHANGE_PHASES.map((phase) => shown(phases.get(phase))),
         worst === undefined ? NONE : recovered(worst),
       ];

@@ -94,8 +94,11 @@ export function costsOf(episodes: readonly Episode[]): Cost[] {
       ),
       wasSlow: impacts.some(({ slow }) => slow),
       unserved: {
-        ...{ failed: sum("failed"), unknown: sum("unknown") },
-        ...{ unanswered: sum("unanswered"), killed: sum("killed"), usual: sum("usual") },
+        failed: sum("failed"),
+        unknown: sum("unknown"),
+        unanswered: sum("unanswered"),
+        killed: sum("killed"),
+        usual: sum("usual"),
       },
     };
   });

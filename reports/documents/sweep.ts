@@ -196,7 +196,12 @@ const NANOS = [
 ] as const satisfies readonly `${Exclude<SweepMetric, "throughput">}Nanos`[];
 
 const UNIT_NAMES = {
-  ...{ nanos: "Nanos", bytes: "Bytes", bits: "BitsPerSecond", rate: "PerSecond", share: "Share", number: "" },
+  nanos: "Nanos",
+  bytes: "Bytes",
+  bits: "BitsPerSecond",
+  rate: "PerSecond",
+  share: "Share",
+  number: "",
 } as const;
 
 /** Values that are all quantities of one kind, as numbers to compute with; undefined for words. */

@@ -70,7 +70,10 @@ function briefOperations(variant: VariantResult, colours: Colours): string {
   const columns = [
     left("operation"),
     ...(anyFailed ? [right("failed")] : []),
-    ...[right("throughput"), right("p50"), ...(withP95 ? [right("p95")] : []), right("p99")],
+    right("throughput"),
+    right("p50"),
+    ...(withP95 ? [right("p95")] : []),
+    right("p99"),
   ];
   const rows = shown.map((operation) => [
     shortened(operation.operation, 28),
@@ -102,7 +105,8 @@ function operations(variant: VariantResult, colours: Colours): string {
     onOneLine(estimatePerSecond(operation.throughputPerSecond)),
   ]);
   const countColumns = [
-    ...[left("operation"), right("count")],
+    left("operation"),
+    right("count"),
     ...(anyFailed ? [right("failed")] : []),
     ...(anyUnknown ? [right("unknown")] : []),
     right("throughput"),

@@ -29,9 +29,12 @@ let generator: SchemaGenerator | undefined;
 export function resultSchemaText(kind: ResultSchema): string {
   const paths = Object.values(TYPES).map(({ path }) => path);
   generator ??= createGenerator({
-    ...{ path: fromRoot(`{${paths.join(",")}}`), tsconfig: fromRoot("tsconfig.json") },
+    path: fromRoot(`{${paths.join(",")}}`),
+    tsconfig: fromRoot("tsconfig.json"),
     // The type check is a command of its own, and the compiler of the generator another one.
-    ...{ skipTypeCheck: true, topRef: false, expose: "export" },
+    skipTypeCheck: true,
+    topRef: false,
+    expose: "export",
   });
   const schema = generator.createSchema(TYPES[kind].type);
   const title = `What bokisim writes as ${kind}.json`;

@@ -53,7 +53,10 @@ export function anomalyStory(history: History, { name, count, cases }: Anomaly):
     operations,
     // Where operations have names, each is as much to blame as the others.
     culprit: labels === undefined ? last : undefined,
-    ...{ labels, texts, proof, edges },
+    labels,
+    texts,
+    proof,
+    edges,
     around: aroundOf(history, operations, last),
   };
 }

@@ -52,7 +52,9 @@ export function parquetOf(blocks: Blocks): Uint8Array {
   let writer: ParquetWriter | undefined;
   for (const block of blocks) {
     const columnData = block().map(({ name, type, values }) => ({
-      ...{ name, type, nullable: blocks.length > 1 || values.includes(null) },
+      name,
+      type,
+      nullable: blocks.length > 1 || values.includes(null),
       data: type === "INT64" ? values.map((value) => (value === null ? null : BigInt(value))) : [...values],
     }));
     writer ??= new ParquetWriter({ writer: bytes, schema: schemaFromColumnData({ columnData }) });

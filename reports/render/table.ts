@@ -119,7 +119,11 @@ function comparison(result: ScenarioResult, details: boolean, colours: Colours):
     ]);
   });
   const columns = [
-    ...[left("variant"), left("operation"), right("throughput"), right("p50"), right("p99")],
+    left("variant"),
+    left("operation"),
+    right("throughput"),
+    right("p50"),
+    right("p99"),
     ...(isTested ? [left("verdict")] : []),
   ];
   return textTable(columns, rows, colours.bold);

@@ -35,7 +35,9 @@ export function formatCase<Subject extends Case>(
 ): string {
   const hash = program?.();
   const expected: Expected | undefined = verdict && {
-    ...{ version: BOKISIM_VERSION, digest: verdict.digest, failures: Object.keys(verdict.counts).sort() },
+    version: BOKISIM_VERSION,
+    digest: verdict.digest,
+    failures: Object.keys(verdict.counts).sort(),
     ...(hash !== undefined && { program: hash }),
   };
   const usual = new Map<string, unknown>(Object.entries(empty));

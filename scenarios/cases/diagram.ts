@@ -57,32 +57,41 @@ export function caseDiagram<Subject extends Case>(
   const since = (nanos: Nanos): Nanos => nanos - startUpNanos;
   const shown = diagramOf(
     {
-      ...{ processes, ...window, open },
+      processes,
+      ...window,
+      open,
       // The window is where enough of them are; what else reaches into it would be too much.
       steps: chosen(steps, window),
       operations: operations.map(({ startNanos, endNanos, begunNanos: _, ...rest }) => ({
-        ...{ ...rest, startNanos: since(startNanos), endNanos: since(endNanos) },
-        ...{ path: [], complete: false, phases: {}, steps: [] },
+        ...rest,
+        startNanos: since(startNanos),
+        endNanos: since(endNanos),
+        path: [],
+        complete: false,
+        phases: {},
+        steps: [],
       })),
       broken: new Set([
         ...(isLate ? open : []).map(({ operation }) => operation),
         ...showing(timeline, failure),
       ]),
       faults: periods.map(({ fault, struck, fromNanos, untilNanos }) => ({
-        ...{ fault: fault.kind, struck, fromNanos: since(fromNanos) },
+        fault: fault.kind,
+        struck,
+        fromNanos: since(fromNanos),
         untilNanos: untilNanos === undefined ? undefined : since(untilNanos),
       })),
     },
     { of: window, nodes: [] },
   );
   return {
-    ...{
-      format: "bokisim-space-time-1",
-      bokisimVersion: BOKISIM_VERSION,
-      scenario: basename(file, ".yaml"),
-      file,
-    },
-    ...{ variant: "base", seed: subject.seed, digest: verdict.digest },
+    format: "bokisim-space-time-1",
+    bokisimVersion: BOKISIM_VERSION,
+    scenario: basename(file, ".yaml"),
+    file,
+    variant: "base",
+    seed: subject.seed,
+    digest: verdict.digest,
     ...shown,
     marks: verdict.failures
       .filter(({ atNanos }) => atNanos <= window.untilNanos)

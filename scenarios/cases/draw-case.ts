@@ -30,7 +30,9 @@ export function drawCase<Subject extends Case>(
   const streamOf = (part: string): Draw => drawFrom(streamFor(seed, `campaign run ${index} ${part}`));
   const general = streamOf("general");
   const common = {
-    ...{ ...EMPTY, system: name, mutation },
+    ...EMPTY,
+    system: name,
+    mutation,
     seed: general.between(1, 1_000_000_000),
     shuffleTies: general.chance(0.5),
     costs: streamOf("costs").chance(COSTED),

@@ -32,7 +32,9 @@ export function runCase<Subject extends Case>(
   const wholeNanos = startUpNanos + wholeAt(system, subject);
   let periods: readonly FaultPeriod[] = [];
   const deployed = system.deploy(subject, {
-    ...{ fail, wholeNanos, history: onEnd !== undefined },
+    fail,
+    wholeNanos,
+    history: onEnd !== undefined,
     periods: () => periods,
   });
   const { simulation, checks } = deployed;

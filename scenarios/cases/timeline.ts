@@ -63,7 +63,9 @@ function timelineOf<Subject extends Case>(
     ({ fault, struck, fromNanos, untilNanos }): Happening => ({
       fromNanos: fromNanos - startUpNanos,
       untilNanos: untilNanos === fromNanos ? undefined : since(untilNanos),
-      ...{ who: struck.join(", "), what: `fault: ${fault.kind}`, result: "" },
+      who: struck.join(", "),
+      what: `fault: ${fault.kind}`,
+      result: "",
     }),
   );
   const orders = system.ordersIn?.(subject) ?? [];

@@ -16,7 +16,9 @@ export function traceCase(
 ) {
   // What comes before a fault is in a case for its sake: all of it is traced.
   const run = {
-    ...{ name, warmupNanos: 0, durationNanos: FOREVER - startUpNanos },
+    name,
+    warmupNanos: 0,
+    durationNanos: FOREVER - startUpNanos,
     labelOf: ({ fault }: FaultPeriod) => fault.kind,
   };
   const recorder = traceRecorder(run, seed, request);

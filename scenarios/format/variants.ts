@@ -78,7 +78,8 @@ function combine(first: readonly VariantPlan[], second: readonly VariantPlan[]):
 
 /** The scenario as one of its variants alone, as `--set` takes it. */
 export const settingsAlone = ({ settings }: Pick<VariantOf<AnyScenario>, "settings">): string[] => [
-  ...["variants=[]", "sweep="],
+  "variants=[]",
+  "sweep=",
   ...Object.entries(settings).map(([path, value]) => `${path}=${JSON.stringify(value)}`),
 ];
 

@@ -143,7 +143,8 @@ export function diagramOf(trace: Traced, { of, nodes: patterns }: DiagramRequest
   const places = new Map(order.map((address, place) => [address, place]));
   const named = new Map(trace.processes.map(({ name }, address) => [name, address]));
   return {
-    ...{ fromNanos, untilNanos },
+    fromNanos,
+    untilNanos,
     operation:
       one === undefined || !("operation" in of)
         ? null
@@ -151,7 +152,8 @@ export function diagramOf(trace: Traced, { of, nodes: patterns }: DiagramRequest
     nodes: order.map((address) => trace.processes[address]!.name),
     messages: sent.map(({ id, name, from, process, nanos }) => ({
       kind: String(name),
-      ...{ from: places.get(from)!, to: places.get(process)! },
+      from: places.get(from)!,
+      to: places.get(process)!,
       sentNanos: nanos.sent!,
       arrivedNanos: nanos.arrived ?? null,
       onPath: path.has(id),

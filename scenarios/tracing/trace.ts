@@ -233,7 +233,15 @@ function sampleOf(
     (id) => id !== 0,
   );
   return {
-    ...{ operation, name, process, outcome, begunBy, completedBy, path, complete, phases: byPhase },
+    operation,
+    name,
+    process,
+    outcome,
+    begunBy,
+    completedBy,
+    path,
+    complete,
+    phases: byPhase,
     startNanos: startNanos - startUpNanos,
     endNanos: endNanos - startUpNanos,
     steps: withSteps ? causedBy(tracer, traced, path).map((id) => since(tracer.input(id), startUpNanos)) : [],

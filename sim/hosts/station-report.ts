@@ -59,7 +59,10 @@ function serversOf(process: Process): Servers[] {
   return pools.map((pool, index) => {
     const start = poolStart[index]!;
     return {
-      ...{ place: address * THREADS_MAX + index, station: `${name}/${pool.name}`, role, kind: "threads" },
+      place: address * THREADS_MAX + index,
+      station: `${name}/${pool.name}`,
+      role,
+      kind: "threads",
       stations: pools.length === 1 ? threads : threads.slice(start, start + poolStations[index]!),
       isShared: pool.shared === true && pool.threads > 1,
       followed: undefined,
@@ -293,8 +296,11 @@ export class StationReport {
 
 function follow(servers: Servers): Followed {
   servers.followed ??= {
-    ...{ busyShare: [], queueAreaNanos: [] },
-    ...{ busyBefore: 0, areaBefore: 0, capacityBefore: 0 },
+    busyShare: [],
+    queueAreaNanos: [],
+    busyBefore: 0,
+    areaBefore: 0,
+    capacityBefore: 0,
   };
   return servers.followed;
 }

@@ -48,8 +48,14 @@ export function lru<K extends number | string, V>(
 ): Lru<K, V> {
   if (!(entriesMax >= 1)) throw new RangeError(`a cache holds one entry at least, not ${entriesMax}`);
   return {
-    ...{ capacityBytes, entriesMax, usedBytes: 0, newest: NONE, oldest: NONE, free: NONE },
-    ...{ places: growMap(), chunks: [] },
+    capacityBytes,
+    entriesMax,
+    usedBytes: 0,
+    newest: NONE,
+    oldest: NONE,
+    free: NONE,
+    places: growMap(),
+    chunks: [],
   };
 }
 

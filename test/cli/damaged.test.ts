@@ -112,8 +112,15 @@ test("a journal", async () => {
   const out = inside("sweep");
   const journal = join(out, "journal.jsonl");
   const sweep = [
-    ...["sweep", inside("tiny.yaml"), "--over", "boki.globalCut=200us,1ms", "--seeds", "1"],
-    ...["--out", out, "--quiet"],
+    "sweep",
+    inside("tiny.yaml"),
+    "--over",
+    "boki.globalCut=200us,1ms",
+    "--seeds",
+    "1",
+    "--out",
+    out,
+    "--quiet",
   ];
   expect(await bokisim(...sweep)).toEqual({ status: 0, err: "" });
   const [head, first, second] = readFileSync(journal, "utf8")

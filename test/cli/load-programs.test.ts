@@ -108,7 +108,8 @@ describe("a program that is of no use ends with status 2 and a sentence that nam
   test("has the name of another's system", async () => {
     write("same.ts", PROGRAM);
     expect(await bokisim("validate", "my.yaml", "--load", "my-log.ts", "--load", "./same.ts")).toEqual({
-      ...{ status: 2, out: "" },
+      status: 2,
+      out: "",
       err: "./same.ts: my-log.ts describes the system register as well; rename one\n",
     });
   });

@@ -65,7 +65,12 @@ test("a report does not replace the scenario that it is of", async () => {
   ] as const) {
     writeFileSync(inside(`mine/${data}`), TINY);
     const { status, err } = await command(directory, [
-      ...[name, `mine/${data}`, "--out", "mine", "--set", "duration=1000s"],
+      name,
+      `mine/${data}`,
+      "--out",
+      "mine",
+      "--set",
+      "duration=1000s",
       ...(name === "capacity" ? ["--slo", "p99<1s"] : []),
     ]);
     expect({ status, err }).toEqual({
@@ -80,7 +85,12 @@ test("a command that is refused leaves no empty directory, and the one that was 
   mkdirSync(inside("there"));
   for (const out of ["new/below", "there"]) {
     const { status } = await command(directory, [
-      ...["sweep", "tiny.yaml", "--over", "boki.globalCut=never", "--out", out],
+      "sweep",
+      "tiny.yaml",
+      "--over",
+      "boki.globalCut=never",
+      "--out",
+      out,
     ]);
     expect(status).toBe(2);
   }
@@ -90,7 +100,12 @@ test("a command that is refused leaves no empty directory, and the one that was 
 test("a journal that is a directory is named", async () => {
   mkdirSync(inside("taken/journal.jsonl"), { recursive: true });
   const { status, err } = await command(directory, [
-    ...["sweep", "tiny.yaml", "--over", "boki.globalCut=1ms", "--out", "taken"],
+    "sweep",
+    "tiny.yaml",
+    "--over",
+    "boki.globalCut=1ms",
+    "--out",
+    "taken",
   ]);
   expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("taken/journal.jsonl") });
 });

@@ -98,7 +98,8 @@ export default { ...register, build: (deployment) => register.build({ ...deploym
     );
     const run = await bokisim("run", "users.yaml", "--history", "history.jsonl", ...LOAD);
     expect(run).toEqual({
-      ...{ status: 2, out: "" },
+      status: 2,
+      out: "",
       err: "--history: there is no log in users, so nothing is seen of one\n",
     });
   });

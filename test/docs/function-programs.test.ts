@@ -27,7 +27,9 @@ describe("functions in TypeScript", () => {
     const run = (text: string, mode: "fast" | "checked") =>
       runReplication({
         scenario: loadAny(text, join(folder, "theatre.yaml")),
-        ...{ seed: 1, replication: 0, mode },
+        seed: 1,
+        replication: 0,
+        mode,
       });
     const { messages, operations, violations } = run(`${scenario}warmup: 0s\ncheck: on\n`, "fast");
     const booked = operations.find(({ operation }) => operation === "append")!.count;

@@ -53,7 +53,10 @@ describe("bugs", () => {
   test("in the table of mutations are those of the code, in its words, each found by what it was expected to break", () => {
     const rows = cellsOf(readFileSync("docs/reference/mutations.md", "utf8"), "The system nightcore");
     const bugs = Object.entries(BUGS).map(([name, { number, says, breaks }]) => [
-      ...[`B${number}`, name, says, breaks.join(" ")],
+      `B${number}`,
+      name,
+      says,
+      breaks.join(" "),
     ]);
     expect(rows.map((cells) => cells.slice(0, 4))).toEqual(bugs);
     for (const [, name, , , broke] of rows) {

@@ -28,7 +28,9 @@ test("transactions of functions commit, and do the same in checked mode", async 
         `${scenario.replace("2s", duration)}warmup: 0s\ncheck: on\n`,
         join(folder, "bank.yaml"),
       ),
-      ...{ seed: 1, replication: 0, mode },
+      seed: 1,
+      replication: 0,
+      mode,
     });
   const { operations, violations } = run("200ms", "fast");
   const countOf = (name: string) => operations.find(({ operation }) => operation === name)!;

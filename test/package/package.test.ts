@@ -224,15 +224,15 @@ describe("the programs of the guides", { timeout: 300_000 }, () => {
 
   test("have the right types, also where nothing of a library is taken on trust", async () => {
     const compilerOptions = {
-      ...{
-        strict: true,
-        noUncheckedIndexedAccess: true,
-        skipLibCheck: false,
-        noEmit: true,
-        types: ["node"],
-        allowImportingTsExtensions: true,
-      },
-      ...{ target: "es2022", module: "nodenext", moduleResolution: "nodenext" },
+      strict: true,
+      noUncheckedIndexedAccess: true,
+      skipLibCheck: false,
+      noEmit: true,
+      types: ["node"],
+      allowImportingTsExtensions: true,
+      target: "es2022",
+      module: "nodenext",
+      moduleResolution: "nodenext",
     };
     writeFileSync(join(package_.directory, "my-log.ts"), PROGRAM);
     writeFileSync(join(package_.directory, "load.ts"), LOADS);

@@ -82,8 +82,15 @@ describe("a sweep", () => {
   const sweep = (folder: string) =>
     bokisim(
       [
-        ...["sweep", "scenarios/tiny.yaml", ...over.flatMap((each) => ["--over", each]), "--seeds", "2"],
-        ...["--out", join(directory, folder), "--json", "--quiet"],
+        "sweep",
+        "scenarios/tiny.yaml",
+        ...over.flatMap((each) => ["--over", each]),
+        "--seeds",
+        "2",
+        "--out",
+        join(directory, folder),
+        "--json",
+        "--quiet",
       ],
       { cwd: STORED },
     );

@@ -11,9 +11,13 @@ const piece = (
 ): ExplainedPiece => ({ phase, resource, place, slowNanos, usualNanos });
 
 const group = (percentile: number, operations: number, meanNanos: number): Explanation["slow"] => ({
-  ...{ percentile, operations, meanNanos },
-  ...{ fromPercentile: percentile - 0.5, toPercentile: percentile + 0.5 },
-  ...{ minNanos: meanNanos - 1_000, maxNanos: meanNanos + 2_000 },
+  percentile,
+  operations,
+  meanNanos,
+  fromPercentile: percentile - 0.5,
+  toPercentile: percentile + 0.5,
+  minNanos: meanNanos - 1_000,
+  maxNanos: meanNanos + 2_000,
 });
 
 export const EXPLANATION: Explanation = {

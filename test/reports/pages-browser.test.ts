@@ -24,8 +24,15 @@ const directory = mkdtempSync(join(tmpdir(), "bokisim-explain-page-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 const DIAGRAM: SpaceTime = {
-  ...{ format: "bokisim-space-time-1", bokisimVersion: "0", scenario: "small", file: "small.yaml" },
-  ...{ variant: "base", seed: 1, digest: "0", fromNanos: 1_000_000, untilNanos: 1_200_000 },
+  format: "bokisim-space-time-1",
+  bokisimVersion: "0",
+  scenario: "small",
+  file: "small.yaml",
+  variant: "base",
+  seed: 1,
+  digest: "0",
+  fromNanos: 1_000_000,
+  untilNanos: 1_200_000,
   operation: { name: "append", percentile: 99, latencyNanos: 200_000 },
   nodes: ["worker-1.1", "engine-1"],
   messages: [

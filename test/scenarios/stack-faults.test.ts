@@ -11,8 +11,16 @@ const TEXT = readFileSync(FILE, "utf8");
 
 /** One of each kind at a time keeps what it had in memory elsewhere; who loses two of three copies of a metalog has lost it. */
 const one = fc.constantFrom(
-  ...["primary", "storage-1", "storage-2", "engine-1", "engine-3", "controller"],
-  ...["worker-1.Account.1", "any running worker", "any idle worker", "launcher-2.Audit"],
+  "primary",
+  "storage-1",
+  "storage-2",
+  "engine-1",
+  "engine-3",
+  "controller",
+  "worker-1.Account.1",
+  "any running worker",
+  "any idle worker",
+  "launcher-2.Audit",
 );
 const anybody = fc.oneof(one, fc.constant("gateway"));
 /** Not the gateway: its clients have no time-out, and wait for messages that are lost. */
@@ -45,8 +53,13 @@ test("under any faults the rules of both models hold, and all that is asked for 
       (faults, seed) => {
         const text = `${TEXT}\nfaults:\n${faults.map((each) => `  - ${each}`).join("\n")}\nheal: 3s\n`;
         const set = [
-          ...["duration=8s", "warmup=0s", "expect=[]", `seed=${seed}`, "nightcore.callTimeout=2s"],
-          ...["workload.clients.arrival.poisson.rate=60/s", "workload.clients.stop=4s"],
+          "duration=8s",
+          "warmup=0s",
+          "expect=[]",
+          `seed=${seed}`,
+          "nightcore.callTimeout=2s",
+          "workload.clients.arrival.poisson.rate=60/s",
+          "workload.clients.stop=4s",
         ];
         const scenario = loadAny(text, FILE, { set });
         const { violations, stuck, operations } = runReplication({

@@ -20,8 +20,13 @@ function follow(name: string): Followed[] {
   const set = ["check=off", "expect=[]"];
   const scenario = loadAny(readFileSync(FILE, "utf8"), FILE, { set }) as RuntimeScenario;
   const { simulation, phases } = startStack(scenario, {
-    ...{ seed: 1, mode: "fast", completions: false, history: false, anatomy: false },
-    ...{ seriesIntervalNanos: 0, calmFromNanos: 0 },
+    seed: 1,
+    mode: "fast",
+    completions: false,
+    history: false,
+    anatomy: false,
+    seriesIntervalNanos: 0,
+    calmFromNanos: 0,
   });
   const roleOf = (process: number) => simulation.processes[process]!.role;
   const all: Followed[] = [];

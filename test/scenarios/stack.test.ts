@@ -95,7 +95,14 @@ describe("functions on the shared log", () => {
       each === deposit ? { ...each, code: each.code.toSpliced(-1, 0, look) } : each,
     );
     const deployment: StackDeployment = createStack({
-      ...{ seed: 1, mode: "fast", cluster, nightcore, network, clients, costs: {}, mutation: 0 },
+      seed: 1,
+      mode: "fast",
+      cluster,
+      nightcore,
+      network,
+      clients,
+      costs: {},
+      mutation: 0,
       application: { ...application, methods },
       boki: log.boki,
       logCluster: log.cluster,

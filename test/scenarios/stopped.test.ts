@@ -22,7 +22,9 @@ describe("a run that is stopped", () => {
   test("has what was over by then, the first replications first", async () => {
     const controller = new AbortController();
     const result = await runScenario(scenario, {
-      ...{ jobs: 1, checked: false, signal: controller.signal },
+      jobs: 1,
+      checked: false,
+      signal: controller.signal,
       onProgress: ({ runsDone }) => {
         if (runsDone === 2) controller.abort();
       },

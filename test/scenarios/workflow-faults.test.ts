@@ -82,7 +82,9 @@ const scenario = {
     { at: "300ms", for: "200ms", crash: "engine-1" },
     { at: "600ms", for: "200ms", crash: "storage-1" },
     ...[400, 700, 800, 900, 1000, 1200, 1300].map((at) => ({
-      ...{ at: `${at}ms`, for: "50ms", crash: "any running worker" },
+      at: `${at}ms`,
+      for: "50ms",
+      crash: "any running worker",
     })),
     { at: "1500ms", for: "100ms", crash: "engine-2" },
   ],
@@ -94,7 +96,9 @@ function tablesAfter(content: object, library: string): DynamodbState["tables"] 
   runReplication(
     {
       scenario: loadAny(JSON.stringify(content), join(folder, "shop.yaml"), { set }),
-      ...{ seed: 1, replication: 0, mode: "fast" },
+      seed: 1,
+      replication: 0,
+      mode: "fast",
     },
     undefined,
     (built) => {
@@ -123,7 +127,8 @@ test.for(["bokiflow", "beldi"])("on %s who is run again has the arguments of its
   const loans = tablesAfter(
     {
       ...scenario,
-      ...{ application: "loans.app.yaml", duration: "3s" },
+      application: "loans.app.yaml",
+      duration: "3s",
       workload: [{ name: "readers", arrival: { poisson: { rate: "100/s" } }, stop: "1s" }],
       faults: [{ every: "300ms", for: "20ms", until: "1s", crash: "any running worker of Library" }],
     },

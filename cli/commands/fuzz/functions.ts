@@ -45,7 +45,10 @@ export async function fuzzFunctions(
   const kept = await keptRuns(options, () => options.out);
   const result = await withWorkers(options, ({ jobs, workers }) =>
     searchFaults(scenario, {
-      ...{ jobs, workers: kept?.workers ?? workers, signal, seed: options.seed },
+      jobs,
+      workers: kept?.workers ?? workers,
+      signal,
+      seed: options.seed,
       runs: options.runs ?? RUNS,
       shrinkAttempts: options.shrink ?? SHRINK,
       onProgress: (progress) => display.update(progress),
@@ -112,7 +115,9 @@ function titleOf(scenario: RuntimeScenario, { sought, kind, run }: FoundTrial, s
   return [
     scenario.name,
     ...(sought.variant === "base" ? [] : [variant]),
-    ...[fileNameOf(kind), `seed${seed}`, `run${run}`],
+    fileNameOf(kind),
+    `seed${seed}`,
+    `run${run}`,
   ].join("-");
 }
 
@@ -125,7 +130,13 @@ function resultJson(
     bokisimVersion: BOKISIM_VERSION,
     ...rest,
     findings: findings.map(({ sought, run, runs, kind, trial, broken, attempts }, i) => ({
-      ...{ variant: sought.variant, run, runs, kind, file: files[i], attempts, broken },
+      variant: sought.variant,
+      run,
+      runs,
+      kind,
+      file: files[i],
+      attempts,
+      broken,
       ...trial,
     })),
   };

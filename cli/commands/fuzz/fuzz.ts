@@ -125,7 +125,8 @@ async function fuzz(services: Services, scenario: string | undefined, given: Fuz
   const result = await withWorkers(options, ({ jobs, workers }) => {
     const running = runCampaign(campaign, {
       runs: options.runs,
-      ...{ jobs, workers: kept?.workers ?? workers },
+      jobs,
+      workers: kept?.workers ?? workers,
       shrinkAttempts: options.shrink,
       signal,
       onProgress: (progress) => display.update(progress),
@@ -321,11 +322,18 @@ async function resultJson(
   return {
     format: "bokisim-campaign-1",
     bokisimVersion: BOKISIM_VERSION,
-    ...{ system: campaign.system, seed: campaign.seed, mutation: numberOf(campaign.mutation), defects },
-    ...{ released: isReleased, base: asBefore(base, firstLayout) },
+    system: campaign.system,
+    seed: campaign.seed,
+    mutation: numberOf(campaign.mutation),
+    defects,
+    released: isReleased,
+    base: asBefore(base, firstLayout),
     ...rest,
     findings: findings.map(({ run, name, case: subject, verdict, attempts }, i) => ({
-      ...{ run, name, file: files[i], attempts },
+      run,
+      name,
+      file: files[i],
+      attempts,
       // Programs know cases by the fields that they had first, and bugs by their numbers.
       case: { ...asBefore(subject, firstLayout), mutation: numberOf(subject.mutation) },
       verdict,

@@ -136,7 +136,8 @@ export async function searchFaults(
       const { runs: done, failed, faults } = tallies[of]!;
       return { variant, runs: done, failedRuns: failed.length, failures: countOf(failed), faults };
     }),
-    ...{ fromNanos: sought[0]!.fromNanos, healNanos: sought[0]!.healNanos },
+    fromNanos: sought[0]!.fromNanos,
+    healNanos: sought[0]!.healNanos,
     events: sumOf((each) => each.events),
     wallMillis,
     findings,

@@ -131,8 +131,10 @@ export async function openQueue(
         wanted.work,
         { task: wanted.task, isWatched },
         {
-          ...{ jobId: id, attempts: TRIES },
-          ...{ removeOnComplete: KEPT, removeOnFail: KEPT },
+          jobId: id,
+          attempts: TRIES,
+          removeOnComplete: KEPT,
+          removeOnFail: KEPT,
         },
       );
     }

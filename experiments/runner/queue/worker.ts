@@ -91,8 +91,12 @@ export async function serveQueue(text: string, options: WorkerOptions): Promise<
   };
 
   const worker = new Worker<Parcel>(name, perform, {
-    ...{ connection, prefix: PREFIX, concurrency: jobs },
-    ...{ lockDuration: lostAfterMillis, stalledInterval: lostAfterMillis, maxStalledCount: LOST_MAX },
+    connection,
+    prefix: PREFIX,
+    concurrency: jobs,
+    lockDuration: lostAfterMillis,
+    stalledInterval: lostAfterMillis,
+    maxStalledCount: LOST_MAX,
   });
   // The other connection tells of outages, and whatever else is wrong with a piece of work is told to who waits for it.
   worker.on("error", () => {});

@@ -143,7 +143,9 @@ function operationsIn(
   const add = (of: Omit<Operation, "output" | "outcome" | "returned">, ended?: HistoryEvent): void => {
     const outcome = ended?.type === "ok" || ended?.type === "failed" ? ended.type : "unknown";
     operations.push({
-      ...{ ...of, outcome, output: outcome === "ok" ? ended!.value : undefined },
+      ...of,
+      outcome,
+      output: outcome === "ok" ? ended!.value : undefined,
       returned: outcome === "ok" ? ended!.timeNanos : Number.POSITIVE_INFINITY,
     });
   };

@@ -53,7 +53,9 @@ const RESULTS_MIN = 50_000;
 
 export const emptyCopy = (machine: AnyStateMachine): Copy => ({
   state: machine.initial(),
-  ...{ next: 0, results: growMap(), olderResults: growMap() },
+  next: 0,
+  results: growMap(),
+  olderResults: growMap(),
 });
 
 /** Whether the command took effect now; it does once. */
@@ -80,13 +82,16 @@ export const snapshotOf = (
   { state, results, olderResults }: Copy,
   next: number,
 ): Snapshot => ({
-  ...{ machine, next, state: cloneState(state) },
+  machine,
+  next,
+  state: cloneState(state),
   results: [...entries(results)],
   olderResults: [...entries(olderResults)],
 });
 
 export const copyOf = ({ state, next, results, olderResults }: Snapshot): Copy => ({
-  ...{ state: cloneState(state), next },
+  state: cloneState(state),
+  next,
   results: growMap(results),
   olderResults: growMap(olderResults),
 });

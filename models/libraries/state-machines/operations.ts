@@ -55,14 +55,19 @@ export function operationsOf({
     };
   const query = (name: string, mayBeStale: boolean) => (client: ClientArgs<Places>) =>
     askServer(client, failed(), ({ machine, input }) => ({
-      ...{ kind: "query", machine, name, input, mayBeStale },
+      kind: "query",
+      machine,
+      name,
+      input,
+      mayBeStale,
       bytes: client.places.commandBytes,
     }));
   return Object.fromEntries([
     ...Object.entries(commands).map(([name, { says, input }]) => [
       name,
       {
-        ...{ says, input: inputOf(input) },
+        says,
+        input: inputOf(input),
         run: (client: ClientArgs<Places>) =>
           askServer(client, unknown(), ({ id, machine, input }) => ({
             kind: "update",

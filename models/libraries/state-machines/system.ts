@@ -19,23 +19,30 @@ import { expectMachine, type StateMachine } from "./state-machine.ts";
 
 const OWN_SETTINGS = {
   servers: count(3, "Servers with copies of state machines, beside those of the log.", {
-    ...{ least: 1, most: 1_000, drawn: [1, 2, 3] },
+    least: 1,
+    most: 1_000,
+    drawn: [1, 2, 3],
   }),
   machines: count(1, "State machines on the log, each with its own state.", {
-    ...{ least: 1, most: 10_000, drawn: [1, 2, 5] },
+    least: 1,
+    most: 10_000,
+    drawn: [1, 2, 5],
   }),
   copies: count(3, "Copies of each state machine, on different servers; no more than there are servers.", {
-    ...{ least: 1, drawn: [1, 2, 3] },
+    least: 1,
+    drawn: [1, 2, 3],
   }),
   commandSize: size(512, "What a command takes in messages and in records. A record has as many as fit.", {
-    ...{ least: 1, source: "CORFU, NSDI'12: commands of 512 B" },
+    least: 1,
+    source: "CORFU, NSDI'12: commands of 512 B",
   }),
   applyCost: cost(1 * MICROSECOND, "Processor time that a command takes on each server with a copy."),
   appendsAtOnce: count(
     2,
     "Records that a server appends at a time. Commands that come meanwhile go together with the next.",
     {
-      ...{ least: 1, drawn: [1, 2, 8] },
+      least: 1,
+      drawn: [1, 2, 8],
     },
   ),
   readsAtOnce: count(64, "Records that a server reads at a time.", { least: 1, drawn: [1, 8] }),
@@ -43,7 +50,8 @@ const OWN_SETTINGS = {
     10 * MILLISECOND,
     "How often a server asks where the log ends: stale answers are about so old.",
     {
-      ...{ least: 1_000, drawn: [10 * MILLISECOND, 100 * MILLISECOND] },
+      least: 1_000,
+      drawn: [10 * MILLISECOND, 100 * MILLISECOND],
     },
   ),
   snapshotEvery: time(
@@ -144,15 +152,18 @@ export function defineStateMachine<State extends object>(
         for (const number of own) hosts[number]!.push(address);
       }
       return {
-        ...{ hosts, commandBytes: commandSize },
-        ...{ patienceNanos: values.patience, giveUpNanos: values.giveUp },
+        hosts,
+        commandBytes: commandSize,
+        patienceNanos: values.patience,
+        giveUpNanos: values.giveUp,
       };
 
       function addStore(): Address {
         return add("snapshots", {
           machine: snapshots,
           config: { machines, snapshotBytes: snapshotSize },
-          ...{ hasDisk: true, name: "snapshots" },
+          hasDisk: true,
+          name: "snapshots",
         });
       }
     },

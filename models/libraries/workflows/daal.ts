@@ -105,8 +105,11 @@ function* addRow(
   yield* ask("update", { ...own, set: { ...(!isEmpty && kept), ROW: own.sort, MADE: true } });
   const isLast = { attribute: "NEXTROW", is: "absent" } as const;
   const isLinked = yield* ask("update", {
-    ...{ table, key, sort: behind },
-    ...{ set: { NEXTROW: own.sort }, when: [isLast] },
+    table,
+    key,
+    sort: behind,
+    set: { NEXTROW: own.sort },
+    when: [isLast],
   });
   if (isLinked && isEmpty) yield* ask("update", { ...own, set: kept });
   if (isLinked) return own.sort;

@@ -65,7 +65,10 @@ export function workflowChecks(seen: Seen, broken: Broken): Checks {
       if (invocation === undefined) return;
       const { instance, part, caller } = invocation;
       running.set(name, {
-        ...{ instance, part, caller, method: observed.method },
+        instance,
+        part,
+        caller,
+        method: observed.method,
         isRepeated: finished.has(instance),
       });
       return;

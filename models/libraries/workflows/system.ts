@@ -101,7 +101,9 @@ function workflowsOn(
         ValuesOf<typeof BELDI_SETTINGS>
       >;
       const workflows: WorkflowSettings = {
-        ...{ ...WORKFLOW_DEFAULTS, restartAfterNanos: restartAfter, rowCapacity },
+        ...WORKFLOW_DEFAULTS,
+        restartAfterNanos: restartAfter,
+        rowCapacity,
         ...settingsWith(library, mutation),
       };
       const machine = createWorker(methodsOn(workflows));
@@ -110,7 +112,10 @@ function workflowsOn(
       const places = {
         log: add("log", { machine: log, config: undefined }),
         store: add("store", { machine: store, config: undefined }),
-        ...{ workers, patienceNanos, retryAfterNanos, workflows },
+        workers,
+        patienceNanos,
+        retryAfterNanos,
+        workflows,
       };
       for (let i = 0; i < settings.workers; i++) workers.push(add("worker", { machine, config: places }));
       const restarter = { places, everyNanos: settings.restartEvery };
@@ -134,7 +139,10 @@ function workflowsOn(
       moveAtOnce: {
         says: "The same, with the two functions that write called at the same time.",
         input: ({ choose }): Move => ({
-          ...{ first: choose(ACCOUNTS.length), thinksMillis: 0, givesUp: choose(6) === 0, atOnce: true },
+          first: choose(ACCOUNTS.length),
+          thinksMillis: 0,
+          givesUp: choose(6) === 0,
+          atOnce: true,
         }),
         run: ({ places, id, input }) => call(places, "Bank.Move", idOf("client", id), input),
       },

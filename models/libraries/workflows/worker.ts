@@ -85,7 +85,10 @@ export function createWorker(
 ): Machine<WorkerConfig, WorkerState, WorkerMessage, number> {
   return {
     start: (config, out) => ({
-      ...{ config, next: firstNumber(out.now), open: nothingInFlight(), asked: nothingInFlight() },
+      config,
+      next: firstNumber(out.now),
+      open: nothingInFlight(),
+      asked: nothingInFlight(),
     }),
 
     receive(state, from, message, out) {

@@ -146,7 +146,8 @@ export const corfu = defineSystem({
       add("storage", {
         machine: storage,
         config: { durable, recordBytes, mutation },
-        ...{ hasDisk: true, onDisk: ON_DISK },
+        hasDisk: true,
+        onDisk: ON_DISK,
         costs: storageCosts,
       }),
     );

@@ -29,7 +29,9 @@ const PAPER = "LazyLog, SOSP'24";
 
 const settings = {
   replicas: count(3, "Sequencing replicas, each of which has to have a record before it is acknowledged.", {
-    ...{ least: 2, source: PAPER, drawn: [2, 3] },
+    least: 2,
+    source: PAPER,
+    drawn: [2, 3],
   }),
   spares: count(1, "Replicas that take the place of failed ones.", { drawn: [0, 1] }),
   shards: count(2, "Groups of storage servers, to which positions go in turn.", {
@@ -42,10 +44,13 @@ const settings = {
   }),
   recordSize: size(4_096, "What a record takes in messages and on disk.", { source: PAPER }),
   memory: size(512 << 20, "How much a replica has room for until it is ordered; further appends wait.", {
-    ...{ least: 1, source: PAPER, drawn: [512 << 20, 16_384] },
+    least: 1,
+    source: PAPER,
+    drawn: [512 << 20, 16_384],
   }),
   resendEvery: time(100 * MILLISECOND, "How often what may have been lost is sent again.", {
-    ...{ least: 1_000, drawn: [5 * MILLISECOND] },
+    least: 1_000,
+    drawn: [5 * MILLISECOND],
   }),
   patience: time(
     100 * MILLISECOND,
@@ -62,7 +67,8 @@ const settings = {
     drawn: [5 * MILLISECOND, 50 * MILLISECOND],
   }),
   detection: time(SECOND, "A replica that has not answered the controller for so long has failed.", {
-    ...{ source: "as in the other logs", drawn: [50 * MILLISECOND, 200 * MILLISECOND] },
+    source: "as in the other logs",
+    drawn: [50 * MILLISECOND, 200 * MILLISECOND],
   }),
   agreement: time(14 * MILLISECOND, "What it takes to agree on a new view.", {
     source: `${PAPER}: 15 ms until appends go on, of which 0.6 are the protocol's`,
@@ -171,14 +177,22 @@ export const erwin = defineSystem({
     add("controller", {
       machine: sequentialRole(manage),
       config: {
-        ...{ auxiliary, replicas, shards, members: settings.replicas },
+        auxiliary,
+        replicas,
+        shards,
+        members: settings.replicas,
         probeEveryNanos: settings.probeEvery,
         detectionNanos: settings.detection,
         agreementNanos: settings.agreement,
       },
     });
     return {
-      ...{ auxiliary, first, replicas, shards, recordBytes, mutation },
+      auxiliary,
+      first,
+      replicas,
+      shards,
+      recordBytes,
+      mutation,
       patienceNanos: settings.patience,
       retryWaitNanos: settings.retryWait,
       giveUpNanos: settings.giveUp,
@@ -210,7 +224,8 @@ export const erwin = defineSystem({
 
   // A view may shrink to two replicas. Storage servers have to come back with what they had.
   mayCrash: ({ durable, shards, copies }) => ({
-    ...{ replica: 1, controller: 1 },
+    replica: 1,
+    controller: 1,
     storage: durable ? shards * copies : 0,
   }),
 });

@@ -75,8 +75,11 @@ function* addToAll({ places, id, input }: ClientArgs<ErwinPlaces>, until: Nanos)
   for (let attempt = 0; (yield* clock()) < until; attempt++) {
     const { view } = yield* known(places);
     const message = {
-      ...{ kind: "append", epoch: view.epoch, id },
-      ...{ ...contentsOf(input), bytes: recordBytes },
+      kind: "append",
+      epoch: view.epoch,
+      id,
+      ...contentsOf(input),
+      bytes: recordBytes,
     } satisfies ErwinMessage;
     const enough =
       mutation === "acknowledgesMost" ? Math.ceil((view.members.length + 1) / 2) : view.members.length;

@@ -84,19 +84,19 @@ export const replica: Machine<ReplicaConfig, ReplicaState, ReplicaMessage | Mess
     return {
       config,
       view: isMember ? config.first : { epoch: -1, members: [] },
-      ...{ isSealed: !isMember, isLeading: isMember && config.first.members[0] === out.self },
-      ...{
-        sealedFor: 0,
-        log: new Set(),
-        held: [],
-        values: new Map(),
-        next: 0,
-        stable: 0,
-        placed: growMap(),
-        order: list(),
-        batch: undefined,
-        wanted: new Map(),
-      },
+      isSealed: !isMember,
+      isLeading: isMember && config.first.members[0] === out.self,
+
+      sealedFor: 0,
+      log: new Set(),
+      held: [],
+      values: new Map(),
+      next: 0,
+      stable: 0,
+      placed: growMap(),
+      order: list(),
+      batch: undefined,
+      wanted: new Map(),
     };
   },
 

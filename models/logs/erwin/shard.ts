@@ -79,8 +79,11 @@ export const shard: Machine<ShardConfig, ShardState, ShardMessage, "synced"> = {
       ...(isIntact
         ? { epoch, trimmedBelow, trimming: trimmedBelow }
         : { epoch: -1, trimmedBelow: 0, trimming: 0 }),
-      ...{ stable: 0, copying: undefined, readers: new Map() },
-      ...{ syncing: [], waiting: [] },
+      stable: 0,
+      copying: undefined,
+      readers: new Map(),
+      syncing: [],
+      waiting: [],
     };
   },
 
@@ -167,7 +170,8 @@ function store(state: ShardState, asker: Asker, message: Message<"store" | "copy
   settle(
     state,
     {
-      ...{ asker: { to: out.self, request: undefined }, records: placed },
+      asker: { to: out.self, request: undefined },
+      records: placed,
       message: { kind: "copied", epoch, first },
     },
     out,

@@ -41,17 +41,28 @@ export function takeLead(state: NodeState, out: Out): void {
   const last = lastOf(log);
   out.observe?.({ kind: "leads", term, below: log.base.below, terms: termsOf(log) });
   const follower = (): Follower => ({
-    ...{ next: last + 1, match: -1, isProbing: false, round: 0, commit: -1, heardNanos: out.now },
+    next: last + 1,
+    match: -1,
+    isProbing: false,
+    round: 0,
+    commit: -1,
+    heardNanos: out.now,
   });
   const others = config.nodes.filter((each) => each !== out.self);
   state.role = "leader";
   state.leader = out.self;
   state.lead = {
     followers: new Map(others.map((each) => [each, follower()])),
-    ...{ first: last + 1, sent: last, own: -1, isReadyDue: false },
+    first: last + 1,
+    sent: last,
+    own: -1,
+    isReadyDue: false,
     taken: config.mutation === "forgetsIds" ? growMap() : takenIn(log),
     proposals: nothingInFlight(),
-    ...{ countedNanos: out.now, round: 0, isConfirming: false, tails: [] },
+    countedNanos: out.now,
+    round: 0,
+    isConfirming: false,
+    tails: [],
   };
   out.cancelTimer("silence");
   out.setTimer("beat", config.heartbeatNanos);

@@ -31,12 +31,19 @@ export const node: Machine<NodeConfig, NodeState, RaftMessage, Timer> = {
     const found = config.durable ? load(out) : undefined;
     const state: NodeState = {
       config,
-      ...{ status: isNew ? "serving" : found === undefined ? "forgotten" : "recovering" },
+      status: isNew ? "serving" : found === undefined ? "forgotten" : "recovering",
       log: found?.log ?? emptyLog(),
-      ...{ term: found?.ballot.term ?? 0, votedFor: found?.ballot.votedFor },
-      ...{ role: "follower", leader: undefined, heardNanos: 0, isPolling: false, votes: [], lead: undefined },
+      term: found?.ballot.term ?? 0,
+      votedFor: found?.ballot.votedFor,
+      role: "follower",
+      leader: undefined,
+      heardNanos: 0,
+      isPolling: false,
+      votes: [],
+      lead: undefined,
       commit: (found?.log.base.below ?? 0) - 1,
-      ...{ syncing: undefined, waiting: [] },
+      syncing: undefined,
+      waiting: [],
     };
     if (state.status === "forgotten") return state;
     if (config.durable) {

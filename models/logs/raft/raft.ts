@@ -26,16 +26,20 @@ const ETCD = "etcd";
 
 const settings = {
   nodes: count(3, "Nodes, each with a copy of the log; it goes on while more than half of them are up.", {
-    ...{ least: 1, drawn: [1, 3, 5] },
+    least: 1,
+    drawn: [1, 3, 5],
   }),
   durable: onOff(true, "Nodes answer for entries when they are on disk; off: when they are in memory.", {
-    ...{ source: ETCD, drawn: [true, false] },
+    source: ETCD,
+    drawn: [true, false],
   }),
   recordSize: size(4_096, "What a record takes in messages and on disk.", {
     source: "as in the other logs: a page",
   }),
   heartbeat: time(100 * MILLISECOND, "How often a leader lets the others hear from it.", {
-    ...{ source: `${ETCD}: \`heartbeat-interval\``, least: 1_000, drawn: [4 * MILLISECOND] },
+    source: `${ETCD}: \`heartbeat-interval\``,
+    least: 1_000,
+    drawn: [4 * MILLISECOND],
   }),
   electionTimeout: time(
     SECOND,
@@ -75,8 +79,10 @@ const phases: PhaseTable = {
   missing: { way: "repair of a log" },
   snapshot: { way: "repair of a log" },
   synced: {
-    ...{ way: COPIES, waiting: "write to disk" },
-    ...{ takesUp: ["entries", "propose", "matched"], sends: ["matched", "entries", "accepted"] },
+    way: COPIES,
+    waiting: "write to disk",
+    takesUp: ["entries", "propose", "matched"],
+    sends: ["matched", "entries", "accepted"],
   },
   refused: { way: "search for the leader" },
   askTail: { way: "tail" },
@@ -124,17 +130,24 @@ export const raft = defineSystem({
         add("node", {
           machine: node,
           config: {
-            ...{ nodes, isFirst: index === 0, durable, recordBytes },
+            nodes,
+            isFirst: index === 0,
+            durable,
+            recordBytes,
             heartbeatNanos: settings.heartbeat,
             electionTimeoutNanos: settings.electionTimeout,
             mutation: mutation as Mutation | undefined,
           },
-          ...{ hasDisk: true, onDisk: ON_DISK, inOrder: true, costs: nodeCosts },
+          hasDisk: true,
+          onDisk: ON_DISK,
+          inOrder: true,
+          costs: nodeCosts,
         }),
       );
     }
     return {
-      ...{ nodes, recordBytes },
+      nodes,
+      recordBytes,
       patienceNanos: settings.patience,
       retryWaitNanos: settings.retryWait,
       giveUpNanos: settings.giveUp,

@@ -93,8 +93,11 @@ function* appendTo(
   const likely = yield* candidates(places, members);
   const server = likely[yield* choose(likely.length)]!;
   const message = {
-    ...{ kind: "append", id, ...contentsOf(input) },
-    ...{ isRepeated: false, bytes: recordBytes },
+    kind: "append",
+    id,
+    ...contentsOf(input),
+    isRepeated: false,
+    bytes: recordBytes,
   } satisfies StorageMessage;
   let patienceNanos = firstPatienceNanos;
   const atFirst = yield* askNode<Fate>(places, server, message, patienceNanos);

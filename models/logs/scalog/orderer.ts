@@ -65,7 +65,11 @@ const CUTS_AT_ONCE = 1_000;
 
 export const orderer: Machine<OrdererConfig, OrdererState, Report | Trim | RaftMessage, Timer> = {
   start: (config, out) => ({
-    ...{ config, raft: node.start(config.raft, out), cuts: list(), applied: -1, ordering: undefined },
+    config,
+    raft: node.start(config.raft, out),
+    cuts: list(),
+    applied: -1,
+    ordering: undefined,
   }),
 
   receive(state, from, message, out) {
@@ -102,7 +106,10 @@ function follow(state: OrdererState, out: Out): void {
   }
   if (state.ordering?.term === term) return;
   const server = (): Server => ({
-    ...{ counts: [], told: state.cuts.length, toldNanos: out.now, heardNanos: out.now },
+    counts: [],
+    told: state.cuts.length,
+    toldNanos: out.now,
+    heardNanos: out.now,
   });
   const servers = config.shards.flat();
   const newest = last(state.cuts);

@@ -29,7 +29,8 @@ const settings = {
   shards: count(2, "Groups of storage servers that have the same records.", { least: 1, drawn: [1, 2, 3] }),
   replicas: count(3, "Storage servers in a shard: copies of each record.", { least: 1, drawn: [1, 2, 3] }),
   orderers: count(3, "Nodes of the ordering group, which keeps the cuts in a log on a replicated leader.", {
-    ...{ least: 1, drawn: [1, 3] },
+    least: 1,
+    drawn: [1, 3],
   }),
   durable: onOff(
     true,
@@ -40,24 +41,21 @@ const settings = {
   ),
   recordSize: size(4_096, "What a record takes in messages and on disk.", { source: "Scalog, NSDI'20" }),
   reportEvery: time(100 * MICROSECOND, "How often a server reports how many records it has.", {
-    ...{
-      source: "Scalog, NSDI'20; the released configuration has 1 s",
-      least: 1_000,
-      drawn: [20 * MICROSECOND, MILLISECOND],
-    },
+    source: "Scalog, NSDI'20; the released configuration has 1 s",
+    least: 1_000,
+    drawn: [20 * MICROSECOND, MILLISECOND],
   }),
   cutEvery: time(100 * MICROSECOND, "How often the ordering group makes a cut.", {
-    ...{
-      source: "Scalog, NSDI'20; the released configuration has 1 s",
-      least: 1_000,
-      drawn: [20 * MICROSECOND, MILLISECOND],
-    },
+    source: "Scalog, NSDI'20; the released configuration has 1 s",
+    least: 1_000,
+    drawn: [20 * MICROSECOND, MILLISECOND],
   }),
   heartbeat: time(
     100 * MILLISECOND,
     "How often servers and the leader of the ordering group let others hear from them.",
     {
-      ...{ least: 1_000, drawn: [4 * MILLISECOND] },
+      least: 1_000,
+      drawn: [4 * MILLISECOND],
     },
   ),
   detection: time(
@@ -158,15 +156,23 @@ export const scalog = defineSystem({
           machine: orderer,
           config: {
             raft: {
-              ...{ nodes, isFirst: index === 0, durable, recordBytes, heartbeatNanos },
+              nodes,
+              isFirst: index === 0,
+              durable,
+              recordBytes,
+              heartbeatNanos,
               electionTimeoutNanos: settings.electionTimeout,
               mutation: mutation === "tailUnconfirmed" ? mutation : undefined,
             },
-            ...{ shards, heartbeatNanos, mutation },
+            shards,
+            heartbeatNanos,
+            mutation,
             cutEveryNanos: settings.cutEvery,
             detectionNanos: settings.detection,
           },
-          ...{ hasDisk: true, onDisk: NODE_ON_DISK, inOrder: true },
+          hasDisk: true,
+          onDisk: NODE_ON_DISK,
+          inOrder: true,
         }),
       );
     }
@@ -176,16 +182,29 @@ export const scalog = defineSystem({
           add("storage", {
             machine: storage,
             config: {
-              ...{ shard, members, place, orderers: nodes, heartbeatNanos, durable, recordBytes, mutation },
+              shard,
+              members,
+              place,
+              orderers: nodes,
+              heartbeatNanos,
+              durable,
+              recordBytes,
+              mutation,
               reportEveryNanos: settings.reportEvery,
             },
-            ...{ hasDisk: true, onDisk: SERVER_ON_DISK, inOrder: true, costs: storageCosts },
+            hasDisk: true,
+            onDisk: SERVER_ON_DISK,
+            inOrder: true,
+            costs: storageCosts,
           }),
         );
       }
     }
     return {
-      ...{ nodes, shards, recordBytes, mutation },
+      nodes,
+      shards,
+      recordBytes,
+      mutation,
       patienceNanos: settings.patience,
       retryWaitNanos: settings.retryWait,
       giveUpNanos: settings.giveUp,

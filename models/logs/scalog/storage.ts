@@ -49,16 +49,18 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, Timer
       config,
       status: segments === undefined ? "forgotten" : isNew ? "serving" : "recovering",
       segments: segments ?? [],
-      ...{ life: firstNumber(out.now), asked: [], early: [] },
-      ...{
-        cuts: list(),
-        askers: nothingInFlight(),
-        overtaken: new Set(),
-        wanted: new Map(),
-        orderer: config.orderers[0]!,
-        heardNanos: out.now,
-      },
-      ...{ syncing: [], waiting: [] },
+      life: firstNumber(out.now),
+      asked: [],
+      early: [],
+
+      cuts: list(),
+      askers: nothingInFlight(),
+      overtaken: new Set(),
+      wanted: new Map(),
+      orderer: config.orderers[0]!,
+      heardNanos: out.now,
+      syncing: [],
+      waiting: [],
     };
   },
 

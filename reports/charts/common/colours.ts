@@ -10,8 +10,17 @@ import { COLOURS_COUNT } from "./theme.ts";
 
 /** Places in the list of colours, the same in every report; other operations get those that are left, in their order. */
 const PLACES: Readonly<Record<string, number>> = {
-  ...{ append: 0, readPrev: 1, readNext: 2, checkTail: 3, readNextBlock: 4, trim: 5, setAuxData: 7 },
-  ...{ request: 6, push: 1, pop: 2, delivery: 3 },
+  append: 0,
+  readPrev: 1,
+  readNext: 2,
+  checkTail: 3,
+  readNextBlock: 4,
+  trim: 5,
+  setAuxData: 7,
+  request: 6,
+  push: 1,
+  pop: 2,
+  delivery: 3,
 };
 
 /** All operations of a report, each at the place of its colour. What stands at places that nobody has is never drawn. */
@@ -64,7 +73,9 @@ interface Shown {
 
 /** The colour of a field whose names all have their place in `domain`. */
 export const colourOf = (field: string, domain: readonly string[], { names, symbol }: Shown) => ({
-  ...{ field, type: "nominal", scale: { domain } },
+  field,
+  type: "nominal",
+  scale: { domain },
   legend: { values: names, ...(symbol && { symbolType: symbol }) },
 });
 

@@ -188,7 +188,10 @@ export function faultLanes(
     return {
       data: { values: [{ fault: lane.name }] },
       mark: {
-        ...{ type: "text", baseline: "middle", fontSize: LABEL_PIXELS, text: labelOf(lane) },
+        type: "text",
+        baseline: "middle",
+        fontSize: LABEL_PIXELS,
+        text: labelOf(lane),
         align: { expr: `!(${isBehind}) && ${isBefore} ? 'right' : 'left'` },
         x: { expr: `${isBehind} ? ${end} + 5 : ${isBefore} ? ${begin} - 5 : ${above}` },
         y: { expr: `${isBehind} || ${isBefore} ? ${middle} : ${middle - BAR_PIXELS - 4}` },

@@ -141,7 +141,11 @@ export function laneEncoding(field: string, names: readonly string[], labelLimit
     type: "quantitative",
     scale: { domain: [names.length - 0.5, -0.5], nice: false, zero: false },
     axis: {
-      ...{ title: null, grid: false, ticks: false, domain: false, labelLimit },
+      title: null,
+      grid: false,
+      ticks: false,
+      domain: false,
+      labelLimit,
       values: names.map((_, lane) => lane),
       // In an expression the name is text in a text, which nobody else makes showable.
       labelExpr: `${JSON.stringify(names.map(showable))}[datum.value]`,

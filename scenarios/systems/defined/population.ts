@@ -10,7 +10,13 @@ export function rolesIn(
   settings: Readonly<Record<string, unknown>>,
 ): Map<string, readonly string[]> {
   const { simulation } = createSystem(system, {
-    ...{ seed: 0, mode: "fast", settings, mutation: undefined, clients: [], check: false, free: true },
+    seed: 0,
+    mode: "fast",
+    settings,
+    mutation: undefined,
+    clients: [],
+    check: false,
+    free: true,
     network: { ...NETWORK_DEFAULTS, coresPerHost: 1 },
     disk: DISK_DEFAULTS,
   });

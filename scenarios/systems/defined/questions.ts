@@ -42,8 +42,15 @@ const OF_FILES = {
 } satisfies Record<string, (path: string) => string>;
 
 export const IDENTITY = [
-  ...["mtimeMs", "ctimeMs", "birthtimeMs"],
-  ...["dev", "ino", "nlink", "uid", "gid", "blocks"],
+  "mtimeMs",
+  "ctimeMs",
+  "birthtimeMs",
+  "dev",
+  "ino",
+  "nlink",
+  "uid",
+  "gid",
+  "blocks",
 ] as const;
 
 const OF_OTHERS = {

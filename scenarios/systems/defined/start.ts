@@ -12,7 +12,16 @@ export function startDefined(scenario: DefinedScenario, options: RunOptions): Ru
   const { settings, network, disk, mutation, check, warmupNanos, workloads } = scenario;
   const { seed, mode, completions, history, seriesIntervalNanos } = options;
   const { simulation, nodes, promises } = createSystem(system, {
-    ...{ seed, mode, completions, history, seriesIntervalNanos, warmupNanos, settings, network, disk, check },
+    seed,
+    mode,
+    completions,
+    history,
+    seriesIntervalNanos,
+    warmupNanos,
+    settings,
+    network,
+    disk,
+    check,
     mutation: Object.keys(system.mutations ?? {})[mutation - 1],
     clients: workloads.map(({ stopNanos = FOREVER, ...workload }) => ({ ...workload, stopNanos })),
   });

@@ -16,8 +16,17 @@ export function deploymentOf(scenario: RuntimeScenario, options: RunOptions): De
   const { application, cluster, network, costs, clients, warmupNanos } = scenario;
   const { seed, mode, completions, history, seriesIntervalNanos } = options;
   return {
-    ...{ application, cluster, network, costs, clients, warmupNanos },
-    ...{ seed, mode, completions, history, seriesIntervalNanos },
+    application,
+    cluster,
+    network,
+    costs,
+    clients,
+    warmupNanos,
+    seed,
+    mode,
+    completions,
+    history,
+    seriesIntervalNanos,
     programs: functionPrograms({
       workflows: scenario.workflows,
       store: application.stores.find(({ kind }) => kind === "dynamodb")?.name,

@@ -290,7 +290,9 @@ function logProcesses({ log }: RuntimeFields): string[] {
   const numbered = (role: string, count: number): string[] =>
     Array.from({ length: count }, (_, i) => `${role}-${i + 1}`);
   return [
-    ...["zookeeper", "controller", "operator"],
+    "zookeeper",
+    "controller",
+    "operator",
     ...numbered("sequencer", log.sequencers + log.spareSequencers),
     ...numbered("storage", log.storages + log.spareStorages),
   ];

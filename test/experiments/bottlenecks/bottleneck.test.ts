@@ -72,7 +72,8 @@ describe("what was full for a while", () => {
           queueLength: between(0, 0, 1),
         },
         {
-          ...{ station: "storage-2/io", role: "storage" },
+          station: "storage-2/io",
+          role: "storage",
           utilisation: between(from, until, 1, 0.2),
           queueLength: between(from, until, queue),
         },
@@ -83,7 +84,9 @@ describe("what was full for a while", () => {
     intervalNanos: 10 * MILLISECOND,
     places: [
       {
-        ...{ name: "function workers", kind: "workers" as const, count: between(0, 0, 0, 8) },
+        name: "function workers",
+        kind: "workers" as const,
+        count: between(0, 0, 0, 8),
         busy: between(from, until, 8, 2),
         waiting: between(from, until, waiting),
       },
@@ -137,8 +140,13 @@ describe("what was full for a while", () => {
 
 describe("of two pools that are full together", () => {
   const pool = (fn: string, calls: string[], waiting: number[]) => ({
-    ...{ name: `workers of ${fn}`, kind: "workers" as const, fn, calls },
-    ...{ count: between(0, 0, 0, 4), busy: between(0, 0, 0, 4), waiting },
+    name: `workers of ${fn}`,
+    kind: "workers" as const,
+    fn,
+    calls,
+    count: between(0, 0, 0, 4),
+    busy: between(0, 0, 0, 4),
+    waiting,
   });
   /** One call waits for Back, except at every tenth look. */
   const sentenceOf = (calls: string[]): string => {

@@ -78,7 +78,8 @@ variants:
     const begunFirst = new Set<number>();
     const text = scenario("{ poisson: { rate: 4k/s } }");
     const result = await findCapacity(text, "small.yaml", "0", {
-      ...{ ...OPTIONS, seeds: 3 },
+      ...OPTIONS,
+      seeds: 3,
       onProbe: ({ seed, searchesDone }) => {
         if (searchesDone === 0) begunFirst.add(seed);
       },
@@ -93,7 +94,9 @@ variants:
     const text = scenario("{ poisson: { rate: 4k/s } }");
     const controller = new AbortController();
     const result = await findCapacity(text, "small.yaml", "0", {
-      ...{ ...OPTIONS, jobs: 1, signal: controller.signal },
+      ...OPTIONS,
+      jobs: 1,
+      signal: controller.signal,
       onProbe: ({ searchesDone }) => {
         if (searchesDone === 1) controller.abort();
       },

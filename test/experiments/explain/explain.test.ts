@@ -13,8 +13,13 @@ import { EXAMPLE } from "../../scenarios/example.ts";
 const SHORT = EXAMPLE.replace("duration: 2s", "duration: 60ms\nwarmup: 20ms").replace(/expect:[\s\S]*/, "");
 const scenario = loadScenario(SHORT, "example.yaml");
 const base: ExplainSpec = {
-  ...{ scenario, seed: scenario.seed, replication: 0, variant: "base" },
-  ...{ operation: "append", percentile: 99, usualPercentile: 50 },
+  scenario,
+  seed: scenario.seed,
+  replication: 0,
+  variant: "base",
+  operation: "append",
+  percentile: 99,
+  usualPercentile: 50,
 };
 const request = { operation: "append", percentile: 99, usualPercentile: 50, replication: 0 };
 

@@ -27,8 +27,13 @@ faults:
 const scenario = loadAny(TEXT, "small.yaml");
 const MILLISECOND = 1_000_000;
 const SPEC: StatesSpec = {
-  ...{ scenario, variant: "base", seed: 1, replication: 0, node: "sequencer-1" },
-  ...{ atNanos: 30 * MILLISECOND, untilNanos: 34 * MILLISECOND },
+  scenario,
+  variant: "base",
+  seed: 1,
+  replication: 0,
+  node: "sequencer-1",
+  atNanos: 30 * MILLISECOND,
+  untilNanos: 34 * MILLISECOND,
 };
 
 /** With Immer's own words and by Immer. */

@@ -13,7 +13,10 @@ const EVERY_MILLIS = 4;
 const MEASURED = { fromNanos: SECOND, untilNanos: END_MILLIS * MILLISECOND };
 
 const fault = (name: string, fromMillis: number, untilMillis?: number): Period => ({
-  ...{ fault: name, kind: "pause", struck: [], fromNanos: fromMillis * MILLISECOND },
+  fault: name,
+  kind: "pause",
+  struck: [],
+  fromNanos: fromMillis * MILLISECOND,
   untilNanos: untilMillis === undefined ? null : untilMillis * MILLISECOND,
 });
 
@@ -47,7 +50,9 @@ function judged(periods: Period[], fate: Fate, demand: Demand[] = [{ ...MEASURED
   const results = attribute(periods, [{ completions, misses, demand }], MEASURED);
   const faults = {
     periods: results.map((each) => ({ replication: 0, ...each })),
-    ...{ viewChanges: [], outages: [], closeUps: [] },
+    viewChanges: [],
+    outages: [],
+    closeUps: [],
   };
   const expectation = {
     expression: "",

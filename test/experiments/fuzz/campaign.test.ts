@@ -38,7 +38,9 @@ describe("a campaign", () => {
   test("hands over the first case of each kind before it goes on, as it was drawn", async () => {
     const events: string[] = [];
     const { findings } = await runCampaign(WRONG, {
-      ...{ runs: 30, jobs: 1, shrinkAttempts: 50 },
+      runs: 30,
+      jobs: 1,
+      shrinkAttempts: 50,
       onProgress: ({ phase }) => events.push(phase),
       onFirst: ({ name, run, case: subject, original, verdict }) => {
         events.push(`${name} in run ${run}`);

@@ -19,7 +19,9 @@ test("of runs that end their processes together, the one that does it is found, 
   };
   const options = { runs: 30, jobs: 1, shrinkAttempts: 1, workers };
   await expect(runCampaign(campaign, options)).rejects.toMatchObject({
-    ...{ name: "CaseLost", run: 12, case: drawCase(systemOf(campaign), campaign, 12) },
+    name: "CaseLost",
+    run: 12,
+    case: drawCase(systemOf(campaign), campaign, 12),
     message: "run 12 of the campaign ended every process that made it: it ended with SIGKILL",
   });
   expect(stretches).toEqual(["0+10", "10+10", "10+1", "11+1", "12+1"]);

@@ -8,8 +8,12 @@ const idle = { utilisation: 0, queueLength: 0, queueLengthMax: 0, waitMeanNanos:
 const replicationWith = (stations: number, utilisation: number) =>
   ({
     stations: Array.from({ length: stations }, (_, i) => ({
-      ...{ station: `storage-${i}/io`, role: "storage", kind: "threads", servers: 1 },
-      ...{ ...idle, utilisation },
+      station: `storage-${i}/io`,
+      role: "storage",
+      kind: "threads",
+      servers: 1,
+      ...idle,
+      utilisation,
     })),
   }) as unknown as ReplicationResult;
 

@@ -4,7 +4,11 @@ import type { Expectation } from "../../../scenarios/format/scenario.ts";
 import { quickstartResult } from "../../reports/fixture.ts";
 
 const expectNone = (metric: "count" | "failed"): Expectation => ({
-  ...{ expression: `append.${metric} = 0`, operation: "append", metric, comparison: "=", value: 0 },
+  expression: `append.${metric} = 0`,
+  operation: "append",
+  metric,
+  comparison: "=",
+  value: 0,
 });
 const heldOf = (
   expectations: readonly Expectation[],

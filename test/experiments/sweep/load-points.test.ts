@@ -50,8 +50,13 @@ describe("the loads of a sweep", () => {
     ]);
     const measured = (nanos: number) => [{ operation: "append", metric: "p50", nanos }];
     expect(points.map(({ load }) => load.measured)).toEqual([
-      ...[[], [], [], measured(1e6), []],
-      ...[[], measured(2e6)],
+      [],
+      [],
+      [],
+      measured(1e6),
+      [],
+      [],
+      measured(2e6),
     ]);
     expect(points[5]!.settings).toEqual(["workload.writers.arrival.poisson.rate=6.8k/s"]);
   });

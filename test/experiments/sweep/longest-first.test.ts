@@ -11,7 +11,10 @@ const named = (runs: Iterable<ReturnType<typeof at>>): string[] =>
 
 test("of each seed the runs of a sweep that take longest are made first, by the seed before or by the load", () => {
   expect(named(longestFirst([at("a", 1), at("b", 1), at("a", 2), at("b", 2)], new Map()))).toEqual([
-    ...["a 1", "b 1", "a 2", "b 2"],
+    "a 1",
+    "b 1",
+    "a 2",
+    "b 2",
   ]);
   const before = new Map([finished("a", 1, 10), finished("b", 1, 20)]);
   expect(named(longestFirst([at("a", 2), at("b", 2)], before))).toEqual(["b 2", "a 2"]);

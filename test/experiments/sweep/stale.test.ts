@@ -42,7 +42,11 @@ const sweep = (
   options: Partial<SweepOptions> = {},
 ): Promise<SweepResult> =>
   runSweep(SCENARIO, join(directory, "one.yaml"), version, {
-    ...{ over: [{ path: "cluster.nodes", values: ["1", "2"] }], seeds: 1, set: [], jobs: 2, journal },
+    over: [{ path: "cluster.nodes", values: ["1", "2"] }],
+    seeds: 1,
+    set: [],
+    jobs: 2,
+    journal,
     ...options,
   });
 
@@ -70,7 +74,11 @@ describe("a finished sweep", () => {
     const file = join(directory, "one.yaml");
     const by = (text: string, journal: string) =>
       runSweep(text, file, "1.0.0", {
-        ...{ over: [{ path: "cluster.nodes", values: ["1", "2"] }], seeds: 1, set: [], jobs: 2, journal },
+        over: [{ path: "cluster.nodes", values: ["1", "2"] }],
+        seeds: 1,
+        set: [],
+        jobs: 2,
+        journal,
       });
     const journal = newJournal();
     // With a warning, which has its line.

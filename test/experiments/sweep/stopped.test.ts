@@ -12,8 +12,12 @@ test("a sweep that is stopped while its points are checked checks no more, and a
   const values = [...Array.from({ length: 100 }, (_, i) => `${100 + i}us`), "wrong"];
   const stop = new AbortController();
   const result = await runSweep(TEXT, "s.yaml", "1.0.0", {
-    ...{ over: [{ path: "boki.localCut", values }], seeds: 1, set: [], jobs: 1 },
-    ...{ journal: join(directory, "journal.jsonl"), signal: stop.signal },
+    over: [{ path: "boki.localCut", values }],
+    seeds: 1,
+    set: [],
+    jobs: 1,
+    journal: join(directory, "journal.jsonl"),
+    signal: stop.signal,
     // As a signal, which is heard between two turns.
     onChecked: () => setImmediate(() => stop.abort()),
   });

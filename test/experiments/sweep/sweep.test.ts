@@ -111,7 +111,9 @@ describe("a sweep", () => {
     );
     const ofVariant = await runSweep(text, "small.yaml", "0", { ...options, variant: "slow" });
     const setting = await sweep(join(directory(), "journal.jsonl"), {
-      ...{ over, seeds: 1, set: ["boki.globalCut=2ms"] },
+      over,
+      seeds: 1,
+      set: ["boki.globalCut=2ms"],
     });
     expect(ofVariant.points).toEqual(setting.points);
   });
@@ -128,14 +130,17 @@ describe("a sweep", () => {
     expect(result.points.map(({ load }) => load!.variant)).toContain("low");
     const over = [{ path: "check", values: ["off"] }];
     const alone = await runSweep(text, "small.yaml", "0", {
-      ...{ ...options, over, variant: "low" },
+      ...options,
+      over,
+      variant: "low",
       journal: join(directory(), "journal.jsonl"),
     });
     const own = result.points.find(({ load }) => load!.offeredPerSecond === 1_000);
     expect(own!.runs[0]!.digest).toBe(alone.points[0]!.runs[0]!.digest);
     // Runs of the same load that differ in their variant are told apart when they are read again.
     expect(await runSweep(text, "small.yaml", "0", { ...options, journal })).toEqual({
-      ...{ ...result, resumed: result.points.length },
+      ...result,
+      resumed: result.points.length,
     });
   });
 

@@ -44,7 +44,11 @@ async function sweepBy(
 ): Promise<SweepResult & { readonly made: string[] }> {
   const made: string[] = [];
   const result = await runSweep(text, "tiny.yaml", version, {
-    ...{ over: OVER, seeds: 1, set: [], jobs: 2, journal },
+    over: OVER,
+    seeds: 1,
+    set: [],
+    jobs: 2,
+    journal,
     onRun: ({ point, seed, repeats }) =>
       made.push(`${point} ${seed}${repeats === undefined ? "" : ` as ${repeats}`}`),
     ...options,
@@ -93,7 +97,10 @@ describe("a sweep that another version has begun", () => {
     const bytes = readFileSync(journal);
     const { text } = JSON.parse(linesOf(RELEASED)[0]!);
     const result = await sweepBy("9", journal, {
-      ...{ text, variant: "slow", set: ["boki.localCut=200us"], over: RELEASED_OVER },
+      text,
+      variant: "slow",
+      set: ["boki.localCut=200us"],
+      over: RELEASED_OVER,
     });
     expect(result).toMatchObject({ bokisimVersion: "9", resumed: 4, stopped: false, made: [] });
     expect(result).not.toHaveProperty("notContinued");
@@ -184,7 +191,11 @@ describe("a sweep that another version has begun", () => {
     const text = TEXT.replace("name: tiny", "name: small").replace("30ms", "40ms");
     const changed = await sweepBy("0.3.0", journal, { seeds: 3, text });
     expect(changed).toMatchObject({
-      ...{ scenario: "tiny", notContinued: "scenario", resumed: 4, stopped: true, made: [] },
+      scenario: "tiny",
+      notContinued: "scenario",
+      resumed: 4,
+      stopped: true,
+      made: [],
     });
     // Whoever made runs of it had the scenario as it was.
     await expect(sweepBy("0.2.0", journal, { text })).rejects.toThrow(/of a scenario that has changed since/);

@@ -81,7 +81,10 @@ describe("set-full, by all reads:", () => {
       ];
       return all
         .map(({ a, b, ...rest }) => ({
-          ...{ process: 0, key: undefined, ...rest, index: 0 },
+          process: 0,
+          key: undefined,
+          ...rest,
+          index: 0,
           invoked: Math.min(a, b),
           returned: rest.outcome === "ok" ? Math.max(a, b) : Number.POSITIVE_INFINITY,
         }))

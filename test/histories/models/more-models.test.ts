@@ -64,7 +64,12 @@ const historyOf = (call: fc.Arbitrary<Call>): fc.Arbitrary<Operation[]> =>
     })
     .map((all) =>
       all.map(([{ name, input, output }, a, b, outcome], index) => ({
-        ...{ index, process: index, key: undefined, name, input, outcome },
+        index,
+        process: index,
+        key: undefined,
+        name,
+        input,
+        outcome,
         output: outcome === "ok" ? output : undefined,
         invoked: Math.min(a, b),
         returned: outcome === "ok" ? Math.max(a, b) : Number.POSITIVE_INFINITY,
@@ -106,8 +111,15 @@ describe.each([
 test("registers that no transaction connects are decided apart", () => {
   const operations = ["x", "y", "x"].map(
     (register, index): Operation => ({
-      ...{ index, process: index, key: undefined, name: "txn", outcome: "ok" },
-      ...{ input: [["write", register, index]], output: null, invoked: index, returned: index + 1 },
+      index,
+      process: index,
+      key: undefined,
+      name: "txn",
+      outcome: "ok",
+      input: [["write", register, index]],
+      output: null,
+      invoked: index,
+      returned: index + 1,
     }),
   );
   const { objects } = check({ operations, clock: "nanos" }, multiRegister);

@@ -108,8 +108,14 @@ export function sealDeployment({ replicas, sealTailEntries, mutation }: SealOpti
     const out = fakeEffects({ self: 1 });
     const config = {
       ...base,
-      ...{ metalogReplicas: replicas, userlogReplicas: 3, indexReplicas: 3, physicalLogs: 1, hashTokens: 8 },
-      ...{ engines: 3, storages: 3, sequencers: replicas },
+      metalogReplicas: replicas,
+      userlogReplicas: 3,
+      indexReplicas: 3,
+      physicalLogs: 1,
+      hashTokens: 8,
+      engines: 3,
+      storages: 3,
+      sequencers: replicas,
     };
     const state = controller.start(config, out);
     const receive = (from: Address, message: BokiMessage) => controller.receive(state, from, message, out);

@@ -102,8 +102,18 @@ export function createWorld(options: WorldOptions = {}) {
     caller?: Effect,
   ): Run {
     const run: RunningRun = {
-      ...{ method, value, request, steps: code, caller, seen: caller?.run.seen ?? START },
-      ...{ state: "running", output: undefined, error: undefined, missing: 0, results: [], isList: false },
+      method,
+      value,
+      request,
+      steps: code,
+      caller,
+      seen: caller?.run.seen ?? START,
+      state: "running",
+      output: undefined,
+      error: undefined,
+      missing: 0,
+      results: [],
+      isList: false,
     };
     runs.push(run);
     goOn(run, undefined);

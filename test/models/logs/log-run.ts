@@ -22,7 +22,12 @@ export function runLog<S extends Settings, Places>(
   { settings, faults, untilNanos = SECOND, prepare, ...options }: RunOptions<S>,
 ) {
   const deployment = createSystem(system, {
-    ...{ seed: 1, mode: "fast", mutation: undefined, check: true, disk: DISK_DEFAULTS, clients: [] },
+    seed: 1,
+    mode: "fast",
+    mutation: undefined,
+    check: true,
+    disk: DISK_DEFAULTS,
+    clients: [],
     network: { ...NETWORK_DEFAULTS, coresPerHost: 8 },
     ...options,
     settings: { ...defaultsOf(system.settings), ...settings },

@@ -13,7 +13,10 @@ function run(system: typeof erwin, mix: Record<string, number>) {
   const { outputs, broken } = runLog(system, {
     clients: [
       {
-        ...{ name: "a", mix, startNanos: 0, stopNanos: 60 * MILLISECOND },
+        name: "a",
+        mix,
+        startNanos: 0,
+        stopNanos: 60 * MILLISECOND,
         arrival: { kind: "closedLoop", clients: 1, think },
       },
     ],
@@ -51,14 +54,19 @@ describe.each([corfu, erwin, raft, scalog] as (typeof erwin)[])("in $name", (sys
     const several = (operation: string, fromMillis: number, count: number) =>
       Array.from({ length: count }, () => ({ atNanos: fromMillis * MILLISECOND, operation }));
     const operations = [
-      ...[...several("append", 0, 40), ...several("read", 30, 20)],
-      ...[...several("trim", 40, 8), ...several("read", 100, 60)],
+      ...several("append", 0, 40),
+      ...several("read", 30, 20),
+      ...several("trim", 40, 8),
+      ...several("read", 100, 60),
     ];
     const crash = { kind: "crash", of: { role: system.name === "raft" ? "node" : "storage" } } as const;
     const { broken, outputs } = runLog(system, {
       clients: [
         {
-          ...{ name: "a", mix: {}, startNanos: 0, stopNanos: 200 * MILLISECOND },
+          name: "a",
+          mix: {},
+          startNanos: 0,
+          stopNanos: 200 * MILLISECOND,
           arrival: { kind: "script", operations },
         },
       ],

@@ -116,8 +116,14 @@ function ask(
     atNanos: exchange * everyNanos,
     to: 1,
     message: {
-      ...{ kind: "storeRequest" as const, exchange, connection: 0, command, units: 1 },
-      ...{ requestBytes: 64, replyBytes: 64, question },
+      kind: "storeRequest" as const,
+      exchange,
+      connection: 0,
+      command,
+      units: 1,
+      requestBytes: 64,
+      replyBytes: 64,
+      question,
     } as const,
   }));
   const asking = addProbe(simulation, "asking", { script });
@@ -140,7 +146,9 @@ const add = (transaction?: string) =>
   [
     "findAndModify",
     {
-      ...{ collection: "a", where: { _id: "1" }, changes: [{ change: "add", path: "n", by: 1 }] },
+      collection: "a",
+      where: { _id: "1" },
+      changes: [{ change: "add", path: "n", by: 1 }],
       ...(transaction === undefined ? {} : { transaction }),
     },
   ] as const;

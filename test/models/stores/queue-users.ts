@@ -54,7 +54,13 @@ function ask(config: UserConfig, answer: unknown, out: Effects<ApplicationMessag
 
 export const requestOf = (exchange: number, command: string, question: unknown): ApplicationMessage => ({
   kind: "storeRequest",
-  ...{ exchange, connection: 0, units: 1, requestBytes: 64, replyBytes: 64, command, question },
+  exchange,
+  connection: 0,
+  units: 1,
+  requestBytes: 64,
+  replyBytes: 64,
+  command,
+  question,
 });
 
 export const addUser = (simulation: Simulation, name: string, config: UserConfig): Address =>

@@ -14,7 +14,12 @@ function run(
   system: typeof register = register,
 ) {
   const deployment = createSystem(system, {
-    ...{ seed: 1, mode, settings: defaultsOf(register.settings), mutation, check: true, disk: DISK_DEFAULTS },
+    seed: 1,
+    mode,
+    settings: defaultsOf(register.settings),
+    mutation,
+    check: true,
+    disk: DISK_DEFAULTS,
     network: { ...NETWORK_DEFAULTS, coresPerHost: 8 },
     clients: [
       { name: "one", arrival, mix: { write: 1, read: 1 }, startNanos: 0, stopNanos: 100 * MILLISECOND },

@@ -46,8 +46,11 @@ test("the text has the sentence, the phases, and how many operations it goes by"
 
 test("the text has the ten phases that differ most, and all of them with the details", () => {
   const pieces = Array.from({ length: 30 }, (_, i) => ({
-    ...{ phase: `phase ${i}`, resource: "CPU" as const, place: "engine-1" },
-    ...{ slowNanos: 1_000 * (i + 1), usualNanos: 0 },
+    phase: `phase ${i}`,
+    resource: "CPU" as const,
+    place: "engine-1",
+    slowNanos: 1_000 * (i + 1),
+    usualNanos: 0,
   }));
   const rowsOf = (details: boolean): number =>
     renderExplanation({ ...EXPLANATION, pieces }, { ...SHORT, details }).match(/^ +phase \d+ /gm)!.length;

@@ -24,8 +24,11 @@ test.each([
   (millis, said) => {
     const [period] = faults.periods;
     const stopped = (operation: string, perSecond: number, nanos: number) => ({
-      ...{ ...period!.operations[0]!, operation, before: stretch(2e9, 3e9, perSecond) },
-      ...{ outageNanos: nanos, recovery: { kind: "recovered", nanos } as const },
+      ...period!.operations[0]!,
+      operation,
+      before: stretch(2e9, 3e9, perSecond),
+      outageNanos: nanos,
+      recovery: { kind: "recovered", nanos } as const,
     });
     const operations = [stopped("trim", 200, millis * 1e6), stopped("append", 46_000, 100e6)];
     expect(faultSentences({ ...faults, periods: [{ ...period!, operations }] }, 1e9)[0]).toContain(said);
@@ -213,7 +216,11 @@ describe("charts", () => {
     expectWellFormed(await chartSvg({ rows, ...chart }));
     expect(chart.title).toBe("Before, during and after crash primary");
     const told = rows.map(({ operation, measure, stretch, times, text }) => ({
-      ...{ operation, measure, stretch, times, text },
+      operation,
+      measure,
+      stretch,
+      times,
+      text,
     }));
     const append = { operation: "append", measure: "throughput" };
     expect(told.filter((row) => row.operation === "append" && row.measure === "throughput")).toEqual([
@@ -223,7 +230,10 @@ describe("charts", () => {
     ]);
     // Nothing completed that would have a latency.
     expect(told.filter((row) => row.measure === "p99").map((row) => row.stretch)).toEqual([
-      ...["before", "after", "before", "after"],
+      "before",
+      "after",
+      "before",
+      "after",
     ]);
     expect(charts.filter(({ name }) => name.startsWith("before-after"))).toHaveLength(4);
   });

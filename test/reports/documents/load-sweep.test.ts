@@ -24,7 +24,9 @@ const point = (offeredPerSecond: number, p99Millis: number, measuredMillis?: num
 });
 const over = [{ path: "load", values: ["300/s", "2000/s", "3000/s"] }];
 const LOADS: SweepResult = {
-  ...{ ...SWEEP, over, stopped: false },
+  ...SWEEP,
+  over,
+  stopped: false,
   points: [point(300, 2), point(2_000, 3, 3.1), point(3_000, 4, 8)],
 };
 const USUAL = { operation: "append", metric: "p99" } as const;

@@ -99,7 +99,10 @@ describe("published measurements", () => {
 
   test("of many scenarios are points, by how far the simulated ones are from them", async () => {
     const of = (what: string, isTail: boolean, simulatedNanos: number) => ({
-      ...{ group: "BokiFlow, Beldi", what, isTail, simulatedNanos },
+      group: "BokiFlow, Beldi",
+      what,
+      isTail,
+      simulatedNanos,
       measuredNanos: 2_000_000,
     });
     const chart = predictionsChart([of("a median", false, 2_500_000), of("a tail", true, 1_000_000)]);

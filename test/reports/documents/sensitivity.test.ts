@@ -16,7 +16,8 @@ const at = (first: number, second: number): SweepPoint => ({
 });
 const path = (name: string, usual: string) => ({ path: name, values: ["less", usual, "more"] });
 const CONSTANTS: SweepResult = {
-  ...{ ...SWEEP, stopped: false },
+  ...SWEEP,
+  stopped: false,
   constants: { share: 0.2, variant: "3,000/s", operation: "append", unused: ["costs.mysqlRow"] },
   over: [
     path("costs.tcpSend", "7.5us"),
@@ -26,12 +27,16 @@ const CONSTANTS: SweepResult = {
   ],
   points: [
     at(10, 10),
-    ...[at(9.5, 9.49), at(10.5, 10.51)],
-    ...[at(8, 8.01), at(13, 13.01)],
+    at(9.5, 9.49),
+    at(10.5, 10.51),
+    at(8, 8.01),
+    at(13, 13.01),
     // Whatever it does is chance.
-    ...[at(10, 10.01), at(10, 10)],
+    at(10, 10.01),
+    at(10, 10),
     // One seed alone shows an effect.
-    ...[at(10, 10), at(12, 10)],
+    at(10, 10),
+    at(12, 10),
   ],
 };
 

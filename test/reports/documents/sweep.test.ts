@@ -69,8 +69,11 @@ describe("what a sweep found", () => {
   test("names the versions that made the runs, and what is known of their agreement", async () => {
     const by = (bokisimVersion: string, run: SweepRun): SweepRun => ({ ...run, bokisimVersion });
     const repeated = {
-      ...{ settings: ["boki.globalCut=1ms", "cluster.storages=3"], seed: 7 },
-      ...{ bokisimVersion: "0.1.0", repeatedBy: "0.2.0", same: true },
+      settings: ["boki.globalCut=1ms", "cluster.storages=3"],
+      seed: 7,
+      bokisimVersion: "0.1.0",
+      repeatedBy: "0.2.0",
+      same: true,
     };
     const points = SWEEP.points.map(({ values, runs: [first, second] }) => ({
       values,
@@ -122,7 +125,8 @@ describe("what a sweep found", () => {
     const rows = await parquetReadObjects({ file });
     expect(rows).toHaveLength(7);
     expect(rows[2]).toEqual({
-      ...{ p75Nanos: null, p95Nanos: 2_100_000 },
+      p75Nanos: null,
+      p95Nanos: 2_100_000,
       "boki.globalCut": "1ms",
       "boki.globalCutNanos": 1_000_000,
       "cluster.storages": 5,

@@ -63,19 +63,33 @@ const MADE: Readonly<Record<ResultSchema, readonly (() => Promise<unknown>)[]>> 
   comparison: [
     () =>
       compareScenarios([{ file: "two.yaml", text: TWO }], "0", {
-        ...{ metric: "append.p50", precision: 0.2, replicationsMin: 2, replicationsMax: 2, jobs: 1, set: [] },
+        metric: "append.p50",
+        precision: 0.2,
+        replicationsMin: 2,
+        replicationsMax: 2,
+        jobs: 1,
+        set: [],
       }),
   ],
   sweep: [
     () =>
       runSweep(LOG, "log.yaml", "0", {
-        ...{ over: swept(), seeds: 2, set: [], jobs: 1, journal: join(directory, "journal.jsonl") },
+        over: swept(),
+        seeds: 2,
+        set: [],
+        jobs: 1,
+        journal: join(directory, "journal.jsonl"),
       }),
   ],
   capacity: [
     () =>
       findCapacity(LOG, "log.yaml", "0", {
-        ...{ slo: ["append.p99<8ms"], precision: 0.4, seeds: 2, jobs: 1, set: [], curve: true },
+        slo: ["append.p99<8ms"],
+        precision: 0.4,
+        seeds: 2,
+        jobs: 1,
+        set: [],
+        curve: true,
       }),
   ],
   explanation: [

@@ -95,7 +95,8 @@ describe("the charts of a variant", () => {
     const { series } = full!;
     const variant = {
       ...full!,
-      ...{ operations: one(full!.operations), messages: one(full!.messages) },
+      operations: one(full!.operations),
+      messages: one(full!.messages),
       stations: one(full!.stations),
       series: { ...series, operations: one(series.operations), stations: one(series.stations) },
     };

@@ -66,11 +66,19 @@ describe("a written report", () => {
     const rows = await parquetReadObjects({ file });
     expect(
       rows.map(({ variant, operation, count, p99Nanos, p99NanosLow }) => [
-        ...[variant, operation, Number(count), p99Nanos, p99NanosLow],
+        variant,
+        operation,
+        Number(count),
+        p99Nanos,
+        p99NanosLow,
       ]),
     ).toEqual(
       operations.map(({ variant, operation, count, p99Nanos }) => [
-        ...[variant, operation, count, p99Nanos.mean, p99Nanos.low],
+        variant,
+        operation,
+        count,
+        p99Nanos.mean,
+        p99Nanos.low,
       ]),
     );
   });
@@ -173,8 +181,11 @@ describe("a written report", () => {
       return readdirSync(place).filter((file) => /^(explanation|trace|space)/.test(file));
     };
     expect(await writeBeside(digest)).toEqual([
-      ...["explanation.html", "explanation.json", "explanation.svg"],
-      ...["space-time.json", "trace.perfetto.json"],
+      "explanation.html",
+      "explanation.json",
+      "explanation.svg",
+      "space-time.json",
+      "trace.perfetto.json",
     ]);
     // What is not ours stays.
     expect(await writeBeside("of another run")).toEqual(["space-time.json"]);

@@ -41,7 +41,10 @@ describe("a default", () => {
   test("of replicas fits the nodes of a log beside functions as well", () => {
     const { log } = withSet(
       SITE,
-      ...["system=nightcore-boki", "application=apps/ledger.yaml", "cluster.nodes=1", "log.storages=2"],
+      "system=nightcore-boki",
+      "application=apps/ledger.yaml",
+      "cluster.nodes=1",
+      "log.storages=2",
     ) as RuntimeScenario;
     expect(log.boki).toMatchObject({ indexReplicas: 1, userlogReplicas: 2, metalogReplicas: 3 });
   });

@@ -132,8 +132,12 @@ describe("a process with readers", () => {
     simulation.run(1_000);
     const { nanos } = [...tracer.inputs()].find(({ name }) => name === "job 50.0")!;
     expect(nanos).toMatchObject({
-      ...{ arrived: 50, toRead: 50, reached: 50 + WAKE + READ, onThread: 50 + WAKE + READ },
-      ...{ started: 50 + READ + 2 * WAKE, ended: 50 + READ + 2 * WAKE + TAKE_IN },
+      arrived: 50,
+      toRead: 50,
+      reached: 50 + WAKE + READ,
+      onThread: 50 + WAKE + READ,
+      started: 50 + READ + 2 * WAKE,
+      ended: 50 + READ + 2 * WAKE + TAKE_IN,
     });
   });
 

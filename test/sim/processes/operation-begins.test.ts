@@ -31,9 +31,15 @@ test("what a step has computed before it begins an operation is no part of that"
   });
   const nothing = () => 0;
   simulation.addProcess({
-    ...{ name: "worker", role: "worker", machine: worker, config: undefined },
+    name: "worker",
+    role: "worker",
+    machine: worker,
+    config: undefined,
     costs: {
-      ...{ receiveNanos: nothing, sendNanos: nothing, timerNanos: nothing, sizeBytes: nothing },
+      receiveNanos: nothing,
+      sendNanos: nothing,
+      timerNanos: nothing,
+      sizeBytes: nothing,
       workNanos: (_, amount) => amount,
     },
   });

@@ -9,7 +9,12 @@ const modes = fc.constantFrom("fast" as const, "checked" as const);
 
 /** The second still sleeps at the end of the warm-up, from which on its threads are counted. */
 const SLEEPS_LONG: ToySystem = {
-  ...{ seed: 11, cores: 1, warmup: true, shuffleTies: false, faults: [], plan: { timed: [] } },
+  seed: 11,
+  cores: 1,
+  warmup: true,
+  shuffleTies: false,
+  faults: [],
+  plan: { timed: [] },
   processes: (["instant", "costs", "instant"] as const).map((kind) => {
     return { kind, threads: 1, jitter: false, wakes: false, idles: true };
   }),
@@ -63,7 +68,10 @@ describe("a process that starts late", () => {
     const starts: number[] = [];
     const late = ["one", "two"].map((name) =>
       simulation.addProcess({
-        ...{ name, role: "late", config: undefined, startsLate: true },
+        name,
+        role: "late",
+        config: undefined,
+        startsLate: true,
         machine: logging({ start: (out) => starts.push(out.self) }),
       }),
     );

@@ -46,7 +46,11 @@ export function deploy(subject: LogCase, { wholeNanos, history, fail }: RunOfCas
     promptNanos: isQuiet ? PROMPT_NANOS : settleNanos,
   });
   const deployment: Deployment = createDeployment({
-    ...{ seed, mode: "fast", free: !costs, shuffleTies, history },
+    seed,
+    mode: "fast",
+    free: !costs,
+    shuffleTies,
+    history,
     eventsMax: costs ? EVENTS_WITH_COSTS_MAX : EVENTS_MAX,
     cluster: { ...CLUSTER_DEFAULTS, ...cluster, workersPerEngine: workersFor(subject, cluster) },
     boki,
@@ -82,7 +86,8 @@ export function deploy(subject: LogCase, { wholeNanos, history, fail }: RunOfCas
   return {
     simulation,
     checks: invariants,
-    ...{ settleNanos, lookNanos: LOOK_NANOS },
+    settleNanos,
+    lookNanos: LOOK_NANOS,
     resolve: (part) => playersOf(part, deployment),
     hasSettled: () => (simulation.stateOf(asking) as CallerState).open.size === 0 && !isAwaited(simulation),
     lastNanos: (settledNanos) => settledNanos + QUIET_NANOS,

@@ -120,11 +120,13 @@ export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, R
     failedReads: { weight: 1, fault: () => disk(storages, () => ({ readErrorShare: share() })) },
     corruptedWrites: { weight: 2, fault: () => disk(spoilt, () => ({ corruptShare: share() })) },
     forgottenWrites: {
-      ...{ weight: 1, losesPower: true },
+      weight: 1,
+      losesPower: true,
       fault: () => disk(spoilt, () => ({ unsyncedLossShare: share() })),
     },
     tornWrites: {
-      ...{ weight: 1, losesPower: true },
+      weight: 1,
+      losesPower: true,
       fault: () => disk(mortalStorages, () => ({ tornShare: share() })),
     },
     clock: {
@@ -137,7 +139,8 @@ export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, R
       }),
     },
     slowCpu: {
-      ...{ weight: costed(2), once: true },
+      weight: costed(2),
+      once: true,
       fault: () => ({ kind: "slowCpu", of: several(draw, watched), factor: draw.pick([10, 100, 1_000]) }),
     },
     slowLine: { weight: costed(1), once: true, fault: slowLine },

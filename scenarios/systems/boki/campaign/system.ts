@@ -117,8 +117,11 @@ export const LOG: CaseSystem<LogCase> = {
   told,
   ordersIn: ({ reconfigurations }) =>
     reconfigurations.map(({ atNanos }) => ({
-      ...{ fromNanos: atNanos, untilNanos: undefined },
-      ...{ who: "operator", what: "orders the next view", result: "" },
+      fromNanos: atNanos,
+      untilNanos: undefined,
+      who: "operator",
+      what: "orders the next view",
+      result: "",
     })),
 
   population: Object.fromEntries(

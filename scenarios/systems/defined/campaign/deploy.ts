@@ -38,7 +38,13 @@ export function deploy(
   { periods }: Pick<RunOfCase, "periods">,
 ): Deployed {
   const { simulation, nodes, promises, hasSettled } = createSystem(system, {
-    ...{ seed, mode: "fast", free: !costs, shuffleTies, eventsMax: EVENTS_MAX, check: true, settings },
+    seed,
+    mode: "fast",
+    free: !costs,
+    shuffleTies,
+    eventsMax: EVENTS_MAX,
+    check: true,
+    settings,
     mutation: mutation === "none" ? undefined : mutation,
     network: { ...NETWORK_DEFAULTS, latency: LATENCY, ...network, coresPerHost: 8 },
     disk: DISK_DEFAULTS,

@@ -103,7 +103,10 @@ export function applicationOf({
   return {
     name: "case",
     functions: functions.map(({ name, language, minWorkers, maxWorkers }) => ({
-      ...{ name, language, minWorkers, maxWorkers },
+      name,
+      language,
+      minWorkers,
+      maxWorkers,
     })),
     methods: functions.map(({ name, steps, outputBytes }, fn) => ({
       name,

@@ -35,7 +35,12 @@ export function deploy(subject: RuntimeCase, { wholeNanos, history, fail, period
   });
   const marks = createRuntimeMarks();
   const deployment = createNightcore({
-    ...{ seed, mode: "fast", free: !costs, shuffleTies, history, eventsMax: EVENTS_MAX },
+    seed,
+    mode: "fast",
+    free: !costs,
+    shuffleTies,
+    history,
+    eventsMax: EVENTS_MAX,
     application: applicationOf(subject),
     cluster: { ...CLUSTER_DEFAULTS, nodes: population.nodes ?? 1, webServers: 0 },
     nightcore: { ...settings, ...SWITCHED[mutation] },

@@ -41,7 +41,8 @@ export function risksOf(draw: Draw, subject: RuntimeCase): Readonly<Record<strin
     },
     pause: { weight: 1, fault: () => ({ kind: "pause", of: anyone() }) },
     slowCpu: {
-      ...{ weight: subject.costs ? 1 : 0, once: true },
+      weight: subject.costs ? 1 : 0,
+      once: true,
       fault: () => ({ kind: "slowCpu", of: anyone(), factor: draw.pick([2, 10, 50]) }),
     },
   };

@@ -140,7 +140,7 @@ describe("bokisim check", () => {
 });
 
 describe("the page about histories", () => {
-  const rows = [...PAGE.matchAll(/^\| \[.*\]\((histories\/.*)\) \| ([\w-]+) \| (.*) \|$/gm)];
+  const rows = [...PAGE.matchAll(/^\| \[.*\]\(\.\.\/(histories\/.*)\) \| ([\w-]+) \| (.*) \|$/gm)];
   const examples = rows.map(([, file, model, verdict]) => ({
     file: file!,
     model: model!,

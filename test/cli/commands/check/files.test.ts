@@ -151,9 +151,13 @@ test("in Porcupine's logs a key begins as an empty text, and texts are not escap
   const event = (type: string, f: string, value: string) =>
     `{:process 0, :type :${type}, :f :${f}, :key "k", :value ${value}}`;
   const file = put("kv.txt", [
-    ...[event("invoke", "get", "nil"), event("ok", "get", '""')],
-    ...[event("invoke", "put", '"say "hi" \\"'), event("ok", "put", '"say "hi" \\"')],
-    ...[event("invoke", "get", "nil"), event("ok", "get", '"say "hi" \\"'), event("invoke", "get", "nil")],
+    event("invoke", "get", "nil"),
+    event("ok", "get", '""'),
+    event("invoke", "put", '"say "hi" \\"'),
+    event("ok", "put", '"say "hi" \\"'),
+    event("invoke", "get", "nil"),
+    event("ok", "get", '"say "hi" \\"'),
+    event("invoke", "get", "nil"),
   ]);
   expect(await check(file)).toMatchObject({
     status: 0,

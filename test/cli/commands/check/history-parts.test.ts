@@ -14,8 +14,11 @@ const directory = mkdtempSync(join(tmpdir(), "bokisim-parts-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 const operations = Array.from({ length: 200 }, (_, i) => ({
-  ...{ process: `p${i % 7}`, operation: "write", input: { text: `{ ${"é".repeat(i % 9)} }` } },
-  ...{ invokedNanos: 20 * i, returnedNanos: 20 * i + 10 },
+  process: `p${i % 7}`,
+  operation: "write",
+  input: { text: `{ ${"é".repeat(i % 9)} }` },
+  invokedNanos: 20 * i,
+  returnedNanos: 20 * i + 10,
 }));
 const edn = operations.flatMap(({ process, input, invokedNanos }) =>
   [":invoke", ":ok"].map(

@@ -50,7 +50,9 @@ async function queueAt(address: string, news: string[] = []): Promise<RemoteWork
 /** `onRun`: told how many are over. */
 const run = (workers?: RemoteWorkers, onRun?: (runsDone: number) => void, signal?: AbortSignal) =>
   runScenario(SCENARIO, {
-    ...{ jobs: workers === undefined ? 2 : RUNS, workers, checked: false },
+    jobs: workers === undefined ? 2 : RUNS,
+    workers,
+    checked: false,
     onProgress: ({ runsDone }) => onRun?.(runsDone),
     ...(signal && { signal }),
   });
@@ -157,7 +159,8 @@ describe.skipIf(!HAS_SERVER)("with workers on other machines", () => {
     const why = "it was given to workers 3 times, and at last its process ended with SIGKILL";
     const again = "bokisim run crash.yaml --set replications=1 --seed 7 --load crash.ts";
     expect(ended).toEqual({
-      ...{ status: 2, out: "" },
+      status: 2,
+      out: "",
       err: `a run ended every process that made it: ${why}. It may need more memory than the workers have. To see it: ${again}\n`,
     });
   });

@@ -33,8 +33,18 @@ export async function startServer({ remembers = false, password = "" } = {}): Pr
   const port = await freePort();
   const directory = mkdtempSync(join(tmpdir(), "bokisim-redis-"));
   const settings = [
-    ...["--port", String(port), "--bind", "127.0.0.1", "--dir", directory, "--save", ""],
-    ...["--appendonly", remembers ? "yes" : "no", "--appendfsync", "always"],
+    "--port",
+    String(port),
+    "--bind",
+    "127.0.0.1",
+    "--dir",
+    directory,
+    "--save",
+    "",
+    "--appendonly",
+    remembers ? "yes" : "no",
+    "--appendfsync",
+    "always",
     ...(password === "" ? [] : ["--requirepass", password]),
   ];
   const start = async (): Promise<ChildProcess> => {

@@ -7,7 +7,9 @@ const leave = new AbortController();
 process.on("SIGTERM", () => leave.abort());
 await loadSystems(process.argv.slice(2));
 const done = await serveQueue(process.env.BOKISIM_QUEUE!, {
-  ...{ jobs: 1, signal: leave.signal, lostAfterMillis: 1_000 },
+  jobs: 1,
+  signal: leave.signal,
+  lostAfterMillis: 1_000,
   tell: (news) => console.log(news),
 });
 console.log(`finished ${done}`);

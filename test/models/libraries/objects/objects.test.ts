@@ -79,7 +79,9 @@ function playAtOnce(
   const choose = (count: number) => draws.next().value % count;
   let crashing = false;
   const world = createWorld({
-    ...{ isIndexLate: true, choose, keepsAux: () => choose(4) > 0 },
+    isIndexLate: true,
+    choose,
+    keepsAux: () => choose(4) > 0,
     crashes: () => crashing && choose(30) === 0,
   });
   const witness: Witness = { next: 1, seen: [] };
@@ -113,7 +115,9 @@ test("whatever clients do at the same time, and wherever they die, all invariant
 test("transactions have snapshot isolation, and are not serializable: two may each read what the other writes", () => {
   const anomalies = new Set<string>();
   const change = fc.record({
-    ...{ does: fc.constant("change" as const), writes: some, reads: some },
+    does: fc.constant("change" as const),
+    writes: some,
+    reads: some,
     meanwhile: fc.constant([]),
   });
   const writers = fc.array(fc.array(change, { minLength: 1, maxLength: 3 }), { minLength: 2, maxLength: 4 });

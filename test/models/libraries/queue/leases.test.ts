@@ -96,7 +96,9 @@ function play({ consumers, vacuums, crash }: Play, draws: Iterator<number>, slip
   let draining = false;
   const choose = (count: number) => (draining ? count - 1 : draws.next().value % count);
   const world = createWorld({
-    ...{ isIndexLate: true, choose, keepsAux: () => choose(4) > 0 },
+    isIndexLate: true,
+    choose,
+    keepsAux: () => choose(4) > 0,
     crashes: () => crash && !draining && choose(25) === 0,
   });
   const seen: Confirmed[] = [];

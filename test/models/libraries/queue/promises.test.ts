@@ -94,7 +94,9 @@ function play(
   const choose = (count: number) => (draining ? count - 1 : draws.next().value % count);
   let crashing = false;
   const world = createWorld({
-    ...{ isIndexLate: true, choose, keepsAux: () => choose(4) > 0 },
+    isIndexLate: true,
+    choose,
+    keepsAux: () => choose(4) > 0,
     crashes: () => crashing && choose(40) === 0,
   });
   const seen: Seen[] = [];

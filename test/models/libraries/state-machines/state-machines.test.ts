@@ -21,16 +21,22 @@ const FREE = {
 } as const;
 
 const client = (name: string, mix: Record<string, number>) => ({
-  ...{ name, mix, startNanos: 2 * MILLISECOND, stopNanos: LOAD_NANOS },
+  name,
+  mix,
+  startNanos: 2 * MILLISECOND,
+  stopNanos: LOAD_NANOS,
   arrival: { kind: "closedLoop", clients: 1, think: always(HOP) } as const,
 });
 const run = (options: RunOptions<typeof counter.settings>) =>
   runLog(counter, {
-    ...{ ...FREE, untilNanos: 2 * LOAD_NANOS, ...options },
+    ...FREE,
+    untilNanos: 2 * LOAD_NANOS,
+    ...options,
     settings: { patience: 2 * MILLISECOND, ...options.settings },
   });
 const crash = (name: string): TimedFault => ({
-  ...{ atNanos: 15 * MILLISECOND, forNanos: 4 * MILLISECOND },
+  atNanos: 15 * MILLISECOND,
+  forNanos: 4 * MILLISECOND,
   fault: { kind: "crash", of: { names: [name] }, wholeHost: true },
 });
 const serversOf = ({ simulation, places }: ReturnType<typeof run>) =>
@@ -112,7 +118,9 @@ test("settings that contradict each other are told by their own names, those of 
 test("a definition that could not do what its author expects is refused in words", () => {
   const define = (more: object) => () =>
     defineStateMachine({
-      ...{ name: "clicks", summary: "Clicks", initial: () => ({ total: 0 }) },
+      name: "clicks",
+      summary: "Clicks",
+      initial: () => ({ total: 0 }),
       commands: { click: { says: "Click.", apply: (state: { total: number }) => ++state.total } },
       ...more,
     });

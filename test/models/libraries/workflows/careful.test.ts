@@ -8,8 +8,16 @@ import { openMongodb } from "../../../../models/stores/mongodb-client.ts";
 
 const nothing = function* () {};
 const flow = careful({
-  ...{ id: 1, read: nothing, scan: nothing, write: nothing, change: nothing, discard: nothing },
-  ...{ call: nothing, callAsync: nothing, callAll: nothing, transaction: (body: () => unknown) => body() },
+  id: 1,
+  read: nothing,
+  scan: nothing,
+  write: nothing,
+  change: nothing,
+  discard: nothing,
+  call: nothing,
+  callAsync: nothing,
+  callAll: nothing,
+  transaction: (body: () => unknown) => body(),
 } as unknown as Workflow);
 
 const endless: Record<string, unknown> = {};

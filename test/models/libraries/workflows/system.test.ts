@@ -27,14 +27,19 @@ test("without a guarantee transactions take place in part, and effects twice", (
 test.for([bokiFlow, beldi])("$name does the same in checked mode", (system) => {
   const run = (mode: "fast" | "checked") =>
     runLog(system, {
-      ...{ mode, settings: { restartEvery: 50 * MILLISECOND, restartAfter: 20 * MILLISECOND } },
+      mode,
+      settings: { restartEvery: 50 * MILLISECOND, restartAfter: 20 * MILLISECOND },
       clients: ["a", "b"].map((name) => ({
-        ...{ name, mix: { buy: 1, move: 1 }, startNanos: 0, stopNanos: 30 * MILLISECOND },
+        name,
+        mix: { buy: 1, move: 1 },
+        startNanos: 0,
+        stopNanos: 30 * MILLISECOND,
         arrival: { kind: "closedLoop", clients: 1, think: { kind: "constant", value: MILLISECOND } },
       })),
       faults: {
         timed: [20, 40].map((at) => ({
-          ...{ atNanos: at * MILLISECOND, forNanos: 5 * MILLISECOND },
+          atNanos: at * MILLISECOND,
+          forNanos: 5 * MILLISECOND,
           fault: { kind: "crash", of: { role: "worker", count: 1 } },
         })),
       },

@@ -30,7 +30,8 @@ function once(name: string, operation: string, atNanos: number) {
   return { name, arrival, mix: { [operation]: 1 }, startNanos: 0, stopNanos: 1_000 * MILLISECOND };
 }
 const crash = (name: string, atNanos: number, forNanos: number): TimedFault => ({
-  ...{ atNanos, forNanos },
+  atNanos,
+  forNanos,
   fault: { kind: "crash", of: { names: [name] } },
 });
 const run = (options: RunOptions<typeof corfu.settings>) =>

@@ -59,19 +59,30 @@ function broken(
 ) {
   const think = { kind: "constant", value: 100 * MICROSECOND } as const;
   return runLog(corfu, {
-    ...{ mutation, free: true, faults: { timed }, untilNanos: 200 * MILLISECOND },
+    mutation,
+    free: true,
+    faults: { timed },
+    untilNanos: 200 * MILLISECOND,
     settings: { ...QUICK, chains: 1, replicas: 2, agreement: 10 * MILLISECOND },
     clients: Object.entries(mix).map(([name, mix]) => ({
-      ...{ name, mix, startNanos: 0, stopNanos: 40 * MILLISECOND },
+      name,
+      mix,
+      startNanos: 0,
+      stopNanos: 40 * MILLISECOND,
       arrival: { kind: "closedLoop", clients: 1, think },
     })),
   }).broken;
 }
 const during = (from: number, to: number, fault: Fault): TimedFault => ({
-  ...{ atNanos: from * MILLISECOND, forNanos: (to - from) * MILLISECOND, fault },
+  atNanos: from * MILLISECOND,
+  forNanos: (to - from) * MILLISECOND,
+  fault,
 });
 const cut = (role: string, name: string): Fault => ({
-  ...{ kind: "partition", shape: "symmetric", of: { role }, from: { names: [name] } },
+  kind: "partition",
+  shape: "symmetric",
+  of: { role },
+  from: { names: [name] },
 });
 
 test("whoever comes to its position when that is filled and trimmed does not take its record for written", () => {
@@ -83,8 +94,18 @@ test("whoever comes to its position when that is filled and trimmed does not tak
 describe("what campaigns have found:", () => {
   const failures = (subject: Partial<DefinedCase>) =>
     runCase(systemOf({ system: "corfu" }), {
-      ...{ system: "corfu", seed: 2, mutation: "none", costs: false, shuffleTies: false, population: {} },
-      ...{ network: {}, faults: { timed: [] }, healNanos: 0, staysDown: [], settings: {}, ...subject },
+      system: "corfu",
+      seed: 2,
+      mutation: "none",
+      costs: false,
+      shuffleTies: false,
+      population: {},
+      network: {},
+      faults: { timed: [] },
+      healNanos: 0,
+      staysDown: [],
+      settings: {},
+      ...subject,
     } as DefinedCase).failures;
   const ask = (operation: string, ...atMillis: number[]) =>
     atMillis.map((at) => ({ client: 1, atNanos: at * MILLISECOND, operation }));
@@ -93,15 +114,19 @@ describe("what campaigns have found:", () => {
     const latency = { kind: "exponential", mean: 1_765_000, floor: 441_250 } as const;
     const settings = { durable: false, patience: 10 * MILLISECOND, detection: 10 * MILLISECOND };
     const requests = [
-      ...[...ask("append", 0, 1), ...ask("latest", 3), ...ask("trim", 20)],
-      ...[...ask("read", 20, 22, 24, 26, 28, 30), ...ask("trim", 22)],
+      ...ask("append", 0, 1),
+      ...ask("latest", 3),
+      ...ask("trim", 20),
+      ...ask("read", 20, 22, 24, 26, 28, 30),
+      ...ask("trim", 22),
     ];
     expect(failures({ seed: 52, network: { latency }, settings, requests })).toEqual([]);
   });
 
   test("a trim that waits for a new epoch does not lose its patience with units", () => {
     const crash = (name: string, atMillis: number): TimedFault => ({
-      ...{ atNanos: atMillis * MILLISECOND, forNanos: 0 },
+      atNanos: atMillis * MILLISECOND,
+      forNanos: 0,
       fault: { kind: "crash", of: { names: [name] }, wholeHost: true },
     });
     const timed = [crash("sequencer-1", 20), crash("storage-5", 49)].map((each, number) => ({

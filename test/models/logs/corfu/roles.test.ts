@@ -19,7 +19,8 @@ function begin<Config, State, Message extends Tagged>(
   const state = machine.start(config, effects);
   const answers = (): unknown[] => takeSent(out).map(({ message }) => message);
   return {
-    ...{ state, out },
+    state,
+    out,
     /** What is sent by the step itself. */
     give(message: Message): unknown[] {
       machine.receive(state, 1, message, effects);
@@ -130,7 +131,10 @@ describe("a storage unit", () => {
 });
 
 const projection: Projection = {
-  ...{ epoch: 0, sequencer: 9, next: 0, spares: [5, 6] },
+  epoch: 0,
+  sequencer: 9,
+  next: 0,
+  spares: [5, 6],
   ranges: [
     {
       from: 0,
@@ -151,7 +155,7 @@ test("the auxiliary keeps the first projection of an epoch", () => {
 });
 
 describe("the projection after a failure", () => {
-  const change = { ...{ sequencer: 9, next: 11, spares: [5, 6], replicas: 2 }, joining: undefined };
+  const change = { sequencer: 9, next: 11, spares: [5, 6], replicas: 2, joining: undefined };
   const after = successor(projection, { ...change, standing: new Set([2, 3, 4]) });
 
   test("has survivors for old positions, and a spare unit from the tail on", () => {

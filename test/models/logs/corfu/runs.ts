@@ -9,8 +9,12 @@ import { runLog } from "../log-run.ts";
 
 /** Everything is quicker than in a data centre, so that much happens in little time. */
 export const QUICK = {
-  ...{ patience: 3 * MILLISECOND, detection: 3 * MILLISECOND, probeEvery: MILLISECOND },
-  ...{ fillWait: MILLISECOND, retryWait: 200 * MICROSECOND, agreement: 500 * MICROSECOND },
+  patience: 3 * MILLISECOND,
+  detection: 3 * MILLISECOND,
+  probeEvery: MILLISECOND,
+  fillWait: MILLISECOND,
+  retryWait: 200 * MICROSECOND,
+  agreement: 500 * MICROSECOND,
   giveUp: 100 * MILLISECOND,
 };
 const LOAD_NANOS = 60 * MILLISECOND;
@@ -21,17 +25,26 @@ export function randomRun(seed: number, mutation?: Mutation, mode: "fast" | "che
   const [replicas, durable] = [2 + below(2), below(3) > 0];
   const settings = {
     ...QUICK,
-    ...{ replicas, durable, chains: 1 + below(3), spares: below(3) },
-    ...{ sequencers: 1 + below(2), managers: 1 + below(2) },
+    replicas,
+    durable,
+    chains: 1 + below(3),
+    spares: below(3),
+    sequencers: 1 + below(2),
+    managers: 1 + below(2),
   };
   const gapNanos = [50, 300, 1_000][below(3)]! * MICROSECOND;
   return runLog(corfu, {
-    ...{ seed, mode, mutation, settings, free: below(4) > 0 },
+    seed,
+    mode,
+    mutation,
+    settings,
+    free: below(4) > 0,
     clients: ["a", "b", "c"].map((name) => ({
       name,
       arrival: { kind: "closedLoop", clients: 1, think: { kind: "exponential", mean: gapNanos } },
       mix: { append: 3, read: 3, tail: 1 },
-      ...{ startNanos: 0, stopNanos: LOAD_NANOS },
+      startNanos: 0,
+      stopNanos: LOAD_NANOS,
     })),
     faults: { timed: faults(random, replicas, durable), healAtNanos: LOAD_NANOS },
     untilNanos: LOAD_NANOS + 2 * QUICK.giveUp,
@@ -63,8 +76,10 @@ function faults(random: RandomStream, replicas: number, durable: boolean): Timed
     ...some(2, () =>
       timed(
         {
-          ...{ kind: "partition", shape: "symmetric" },
-          ...{ of: { role: role(), count: 1 }, from: { role: role(), count: 1 } },
+          kind: "partition",
+          shape: "symmetric",
+          of: { role: role(), count: 1 },
+          from: { role: role(), count: 1 },
         },
         LONG,
       ),
@@ -72,10 +87,14 @@ function faults(random: RandomStream, replicas: number, durable: boolean): Timed
     ...some(2, () =>
       timed(
         {
-          ...{ kind: "link", of: { role: role(), count: 1 }, bothWays: true },
+          kind: "link",
+          of: { role: role(), count: 1 },
+          bothWays: true,
           rule: {
             extraLatency: { kind: "exponential", mean: 2 * MILLISECOND },
-            ...{ reorder: true, duplicateShare: 0.2, lossShare: [0, 0.1][random.below(2)]! },
+            reorder: true,
+            duplicateShare: 0.2,
+            lossShare: [0, 0.1][random.below(2)]!,
           },
         },
         LONG,

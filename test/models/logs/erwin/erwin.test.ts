@@ -21,14 +21,20 @@ const run = (mix: Record<string, number>, options: RunOptions<typeof erwin.setti
     untilNanos: 300 * MILLISECOND,
     clients: [
       {
-        ...{ name: "a", mix, startNanos: 0, stopNanos: 100 * MILLISECOND },
+        name: "a",
+        mix,
+        startNanos: 0,
+        stopNanos: 100 * MILLISECOND,
         arrival: { kind: "closedLoop", clients: 1, think: always(20 * HOP) },
       },
     ],
     ...options,
     settings: {
-      ...{ patience: 2 * MILLISECOND, probeEvery: MILLISECOND, detection: 6 * MILLISECOND },
-      ...{ agreement: MILLISECOND, ...options.settings },
+      patience: 2 * MILLISECOND,
+      probeEvery: MILLISECOND,
+      detection: 6 * MILLISECOND,
+      agreement: MILLISECOND,
+      ...options.settings,
     },
   });
 
@@ -48,7 +54,8 @@ test("a view without the lost replica begins, and has all records", () => {
     faults: {
       timed: [
         {
-          ...{ atNanos: 20 * MILLISECOND, forNanos: 500 * MILLISECOND },
+          atNanos: 20 * MILLISECOND,
+          forNanos: 500 * MILLISECOND,
           fault: { kind: "crash", of: { names: ["replica-1"] } } as const,
         },
       ],
@@ -122,7 +129,10 @@ test.each(FOUND)("%s is seen to be broken by %s", (promise, mutation) => {
 test("unchanged and kept are seen to be broken by a server that stores something else, and by a record that nobody has", () => {
   const broken: string[] = [];
   const { observe, finish } = erwinChecks({
-    ...{ first: { epoch: 0, members: [0] }, shards: [[1]], replicas: [0], has: () => false },
+    first: { epoch: 0, members: [0] },
+    shards: [[1]],
+    replicas: [0],
+    has: () => false,
     broken: (promise) => broken.push(promise),
   });
   observe(0, { kind: "added", id: 7, epoch: 0 }, 0);

@@ -25,7 +25,10 @@ const QUICK = { heartbeat: MILLISECOND, electionTimeout: 10 * MILLISECOND, patie
 const LOAD_NANOS = 100 * MILLISECOND;
 
 const client = (name: string, mix: Record<string, number>) => ({
-  ...{ name, mix, startNanos: 2 * MILLISECOND, stopNanos: LOAD_NANOS },
+  name,
+  mix,
+  startNanos: 2 * MILLISECOND,
+  stopNanos: LOAD_NANOS,
   arrival: { kind: "closedLoop", clients: 1, think: always(HOP) } as const,
 });
 const run = (options: RunOptions<typeof raft.settings>) =>
@@ -36,7 +39,8 @@ const run = (options: RunOptions<typeof raft.settings>) =>
     settings: { ...QUICK, ...options.settings },
   });
 const down = (name: string, fromNanos: number, forNanos: number): TimedFault => ({
-  ...{ atNanos: fromNanos, forNanos },
+  atNanos: fromNanos,
+  forNanos,
   fault: { kind: "crash", of: { names: [name] }, wholeHost: true },
 });
 const nodesOf = ({ simulation, places }: ReturnType<typeof run>) =>

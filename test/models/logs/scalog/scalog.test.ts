@@ -22,12 +22,19 @@ const FREE = {
   disk: { ...DISK_DEFAULTS, syncLatency: always(30 * MICROSECOND), bytesPerSecond: 1e18 },
 } as const;
 const QUICK = {
-  ...{ heartbeat: MILLISECOND, detection: 10 * MILLISECOND, electionTimeout: 10 * MILLISECOND },
-  ...{ patience: 2 * MILLISECOND, shards: 2, replicas: 2 },
+  heartbeat: MILLISECOND,
+  detection: 10 * MILLISECOND,
+  electionTimeout: 10 * MILLISECOND,
+  patience: 2 * MILLISECOND,
+  shards: 2,
+  replicas: 2,
 };
 
 const client = (name: string, mix: Record<string, number>) => ({
-  ...{ name, mix, startNanos: 2 * MILLISECOND, stopNanos: 100 * MILLISECOND },
+  name,
+  mix,
+  startNanos: 2 * MILLISECOND,
+  stopNanos: 100 * MILLISECOND,
   arrival: { kind: "closedLoop", clients: 2, think: { kind: "exponential", mean: HOP } } as const,
 });
 const run = (
@@ -36,7 +43,8 @@ const run = (
 ) =>
   runLog(scalog, { ...FREE, untilNanos: 300 * MILLISECOND, ...options, settings: { ...QUICK, ...settings } });
 const down = (name: string, fromMillis: number, forMillis: number): TimedFault => ({
-  ...{ atNanos: fromMillis * MILLISECOND, forNanos: forMillis * MILLISECOND },
+  atNanos: fromMillis * MILLISECOND,
+  forNanos: forMillis * MILLISECOND,
   fault: { kind: "crash", of: { names: [name] }, wholeHost: true },
 });
 
@@ -69,16 +77,13 @@ test("cuts say where each record is", () => {
   const cuts = list([first, second]);
   const places = Array.from({ length: 7 }, (_, position) => placeOf(cuts, position));
   expect(places.map((place) => place && [place.segment, place.index])).toEqual([
-    ...[
-      [0, 0],
-      [0, 1],
-      [1, 0],
-    ],
-    ...[
-      [0, 2],
-      [1, 1],
-      [1, 2],
-    ],
+    [0, 0],
+    [0, 1],
+    [1, 0],
+
+    [0, 2],
+    [1, 1],
+    [1, 2],
     undefined,
   ]);
   expect(places.slice(0, 6).map((place) => positionAt(cuts, place!))).toEqual([0, 1, 2, 3, 4, 5]);

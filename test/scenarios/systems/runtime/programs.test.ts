@@ -112,7 +112,10 @@ test("runs during which data of a program has changed are not kept for those of 
   const { points } = await sweep(
     { text: textWith("computes"), file: join(folder, "scenario.yaml") },
     {
-      ...{ journal, over: ["cluster.nodes=1,2,3"], seeds: 1, jobs: 1 },
+      journal,
+      over: ["cluster.nodes=1,2,3"],
+      seeds: 1,
+      jobs: 1,
       onRun: ({ runsDone }) => writeFileSync(join(folder, "tides.json"), runsDone === 1 ? "1" : "2"),
     },
   );

@@ -22,7 +22,12 @@ function run(application: unknown, system: string, duration = "3ms") {
   writeFileSync(join(folder, "drawn.app.yaml"), JSON.stringify(application));
   const workload = [{ name: "clients", arrival: { poisson: { rate: "3k/s" } } }];
   const scenario = {
-    ...{ name: "drawn", system, application: "drawn.app.yaml", duration, warmup: "1ms", workload },
+    name: "drawn",
+    system,
+    application: "drawn.app.yaml",
+    duration,
+    warmup: "1ms",
+    workload,
     check: system.startsWith("nightcore") ? "on" : "off",
   };
   const loaded = loadAny(JSON.stringify(scenario), join(folder, "drawn.yaml"));
