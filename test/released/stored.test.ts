@@ -1,13 +1,12 @@
 /** What people stored with version 0.1.0 opens in this one and is answered, and within one version the answer never changes (docs/reference/compatibility.md). */
 
-import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import manifest from "../../package.json" with { type: "json" };
 import verdicts from "./0.1.0/verdicts.json" with { type: "json" };
 import { bokisim, node } from "./bokisim.ts";
-import digests from "./digests.json" with { type: "json" };
+import { expectRecordedDigests } from "./digests.ts";
 import { broken } from "./schemas.ts";
 
 const STORED = join(import.meta.dirname, "0.1.0");
@@ -113,24 +112,6 @@ describe("a sweep", () => {
   });
 });
 
-/** A patch changes no digest: versions that differ in their last number share an entry. */
-const version = manifest.version.split(".", 2).join(".");
-const ADVICE = `These runs have other digests than test/released/digests.json has under "${version}".
-
-Within a version a digest never changes (docs/reference/compatibility.md). If a run should do what it did, this is a mistake. If it should not,
-give package.json the next minor version, and write down the digests of that; those that are there stay as they are:
-
-    RECORD_DIGESTS=1 npx vitest run test/released/stored.test.ts
-`;
-
-test("every run has the digest that it has always had in this version", () => {
-  const found = Object.fromEntries(runs);
-  let known: Readonly<Record<string, string>> = (digests as Record<string, typeof found>)[version] ?? {};
-  if (process.env.RECORD_DIGESTS !== undefined) {
-    known = { ...found, ...known };
-    const text = JSON.stringify({ ...digests, [version]: known }, undefined, 2);
-    writeFileSync(join(import.meta.dirname, "digests.json"), `${text}\n`);
-  }
-  const expected = Object.keys(found).map((file) => [file, known[file]]);
-  expect(found, ADVICE).toEqual(Object.fromEntries(expected));
+test("every run has the digest recorded for this version", () => {
+  expectRecordedDigests("digests.json", Object.fromEntries(runs));
 });

@@ -1,0 +1,11 @@
+import { checkTransactions } from "bokisim/histories";
+
+const { verdict, anomalies, holds } = checkTransactions(
+  [
+    { process: "a", outcome: "ok", invoked: 0, returned: 20, operations: [["r", "x", null], ["w", "y", 1]] },
+    { process: "b", outcome: "ok", invoked: 10, returned: 30, operations: [["r", "y", null], ["w", "x", 1]] },
+  ],
+  { consistencyModels: ["serializable"] },
+);
+console.log(verdict, anomalies[0]!.name, holds);
+for (const line of anomalies[0]!.cases[0]!.proof) console.log(line);
