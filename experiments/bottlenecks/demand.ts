@@ -1,7 +1,7 @@
 /** When clients are at work and how much they ask for, operation by operation: what was measured is held against it. */
 
 import type { Load } from "../../models/applications/load.ts";
-import type { Arrival } from "../../models/workloads/config.ts";
+import type { Arrival } from "../../models/system/arrivals.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { countedIn, loadsOf } from "../../scenarios/systems/about.ts";
 import type { AnyLoad } from "../../scenarios/systems/answers.ts";

@@ -17,7 +17,7 @@ import {
   type Progress,
   sendNanos,
   waitNanos,
-} from "../workloads/timetable.ts";
+} from "../system/timetable.ts";
 import { type Application, variableOf } from "./application.ts";
 import { amountOf } from "./execution.ts";
 import { emptyFifo, type Fifo, keepOnly, push, take } from "./fifo.ts";

@@ -25,7 +25,7 @@ export type Load =
   | { readonly kind: "poisson" | "constantRate"; readonly rate: Rate; readonly connections: number }
   /** The same at given moments, counted from the beginning of the load; ascending, several may be the same. */
   | { readonly kind: "moments"; readonly atNanos: readonly Nanos[]; readonly connections: number }
-  /** The published load generator (models/workloads/timetable.ts). */
+  /** The published load generator (models/system/timetable.ts). */
   | {
       readonly kind: "timetable";
       readonly rate: Rate;

@@ -3,7 +3,7 @@
 import type { Simulation } from "../../sim/simulation.ts";
 import { FOREVER, type Nanos, SECOND } from "../../sim/units.ts";
 import type { Places } from "../system/resource-pools.ts";
-import { overdue } from "../workloads/timetable.ts";
+import { overdue } from "../system/timetable.ts";
 import type { Application, Code } from "./application.ts";
 import { type ClientConfig, type ClientState, dueOf } from "./client.ts";
 import { fifoLength } from "./fifo.ts";

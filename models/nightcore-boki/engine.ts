@@ -16,7 +16,7 @@ import { amountOf } from "../applications/execution.ts";
 import { closeCall, openExternalCall, openNestedCall } from "../boki/engine/dispatch.ts";
 import { engine as logEngine } from "../boki/engine/engine.ts";
 import type { EngineConfig as LogEngineConfig, EngineState as LogEngineState } from "../boki/engine/state.ts";
-import { firstNumber, join } from "../boki/protocol/identifiers.ts";
+import { join } from "../boki/protocol/identifiers.ts";
 import { engine as runtimeEngine } from "../nightcore/engine/engine.ts";
 import type {
   EngineTimer,
@@ -24,6 +24,7 @@ import type {
   EngineConfig as RuntimeEngineConfig,
   EngineState as RuntimeEngineState,
 } from "../nightcore/engine/state.ts";
+import { firstNumber } from "../system/first-number.ts";
 import { LogEffects } from "./log-effects.ts";
 import { isOfRuntime, type StackMessage } from "./messages.ts";
 import { isRuntimeTimer } from "./timers.ts";

@@ -4,8 +4,11 @@ import type { Effects, Machine, OperationId, Tagged } from "../../sim/machine.ts
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { nothingInFlight } from "../../sim/structures/in-flight.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import { firstNumber } from "../boki/protocol/identifiers.ts";
-import type { Arrival } from "../workloads/config.ts";
+import type { Arrival } from "./arrivals.ts";
+import { runSeveral, type Several } from "./coroutines.ts";
+import { firstNumber } from "./first-number.ts";
+import type { Ended } from "./requests.ts";
+import type { ClientArgs, Operation } from "./system.ts";
 import {
   dueNanos,
   firstDueNanos,
@@ -13,10 +16,7 @@ import {
   type Progress as OnTimetable,
   sendNanos,
   waitNanos,
-} from "../workloads/timetable.ts";
-import { runSeveral, type Several } from "./coroutines.ts";
-import type { Ended } from "./requests.ts";
-import type { ClientArgs, Operation } from "./system.ts";
+} from "./timetable.ts";
 import { expectSteps, slip } from "./user-code-error.ts";
 
 /** Operations at set moments, as campaigns have them. */

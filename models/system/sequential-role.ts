@@ -7,8 +7,8 @@
 
 import type { Effects, Machine, Tagged } from "../../sim/machine.ts";
 import { type ProgramRun, type Progress, resumeProgram, startProgram } from "../../sim/program.ts";
-import { firstNumber } from "../boki/protocol/identifiers.ts";
 import { answerAtOnce } from "./at-once.ts";
+import { firstNumber } from "./first-number.ts";
 import type { AnyMessage, ClientRequest, Step } from "./requests.ts";
 import { expectNumbers } from "./user-code-error.ts";
 

@@ -11,11 +11,18 @@
 import type { Address, Effects, Machine, OperationId, Outcome } from "../../sim/machine.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { FOREVER, MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
-import { firstNumber } from "../boki/protocol/identifiers.ts";
 import type { BokiMessage } from "../boki/protocol/messages.ts";
+import { firstNumber } from "../system/first-number.ts";
+import {
+  dueNanos,
+  firstDueNanos,
+  newProgress,
+  type Progress,
+  sendNanos,
+  waitNanos,
+} from "../system/timetable.ts";
 import type { WorkloadConfig } from "./config.ts";
 import type { ClientArgs } from "./programs.ts";
-import { dueNanos, firstDueNanos, newProgress, type Progress, sendNanos, waitNanos } from "./timetable.ts";
 
 export interface ClientConfig {
   readonly gateway: Address;

@@ -1,7 +1,7 @@
 /** When clients begin their operations, as scenarios of systems say it that no applications run on. */
 
 import { z } from "zod";
-import { TIMETABLE_THREADS } from "../../models/workloads/timetable.ts";
+import { TIMETABLE_THREADS } from "../../models/system/timetable.ts";
 import { TIMES } from "./distribution-fields.ts";
 import { choice, count, onOff, quantity } from "./fields.ts";
 import { RATE, TIME } from "./quantity.ts";

@@ -1,8 +1,8 @@
 /** From fields that scenarios of all systems have, which are right, to what models take. */
 
 import type { z } from "zod";
-import type { Arrival } from "../../models/workloads/config.ts";
-import { TIMETABLE_THREADS } from "../../models/workloads/timetable.ts";
+import type { Arrival } from "../../models/system/arrivals.ts";
+import { TIMETABLE_THREADS } from "../../models/system/timetable.ts";
 import type { arrivalFields } from "./arrival-fields.ts";
 import { parseExpectation } from "./expectation-text.ts";
 import type { Expectation, Scenario } from "./scenario.ts";

@@ -1,6 +1,6 @@
 /** A load that is silent for long though its rate says otherwise. */
 
-import { dueBetween, TIMETABLE_THREADS } from "../../models/workloads/timetable.ts";
+import { dueBetween, TIMETABLE_THREADS } from "../../models/system/timetable.ts";
 import type { Finding } from "./findings.ts";
 import { formatQuantity, RATE, TIME } from "./quantity.ts";
 import { type CommonFields, WARMUP_AUTO } from "./schema-common.ts";

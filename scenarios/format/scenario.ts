@@ -18,8 +18,9 @@ import type {
 import type { DefectId } from "../../models/boki/protocol/defects.ts";
 import type { WorkflowSettings } from "../../models/libraries/workflows/settings.ts";
 import type { NightcoreConfig } from "../../models/nightcore/protocol/config.ts";
+import type { Arrival } from "../../models/system/arrivals.ts";
 import type { SystemNetwork } from "../../models/system/deployment.ts";
-import type { Arrival, WorkloadConfig } from "../../models/workloads/config.ts";
+import type { WorkloadConfig } from "../../models/workloads/config.ts";
 import type { FaultPlan } from "../../sim/faults/fault.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Zones } from "./faults/zones.ts";

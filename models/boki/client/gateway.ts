@@ -9,9 +9,10 @@
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
+import { firstNumber } from "../../system/first-number.ts";
 import { onlineOf } from "../control/membership.ts";
 import type { BokiConfig } from "../protocol/config.ts";
-import { firstNumber, join } from "../protocol/identifiers.ts";
+import { join } from "../protocol/identifiers.ts";
 import { birthAt } from "../protocol/incarnations.ts";
 import type { Birth, BokiMessage, CallId, NodeConfig } from "../protocol/messages.ts";
 import { isMember, type View } from "../protocol/view.ts";

@@ -22,8 +22,9 @@ import {
   removeAll,
 } from "../../../sim/structures/in-flight.ts";
 import { type Bytes, MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import { firstNumber } from "../../system/first-number.ts";
 import type { Defects } from "../protocol/defects.ts";
-import { firstNumber, join, type LogBookId } from "../protocol/identifiers.ts";
+import { join, type LogBookId } from "../protocol/identifiers.ts";
 import type { BokiMessage, CallId, EngineToWorker } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
 import {

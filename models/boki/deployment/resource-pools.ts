@@ -2,8 +2,8 @@
 
 import { SECOND } from "../../../sim/units.ts";
 import type { Places } from "../../system/resource-pools.ts";
+import { dueNanos, overdue } from "../../system/timetable.ts";
 import type { ClientState } from "../../workloads/client.ts";
-import { dueNanos, overdue } from "../../workloads/timetable.ts";
 import type { EngineState } from "../engine/state.ts";
 import type { Deployment } from "./cluster.ts";
 

@@ -9,10 +9,10 @@
  */
 
 import type { Machine, Tagged } from "../../../sim/machine.ts";
-import { firstNumber } from "../../boki/protocol/identifiers.ts";
 import { type Asker, askerOf } from "../../logs/asker.ts";
 import type { LogRecord } from "../../logs/records.ts";
 import { runSeveral } from "../../system/coroutines.ts";
+import { firstNumber } from "../../system/first-number.ts";
 import type { Ended } from "../../system/requests.ts";
 import {
   apply,

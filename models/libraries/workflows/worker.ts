@@ -15,10 +15,10 @@ import {
   type RequestResult,
 } from "../../boki/client/log-api.ts";
 import { answerAtOnce } from "../../boki/client/log-client.ts";
-import { firstNumber } from "../../boki/protocol/identifiers.ts";
 import type { RunArguments } from "../../functions/functions.ts";
 import type { FunctionRequest } from "../../functions/requests.ts";
 import type { Command } from "../../stores/items.ts";
+import { firstNumber } from "../../system/first-number.ts";
 import { answer } from "../../system/requests.ts";
 
 export interface WorkerConfig {

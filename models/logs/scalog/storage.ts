@@ -8,7 +8,7 @@
 import type { Machine } from "../../../sim/machine.ts";
 import { add, find, nothingInFlight, remove, removeAll } from "../../../sim/structures/in-flight.ts";
 import { append, at, type List, last, list } from "../../../sim/structures/list.ts";
-import { firstNumber } from "../../boki/protocol/identifiers.ts";
+import { firstNumber } from "../../system/first-number.ts";
 import { takeSynced } from "../after-sync.ts";
 import { type Asker, reply as answerTo, askerOf } from "../asker.ts";
 import { idOf, type LogRecord, recordOf } from "../records.ts";

@@ -21,7 +21,7 @@ import { advance, amountOf, fail, hasFailed, resume, startExecution } from "../.
 import { CALLS_PER_COLLECTION, collectGarbage } from "../../applications/garbage.ts";
 import { resultOf } from "../../applications/programs.ts";
 import type { RequestResult } from "../../boki/client/log-api.ts";
-import { firstNumber } from "../../boki/protocol/identifiers.ts";
+import { firstNumber } from "../../system/first-number.ts";
 import { CHANNELS_PER_PROCESS } from "../protocol/config.ts";
 import { type CallId, type ClientId, INLINE_BYTES_MAX, type NightcoreMessage } from "../protocol/messages.ts";
 import { Bug } from "../protocol/mutations.ts";

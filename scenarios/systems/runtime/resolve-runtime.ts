@@ -17,7 +17,7 @@ import {
   RELEASED_WITH_BOKI,
 } from "../../../models/nightcore/protocol/config.ts";
 import { SWITCHED } from "../../../models/nightcore/protocol/mutations.ts";
-import { TIMETABLE_THREADS } from "../../../models/workloads/timetable.ts";
+import { TIMETABLE_THREADS } from "../../../models/system/timetable.ts";
 import { ownOf } from "../../../sim/structures/own-property.ts";
 import { resolveExpectations, resolveWarmup } from "../../format/common-resolve.ts";
 import { resolveFaults } from "../../format/faults/resolve.ts";

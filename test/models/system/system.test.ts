@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
+import type { Arrival } from "../../../models/system/arrivals.ts";
 import { createSystem } from "../../../models/system/deployment.ts";
 import { ok, pause } from "../../../models/system/requests.ts";
 import { defaultsOf } from "../../../models/system/settings.ts";
-import type { Arrival } from "../../../models/workloads/config.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { register } from "./kit.ts";
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
+import type { Arrival } from "../../../models/system/arrivals.ts";
 import { client } from "../../../models/workloads/client.ts";
-import type { Arrival, WorkloadConfig } from "../../../models/workloads/config.ts";
+import type { WorkloadConfig } from "../../../models/workloads/config.ts";
 import type { TimerName } from "../../../sim/machine.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import { fakeEffects, takeKind } from "../boki/fake-effects.ts";
