@@ -1,4 +1,4 @@
-/** The JSON Schemas of what the commands write, which `npm run docs:schemas` makes. */
+/** The JSON Schemas of what the commands write, which `npm run docs` makes. */
 
 import { readFile } from "node:fs/promises";
 

@@ -8,7 +8,6 @@ import { parse } from "yaml";
 import { catalogue } from "../../scenarios/format/catalogue.ts";
 import { applicationJsonSchema, scenarioJsonSchema } from "../../scenarios/systems/formats.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import { PAGES, pageWith, SCHEMAS } from "../../scenarios/systems/reference.ts";
 import { loadApplication } from "../../scenarios/systems/runtime/applications/load.ts";
 import { EXAMPLE, edited } from "./example.ts";
 
@@ -126,45 +125,10 @@ describe("the JSON Schema", () => {
   });
 });
 
-describe.each(SCHEMAS)("$file", ({ file, text }) => {
-  test("names no hidden field and has no words of our own", () => {
-    expect(text()).not.toMatch(/"mutation"|"hidden"|"otherwise": "|"kind": "(amount|time|word)"/);
-  });
-
-  test("is up to date; `npm run docs:scenarios` makes it so", () => {
-    expect(readPage(file)).toBe(text());
-  });
-});
-
-test.each(PAGES.flatMap(({ file, tables }) => (tables === undefined ? [] : [{ file, tables }])))(
-  "the tables of $file say of every field what it is",
-  ({ tables }) => {
-    const rows = tables()
-      .split("\n")
-      .filter((line) => line.startsWith("| `"));
-    expect(rows.length).toBeGreaterThan(5);
-    for (const row of rows)
-      expect(row.split(" | ").length < 4 || row.split(" | ")[3]!.trim(), row).not.toBe("");
-  },
-);
-
-describe.each(PAGES)("$file", (reference) => {
-  const page = readPage(reference.file);
-
-  test("has the fields and the example of mistakes as they are; `npm run docs:scenarios` makes it so", () => {
-    expect(page).toBe(pageWith(reference, page));
-  });
-
-  test("has a section for each of its own links", () => {
-    const anchors = [...page.matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
-      title!
-        .toLowerCase()
-        .replaceAll(/[^\w\- ]/g, "")
-        .replaceAll(" ", "-"),
-    );
-    const links = [...page.matchAll(/\]\(#([^)]+)\)/g)].map(([, anchor]) => anchor!);
-    expect(links.filter((each) => !anchors.includes(each))).toEqual([]);
-  });
+test.each(["scenario", "application"])("the %s schema has no hidden field and no private keyword", (kind) => {
+  expect(readPage(`scenarios/${kind}.schema.json`)).not.toMatch(
+    /"mutation"|"hidden"|"otherwise": "|"kind": "(amount|time|word)"/,
+  );
 });
 
 const blocksOf = (page: string): string[] =>

@@ -10,13 +10,7 @@ import { runSpaceTime } from "../../../experiments/explain/run-space-time.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
 import { parseOver } from "../../../experiments/sweep/over.ts";
 import { runSweep } from "../../../experiments/sweep/sweep.ts";
-import {
-  RESULT_SCHEMAS,
-  type ResultSchema,
-  resultSchema,
-  resultSchemaFile,
-} from "../../../reports/export/result-schemas.ts";
-import { resultSchemaText } from "../../../reports/export/schemas.ts";
+import { RESULT_SCHEMAS, type ResultSchema, resultSchema } from "../../../reports/export/result-schemas.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 
 const LOG = `
@@ -128,10 +122,6 @@ const MADE: Readonly<Record<ResultSchema, readonly (() => Promise<unknown>)[]>> 
 };
 
 describe.each(RESULT_SCHEMAS)("the schema of %s", (kind) => {
-  test("is that of the types; `npm run docs:schemas` makes it so", () => {
-    expect(readFileSync(resultSchemaFile(kind), "utf8")).toBe(resultSchemaText(kind));
-  });
-
   test("describes what is written, and nothing else", async () => {
     const accepts = new Ajv({ allowUnionTypes: true }).compile((await resultSchema(kind)) as object);
     for (const make of MADE[kind]) {

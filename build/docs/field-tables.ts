@@ -1,6 +1,7 @@
 /** Tables of the fields of a file format, for the reference pages. */
 
-import type { FieldSchema, Format } from "./json-schema.ts";
+import type { FieldSchema, Format } from "../../scenarios/format/json-schema.ts";
+import { anchorOf } from "./markdown.ts";
 
 /** What may stand in place of a name that the user gives. */
 const NAME = "<name>";
@@ -50,7 +51,7 @@ export function tablesOf(format: Format, options: TablesOptions): string[] {
     const table = tables.get(name);
     if (table === undefined || table.rows.length === 0) return [];
     const { known } = table;
-    const besides = `${known.map(quoted).join(", ")} ${known.length === 1 ? "is" : "are"} as [above](#${anchorOf(quoted(name))}).`;
+    const besides = `${known.map(quoted).join(", ")} ${known.length === 1 ? "is" : "are"} the same as [above](#${anchorOf(quoted(name))}).`;
     return [
       section(sectionOf(name), known.length === 0 ? description : `${description} ${besides}`, table.rows),
     ];
@@ -100,13 +101,6 @@ export function definitionTable(
   );
   return section(title, text, new Rows(format).of({ properties: Object.fromEntries(fields) }, ""));
 }
-
-/** As GitHub makes them. */
-const anchorOf = (title: string): string =>
-  title
-    .toLowerCase()
-    .replaceAll(/[^\w\- ]/g, "")
-    .replaceAll(" ", "-");
 
 /** The mapping whose fields make a section; a list's is that of its entries, and a mapping by name has one for each. */
 function tableOf(field: FieldSchema): FieldSchema | undefined {
@@ -223,14 +217,14 @@ function section(title: string, text: string | undefined, rows: readonly Row[]):
     source,
   ]);
   const hasSource = rows.some(({ source }) => source !== "");
-  const head = ["field", "type", "default", "meaning", ...(hasSource ? ["where the default is from"] : [])];
+  const head = ["field", "type", "default", "meaning", ...(hasSource ? ["source of the default"] : [])];
   const lines = [
     head,
     head.map(() => "---"),
     ...cells.map((line) => line.slice(0, head.length).map(escaped)),
   ];
   return [
-    `### ${title}`,
+    `## ${title}`,
     ...(text === undefined ? [] : [text]),
     lines.map((line) => `| ${line.join(" | ")} |`).join("\n"),
   ].join("\n\n");

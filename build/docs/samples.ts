@@ -1,0 +1,57 @@
+/**
+ * Runs the commands of a tutorial page and fills in their output. Comments in the Markdown mark the code blocks:
+ *
+ *     <!-- file: first.yaml -->    the next block is saved under this name
+ *     <!-- append: first.yaml -->  the next block is added to the end of that file
+ *     <!-- run -->                 each line of the next block is a `bokisim` command that must exit with 0
+ *     <!-- run: exit 1 -->         the same, with another exit status
+ *     <!-- output -->              the next block is what the commands of the last `run` block printed
+ *
+ * The blocks of a page run in order, in one temporary folder.
+ */
+
+import { spawnSync } from "node:child_process";
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { ROOT } from "./markdown.ts";
+
+const MARKED_BLOCK = /(<!-- (file|append|run|output)(?:: (.+?))? -->\n```\w*\n)([\s\S]*?)^```$/gm;
+
+/** Returns the page with the current output in its `output` blocks. Throws if a command exits differently. */
+export function withSamples(page: string): string {
+  const folder = mkdtempSync(join(tmpdir(), "bokisim-docs-"));
+  let printed = "";
+  try {
+    return page.replaceAll(
+      MARKED_BLOCK,
+      (block, opening: string, mark: string, argument: string | undefined, body: string) => {
+        if (mark === "output") return `${opening}${printed}\n\`\`\``;
+        if (mark === "file") writeFileSync(join(folder, argument!), body);
+        else if (mark === "append") appendFileSync(join(folder, argument!), body);
+        else {
+          const status = Number(argument?.replace("exit ", "") ?? 0);
+          const lines = body.trim().split("\n");
+          printed = lines.map((line) => runCommand(line, status, folder)).join("\n");
+        }
+        return block;
+      },
+    );
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function runCommand(line: string, expectedStatus: number, folder: string): string {
+  const words = line.replace(/\s+#.*/, "").match(/"[^"]*"|\S+/g) ?? [];
+  const [npx, bokisim, ...args] = words.map((word) => word.replaceAll('"', ""));
+  if (npx !== "npx" || bokisim !== "bokisim") throw new Error(`Expected "npx bokisim ...", found "${line}".`);
+  const { status, stdout, stderr } = spawnSync(process.execPath, [join(ROOT, "cli/bokisim.ts"), ...args], {
+    cwd: folder,
+    encoding: "utf8",
+    env: { ...process.env, NO_COLOR: "1", FORCE_COLOR: undefined, COLUMNS: undefined },
+  });
+  if (status !== expectedStatus)
+    throw new Error(`"${line}" exited with ${status} instead of ${expectedStatus}:\n${stdout}${stderr}`);
+  return stdout.replaceAll(/ +$/gm, "").replace(/^\n+/, "").trimEnd();
+}
