@@ -6,7 +6,7 @@ import { DEFECTS } from "../../models/boki/protocol/defects.ts";
 import { MUTATIONS } from "../../models/boki/protocol/mutations.ts";
 import type { Bug } from "../../models/system/bugs.ts";
 import { definedNames } from "../../scenarios/systems/defined/known.ts";
-import { systemOf } from "../../scenarios/systems/targets.ts";
+import { caseSystems, systemOf } from "../../scenarios/systems/targets.ts";
 
 const whole = readFileSync("docs/reference/mutations.md", "utf8");
 const [, page = ""] = whole.split("\n## The system boki\n");
@@ -30,12 +30,10 @@ test.each(definedNames())("the part of %s has all of its bugs", (system) => {
     expect(part).toContain(`| \`${name}\` | ${says} | ${breaks.join(" ") || "nothing"} |`);
 });
 
-test("the README does not promise more bugs than there are", () => {
-  const [, promised] = /more than (\d+) bugs that can be switched on/.exec(
-    readFileSync("README.md", "utf8"),
-  )!;
-  const found = [...whole.matchAll(/ (\d+) of \d+ bugs were found/g)].map(([, count]) => Number(count));
-  expect(found.reduce((sum, count) => sum + count)).toBeGreaterThan(Number(promised));
+test("the README gives the number of mutations that break an invariant", () => {
+  const mutations = caseSystems.names.flatMap((system) => Object.values(systemOf({ system }).bugs));
+  const count = mutations.filter(({ breaks }) => breaks.length > 0).length;
+  expect(readFileSync("README.md", "utf8")).toContain(`${count} bugs`);
 });
 
 test("what keeps every promise raised no alarm, and nearly everything else was found", () => {
