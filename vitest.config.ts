@@ -1,11 +1,7 @@
 import { defineConfig } from "vitest/config";
 
-/** Their programs would be loaded by the runs of all tests after them, which would note what those read, and their files are gone by then. */
-const LOADING_PROGRAMS = [
-  "test/docs/**/*.test.ts",
-  "test/scenarios/systems/runtime/programs.test.ts",
-  "test/scenarios/systems/defined/program-reads.test.ts",
-];
+/** Their programs would be loaded by the runs of all tests after them, and their files are gone by then. */
+const LOADING_PROGRAMS = ["test/docs/**/*.test.ts", "test/scenarios/systems/runtime/programs.test.ts"];
 
 export default defineConfig({
   test: {

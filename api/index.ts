@@ -26,6 +26,7 @@ export { Mutation } from "../models/boki/protocol/mutations.ts";
 export { type Reported, type ReportOptions, report } from "../reports/documents/report.ts";
 export { describeFailure } from "../scenarios/cases/verdict.ts";
 export { ScenarioError } from "../scenarios/format/problems.ts";
+export { ProgramError } from "../scenarios/programs/program-error.ts";
 export {
   type CaseOptions,
   type ClusterOptions,
@@ -55,8 +56,7 @@ export {
   sizeOf,
   type Verdict,
 } from "../scenarios/systems/boki/campaign/released.ts";
-export { ProgramError } from "../scenarios/systems/defined/program-error.ts";
-export { loadSystems } from "../scenarios/systems/defined/programs.ts";
+export { loadSystems } from "../scenarios/systems/load-systems.ts";
 export { type Explanation, ExplanationError } from "../scenarios/tracing/explanation.ts";
 export type { SpaceTime } from "../scenarios/tracing/space-time.ts";
 

@@ -4,7 +4,7 @@ import type { Plugin } from "rolldown";
 import { minifySync } from "rolldown/utils";
 
 const LIBRARY = /\bnode_modules\/sucrase\//;
-/** JSX, Flow, CommonJS, older JavaScript, maps and checks of options, which we do not ask for (scenarios/systems/defined/typescript-hooks.ts). */
+/** JSX, Flow, CommonJS, older JavaScript, maps and checks of options, which we do not ask for (scenarios/programs/typescript-hooks.ts). */
 const LEFT_OUT =
   /\/(?:(?:CJSImport|JSX|Flow|ReactHotLoader|ReactDisplayName|JestHoist|OptionalChainingNullish)Transformer|CJSImportProcessor|computeSourceMap|formatTokens|Options)\.js$/;
 const NOTHING =

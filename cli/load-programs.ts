@@ -1,11 +1,9 @@
 /** `--load`: programs with systems or functions of one's own, for every command that runs or reads scenarios. */
 
-import { relative } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
 import { wordsOf } from "../scenarios/cases/describe-error.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
-import { placeInProgram, watchPrograms } from "../scenarios/systems/defined/program-slips.ts";
-import { tell } from "./output.ts";
+import { guardAgainstPrograms, placeInProgram } from "../scenarios/programs/program-guards.ts";
 
 /** `check` loads models instead, which no other command has (load-models.ts). */
 const MODELS_COMMAND = "check";
@@ -40,21 +38,10 @@ export function takePrograms(program: Command): void {
     const { load = [] } = command.opts() as { readonly load?: readonly string[] };
     if (load.length === 0) return;
     given = load;
-    watchPrograms();
+    guardAgainstPrograms();
     if (command.name() === MODELS_COMMAND) return;
-    const { loadSystems } = await import("../scenarios/systems/defined/programs.ts");
-    const { onDoubt } = await import("../scenarios/systems/defined/program-reads.ts");
-    onDoubt(tell);
+    const { loadSystems } = await import("../scenarios/systems/load-systems.ts");
     await loadSystems(load);
-  });
-  program.hook("postAction", async () => {
-    if (given.length === 0) return;
-    const { changedData } = await import("../scenarios/systems/defined/programs.ts");
-    const files = changedData().map((file) => relative(process.cwd(), file));
-    if (files.length > 0)
-      tell(
-        `${files.join(" and ")} changed while this ran: if a program reads it, runs before and after may differ. Give the command again`,
-      );
   });
 }
 

@@ -3,7 +3,7 @@
 import { Command, CommanderError } from "@commander-js/extra-typings";
 import { SLIP } from "../models/system/user-code-error.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
-import { placeInProgram } from "../scenarios/systems/defined/program-slips.ts";
+import { placeInProgram } from "../scenarios/programs/program-guards.ts";
 import { BOKISIM_VERSION } from "../scenarios/version.ts";
 import { COMMANDS } from "./commands/all.ts";
 import { EXIT_BUG, EXIT_CODES_HELP, EXIT_HELD, EXIT_INPUT_WRONG } from "./exit-codes.ts";

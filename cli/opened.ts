@@ -101,7 +101,7 @@ export async function tellOfPrograms(
   { result }: OpenedRun,
   isStillSo: (result: StoredResult) => Promise<boolean>,
 ): Promise<void> {
-  const { programsHash } = await import("../scenarios/systems/defined/programs.ts");
+  const { programsHash } = await import("../scenarios/programs/programs.ts");
   if (result?.source.programs === undefined) return;
   const { programs, code = codeVersion() } = result.source;
   const isOfVersion = result.bokisimVersion === BOKISIM_VERSION && code === codeVersion();

@@ -145,6 +145,8 @@ async function sweep(services: Services, name: string, options: Options): Promis
         printAside(
           `${journal}: ${lines.length === 1 ? "line" : "lines"} ${lines.join(", ")} cannot be read; what was there counts as not run\n`,
         ),
+      onStale: () =>
+        printAside(`${journal}: a loaded program gives other results now, so all runs are repeated\n`),
       onChecked: options.quiet === true ? undefined : tellChecks(),
       onRun: options.quiet === true ? undefined : tellRuns(atATime),
     });

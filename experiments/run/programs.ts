@@ -13,7 +13,6 @@ import { readTextFileSync } from "../../scenarios/format/files/text-file.ts";
 import { suggestion } from "../../scenarios/format/problems.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { type Case, simulateCase, type Verdict } from "../../scenarios/systems/boki/campaign/released.ts";
-import { lookAtProgramsAgain } from "../../scenarios/systems/defined/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import type { Explanation } from "../../scenarios/tracing/explanation.ts";
 import type { SpaceTime } from "../../scenarios/tracing/space-time.ts";
@@ -34,6 +33,7 @@ import {
 } from "../explain/run-explain.ts";
 import { runSpaceTime, type SpaceTimeRequest } from "../explain/run-space-time.ts";
 import type { States } from "../explain/states.ts";
+import { retireProgramThreads } from "../runner/threads.ts";
 import type { Workers } from "../runner/workers.ts";
 import { parseOver } from "../sweep/over.ts";
 import { runSweep, type SweepOptions, type SweepResult } from "../sweep/sweep.ts";
@@ -221,7 +221,7 @@ function isSeveral(
 
 /** With all that belongs to it as it is now. */
 function textOf(source: ScenarioSource): ScenarioText {
-  lookAtProgramsAgain();
+  retireProgramThreads();
   if (typeof source !== "string") {
     if (typeof source?.text === "string" && typeof source.file === "string") return source;
     throw new TypeError(

@@ -4,7 +4,7 @@ import { relative } from "node:path";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import type { AnyScenario, ScenarioSource } from "../../scenarios/format/scenario.ts";
 import { shellWord } from "../../scenarios/format/shell-word.ts";
-import { loadedPrograms } from "../../scenarios/systems/defined/programs.ts";
+import { loadedPrograms } from "../../scenarios/programs/programs.ts";
 import { eachOf } from "../runner/each-of.ts";
 import { startAhead, threads } from "../runner/threads.ts";
 import { type Work, type Workers, WorkLost } from "../runner/workers.ts";

@@ -2,8 +2,8 @@
 
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
 import { variantsOf } from "../../scenarios/format/variants.ts";
+import { programsHash } from "../../scenarios/programs/programs.ts";
 import { hasInvariants } from "../../scenarios/systems/about.ts";
-import { programsHash } from "../../scenarios/systems/defined/programs.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import { limitSentence } from "../bottlenecks/bottleneck.ts";

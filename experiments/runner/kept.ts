@@ -6,11 +6,9 @@
 import { readdir, readFile, rm, rmdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { makeDirectory, writeWhole } from "../../scenarios/format/files/whole-file.ts";
-import { mayBeTaken, type Reads, readsSoFar } from "../../scenarios/systems/defined/program-reads.ts";
-import { changedData } from "../../scenarios/systems/defined/programs.ts";
 import { idOf, ownCode, pack, queueName, unpack } from "./queue/parcel.ts";
+import { createSpotCheck } from "./spot-check.ts";
 import { threads } from "./threads.ts";
-import { trialOnce } from "./trial.ts";
 import type { Asked, Work, Workers } from "./workers.ts";
 
 export interface KeptWork {
@@ -26,7 +24,6 @@ const KEPT = /^([0-9a-f]{32}\.gz64|\.bokisim-[\w-]+\.part)$/;
 /** What is in a file. */
 interface Kept {
   readonly result: unknown;
-  readonly reads: Reads;
 }
 
 /** Nobody writes for so long, and nobody asks again after so long. */
@@ -58,12 +55,12 @@ export function keptWork(
     }
     await rmdir(place).catch(() => {});
   };
-  const holds = trialOnce(() => remove(true), hasPrograms);
+  const holds = createSpotCheck(() => remove(true), hasPrograms);
   const keep = async (place: string, file: string, result: unknown): Promise<void> => {
-    if (!hasRoom || changedData().length > 0) return;
+    if (!hasRoom) return;
     try {
       await makeDirectory(place);
-      await writeWhole(file, pack({ result, reads: readsSoFar() } satisfies Kept));
+      await writeWhole(file, pack({ result } satisfies Kept));
     } catch {
       // What is left of the room is for what comes of it all.
       hasRoom = false;
@@ -83,14 +80,10 @@ export function keptWork(
       const isAskedAgain = used.has(file);
       used.add(file);
       // What a disk has damaged cannot be unpacked: gzip has a checksum.
-      const { result: before, reads } = await readFile(file, "utf8")
+      const { result: before } = await readFile(file, "utf8")
         .then((text) => unpack(text) as Partial<Kept>)
         .catch((): Partial<Kept> => ({}));
-      if (
-        before !== undefined &&
-        mayBeTaken(reads) &&
-        (await holds(before, () => own.perform(work, task, asked)))
-      ) {
+      if (before !== undefined && (await holds(before, () => own.perform(work, task, asked)))) {
         if (!hasFound && !isAskedAgain) {
           onFound(place);
           hasFound = true;

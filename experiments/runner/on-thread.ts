@@ -2,8 +2,10 @@
 
 import { setTimeout } from "node:timers/promises";
 import type { MessagePort } from "node:worker_threads";
-import { type Reads, readsSoFar } from "../../scenarios/systems/defined/program-reads.ts";
-import { type LoadedPrograms, loadGivenPrograms } from "../../scenarios/systems/defined/programs.ts";
+import { slip } from "../../models/system/user-code-error.ts";
+import { guardAgainstPrograms } from "../../scenarios/programs/program-guards.ts";
+import { expectSamePrograms, type LoadedPrograms } from "../../scenarios/programs/programs.ts";
+import { loadSystems } from "../../scenarios/systems/load-systems.ts";
 import { builtVersion } from "../run/code-version.ts";
 
 /** As it comes to the thread. */
@@ -17,30 +19,32 @@ export interface Handed<Task> {
   readonly port: MessagePort | undefined;
 }
 
-/** As it goes back. */
-export interface Made<Result> {
-  readonly result: Result;
-  /** What programs have read on this thread, now or before: they keep it. */
-  readonly reads: Reads;
-}
-
 /** What a thread or process says that was started when another package had taken the place of the one that asks: runs of both would pass for one's. */
 export const UPDATED = "bokisim has been updated since this began: begin again";
 
 export function onThread<Task, Result, Progress = never>(
   perform: (task: Task, report: (progress: Progress) => void) => Result | Promise<Result>,
-): (handed: Handed<Task>) => Promise<Made<Result>> {
+): (handed: Handed<Task>) => Promise<Result> {
   return async ({ task, code, programs, port }) => {
     try {
       if (code !== builtVersion()) throw new Error(UPDATED);
-      await loadGivenPrograms(programs);
+      await loadOnThisThread(programs);
       const result = await perform(task, port === undefined ? () => {} : throttled(port));
       if (programs.files.length > 0 && isWaitedFor) await allWritten();
-      return { result, reads: readsSoFar() };
+      return result;
     } finally {
       port?.close();
     }
   };
+}
+
+async function loadOnThisThread(programs: LoadedPrograms): Promise<void> {
+  if (programs.files.length === 0) return;
+  guardAgainstPrograms();
+  await loadSystems(programs.files).catch(({ message }: Error) => {
+    throw slip(message);
+  });
+  expectSamePrograms(programs);
 }
 
 /** A program may have something to do with files all the time. */

@@ -1,9 +1,7 @@
 /** What a process does that works for another one (processes.ts). */
 
 import type { MessagePort } from "node:worker_threads";
-import { watchPrograms } from "../../scenarios/systems/defined/program-slips.ts";
-import { watchReads } from "../../scenarios/systems/defined/program-watch.ts";
-import type { Handed, Made } from "./on-thread.ts";
+import type { Handed } from "./on-thread.ts";
 import type { Answer, Order } from "./processes.ts";
 import { pack } from "./queue/parcel.ts";
 
@@ -21,14 +19,10 @@ const port = {
 } as unknown as MessagePort;
 
 process.on("message", async ({ module, ...handed }: Order) => {
-  if (handed.programs.files.length > 0) {
-    watchPrograms();
-    watchReads();
-  }
   try {
-    const loaded = (await import(module)) as { default: (handed: Handed<unknown>) => Promise<Made<unknown>> };
-    const { result, reads } = await loaded.default({ ...handed, port });
-    answer({ result: pack(result), reads });
+    const loaded = (await import(module)) as { default: (handed: Handed<unknown>) => Promise<unknown> };
+    const result = await loaded.default({ ...handed, port });
+    answer({ result: pack(result) });
   } catch (error) {
     const { message, stack, code } = error as NodeJS.ErrnoException;
     answer({ thrown: { message, stack, code } });

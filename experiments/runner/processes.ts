@@ -5,8 +5,7 @@
 
 import { type ChildProcess, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { isAsRead, type Reads } from "../../scenarios/systems/defined/program-reads.ts";
-import { loadedPrograms } from "../../scenarios/systems/defined/programs.ts";
+import { loadedPrograms } from "../../scenarios/programs/programs.ts";
 import { builtVersion } from "../run/code-version.ts";
 import type { Product, Thrown } from "./queue/parcel.ts";
 import { compiledEnvironment } from "./start-thread.ts";
@@ -36,19 +35,11 @@ export interface Processes {
 }
 
 export function processes(): Processes {
-  const waiting: { readonly child: ChildProcess; readonly reads: Reads }[] = [];
-  /** Programs keep what they have read. */
-  const take = (): ChildProcess => {
-    for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
-      if (isAsRead(next.reads)) return next.child;
-      next.child.disconnect();
-    }
-    return startProcess();
-  };
+  const waiting: ChildProcess[] = [];
   return {
     make: (module, task, { signal, onProgress }) =>
       new Promise((resolve, reject) => {
-        const child = take();
+        const child = waiting.pop() ?? startProcess();
         const end = (): void => {
           child.removeAllListeners();
           signal?.removeEventListener("abort", stop);
@@ -63,7 +54,7 @@ export function processes(): Processes {
           if ("progress" in answer) return onProgress?.(answer.progress);
           end();
           if ("result" in answer) {
-            waiting.push({ child, reads: answer.reads });
+            waiting.push(child);
             return resolve(answer);
           }
           child.disconnect();
@@ -79,7 +70,7 @@ export function processes(): Processes {
         child.send(order, (error) => error && fail(error));
       }),
     close() {
-      for (const { child } of waiting.splice(0)) child.disconnect();
+      for (const child of waiting.splice(0)) child.disconnect();
     },
   };
 }

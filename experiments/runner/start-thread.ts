@@ -6,7 +6,6 @@ import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { Piscina } from "piscina";
-import { loadedPrograms } from "../../scenarios/systems/defined/programs.ts";
 
 /**
  * Room for new objects, in MiB for each thread. V8 begins with much less and grows: meanwhile it collects often, and copies what would be garbage
@@ -23,7 +22,6 @@ export function startThread<Task, Result>(module: URL): Piscina<Task, Result> {
     filename: module.href,
     minThreads: 1,
     maxThreads: 1,
-    workerData: { programs: loadedPrograms() },
     env: compiledEnvironment(),
   });
 }

@@ -4,28 +4,40 @@ import { setImmediate } from "node:timers/promises";
 import { MessageChannel } from "node:worker_threads";
 import type { Piscina } from "piscina";
 import { InputError } from "../../scenarios/format/input-error.ts";
-import { learnReads } from "../../scenarios/systems/defined/program-reads.ts";
-import { loadedPrograms, programsState } from "../../scenarios/systems/defined/programs.ts";
+import { hasPrograms, loadedPrograms } from "../../scenarios/programs/programs.ts";
 import { builtVersion } from "../run/code-version.ts";
 import { atATime, threadsMost } from "./at-a-time.ts";
-import { type Handed, type Made, UPDATED } from "./on-thread.ts";
+import { type Handed, UPDATED } from "./on-thread.ts";
 import { startThread } from "./start-thread.ts";
 import type { Asked, Work, Workers } from "./workers.ts";
 
-type Thread = Piscina<Handed<unknown>, Made<unknown>>;
+type Thread = Piscina<Handed<unknown>, unknown>;
 
 /** How long a thread waits for more to do. Searches and sweeps run one scenario after another, and others should not keep its memory. */
 const PATIENCE_MILLIS = 1_000;
 
 interface Waiting {
   readonly module: string;
-  /** What users' programs were when it began (`programsState`): a thread keeps the environment, and what they have read. */
+  /** The value of `programsState` when the thread started. */
   readonly programs: string | undefined;
   readonly patience: NodeJS.Timeout | undefined;
 }
 
 /** Threads without work. Their code is compiled, which takes the first run of a thread longer than the run itself where that is short. */
 const waiting = new Map<Thread, Waiting>();
+
+let generation = 0;
+
+/**
+ * Stops reusing the threads that have run users' programs so far. A thread keeps its copy of the environment and
+ * whatever a program has read, and a script may change both between two calls of the library.
+ */
+export function retireProgramThreads(): void {
+  generation++;
+}
+
+const programsState = (): string | undefined =>
+  hasPrograms() ? `${loadedPrograms().codeHash} ${generation}` : undefined;
 
 /** Starts a thread for the next piece of such work. That takes as long as to read a scenario, so whoever is about to do so need not wait for both. */
 export function startAhead({ module: { href } }: Pick<Work<never, unknown>, "module">): void {
@@ -77,15 +89,14 @@ async function perform<Task, Result, Progress>(
   const { port1, port2 } = onProgress === undefined ? {} : new MessageChannel();
   port1?.on("message", onProgress!);
   try {
-    const { result, reads } = await thread.run(
+    const result = await thread.run(
       { task, code: builtVersion(), programs: loadedPrograms(), port: port2 },
       {
         ...(port2 && { transferList: [port2 as never] }),
         ...(signal && { signal }),
       },
     );
-    learnReads(reads);
-    if (loadedPrograms().files.length > 0) await printedArrives();
+    if (hasPrograms()) await printedArrives();
     putBack(thread, href, programs);
     return result as Result;
   } catch (error) {

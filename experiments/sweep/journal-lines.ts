@@ -3,7 +3,6 @@
 import { createHash } from "node:crypto";
 import { z } from "zod";
 import { type Stored, storedAs } from "../../scenarios/format/files/stored.ts";
-import type { Reads } from "../../scenarios/systems/defined/program-reads.ts";
 import type { SweepRun } from "./sweep.ts";
 
 /** What the runs of a journal have in common. */
@@ -30,8 +29,6 @@ export interface RunOf {
 }
 
 export interface FinishedRun extends RunOf {
-  /** What programs had read by then. Absent: nothing, or an earlier version made it. */
-  readonly reads?: Reads;
   readonly run: SweepRun & { readonly bokisimVersion: string };
 }
 
@@ -83,7 +80,6 @@ const finishedRun: z.ZodType<FinishedRun> = z.object({
   settings: texts,
   seed: z.int(),
   applications: z.string().exactOptional(),
-  reads: z.record(z.string(), z.string()).exactOptional(),
   // In the order of what was just made: a sweep that was resumed writes the same files.
   run: z.object({ bokisimVersion: z.string(), ...run.shape }),
 });

@@ -12,7 +12,6 @@ import { dirname, join, parse } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { makeDirectory, withPath, writeWhole } from "../../scenarios/format/files/whole-file.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
-import { type Answers, mayBeTaken } from "../../scenarios/systems/defined/program-reads.ts";
 import {
   type FinishedRun,
   headLine,
@@ -81,7 +80,6 @@ export async function readJournal(file: string): Promise<Finished | undefined> {
   const found: FoundLine[] = [];
   /** Writers that have checksums. */
   const checking = new Set<string>();
-  const answers: Answers = new Map();
   const damaged: number[] = [];
   let number = 0;
   for await (const lines of wholeLines(file)) {
@@ -106,15 +104,13 @@ export async function readJournal(file: string): Promise<Finished | undefined> {
       const { key, finished, checksum } = read;
       const writer = `${heads} ${finished.run.bokisimVersion}`;
       if (checksum === "right") checking.add(writer);
-      // What programs read then may say something else now. If it is as it was again, the run counts again.
-      const isTaken = mayBeTaken(finished.reads, answers);
-      found.push({ number, writer, key, checksum, finished: isTaken ? finished : undefined });
+      found.push({ number, writer, key, checksum, finished });
     }
   }
   const byVersion = new Map<string, Map<string, FinishedRun>>();
   for (const { number, writer, key, checksum, finished } of found) {
     if (checksum === "none" && checking.has(writer)) damaged.push(number);
-    else if (finished !== undefined) {
+    else {
       const { bokisimVersion } = finished.run;
       byVersion.set(bokisimVersion, (byVersion.get(bokisimVersion) ?? new Map()).set(key, finished));
     }
@@ -123,12 +119,10 @@ export async function readJournal(file: string): Promise<Finished | undefined> {
 }
 
 /** A line with a run, while it is not known whether it should have a checksum. */
-interface FoundLine extends Omit<RunLine, "finished"> {
+interface FoundLine extends RunLine {
   readonly number: number;
   /** A version, in one of the journals that were joined: it gave a checksum to all of its lines, or to none. */
   readonly writer: string;
-  /** Undefined: it does not count now. */
-  readonly finished: FinishedRun | undefined;
 }
 
 function headOf(line: string, file: string): JournalHead {

@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import { readSource } from "../../scenarios/format/files/source.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
-import { programsHash } from "../../scenarios/systems/defined/programs.ts";
+import { programsHash } from "../../scenarios/programs/programs.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
 import { runScenario } from "../run/run.ts";
 import { violatedIn } from "../run/violated.ts";

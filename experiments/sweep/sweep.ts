@@ -9,9 +9,8 @@ import { InputError } from "../../scenarios/format/input-error.ts";
 import { shownMetric, withPlainMetric } from "../../scenarios/format/metric-names.ts";
 import { ScenarioError, suggestion } from "../../scenarios/format/problems.ts";
 import { settingsAlone, whichVariant } from "../../scenarios/format/variants.ts";
+import { hasPrograms } from "../../scenarios/programs/programs.ts";
 import { knownOperations, operationMissing } from "../../scenarios/systems/about.ts";
-import { readsSoFar } from "../../scenarios/systems/defined/program-reads.ts";
-import { changedData, loadedPrograms } from "../../scenarios/systems/defined/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { type Estimate, estimate } from "../../sim/metrics/statistics.ts";
 import { expectSeeds } from "../run/seeds.ts";
@@ -83,6 +82,8 @@ export interface SweepOptions {
   readonly signal?: AbortSignal | undefined;
   /** Told of lines of the journal that cannot be read. What they held counts as not run. */
   readonly onDamaged?: ((lines: readonly number[]) => void) | undefined;
+  /** Called if a loaded program no longer reproduces a finished run. The journal is archived and all runs repeated. */
+  readonly onStale?: (() => void) | undefined;
   /** Told again and again how many combinations of values were checked, before anything runs. */
   readonly onChecked?: ((checked: number, combinations: number) => void) | undefined;
   readonly onRun?: ((run: SweepProgress) => void) | undefined;
@@ -258,8 +259,7 @@ async function sweepAlone(
   expectMetric(subject, options);
   const { over, points } = await planOf(subject);
   const seeds = Array.from({ length: options.seeds }, (_, i) => (options.seed ?? subject.scenario.seed) + i);
-  const hasPrograms = loadedPrograms().files.length > 0;
-  const renewedFor = renew && hasPrograms ? options.words : undefined;
+  const renewedFor = renew && hasPrograms() ? options.words : undefined;
   const head: JournalHead = {
     format: "bokisim-sweep-journal-1",
     bokisimVersion: version,
@@ -280,7 +280,7 @@ async function sweepAlone(
     // Who asks for it may know of a change that nothing shows. One that was stopped goes on when it is asked for in the same words.
     const goesOn =
       before.head.renewedFor === renewedFor && (options.isFirst === true || wanted.some(isMissing));
-    finished = await renewJournal(options.journal, before, head, isOther || (hasPrograms && !goesOn));
+    finished = await renewJournal(options.journal, before, head, isOther || (hasPrograms() && !goesOn));
   }
   const make = async (
     { variant, settings, seed }: RunOf,
@@ -288,21 +288,19 @@ async function sweepAlone(
   ): Promise<FinishedRun> => {
     const one = { ...(variant !== undefined && { variant }), settings, seed };
     const { applications, ...run } = await runOnce(subject, one, { workers: options.workers, signal });
-    const reads = readsSoFar();
     return {
       ...one,
       applications,
-      ...(Object.keys(reads).length > 0 && { reads }),
       run: { bokisimVersion: version, ...run },
     };
   };
   let notContinued: SweepResult["notContinued"] = subject === asked ? undefined : "scenario";
-  if (notContinued === undefined && hasPrograms) {
+  if (notContinued === undefined && hasPrograms()) {
     const isStale = await behavesOtherwise(finished, version, wanted, make).catch((error: unknown) => {
       if (options.signal?.aborted !== true) throw error;
       return false;
     });
-    if (isStale && !renew) throw new SweepError(staleText(options.journal));
+    if (isStale) options.onStale?.();
     if (isStale) finished = await renewJournal(options.journal, finished, head, true);
   }
   const missing = wanted.filter(isMissing);
@@ -314,7 +312,7 @@ async function sweepAlone(
     const journal = await openJournal(options.journal, finished);
     const runOne = async (one: (typeof wanted)[number], signal: AbortSignal): Promise<void> => {
       const made = await make(one, signal);
-      if (changedData().length === 0) await journal.append(made);
+      await journal.append(made);
       finished.runs.set(keyOf(made), made);
       runsDone++;
       tell(one.told, one.seed);
@@ -330,7 +328,7 @@ async function sweepAlone(
       await journal.close();
     }
   };
-  if (notContinued === undefined && (missing.length > 0 || isOtherCode(finished, version))) {
+  if (notContinued === undefined && (missing.length > 0 || hasPrograms() || isOtherCode(finished, version))) {
     try {
       const { agrees, again } = await agreement(finished, version, (each) => isAsItWas(subject, each), make);
       if (agrees) await goOn(again);
@@ -360,9 +358,6 @@ async function sweepAlone(
     ...(notContinued !== undefined && { notContinued }),
   };
 }
-
-const staleText = (journal: string): string =>
-  `${journal} has runs of a system that behaves differently now: something has changed that its program reads; name another directory with --out, or run everything anew with --renew`;
 
 /** Whether the applications of a finished run still say what they said. */
 function isAsItWas(subject: Subject, { variant, settings, applications }: FinishedRun): boolean {

@@ -77,14 +77,9 @@ export default { ...register, build: (deployment) => register.build({ ...deploym
     };
     onTestFinished(() => void vi.unstubAllEnvs());
     expect((await swept(1)).status).toBe(0);
-    expect((await swept(1)).status).toBe(0);
-    const { status, err } = await swept(2);
-    expect({ status, err }).toEqual({
-      status: 2,
-      err: expect.stringContaining("something has changed that its program reads"),
-    });
-    // As the message says.
-    expect((await swept(2, "--renew")).status).toBe(0);
+    expect(JSON.parse((await swept(1, "--json")).out).resumed).toBe(2);
+    const { status, out } = await swept(2, "--json");
+    expect({ status, resumed: JSON.parse(out).resumed }).toEqual({ status: 0, resumed: 0 });
   });
 
   test("is asked for what it does not have", async () => {

@@ -6,8 +6,8 @@ import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runReplication } from "../../experiments/run/replication.ts";
 import { LIBRARY } from "../../models/functions/library.ts";
-import { loadSystems } from "../../scenarios/systems/defined/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
+import { loadSystems } from "../../scenarios/systems/load-systems.ts";
 
 const page = readFileSync("docs/guides/functions.md", "utf8");
 const [, program = "", application = "", scenario = ""] = page

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runReplication } from "../../experiments/run/replication.ts";
-import { loadSystems } from "../../scenarios/systems/defined/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
+import { loadSystems } from "../../scenarios/systems/load-systems.ts";
 
 const [, program = ""] = readFileSync("docs/guides/queues.md", "utf8").split(/^```ts\n/m);
 const folder = mkdtempSync(join(tmpdir(), "bokisim-queues-"));

@@ -3,8 +3,8 @@
 import type { Checker } from "../../../histories/checker.ts";
 import type { Model } from "../../../histories/model.ts";
 import type { Judge } from "../../../histories/recognise.ts";
-import { ProgramError } from "../../../scenarios/systems/defined/program-error.ts";
-import { defaultExport } from "../../../scenarios/systems/defined/programs.ts";
+import { ProgramError } from "../../../scenarios/programs/program-error.ts";
+import { defaultExport } from "../../../scenarios/programs/programs.ts";
 
 const FORM = '"export default" of a Model or a Checker, or of a list of them';
 

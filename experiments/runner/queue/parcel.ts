@@ -2,8 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { gunzipSync, gzipSync } from "node:zlib";
-import type { Reads } from "../../../scenarios/systems/defined/program-reads.ts";
-import { programsHash } from "../../../scenarios/systems/defined/programs.ts";
+import { programsHash } from "../../../scenarios/programs/programs.ts";
 import { codeVersion } from "../../run/code-version.ts";
 import type { Work } from "../workers.ts";
 
@@ -16,10 +15,9 @@ export const pack = (content: unknown): Packed =>
 export const unpack = (packed: Packed): unknown =>
   JSON.parse(gunzipSync(Buffer.from(packed, "base64")).toString());
 
-/** What came of a piece of work, and what programs have read for it. */
+/** The result of a task. */
 export interface Product {
   readonly result: Packed;
-  readonly reads: Reads;
 }
 
 /** An error as it crosses from one process, or machine, to another. */

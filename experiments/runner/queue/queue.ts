@@ -9,8 +9,7 @@ import { randomUUID } from "node:crypto";
 import type { Job } from "bullmq";
 import { QUEUED } from "../../../scenarios/format/defaults.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
-import { changedOf, learnReads, mayBeTaken } from "../../../scenarios/systems/defined/program-reads.ts";
-import { trialOnce } from "../trial.ts";
+import { createSpotCheck } from "../spot-check.ts";
 import type { Asked, Work, Workers } from "../workers.ts";
 import { WorkLost } from "../workers.ts";
 import {
@@ -74,7 +73,6 @@ export async function openQueue(
   const awaited = new Map<string, Awaited>();
   const withdrawn: Promise<unknown>[] = [];
   let finished = 0;
-  let hasToldOfData = false;
   const settle = (id: string, how: (asker: Asker) => void): void => {
     const { askers = [] } = awaited.get(id) ?? {};
     awaited.delete(id);
@@ -82,7 +80,7 @@ export async function openQueue(
   };
 
   // Of this code and these programs, as all in this queue.
-  const holds = trialOnce(() => queue.clean(0, 0, "completed"), hasPrograms);
+  const holds = createSpotCheck(() => queue.clean(0, 0, "completed"), hasPrograms);
   const again = async ({ work, task }: Awaited): Promise<unknown> => {
     const id = randomUUID();
     const result = await new Promise((resolve) => {
@@ -102,20 +100,10 @@ export async function openQueue(
     const job: Job<Parcel> | undefined = await queue.getJob(id);
     const { isNew } = wanted;
     if (job !== undefined && "result" in job.data) {
-      const { reads } = job.data;
-      const changed = changedOf(reads);
       const result = unpack(job.data.result);
-      const isDoubted = isNew && !mayBeTaken(reads);
-      const isOld = isDoubted || (isNew && !(await holds(result, () => again(wanted))));
+      const isOld = isNew && !(await holds(result, () => again(wanted)));
       wanted.isNew = false;
-      if (isOld) {
-        if (isDoubted) await job.remove();
-        return look(id);
-      }
-      learnReads(reads);
-      if (changed !== undefined && !hasToldOfData)
-        tell(`${changed} is not the same here as where the workers are, and runs are of what it says there`);
-      hasToldOfData ||= changed !== undefined;
+      if (isOld) return look(id);
       finished++;
       settle(id, ({ resolve }) => resolve(result));
       return;

@@ -4,6 +4,6 @@ import { onThread, UPDATED } from "../../../experiments/runner/on-thread.ts";
 test("a thread makes no run for another package than its own: whoever waits would have runs of both", async () => {
   const double = onThread((task: number) => 2 * task);
   const handed = { task: 3, programs: { files: [], codeHash: "" }, port: undefined };
-  expect(await double({ ...handed, code: undefined })).toMatchObject({ result: 6 });
+  expect(await double({ ...handed, code: undefined })).toBe(6);
   await expect(double({ ...handed, code: "0.3.0+1f0c3a5e" })).rejects.toThrow(UPDATED);
 });

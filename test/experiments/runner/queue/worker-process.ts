@@ -1,7 +1,7 @@
 /** A worker as `bokisim work` is one, but for its patience: one run at a time, and what a lost one had is given to another after a second. */
 
 import { serveQueue } from "../../../../experiments/runner/queue/worker.ts";
-import { loadSystems } from "../../../../scenarios/systems/defined/programs.ts";
+import { loadSystems } from "../../../../scenarios/systems/load-systems.ts";
 
 const leave = new AbortController();
 process.on("SIGTERM", () => leave.abort());

@@ -1,14 +1,6 @@
 /** Programs of users in a run: what they measure, and where their slips are. */
 
-import {
-  appendFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -17,11 +9,11 @@ import { soughtIn } from "../../../../experiments/fuzz/scenario-faults/sought.ts
 import { type FailedTrial, runStretch } from "../../../../experiments/fuzz/scenario-faults/stretch.ts";
 import { load, simulate, sweep } from "../../../../experiments/run/programs.ts";
 import { runReplication } from "../../../../experiments/run/replication.ts";
-import { threads } from "../../../../experiments/runner/threads.ts";
+import { retireProgramThreads, threads } from "../../../../experiments/runner/threads.ts";
+import { runSweep } from "../../../../experiments/sweep/sweep.ts";
 import type { RuntimeScenario } from "../../../../scenarios/format/scenario.ts";
-import { changedOf } from "../../../../scenarios/systems/defined/program-reads.ts";
-import { loadSystems } from "../../../../scenarios/systems/defined/programs.ts";
 import { loadAny } from "../../../../scenarios/systems/load.ts";
+import { loadSystems } from "../../../../scenarios/systems/load-systems.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "bokisim-programs-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -48,9 +40,7 @@ computes: ${program('const since = yield* now(); yield* cpu(200_000); yield* mea
 misspells: ${program('yield* call("F.Rnu");')},
 remembers: ${program("yield* cpu(1_000 * ++calls);")},
 reads: ${program('yield* cpu((tide ??= Number(readFileSync(new URL("./tides/" + harbour + ".txt", import.meta.url)))));')},
-});
-process.env.TIDE;
-"./tides.json";`,
+});`,
   );
   writeFileSync(join(folder, "tides.json"), "1");
   await loadSystems([join(folder, "programs.mts")]);
@@ -96,7 +86,7 @@ test("a search for faults tells of a program that keeps something between runs",
 
 test("no thread is used again that knows another environment than the program that asks now", async () => {
   const module = join(folder, "thread.mjs");
-  writeFileSync(module, "export default () => ({ result: process.env.TIDE, reads: {} });");
+  writeFileSync(module, "export default () => process.env.TIDE;");
   const tideOf = (variable: string): Promise<unknown> => {
     vi.stubEnv("TIDE", variable);
     // Each call of a program reads a scenario.
@@ -105,22 +95,6 @@ test("no thread is used again that knows another environment than the program th
   };
   expect([await tideOf("high"), await tideOf("low")]).toEqual(["high", "low"]);
   vi.unstubAllEnvs();
-});
-
-test("runs during which data of a program has changed are not kept for those of what it was", async () => {
-  const journal = join(folder, "journal.jsonl");
-  const { points } = await sweep(
-    { text: textWith("computes"), file: join(folder, "scenario.yaml") },
-    {
-      journal,
-      over: ["cluster.nodes=1,2,3"],
-      seeds: 1,
-      jobs: 1,
-      onRun: ({ runsDone }) => writeFileSync(join(folder, "tides.json"), runsDone === 1 ? "1" : "2"),
-    },
-  );
-  expect(points.flatMap(({ runs }) => runs)).not.toContain(undefined);
-  expect(readFileSync(journal, "utf8").trim().split("\n")).toHaveLength(1 + 2);
 });
 
 test("runs are made anew where a program has read something else, whatever its name is made of", async () => {
@@ -134,12 +108,7 @@ test("runs are made anew where a program has read something else, whatever its n
     return { resumed, digest: points[0]!.runs[0]!.digest };
   };
   const low = await made("200000");
-  const { reads } = JSON.parse(readFileSync(join(folder, "tides.jsonl"), "utf8").split("\n")[1]!);
-  expect(Object.keys(reads)).toContain("node_modules/quays/package.json");
-  // Also where a package has kept its version.
-  const harbours = join(folder, "node_modules/quays/quays.js");
-  appendFileSync(harbours, "// patched");
-  expect(changedOf(reads)).toBe("node_modules/quays");
+  expect(await made("200000")).toEqual({ ...low, resumed: 1 });
   const high = await made("900000");
   expect([low.resumed, high.resumed]).toEqual([0, 0]);
   expect(high.digest).not.toBe(low.digest);
@@ -165,30 +134,16 @@ export default defineFunctions({ tells: { says: "It is run.", *run() {
   expect(readFileSync(join(folder, "told.log"), "utf8")).toContain("called\n".repeat(count));
 });
 
-test("runs are made anew where a program imports through a link that leads elsewhere now", async () => {
-  for (const fare of [1, 2]) {
-    mkdirSync(join(folder, `fares-${fare}`));
-    writeFileSync(join(folder, `fares-${fare}/fare.mjs`), `export const fare = ${fare};`);
-  }
-  const linkTo = (name: string): void => {
-    rmSync(join(folder, "fares"), { force: true });
-    symlinkSync(name, join(folder, "fares"));
+test("runs of another version are not reported as current if a loaded program no longer reproduces them", async () => {
+  const journal = join(folder, "older.jsonl");
+  const over = [{ path: "cluster.nodes", values: ["1"] }];
+  const sweepWith = (version, tide) => {
+    writeFileSync(join(folder, "tides/leith.txt"), tide);
+    retireProgramThreads();
+    const options = { journal, over, seeds: 1, jobs: 1, set: [] };
+    return runSweep(textWith("reads"), join(folder, "scenario.yaml"), version, options);
   };
-  linkTo("fares-1");
-  writeFileSync(
-    join(folder, "pays.mts"),
-    `import { cpu, defineFunctions } from "bokisim/functions";
-import { isMainThread } from "node:worker_threads";
-// On the main thread it is the tests that load modules.
-const { fare } = isMainThread ? {} : await import(["./fares", "fare.mjs"].join("/"));
-export default defineFunctions({ pays: { says: "It is run.", *run() { yield* cpu(fare); } } });`,
-  );
-  await loadSystems([join(folder, "pays.mts")]);
-  const journal = join(folder, "fares.jsonl");
-  const source = { text: textWith("pays"), file: join(folder, "scenario.yaml") };
-  await sweep(source, { journal, over: ["cluster.nodes=1"], seeds: 1 });
-  const { reads } = JSON.parse(readFileSync(journal, "utf8").split("\n")[1]!);
-  expect(changedOf(reads)).toBe(undefined);
-  linkTo("fares-2");
-  expect(changedOf(reads)).toBe("fares/fare.mjs");
+  await sweepWith("1.0.0", "200000");
+  expect((await sweepWith("1.1.0", "200000")).notContinued).toBe(undefined);
+  expect((await sweepWith("1.2.0", "900000")).notContinued).toBe("model");
 });

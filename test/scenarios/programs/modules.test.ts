@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { withFormat } from "../../../../scenarios/systems/defined/modules.ts";
+import { withFormat } from "../../../scenarios/programs/modules.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "bokisim-modules-"));
 afterAll(() => rmSync(directory, { recursive: true }));

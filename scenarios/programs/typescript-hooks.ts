@@ -1,30 +1,14 @@
-/** TypeScript on a Node that cannot read it, as 20 and the first of 22: types become blanks, and lines stay where they were. */
+/** Strips types on Node versions that cannot (20 and early 22). Line numbers are preserved. */
 
 import { readFile } from "node:fs/promises";
-import { isBuiltin, type LoadHook, type ResolveHook } from "node:module";
+import type { LoadHook, ResolveHook } from "node:module";
 import { fileURLToPath } from "node:url";
-import type { MessagePort } from "node:worker_threads";
-import { importerOf, isTypeScript, linksTo, placesOf, withFormat } from "./modules.ts";
+import { importerOf, isTypeScript, withFormat } from "./modules.ts";
 
-let loaded: MessagePort;
-export const initialize = (port: MessagePort): void => {
-  loaded = port;
-};
-
-export const resolve: ResolveHook = async (specifier, context, next) => {
-  if (isBuiltin(specifier)) loaded.postMessage(specifier);
-  try {
-    const found = await next(specifier, importerOf(specifier, context));
-    for (const url of linksTo(found.url, specifier, context.parentURL)) loaded.postMessage(url);
-    return found;
-  } catch (error) {
-    for (const url of placesOf(specifier, context.parentURL)) loaded.postMessage(url);
-    throw error;
-  }
-};
+export const resolve: ResolveHook = (specifier, context, next) =>
+  next(specifier, importerOf(specifier, context));
 
 export const load: LoadHook = async (url, context, next) => {
-  if (url.startsWith("file:")) loaded.postMessage(url);
   if (!isTypeScript(url)) return next(url, withFormat(url, context));
   const text = await readFile(fileURLToPath(url), "utf8");
   return { format: "module", source: await withoutTypes(text, url), shortCircuit: true };

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { trialOnce } from "../../../experiments/runner/trial.ts";
+import { createSpotCheck } from "../../../experiments/runner/spot-check.ts";
 
 /** What several results are taken for, where the first is done again. */
 async function tried(again: unknown, hasPrograms = true) {
   const did: string[] = [];
-  const holds = trialOnce(async () => did.push("forget"), hasPrograms);
+  const holds = createSpotCheck(async () => did.push("forget"), hasPrograms);
   const make = async () => {
     did.push("again");
     return again;

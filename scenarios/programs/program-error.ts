@@ -4,10 +4,10 @@ import { spawnSync } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { SLIP } from "../../../models/system/user-code-error.ts";
-import { wordsOf } from "../../cases/describe-error.ts";
-import { InputError } from "../../format/input-error.ts";
-import { formatProblems } from "../../format/problems.ts";
+import { SLIP } from "../../models/system/user-code-error.ts";
+import { wordsOf } from "../cases/describe-error.ts";
+import { InputError } from "../format/input-error.ts";
+import { formatProblems } from "../format/problems.ts";
 
 /** A program that describes a system is of no use; the message names it as it was given. */
 export class ProgramError extends InputError {

@@ -1,0 +1,59 @@
+/**
+ * Hashes a user's programs and the modules that they import. Cached results are stored under this hash.
+ *
+ * Imports are found in the source text, so every thread and machine computes the same hash. The hash does not
+ * cover data files, environment variables or imports with computed names. Caches detect changes to those by
+ * repeating one cached run (experiments/runner/spot-check.ts).
+ */
+
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { createRequire, isBuiltin } from "node:module";
+import { dirname, join, resolve, sep } from "node:path";
+
+const CODE = /\.[cm]?[jt]s$/;
+const SPECIFIER = /(?<=\b(?:from|import|require)\s*\(?\s*["'`])[^"'`\n]{1,250}(?=["'`])/g;
+const PATH = /^\.{0,2}\//;
+const PACKAGE = /^(?:@[\w.-]+\/)?[\w-][\w.-]*(?=\/|$)/;
+const INSTALLED = `${sep}node_modules${sep}`;
+
+export function hashModules(programs: readonly string[]): string {
+  const hash = createHash("sha256");
+  // Node resolves imports from a module's real location, not from a symbolic link to it.
+  const files = new Set(programs.map((program) => realpathSync(program)));
+  // Iteration also visits the files that are added on the way.
+  for (const file of files) {
+    const content = readFileSync(file);
+    hash.update(content).update("\0");
+    if (!CODE.test(file)) continue;
+    for (const specifier of content.toString().match(SPECIFIER) ?? [])
+      for (const imported of filesOf(specifier, file)) files.add(realpathSync(imported));
+  }
+  return hash.digest("hex").slice(0, 16);
+}
+
+/** Returns the files that stand for an import. An installed package is represented by its package.json. */
+function filesOf(specifier: string, importer: string): readonly string[] {
+  if (PATH.test(specifier)) {
+    const path = resolve(dirname(importer), specifier);
+    // `require` adds these endings.
+    return [path, `${path}.js`, `${path}.json`, join(path, "index.js")].filter(isFile).slice(0, 1);
+  }
+  const [name] = PACKAGE.exec(specifier) ?? [];
+  // Cache keys include bokisim's version separately.
+  if (isBuiltin(specifier) || name === "bokisim") return [];
+  const { resolve: resolveModule } = createRequire(importer);
+  const directories = name === undefined ? [] : (resolveModule.paths(name) ?? []);
+  const manifests = directories.map((directory) => join(directory, name!, "package.json"));
+  const manifest = manifests.filter(isFile).slice(0, 1);
+  try {
+    // Workspace packages and `#` imports lead outside node_modules, to code that the user edits.
+    const entry = resolveModule(specifier);
+    return isFile(entry) && !entry.includes(INSTALLED) ? [...manifest, entry] : manifest;
+  } catch {
+    // The match was in a comment or string, or the package exports nothing that `require` can resolve.
+    return manifest;
+  }
+}
+
+const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
