@@ -23,8 +23,8 @@ export {
 export type { ScenarioResult } from "../experiments/run/result.ts";
 export { SweepError } from "../experiments/sweep/sweep-error.ts";
 export { Mutation } from "../models/boki/protocol/mutations.ts";
+export { describeFailure } from "../models/system/fuzz/verdict.ts";
 export { type Reported, type ReportOptions, report } from "../reports/documents/report.ts";
-export { describeFailure } from "../scenarios/cases/verdict.ts";
 export { ScenarioError } from "../scenarios/format/problems.ts";
 export { ProgramError } from "../scenarios/programs/program-error.ts";
 export {

@@ -6,6 +6,18 @@ import * as requests from "../models/system/requests.ts";
 export type { StateMachine } from "../models/libraries/state-machines/state-machine.ts";
 export { defineStateMachine } from "../models/libraries/state-machines/system.ts";
 export {
+  type Checks,
+  type ClientArgs,
+  type Conflict,
+  type Deployment,
+  defineSystem,
+  type InputDraw,
+  type Operation,
+  type Part,
+  type System,
+  type WatchedRun,
+} from "../models/system/definition.ts";
+export {
   answer,
   type ClientRequest,
   type Ended,
@@ -28,18 +40,6 @@ export {
   type ValuesOf,
   word,
 } from "../models/system/settings.ts";
-export {
-  type Checks,
-  type ClientArgs,
-  type Conflict,
-  type Deployment,
-  defineSystem,
-  type InputDraw,
-  type Operation,
-  type Part,
-  type System,
-  type WatchedRun,
-} from "../models/system/system.ts";
 
 /** What operations ask for, with `yield*`. */
 export const { ask, askAll, choose, clock, pause, recall, remember, sample } = starred(requests);

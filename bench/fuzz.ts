@@ -4,7 +4,7 @@
  */
 
 import { runBatch } from "../experiments/fuzz/batch.ts";
-import type { Campaign } from "../scenarios/cases/case.ts";
+import type { Campaign } from "../models/system/fuzz/case.ts";
 import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
 
 const GENERAL: Campaign = { system: "boki", seed: 1, mutation: "none", calm: false, given: {} };

@@ -1,8 +1,8 @@
 /** `bokisim run` of a case that a campaign found: runs it again and says whether it does what it did. */
 
 import { parse } from "node:path";
+import { describeFailure, type Verdict } from "../../models/system/fuzz/verdict.ts";
 import { formatDuration } from "../../reports/render/format.ts";
-import { describeFailure, type Verdict } from "../../scenarios/cases/verdict.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import type { TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";

@@ -1,7 +1,7 @@
 /** Explains a percentile: runs one replication with a tracer, and compares the operations around it with those around the median. */
 
+import type { Running } from "../../models/system/running.ts";
 import { suggestion } from "../../scenarios/format/problems.ts";
-import type { Running } from "../../scenarios/systems/running.ts";
 import {
   type ExplainedPiece,
   type Explanation,

@@ -1,8 +1,7 @@
 /** What a replication with faults leaves behind: each fault and what it did, the ends of views, and close-ups. */
 
 import type { Reconfiguration } from "../../models/boki/control/operator.ts";
-import type { ViewChange } from "../../models/boki/deployment/view-changes.ts";
-import { largest } from "../../scenarios/format/distribution-field.ts";
+import type { ViewChange } from "../../models/system/result-sections.ts";
 import { formatQuantity, TIME } from "../../scenarios/format/quantity.ts";
 import { type AnyScenario, ordersOf } from "../../scenarios/format/scenario.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
@@ -11,6 +10,7 @@ import type { Recorder } from "../../sim/metrics/recorder.ts";
 import type { Process } from "../../sim/processes/process.ts";
 import { exp } from "../../sim/random/deterministic-math.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
+import { largest } from "../../sim/random/distribution.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { activeWithin } from "../bottlenecks/demand.ts";

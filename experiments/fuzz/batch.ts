@@ -1,9 +1,9 @@
 /** A stretch of a campaign's runs, one after the other on one thread, and what came of them as plain data. */
 
-import type { Campaign } from "../../scenarios/cases/case.ts";
+import type { Campaign } from "../../models/system/fuzz/case.ts";
+import type { Failure } from "../../models/system/fuzz/verdict.ts";
 import { drawCase } from "../../scenarios/cases/draw-case.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
-import type { Failure } from "../../scenarios/cases/verdict.ts";
 import { systemOf } from "../../scenarios/systems/targets.ts";
 
 /** One run in so many is executed twice: what it does must not depend on anything but the case. */

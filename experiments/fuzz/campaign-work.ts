@@ -1,6 +1,6 @@
 /** What threads do for campaigns. */
 
-import type { Campaign } from "../../scenarios/cases/case.ts";
+import type { Campaign } from "../../models/system/fuzz/case.ts";
 import type { Work } from "../runner/workers.ts";
 import type { Hunt } from "./hunt.ts";
 

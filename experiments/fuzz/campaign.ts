@@ -3,11 +3,11 @@
  * What it finds does not depend on the number of threads, nor on how fast they are, as long as it is not stopped early.
  */
 
-import type { Campaign, Case } from "../../scenarios/cases/case.ts";
+import type { Campaign, Case } from "../../models/system/fuzz/case.ts";
+import { kindOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
 import { drawCase } from "../../scenarios/cases/draw-case.ts";
 import type { SmallerCase } from "../../scenarios/cases/make-small.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
-import { kindOf, type Verdict } from "../../scenarios/cases/verdict.ts";
 import { systemOf } from "../../scenarios/systems/targets.ts";
 import { eachOf } from "../runner/each-of.ts";
 import { threads } from "../runner/threads.ts";

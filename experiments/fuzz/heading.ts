@@ -1,8 +1,8 @@
 /** What stands above a case in its file, for people. */
 
-import type { Campaign } from "../../scenarios/cases/case.ts";
+import type { Campaign } from "../../models/system/fuzz/case.ts";
+import { describeFailure } from "../../models/system/fuzz/verdict.ts";
 import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
-import { describeFailure } from "../../scenarios/cases/verdict.ts";
 import { systemOf } from "../../scenarios/systems/targets.ts";
 import type { Finding } from "./campaign.ts";
 

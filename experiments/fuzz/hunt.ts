@@ -1,10 +1,10 @@
 /** Looks for one bug with the generator of all campaigns, until a run shows it, and makes that run small. */
 
-import type { Campaign } from "../../scenarios/cases/case.ts";
+import type { Campaign } from "../../models/system/fuzz/case.ts";
+import { kindOf } from "../../models/system/fuzz/verdict.ts";
 import { drawCase } from "../../scenarios/cases/draw-case.ts";
 import { shrinkCase } from "../../scenarios/cases/shrink.ts";
 import { sizeOf } from "../../scenarios/cases/size.ts";
-import { kindOf } from "../../scenarios/cases/verdict.ts";
 import { systemOf } from "../../scenarios/systems/targets.ts";
 import { runBatch } from "./batch.ts";
 

@@ -10,7 +10,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import type { Campaign } from "../../scenarios/cases/case.ts";
+import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { caseSystems, systemOf } from "../../scenarios/systems/targets.ts";
 import { eachOf } from "../runner/each-of.ts";
 import { threads } from "../runner/threads.ts";

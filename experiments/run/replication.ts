@@ -2,11 +2,12 @@
  * One replication: a scenario run once with one seed, and what it leaves behind as plain data that crosses threads.
  */
 
+import { historyLines } from "../../models/boki/client/history-lines.ts";
 import type { PlaceTraits } from "../../models/system/resource-pools.ts";
+import type { Running } from "../../models/system/running.ts";
 import { wasStruck } from "../../scenarios/cases/settling.ts";
 import { installZones } from "../../scenarios/format/faults/zones.ts";
 import { type AnyScenario, hasFaults } from "../../scenarios/format/scenario.ts";
-import type { Running } from "../../scenarios/systems/running.ts";
 import { startSystem } from "../../scenarios/systems/start.ts";
 import { type Trace, type TraceRequest, traceRecorder } from "../../scenarios/tracing/trace.ts";
 import type { FaultPeriod, FaultPlan } from "../../sim/faults/fault.ts";
@@ -17,7 +18,6 @@ import type { Simulation } from "../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
-import { historyLines } from "./history.ts";
 import type { PoolSeries, ViolationResult } from "./result.ts";
 
 /** @internal */

@@ -2,8 +2,8 @@
 
 import type { Address } from "../../sim/machine.ts";
 import type { Nanos } from "../../sim/units.ts";
+import type { InputDraw } from "../system/definition.ts";
 import type { Step } from "../system/requests.ts";
-import type { InputDraw } from "../system/system.ts";
 
 /** What a client knows of the log. It only grows. */
 export interface Reading {

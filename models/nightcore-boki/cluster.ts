@@ -25,12 +25,7 @@ import {
   serverThreads,
 } from "../boki/deployment/log-nodes.ts";
 import { createLogRouting } from "../boki/deployment/network.ts";
-import {
-  AUX_BYTES_MAX,
-  type BokiConfig,
-  type ClusterConfig,
-  type DiskConfig,
-} from "../boki/protocol/config.ts";
+import { AUX_BYTES_MAX, type BokiConfig, type ClusterConfig } from "../boki/protocol/config.ts";
 import { type DefectId, defectsOf } from "../boki/protocol/defects.ts";
 import { driftOf } from "../boki/protocol/node-clock.ts";
 import {
@@ -43,6 +38,7 @@ import { startUpOf } from "../nightcore/deployment/start-up.ts";
 import type { EngineConfig as RuntimeEngineConfig } from "../nightcore/engine/state.ts";
 import type { GatewayConfig } from "../nightcore/gateway/gateway.ts";
 import type { WorkerConfig } from "../nightcore/worker/state.ts";
+import type { DiskConfig } from "../system/hardware.ts";
 import { processorsOf } from "../system/hardware.ts";
 import { joinedCosts, workerCosts } from "./costs.ts";
 import { type StackEngineConfig, stackEngine } from "./engine.ts";

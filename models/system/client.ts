@@ -6,9 +6,9 @@ import { nothingInFlight } from "../../sim/structures/in-flight.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import type { Arrival } from "./arrivals.ts";
 import { runSeveral, type Several } from "./coroutines.ts";
+import type { ClientArgs, Operation } from "./definition.ts";
 import { firstNumber } from "./first-number.ts";
 import type { Ended } from "./requests.ts";
-import type { ClientArgs, Operation } from "./system.ts";
 import {
   dueNanos,
   firstDueNanos,

@@ -1,11 +1,11 @@
 /**
- * What processes of any system cost unless they say more: to take a message off a TCP connection and to put one on it, as measured for Boki
- * (docs/results/calibration.md), so that systems are compared by their protocols.
+ * Default CPU costs of a process: receiving and sending a message over TCP (docs/results/calibration.md). All
+ * systems share these costs, so that a comparison shows the differences between their protocols.
  */
 
 import type { CostModel, Tagged } from "../../sim/machine.ts";
 import type { Bytes } from "../../sim/units.ts";
-import { COSTS } from "../boki/deployment/costs.ts";
+import { LOG_WORK_COSTS, MACHINE_COSTS } from "./hardware.ts";
 
 const HEADER_BYTES: Bytes = 64;
 
@@ -16,9 +16,10 @@ const sizeBytes = (message: Tagged): Bytes => {
 };
 
 export const MESSAGE_COSTS: CostModel = {
-  receiveNanos: (message) => Math.round(COSTS.tcpReceive + COSTS.perByte * sizeBytes(message)),
-  sendNanos: (message) => Math.round(COSTS.tcpSend + COSTS.perByte * sizeBytes(message)),
-  timerNanos: () => COSTS.operation,
+  receiveNanos: (message) =>
+    Math.round(MACHINE_COSTS.tcpReceive + MACHINE_COSTS.perByte * sizeBytes(message)),
+  sendNanos: (message) => Math.round(MACHINE_COSTS.tcpSend + MACHINE_COSTS.perByte * sizeBytes(message)),
+  timerNanos: () => LOG_WORK_COSTS.operation,
   // In nanoseconds, whatever the work is called.
   workNanos: (_, amount) => Math.round(amount),
   sizeBytes,

@@ -5,15 +5,14 @@ import { createViolations, type Violation } from "../../sim/metrics/violations.t
 import type { LinkProfile } from "../../sim/network/network.ts";
 import { type Host, Simulation } from "../../sim/simulation.ts";
 import type { SimulationOptions } from "../../sim/simulation-options.ts";
-import type { DiskConfig, NetworkConfig } from "../boki/protocol/config.ts";
 import { type ClientConfig, createClient } from "./client.ts";
 import { CLIENT_COSTS, MESSAGE_COSTS } from "./costs.ts";
+import type { Checks, Deployment, System } from "./definition.ts";
+import type { DiskConfig, HostNetworkConfig } from "./hardware.ts";
 import type { Settings, ValuesOf } from "./settings.ts";
-import type { Checks, Deployment, System } from "./system.ts";
 import { oneLine, onOneLine, slip } from "./user-code-error.ts";
 
-export interface SystemNetwork
-  extends Pick<NetworkConfig, "latency" | "bitsPerSecond" | "wakeLatency" | "cpuJitter"> {
+export interface SystemNetwork extends HostNetworkConfig {
   readonly coresPerHost: number;
 }
 

@@ -4,7 +4,17 @@
  */
 
 import { MICROSECOND } from "../../sim/units.ts";
-import { bitRate, factor, factors, onOff, time, times, type ValuesOf } from "./settings.ts";
+import {
+  bitRate,
+  byteRate,
+  defaultsOf,
+  factor,
+  factors,
+  onOff,
+  time,
+  times,
+  type ValuesOf,
+} from "./settings.ts";
 
 const SOURCE = "docs/results/calibration.md";
 
@@ -20,6 +30,16 @@ export const MACHINE_COSTS = {
   wakeRuntime: 15_000,
   /** and when it looks for more in vain, before its thread leaves the processor. */
   leaveRuntime: 10_000,
+} as const;
+
+/** CPU times, in nanoseconds, of work that every log does. Sharing them makes logs differ by protocol only. */
+export const LOG_WORK_COSTS = {
+  /** Look up a request and create its bookkeeping entry. */
+  operation: 1_000,
+  /** Insert a record into an in-memory store. */
+  storeRecord: 1_500,
+  /** Look up a record in memory. */
+  readRecord: 1_000,
 } as const;
 
 /** A byte of JSON in Go, by reflection. */
@@ -89,3 +109,38 @@ export const MACHINES = {
     { source: SOURCE },
   ),
 };
+
+/** The `network` settings of a system that has no links besides those between hosts. */
+export const HOST_NETWORK_SETTINGS = {
+  ...MACHINES,
+  bitsPerSecond: { ...MACHINES.bitsPerSecond, source: "c5d.2xlarge" },
+};
+
+export type HostNetworkConfig = ValuesOf<typeof HOST_NETWORK_SETTINGS>;
+
+export const HOST_NETWORK_DEFAULTS: HostNetworkConfig = defaultsOf(HOST_NETWORK_SETTINGS);
+
+/** A c5d.2xlarge has 8 hyperthreads on 4 cores. */
+export const CORES_PER_HOST = 8;
+
+/** The disk of a storage host: NVMe of a c5d instance, about 100 us a read and a flush of the device's cache, 1 GB/s sequential. */
+export const DISK_SETTINGS = {
+  readLatency: times(
+    { kind: "lognormal", median: 90 * MICROSECOND, sigma: 0.3 },
+    "Latency of a read that misses every cache.",
+    { source: "local NVMe" },
+  ),
+  syncLatency: times(
+    { kind: "lognormal", median: 100 * MICROSECOND, sigma: 0.5 },
+    "Latency of making writes durable.",
+    { source: "local NVMe" },
+  ),
+  bytesPerSecond: byteRate(1_000_000_000, "Bytes that the device reads or writes in a second.", {
+    source: "local NVMe",
+    least: 1,
+  }),
+};
+
+export type DiskConfig = ValuesOf<typeof DISK_SETTINGS>;
+
+export const DISK_DEFAULTS: DiskConfig = defaultsOf(DISK_SETTINGS);

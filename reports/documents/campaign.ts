@@ -2,9 +2,9 @@
 
 import pc from "picocolors";
 import type { CampaignResult, Finding } from "../../experiments/fuzz/campaign.ts";
-import type { Campaign } from "../../scenarios/cases/case.ts";
+import type { Campaign } from "../../models/system/fuzz/case.ts";
+import { describeFailure } from "../../models/system/fuzz/verdict.ts";
 import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
-import { describeFailure } from "../../scenarios/cases/verdict.ts";
 import { systemOf } from "../../scenarios/systems/targets.ts";
 import { formatCount, formatNanos, formatShare } from "../render/format.ts";
 import { type Colours, left, paragraph, right, textTable } from "../render/text-table.ts";

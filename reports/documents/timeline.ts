@@ -1,6 +1,6 @@
 /** What happened in the run of a case, as a table for the terminal. */
 
-import type { Happening } from "../../scenarios/cases/seen.ts";
+import type { Happening } from "../../models/system/fuzz/happening.ts";
 import { left, right, textTable } from "../render/text-table.ts";
 
 /** Of a case that was not made small the beginning. */

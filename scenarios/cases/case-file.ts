@@ -4,16 +4,16 @@
  */
 
 import { z } from "zod";
+import type { Case } from "../../models/system/fuzz/case.ts";
+import { namesOf } from "../../models/system/fuzz/faults.ts";
+import type { Verdict } from "../../models/system/fuzz/verdict.ts";
 import { keyOf, type Path, problemAt, readSource } from "../format/files/source.ts";
 import { yamlText } from "../format/files/yaml-text.ts";
 import { type Problem, ScenarioError, shown, suggestion } from "../format/problems.ts";
 import { BOKISIM_VERSION } from "../version.ts";
-import type { Case } from "./case.ts";
 import { caseFields, expectedFields } from "./case-fields.ts";
 import type { CaseSystem, Mistake } from "./case-system.ts";
-import { namesOf } from "./faults.ts";
 import { placeBefore, upgraded } from "./layouts/layout.ts";
-import type { Verdict } from "./verdict.ts";
 
 const FORMAT = "bokisim-case-2";
 

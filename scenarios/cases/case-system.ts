@@ -5,6 +5,11 @@
 
 import type { z } from "zod";
 import type { Bug } from "../../models/system/bugs.ts";
+import type { Case, Given } from "../../models/system/fuzz/case.ts";
+import type { Draw } from "../../models/system/fuzz/draw.ts";
+import type { Risk } from "../../models/system/fuzz/draw-faults.ts";
+import type { Happening } from "../../models/system/fuzz/happening.ts";
+import type { Ended } from "../../models/system/fuzz/verdict.ts";
 import type { Phases } from "../../models/system/phases.ts";
 import type { FaultPeriod, FaultPlan } from "../../sim/faults/fault.ts";
 import type { Address } from "../../sim/machine.ts";
@@ -14,12 +19,7 @@ import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Path } from "../format/files/source.ts";
 import type { AnyScenario } from "../format/scenario.ts";
-import type { Case, Given } from "./case.ts";
-import type { Draw } from "./draw.ts";
-import type { Risk } from "./draw-faults.ts";
 import type { Layout } from "./layouts/layout.ts";
-import type { Happening } from "./seen.ts";
-import type { Ended } from "./verdict.ts";
 
 export interface CaseSystem<Subject extends Case = Case> extends Simpler<Subject> {
   /** A case of nothing: what files leave out. */

@@ -1,6 +1,9 @@
 /** The run of a case as a space-time diagram: what went between processes up to the moment at which something was broken. */
 
 import { basename } from "node:path";
+import type { Case } from "../../models/system/fuzz/case.ts";
+import type { Happening } from "../../models/system/fuzz/happening.ts";
+import type { Failure } from "../../models/system/fuzz/verdict.ts";
 import type { OperationId } from "../../sim/machine.ts";
 import type { TracedOperation } from "../../sim/trace/records.ts";
 import type { Tracer } from "../../sim/trace/tracer.ts";
@@ -8,12 +11,9 @@ import { MICROSECOND, type Nanos } from "../../sim/units.ts";
 import { diagramOf, type SpaceTime } from "../tracing/space-time.ts";
 import { processesOf, stepsOf, type TraceStep } from "../tracing/trace.ts";
 import { BOKISIM_VERSION } from "../version.ts";
-import type { Case } from "./case.ts";
 import type { CaseSystem } from "./case-system.ts";
 import { wholeAt } from "./run-case.ts";
-import type { Happening } from "./seen.ts";
 import { tellCase } from "./timeline.ts";
-import type { Failure } from "./verdict.ts";
 
 /** As many as can be told apart. */
 const MESSAGES_SHOWN = 120;

@@ -6,13 +6,13 @@
  * a bit of everything seldom has much of anything.
  */
 
+import { type Campaign, type Case, EMPTY, hasFaults } from "../../models/system/fuzz/case.ts";
+import { type Draw, drawFrom } from "../../models/system/fuzz/draw.ts";
+import { drawFaults } from "../../models/system/fuzz/draw-faults.ts";
 import { numbered } from "../../sim/faults/injector.ts";
 import { streamFor } from "../../sim/random/streams.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
-import { type Campaign, type Case, EMPTY, hasFaults } from "./case.ts";
 import type { CaseSystem, Drawing } from "./case-system.ts";
-import { type Draw, drawFrom } from "./draw.ts";
-import { drawFaults } from "./draw-faults.ts";
 import { askedUntil } from "./run-case.ts";
 
 /** Share of the runs in which something goes wrong: what breaks in the others needs no fault. */

@@ -3,16 +3,16 @@
  * that faults are over and everything was asked for, everything has to end within the time that the system says.
  */
 
+import type { Case } from "../../models/system/fuzz/case.ts";
+import type { CaseWatcher } from "../../models/system/fuzz/happening.ts";
+import type { Ended, Failure, Verdict } from "../../models/system/fuzz/verdict.ts";
 import type { Fault, FaultPeriod, FaultPlan, TimedFault } from "../../sim/faults/fault.ts";
 import { installFaults } from "../../sim/faults/injector.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
-import type { Case } from "./case.ts";
 import type { CaseSystem, Deployed } from "./case-system.ts";
 import { describeError } from "./describe-error.ts";
-import type { CaseWatcher } from "./seen.ts";
 import { pendingIn, settle } from "./settling.ts";
-import type { Ended, Failure, Verdict } from "./verdict.ts";
 
 export function runCase<Subject extends Case>(
   system: CaseSystem<Subject>,

@@ -3,17 +3,17 @@
  * case is plain data, so all of that is done to lists and fields by their names; a system says which of its own there are (`Simpler`).
  */
 
+import { type Case, hasFaults } from "../../models/system/fuzz/case.ts";
+import { aimedAt, planWith } from "../../models/system/fuzz/faults.ts";
+import { kindOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
 import type { TimedFault } from "../../sim/faults/fault.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { MICROSECOND, type Nanos } from "../../sim/units.ts";
 import { valueAt } from "../format/findings.ts";
-import { type Case, hasFaults } from "./case.ts";
 import type { CaseSystem, Simpler } from "./case-system.ts";
-import { aimedAt, planWith } from "./faults.ts";
 import { makeSmall, type SmallerCase } from "./make-small.ts";
 import { oneByOne, type Pass, shorter } from "./pass.ts";
 import { runCase } from "./run-case.ts";
-import { kindOf, type Verdict } from "./verdict.ts";
 
 export interface ShrinkOptions {
   /** Runs that may be spent. */

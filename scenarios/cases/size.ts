@@ -1,4 +1,4 @@
-import type { Case } from "./case.ts";
+import type { Case } from "../../models/system/fuzz/case.ts";
 import type { CaseSystem } from "./case-system.ts";
 
 /** What people compare cases by: faults and orders, and what its system counts. */

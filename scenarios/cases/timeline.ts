@@ -1,15 +1,15 @@
 /** What happened in the run of a case, as a person follows it: operations, faults and orders, in order of time. */
 
+import type { Case } from "../../models/system/fuzz/case.ts";
+import type { CaseWatcher, Happening } from "../../models/system/fuzz/happening.ts";
+import type { Verdict } from "../../models/system/fuzz/verdict.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { OperationId } from "../../sim/machine.ts";
 import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
-import type { Case } from "./case.ts";
 import type { CaseSystem } from "./case-system.ts";
 import { runCase } from "./run-case.ts";
-import type { CaseWatcher, Happening } from "./seen.ts";
-import type { Verdict } from "./verdict.ts";
 
 /** A run with all that happened in it. */
 export interface ToldRun {

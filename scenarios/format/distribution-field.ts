@@ -243,21 +243,5 @@ export function writtenDistribution(kind: QuantityKind, distribution: Distributi
   }
 }
 
-/** The largest value a distribution can draw; Infinity for those with a tail. */
-export function largest(distribution: Distribution): number {
-  switch (distribution.kind) {
-    case "constant":
-      return distribution.value;
-    case "uniform":
-      return distribution.high;
-    case "quantiles":
-      return distribution.values.at(-1)!;
-    case "mixture":
-      return Math.max(...distribution.parts.map(largest));
-    default:
-      return Number.POSITIVE_INFINITY;
-  }
-}
-
 const plural = (kind: QuantityKind): string => `${kind.noun.replace(/^an? /, "")}s`;
 const capital = (words: string): string => `${words.charAt(0).toUpperCase()}${words.slice(1)}`;

@@ -9,17 +9,13 @@ import type { NetworkConfig as RuntimeNetworkConfig } from "../../models/applica
 import type { LambdaConfig, OpenFaasConfig, RpcConfig } from "../../models/baselines/config.ts";
 import { BASELINES } from "../../models/baselines/parts.ts";
 import type { Reconfiguration } from "../../models/boki/control/operator.ts";
-import type {
-  BokiConfig,
-  ClusterConfig,
-  DiskConfig,
-  NetworkConfig,
-} from "../../models/boki/protocol/config.ts";
+import type { BokiConfig, ClusterConfig, NetworkConfig } from "../../models/boki/protocol/config.ts";
 import type { DefectId } from "../../models/boki/protocol/defects.ts";
 import type { WorkflowSettings } from "../../models/libraries/workflows/settings.ts";
 import type { NightcoreConfig } from "../../models/nightcore/protocol/config.ts";
 import type { Arrival } from "../../models/system/arrivals.ts";
 import type { SystemNetwork } from "../../models/system/deployment.ts";
+import type { DiskConfig } from "../../models/system/hardware.ts";
 import type { WorkloadConfig } from "../../models/workloads/config.ts";
 import type { FaultPlan } from "../../sim/faults/fault.ts";
 import type { Nanos } from "../../sim/units.ts";
@@ -196,7 +192,7 @@ export interface RuntimeScenario extends CommonScenario {
   readonly variants: readonly VariantOf<RuntimeScenario>[];
 }
 
-/** A scenario of a system that is described in one value (models/system/system.ts). */
+/** A scenario of a system that is described in one value (models/system/definition.ts). */
 export interface DefinedScenario extends CommonScenario {
   readonly kind: "defined";
   readonly system: string;

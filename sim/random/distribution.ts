@@ -45,3 +45,19 @@ export function later(delay: Distribution, nanos: Nanos): Distribution {
       throw new Error("a delay is no rank");
   }
 }
+
+/** The largest value a distribution can draw; Infinity for those with a tail. */
+export function largest(distribution: Distribution): number {
+  switch (distribution.kind) {
+    case "constant":
+      return distribution.value;
+    case "uniform":
+      return distribution.high;
+    case "quantiles":
+      return distribution.values.at(-1)!;
+    case "mixture":
+      return Math.max(...distribution.parts.map(largest));
+    default:
+      return Number.POSITIVE_INFINITY;
+  }
+}

@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { COSTS } from "../../models/boki/deployment/costs.ts";
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../models/boki/protocol/config.ts";
-import { PROCESSORS } from "../../models/system/hardware.ts";
+import { NETWORK_DEFAULTS } from "../../models/boki/protocol/config.ts";
+import { DISK_DEFAULTS, PROCESSORS } from "../../models/system/hardware.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 
 const page = readFileSync("docs/results/calibration.md", "utf8");

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { runReplication } from "../../experiments/run/replication.ts";
-import type { System } from "../../models/system/system.ts";
+import type { System } from "../../models/system/definition.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { hasInvariants } from "../../scenarios/systems/about.ts";
 import { useSystem } from "../../scenarios/systems/defined/known.ts";

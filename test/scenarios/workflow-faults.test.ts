@@ -10,8 +10,8 @@ import { ATTACKED } from "../../models/libraries/workflows/attacked.ts";
 import { checkEffects } from "../../models/libraries/workflows/attacked-checks.ts";
 import { workflow } from "../../models/libraries/workflows/workflow.ts";
 import type { DynamodbState } from "../../models/stores/dynamodb.ts";
+import type { Running } from "../../models/system/running.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import type { Running } from "../../scenarios/systems/running.ts";
 import { useFunctions } from "../../scenarios/systems/runtime/functions.ts";
 
 const METHODS = Object.entries(ATTACKED);

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import type { CampaignResult, Finding } from "../../../experiments/fuzz/campaign.ts";
-import type { Campaign, Given } from "../../../scenarios/cases/case.ts";
+import type { Campaign, Given } from "../../../models/system/fuzz/case.ts";
 import type { CaseSystem } from "../../../scenarios/cases/case-system.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";

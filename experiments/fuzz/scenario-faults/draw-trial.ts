@@ -1,6 +1,6 @@
 /** Draws runs of a search. Run i of a seed is the same wherever it is drawn, and for all variants that the same may happen to. */
 
-import { type Draw, drawFrom } from "../../../scenarios/cases/draw.ts";
+import { type Draw, drawFrom } from "../../../models/system/fuzz/draw.ts";
 import { formatQuantity, TIME } from "../../../scenarios/format/quantity.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";

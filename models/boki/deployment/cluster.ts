@@ -9,6 +9,7 @@ import type { Address, Observed } from "../../../sim/machine.ts";
 import { type Host, Simulation } from "../../../sim/simulation.ts";
 import { SharedLists } from "../../../sim/structures/int-list.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
+import type { DiskConfig } from "../../system/hardware.ts";
 import { processorsOf } from "../../system/hardware.ts";
 import { client } from "../../workloads/client.ts";
 import type { WorkloadConfig } from "../../workloads/config.ts";
@@ -22,7 +23,6 @@ import {
   AUX_BYTES_MAX,
   type BokiConfig,
   type ClusterConfig,
-  type DiskConfig,
   type NetworkConfig,
 } from "../protocol/config.ts";
 import { type DefectId, defectsOf } from "../protocol/defects.ts";

@@ -7,7 +7,7 @@
 
 import type { CostModel, TimerName } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
-import { JSON_GO_NANOS, MACHINE_COSTS } from "../../system/hardware.ts";
+import { JSON_GO_NANOS, LOG_WORK_COSTS, MACHINE_COSTS } from "../../system/hardware.ts";
 import { cost, defaultsOf, type ValuesOf } from "../../system/settings.ts";
 import { entryBytes } from "../metalog/entry.ts";
 import type { BokiMessage } from "../protocol/messages.ts";
@@ -30,14 +30,14 @@ export const COST_SETTINGS = {
   handOff: cost(1_500, "Give a message to another I/O thread."),
   // Build and submit the request, queue it, interrupt an idle processor, and take the completion.
   kernelWorker: cost(2_000, "Leave a read, or a write to a pipe, to a worker of the kernel."),
-  operation: cost(1_000, "Look up a call and create an operation."),
+  operation: cost(LOG_WORK_COSTS.operation, "Look up a call and create an operation."),
   append: cost(1_500, "Engine: number an append and build its message."),
   // Context update, encode into the cache.
   complete: cost(2_000, "Engine: complete an append or a read."),
-  storeRecord: cost(1_500, "Storage: take in a record."),
+  storeRecord: cost(LOG_WORK_COSTS.storeRecord, "Storage: take in a record."),
   orderRecord: cost(1_000, "Storage: give a record its place in the order and build its index data."),
   storeAux: cost(2_500, "Storage: take in auxiliary data."),
-  readRecord: cost(1_000, "Storage: look a record up in memory."),
+  readRecord: cost(LOG_WORK_COSTS.readRecord, "Storage: look a record up in memory."),
   // With its write-ahead log.
   flushRecord: cost(6_000, "Storage: write a record to the database, on the flush thread."),
   databaseRead: cost(10_000, "Storage: get a record from the database when its block is cached."),

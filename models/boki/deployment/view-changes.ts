@@ -8,18 +8,9 @@
 
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { type ViewId, viewOf } from "../protocol/identifiers.ts";
+import type { ViewChange } from "../../system/result-sections.ts";
+import { viewOf } from "../protocol/identifiers.ts";
 import type { Observation } from "../protocol/observations.ts";
-
-/** The end of a view; a moment that never came is undefined. */
-export interface ViewChange {
-  /** The view that ended. */
-  readonly viewId: ViewId;
-  readonly frozenNanos: Nanos;
-  sealedNanos: Nanos | undefined;
-  nextViewNanos: Nanos | undefined;
-  firstAppendNanos: Nanos | undefined;
-}
 
 export interface ViewChanges {
   observe(at: Address, observation: Observed, nowNanos: Nanos): void;

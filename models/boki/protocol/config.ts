@@ -4,10 +4,9 @@
  */
 
 import { type Bytes, MEBIBYTE, MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { MACHINES, PROCESSORS } from "../../system/hardware.ts";
+import { CORES_PER_HOST, HOST_NETWORK_SETTINGS, MACHINES, PROCESSORS } from "../../system/hardware.ts";
 import { flag, ioThreads } from "../../system/released.ts";
 import {
-  byteRate,
   count,
   defaultsOf,
   onOff,
@@ -54,8 +53,11 @@ export const CLUSTER_SETTINGS = {
       most: WORKERS_MAX,
     },
   ),
-  // 8 hyperthreads of 4 cores.
-  coresPerHost: count(8, "Processor cores of each host.", { source: "c5d.2xlarge", least: 1, most: 1_024 }),
+  coresPerHost: count(CORES_PER_HOST, "Processor cores of each host.", {
+    source: "c5d.2xlarge",
+    least: 1,
+    most: 1_024,
+  }),
   ...PROCESSORS,
 };
 
@@ -208,7 +210,7 @@ const CALIBRATED = "docs/results/calibration.md";
 /** Delays between hosts, inside an engine's host and of ZooKeeper, and the scheduling of the machines; docs/results/calibration.md has the reasons. */
 export const NETWORK_SETTINGS = {
   latency: MACHINES.latency,
-  bitsPerSecond: { ...MACHINES.bitsPerSecond, source: "c5d.2xlarge" },
+  bitsPerSecond: HOST_NETWORK_SETTINGS.bitsPerSecond,
   pipeLatency: times(
     { kind: "constant", value: MICROSECOND },
     "A crossing of the pipe between a function worker and its engine.",
@@ -227,27 +229,5 @@ export const NETWORK_SETTINGS = {
 export type NetworkConfig = ValuesOf<typeof NETWORK_SETTINGS>;
 
 export const NETWORK_DEFAULTS: NetworkConfig = defaultsOf(NETWORK_SETTINGS);
-
-/** The disk of a storage host: NVMe of a c5d instance, about 100 us a read and a flush of the device's cache, 1 GB/s sequential. */
-export const DISK_SETTINGS = {
-  readLatency: times(
-    { kind: "lognormal", median: 90 * MICROSECOND, sigma: 0.3 },
-    "Latency of a read that misses every cache.",
-    { source: "local NVMe" },
-  ),
-  syncLatency: times(
-    { kind: "lognormal", median: 100 * MICROSECOND, sigma: 0.5 },
-    "Latency of making writes durable.",
-    { source: "local NVMe" },
-  ),
-  bytesPerSecond: byteRate(1_000_000_000, "Bytes that the device reads or writes in a second.", {
-    source: "local NVMe",
-    least: 1,
-  }),
-};
-
-export type DiskConfig = ValuesOf<typeof DISK_SETTINGS>;
-
-export const DISK_DEFAULTS: DiskConfig = defaultsOf(DISK_SETTINGS);
 
 export const AUX_BYTES_MAX: Bytes = 2_496;

@@ -2,7 +2,7 @@
 
 import type { Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { Bug } from "../../system/bugs.ts";
-import type { Checks } from "../../system/system.ts";
+import type { Checks } from "../../system/definition.ts";
 import type { LeaseMutation } from "./leases.ts";
 import { type Appended, FIRST } from "./log.ts";
 import type { QueueMutation } from "./queue.ts";

@@ -6,6 +6,7 @@
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { LogError, RequestError } from "../../boki/client/log-api.ts";
 import type { Seqnum } from "../../boki/protocol/identifiers.ts";
+import { defineSystem } from "../../system/definition.ts";
 import {
   choose,
   type Ended,
@@ -18,7 +19,6 @@ import {
   unknown,
 } from "../../system/requests.ts";
 import { count, time } from "../../system/settings.ts";
-import { defineSystem } from "../../system/system.ts";
 import {
   LEASED,
   type Popped,

@@ -11,7 +11,7 @@ import type { Model } from "../../../histories/model.ts";
 import type { Address, Observed, OperationId } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import { cloneState, stateDigest, stateEquals } from "../../../sim/structures/clone.ts";
-import type { Checks } from "../../system/system.ts";
+import type { Checks } from "../../system/definition.ts";
 import { apply, type Command, type Copy, digestOf, emptyCopy, resultOf } from "./commands.ts";
 import type { PROMISES } from "./mutations.ts";
 import type { Given, Output } from "./operations.ts";

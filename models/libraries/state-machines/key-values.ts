@@ -1,6 +1,6 @@
 /** A key-value store with copies, on a shared log. */
 
-import type { InputDraw } from "../../system/system.ts";
+import type { InputDraw } from "../../system/definition.ts";
 import { MUTATIONS_OF_LISTS } from "./mutations.ts";
 import { defineStateMachine } from "./system.ts";
 

@@ -4,9 +4,9 @@ import { corfu } from "../../logs/corfu/corfu.ts";
 import { erwin } from "../../logs/erwin/erwin.ts";
 import { raft } from "../../logs/raft/raft.ts";
 import { scalog } from "../../logs/scalog/scalog.ts";
+import type { ClientArgs, System } from "../../system/definition.ts";
 import type { Ended, Step } from "../../system/requests.ts";
 import { type Setting, type Settings, word } from "../../system/settings.ts";
-import type { ClientArgs, System } from "../../system/system.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: systems with settings of every kind side by side.
 type AnyLog = System<any, any>;

@@ -3,6 +3,7 @@
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import { answering, type Silent, withSilent } from "../../logs/log-clients.ts";
+import type { ClientArgs, InputDraw, Operation } from "../../system/definition.ts";
 import {
   ask,
   choose,
@@ -15,7 +16,6 @@ import {
   type Step,
   unknown,
 } from "../../system/requests.ts";
-import type { ClientArgs, InputDraw, Operation } from "../../system/system.ts";
 import type { Message, ServerMessage } from "./messages.ts";
 import { type AnyStateMachine, staleName } from "./state-machine.ts";
 

@@ -2,8 +2,8 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
+import type { ClientArgs } from "../../system/definition.ts";
 import { ask, type Ended, failed, ok, pause, type Step } from "../../system/requests.ts";
-import type { ClientArgs } from "../../system/system.ts";
 import type { Snapshot } from "./commands.ts";
 import type { Message, SnapshotMessage } from "./messages.ts";
 

@@ -4,7 +4,7 @@
  */
 
 import { cloneState } from "../../../sim/structures/clone.ts";
-import type { InputDraw } from "../../system/system.ts";
+import type { InputDraw } from "../../system/definition.ts";
 import { slip } from "../../system/user-code-error.ts";
 
 /** What `defineStateMachine` is given. */

@@ -6,9 +6,9 @@
 import type { Address } from "../../../sim/machine.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
 import type { Bug } from "../../system/bugs.ts";
+import { defineSystem, type System } from "../../system/definition.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { cost, count, size, time, word } from "../../system/settings.ts";
-import { defineSystem, type System } from "../../system/system.ts";
 import { machineChecks } from "./checks.ts";
 import { buildLog, conflictsOfLog, LOG_ANSWERS, LOG_SETTINGS, mayCrashInLog, programsOf } from "./logs.ts";
 import { MUTATIONS, type Mutation, PROMISES } from "./mutations.ts";

@@ -3,7 +3,7 @@
 import type { Address } from "../../../sim/machine.ts";
 import type { LogRecord } from "../../boki/protocol/messages.ts";
 import type { Tables } from "../../stores/items.ts";
-import type { Checks } from "../../system/system.ts";
+import type { Checks } from "../../system/definition.ts";
 import type { Appended } from "../queue/log.ts";
 import {
   type Broken,

@@ -7,10 +7,10 @@
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import { type Functions, programsOf } from "../../functions/functions.ts";
 import type { Bug } from "../../system/bugs.ts";
+import { defineSystem } from "../../system/definition.ts";
 import { ask, choose, type Ended, ok, pause, type Step, unknown } from "../../system/requests.ts";
 import { sequentialRole } from "../../system/sequential-role.ts";
 import { count, time, type ValuesOf } from "../../system/settings.ts";
-import { defineSystem } from "../../system/system.ts";
 import { type LogState, log } from "../queue/log.ts";
 import { ACCOUNTS, ATTACKED, type Move } from "./attacked.ts";
 import { type Id, idOf, inEnvelope } from "./invocation.ts";

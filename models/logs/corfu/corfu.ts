@@ -11,12 +11,12 @@
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { COSTS } from "../../boki/deployment/costs.ts";
 import { MESSAGE_COSTS } from "../../system/costs.ts";
+import { defineSystem } from "../../system/definition.ts";
+import { LOG_WORK_COSTS } from "../../system/hardware.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { sequentialRole } from "../../system/sequential-role.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
-import { defineSystem } from "../../system/system.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
 import { latestInput, readInput, trimInput } from "../log-clients.ts";
 import { CORFU_PROMISES, corfuChecks } from "./checks.ts";
@@ -85,8 +85,8 @@ const sequencerCosts = (tokenNanos: number): Partial<CostModel<SequencerMessage>
 const storageCosts: Partial<CostModel<StorageMessage>> = {
   receiveNanos(message) {
     const taken = MESSAGE_COSTS.receiveNanos(message);
-    if (message.kind === "write") return taken + COSTS.storeRecord;
-    return message.kind === "read" ? taken + COSTS.readRecord : taken;
+    if (message.kind === "write") return taken + LOG_WORK_COSTS.storeRecord;
+    return message.kind === "read" ? taken + LOG_WORK_COSTS.readRecord : taken;
   },
 };
 

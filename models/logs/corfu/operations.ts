@@ -5,6 +5,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import type { ClientArgs } from "../../system/definition.ts";
 import {
   ask,
   askAll,
@@ -19,7 +20,6 @@ import {
   type Step,
   unknown,
 } from "../../system/requests.ts";
-import type { ClientArgs } from "../../system/system.ts";
 import { positionOf, type Reading } from "../log-clients.ts";
 import { recordOf } from "../records.ts";
 import { fill, trimUnits, type WriterConfig, writeChain } from "./chain.ts";

@@ -2,7 +2,7 @@
 
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { Checks } from "../../system/system.ts";
+import type { Checks } from "../../system/definition.ts";
 import { checkLog, checkOnce, contentsTold, idsAcknowledged, LOG_PROMISES, ONCE } from "../log-promises.ts";
 import type { Placed, View } from "./messages.ts";
 

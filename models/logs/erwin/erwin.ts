@@ -9,12 +9,12 @@
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { COSTS } from "../../boki/deployment/costs.ts";
 import { MESSAGE_COSTS } from "../../system/costs.ts";
+import { defineSystem } from "../../system/definition.ts";
+import { LOG_WORK_COSTS, MACHINE_COSTS } from "../../system/hardware.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { sequentialRole } from "../../system/sequential-role.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
-import { defineSystem } from "../../system/system.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
 import { latestInput, readInput, trimInput } from "../log-clients.ts";
 import { ERWIN_PROMISES, erwinChecks } from "./checks.ts";
@@ -85,7 +85,7 @@ const settings = {
 const replicaCosts = (appendNanos: number): Partial<CostModel<ErwinMessage>> => ({
   receiveNanos: (message) =>
     message.kind === "append"
-      ? appendNanos + Math.round(COSTS.perByte * MESSAGE_COSTS.sizeBytes(message))
+      ? appendNanos + Math.round(MACHINE_COSTS.perByte * MESSAGE_COSTS.sizeBytes(message))
       : MESSAGE_COSTS.receiveNanos(message),
   sendNanos: (message) => (message.kind === "added" ? 0 : MESSAGE_COSTS.sendNanos(message)),
 });
@@ -95,8 +95,8 @@ const storageCosts: Partial<CostModel<ErwinMessage>> = {
   receiveNanos(message) {
     const taken = MESSAGE_COSTS.receiveNanos(message);
     if (message.kind === "store" || message.kind === "copy")
-      return taken + COSTS.storeRecord * message.records.length;
-    return message.kind === "read" ? taken + COSTS.readRecord : taken;
+      return taken + LOG_WORK_COSTS.storeRecord * message.records.length;
+    return message.kind === "read" ? taken + LOG_WORK_COSTS.readRecord : taken;
   },
 };
 

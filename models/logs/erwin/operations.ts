@@ -2,6 +2,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
+import type { ClientArgs } from "../../system/definition.ts";
 import {
   ask,
   askAll,
@@ -16,7 +17,6 @@ import {
   type Step,
   unknown,
 } from "../../system/requests.ts";
-import type { ClientArgs } from "../../system/system.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
 import { questions } from "../insist.ts";
 import { positionOf, type Reading } from "../log-clients.ts";

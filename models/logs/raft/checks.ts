@@ -3,7 +3,7 @@
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { Checks } from "../../system/system.ts";
+import type { Checks } from "../../system/definition.ts";
 import { checkLog, checkOnce, contentsTold, LOG_PROMISES, ONCE } from "../log-promises.ts";
 import type { Entry } from "./messages.ts";
 

@@ -2,6 +2,7 @@
 
 import type { Address, Tagged } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
+import type { ClientArgs } from "../../system/definition.ts";
 import {
   type AnyMessage,
   ask,
@@ -16,7 +17,6 @@ import {
   type Step,
   unknown,
 } from "../../system/requests.ts";
-import type { ClientArgs } from "../../system/system.ts";
 import { answering, positionOf, type Reading, type Silent, withSilent } from "../log-clients.ts";
 import { contentsOf } from "../records.ts";
 import type { Message, RaftMessage } from "./messages.ts";

@@ -9,11 +9,11 @@
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { COSTS } from "../../boki/deployment/costs.ts";
 import { MESSAGE_COSTS } from "../../system/costs.ts";
+import { defineSystem } from "../../system/definition.ts";
+import { LOG_WORK_COSTS } from "../../system/hardware.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
-import { defineSystem } from "../../system/system.ts";
 import { latestInput, readInput, trimInput } from "../log-clients.ts";
 import { RAFT_PROMISES, raftChecks } from "./checks.ts";
 import { ON_DISK } from "./log.ts";
@@ -61,9 +61,9 @@ const settings = {
 const nodeCosts: Partial<CostModel<RaftMessage>> = {
   receiveNanos(message) {
     const taken = MESSAGE_COSTS.receiveNanos(message);
-    if (message.kind === "propose") return taken + COSTS.storeRecord;
-    if (message.kind === "entries") return taken + COSTS.storeRecord * message.entries.length;
-    return message.kind === "read" ? taken + COSTS.readRecord : taken;
+    if (message.kind === "propose") return taken + LOG_WORK_COSTS.storeRecord;
+    if (message.kind === "entries") return taken + LOG_WORK_COSTS.storeRecord * message.entries.length;
+    return message.kind === "read" ? taken + LOG_WORK_COSTS.readRecord : taken;
   },
 };
 

@@ -2,6 +2,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import type { ClientArgs } from "../../system/definition.ts";
 import {
   askAll,
   choose,
@@ -14,7 +15,6 @@ import {
   type Step,
   unknown,
 } from "../../system/requests.ts";
-import type { ClientArgs } from "../../system/system.ts";
 import { positionOf } from "../log-clients.ts";
 import {
   tail as askForTail,

@@ -10,11 +10,11 @@
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { COSTS } from "../../boki/deployment/costs.ts";
 import { MESSAGE_COSTS } from "../../system/costs.ts";
+import { defineSystem } from "../../system/definition.ts";
+import { LOG_WORK_COSTS } from "../../system/hardware.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
-import { defineSystem } from "../../system/system.ts";
 import { latestInput, readInput, trimInput } from "../log-clients.ts";
 import { ON_DISK as NODE_ON_DISK } from "../raft/log.ts";
 import { SCALOG_PROMISES, scalogChecks } from "./checks.ts";
@@ -87,9 +87,9 @@ const settings = {
 const storageCosts: Partial<CostModel<StorageMessage>> = {
   receiveNanos(message) {
     const taken = MESSAGE_COSTS.receiveNanos(message);
-    if (message.kind === "append") return taken + COSTS.storeRecord;
-    if (message.kind === "replicate") return taken + COSTS.storeRecord * message.ids.length;
-    return message.kind === "read" ? taken + COSTS.readRecord : taken;
+    if (message.kind === "append") return taken + LOG_WORK_COSTS.storeRecord;
+    if (message.kind === "replicate") return taken + LOG_WORK_COSTS.storeRecord * message.ids.length;
+    return message.kind === "read" ? taken + LOG_WORK_COSTS.readRecord : taken;
   },
 };
 

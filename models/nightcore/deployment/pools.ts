@@ -1,18 +1,9 @@
 /** The pools of workers as they are at a moment. Reading changes nothing: a run with a look at them has the digest of one without. */
 
+import type { PoolSize } from "../../system/result-sections.ts";
 import type { EngineState } from "../engine/state.ts";
 import { pendingCount } from "../gateway/pending-calls.ts";
 import type { NodesSeen } from "./role-selectors.ts";
-
-/** A function's, on all nodes together. */
-export interface PoolSize {
-  /** Connected workers. */
-  readonly workers: number;
-  /** Calls that run, as their engines count them. */
-  readonly running: number;
-  /** Calls that wait for a worker. */
-  readonly waiting: number;
-}
 
 /** By function. An engine that is down has no workers. */
 export function poolSizes(

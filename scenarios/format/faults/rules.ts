@@ -1,7 +1,7 @@
 /** Rules about faults that hold whatever system they strike: that they come in time, and last as they can. */
 
 import type { Distribution } from "../../../sim/random/distribution.ts";
-import { largest } from "../distribution-field.ts";
+import { largest } from "../../../sim/random/distribution.ts";
 import type { Path } from "../files/source.ts";
 import type { Finding } from "../findings.ts";
 import { formatQuantity, TIME } from "../quantity.ts";

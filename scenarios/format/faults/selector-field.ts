@@ -4,7 +4,6 @@
  */
 
 import { z } from "zod";
-import { readPart } from "../../../models/boki/deployment/role-selectors.ts";
 import type { Selector } from "../../../sim/faults/fault.ts";
 import { type FieldDoc, text } from "../fields.ts";
 
@@ -43,6 +42,7 @@ export const SELECTOR_WORDS: readonly string[] = [
 ];
 
 const OF_LOG = "(?: of log [1-9]\\d*)?";
+const PRIMARY = new RegExp(`^primary${OF_LOG}$`);
 const QUANTIFIER = "(?:(all|any|any [1-9]\\d*) )?";
 const GROUP = new RegExp(
   `^${QUANTIFIER}(?:(${Object.values(PLURALS).join("|")})|(${Object.keys(PLURALS).join("|")}))(${OF_LOG})$`,
@@ -55,12 +55,12 @@ const NAME = /^[A-Za-z][\w.-]*$/;
 /** Of a role that this system may have. */
 const OTHER_GROUP = /^(?:all|any|any [1-9]\d*) [A-Za-z][\w-]*$/;
 const ONE = new RegExp(
-  `${GROUP.source}|^primary${OF_LOG}$|${RUNTIME_PART.source}|${NAME.source}|${OTHER_GROUP.source}`,
+  `${GROUP.source}|${PRIMARY.source}|${RUNTIME_PART.source}|${NAME.source}|${OTHER_GROUP.source}`,
 );
 
 /** Reads a selector. What is none of its words is taken for the name of a process. */
 export function parseSelector(written: string): Selector {
-  if (readPart(written)?.part === "primary") return { part: written };
+  if (PRIMARY.test(written)) return { part: written };
   const match = GROUP.exec(written);
   if (match === null) return parseRuntimePart(written) ?? { names: [written] };
   const [, quantifier = "all", plural, singular, ofLog = ""] = match;

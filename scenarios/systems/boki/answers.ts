@@ -3,7 +3,7 @@
 import { COSTS } from "../../../models/boki/deployment/costs.ts";
 import { CLUSTER_SETTINGS, NETWORK_SETTINGS } from "../../../models/boki/protocol/config.ts";
 import type { Arrival } from "../../../models/system/arrivals.ts";
-import { operationsOfClients } from "../../format/operation-names.ts";
+import { operationsOfClients } from "../../../models/system/operation-names.ts";
 import type { Scenario } from "../../format/scenario.ts";
 import type { Answers } from "../answers.ts";
 import { constantsIn, costConstants } from "../constants.ts";

@@ -1,8 +1,8 @@
 /** Rules between the fields of a scenario: each field is right by itself, but not all of them together. */
 
 import { AUX_BYTES_MAX } from "../../../models/boki/protocol/config.ts";
+import { largest } from "../../../sim/random/distribution.ts";
 import { expectationsBroken, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
-import { largest } from "../../format/distribution-field.ts";
 import type { Path } from "../../format/files/source.ts";
 import type { Finding } from "../../format/findings.ts";
 import { measuredExist } from "../../format/measured.ts";

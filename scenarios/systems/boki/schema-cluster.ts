@@ -6,11 +6,9 @@ import {
   BOKI_SETTINGS,
   type BokiConfig,
   CLUSTER_SETTINGS,
-  DISK_SETTINGS,
   NETWORK_SETTINGS,
 } from "../../../models/boki/protocol/config.ts";
-import type { Settings } from "../../../models/system/settings.ts";
-import { zonesFields } from "../../format/faults/zone-schema.ts";
+import { networkOf } from "../../format/hardware-fields.ts";
 import { sectionOf } from "../../format/setting-fields.ts";
 
 export const clusterFields = sectionOf(
@@ -60,12 +58,4 @@ export function withReplicas(
   };
 }
 
-/** What network sections of all systems have in common. */
-export const networkOf = <S extends Settings>(settings: S) =>
-  sectionOf(settings, "Delays of links, pipes and schedulers, and where machines are.", {
-    beside: { zones: zonesFields.optional() },
-  });
-
 export const networkFields = networkOf(NETWORK_SETTINGS);
-
-export const diskFields = sectionOf(DISK_SETTINGS, "The disk of each storage node.");

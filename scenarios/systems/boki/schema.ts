@@ -9,9 +9,10 @@ import { DEFECT_IDS } from "../../../models/boki/protocol/defects.ts";
 import { Mutation, type MutationName } from "../../../models/boki/protocol/mutations.ts";
 import { reconfigureFields } from "../../format/faults/schema.ts";
 import { word } from "../../format/fields.ts";
+import { diskFields } from "../../format/hardware-fields.ts";
 import { commonFields } from "../../format/schema-common.ts";
 import { allOpen, sectionOf } from "../../format/setting-fields.ts";
-import { bokiFields, clusterFields, diskFields, networkFields, withReplicas } from "./schema-cluster.ts";
+import { bokiFields, clusterFields, networkFields, withReplicas } from "./schema-cluster.ts";
 import { workloadFields } from "./schema-workload.ts";
 
 /** A whole file. Fields in the order of the reference. */

@@ -12,8 +12,8 @@ import { playersOf } from "../../../models/boki/deployment/role-selectors.ts";
 import { createViewChanges } from "../../../models/boki/deployment/view-changes.ts";
 import { createInvariants } from "../../../models/boki/invariants/invariants.ts";
 import { INVARIANTS } from "../../../models/boki/invariants/violations.ts";
+import { observerOf, type Running, type RunOptions } from "../../../models/system/running.ts";
 import { hasFaults, type Scenario } from "../../format/scenario.ts";
-import { observerOf, type Running, type RunOptions } from "../running.ts";
 
 /** One append in so many is followed for the anatomy. */
 const ANATOMY_EVERY = 16;

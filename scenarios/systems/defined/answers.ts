@@ -1,7 +1,7 @@
 /** What experiments want to know of scenarios of systems that are described in one value. */
 
-import { NETWORK_SETTINGS } from "../../../models/boki/protocol/config.ts";
-import { operationsOfClients } from "../../format/operation-names.ts";
+import { HOST_NETWORK_SETTINGS } from "../../../models/system/hardware.ts";
+import { operationsOfClients } from "../../../models/system/operation-names.ts";
 import type { DefinedScenario } from "../../format/scenario.ts";
 import type { Answers } from "../answers.ts";
 import { constantsIn } from "../constants.ts";
@@ -13,7 +13,7 @@ export const aboutDefined: Answers<DefinedScenario> = {
     ...new Set(workloads.flatMap(({ mix }) => Object.keys(mix).filter((name) => (mix[name] ?? 0) > 0))),
   ],
   hasInvariants: ({ system }) => definedSystem(system)?.check !== undefined,
-  constantsOf: (scenario) => constantsIn("network", NETWORK_SETTINGS, scenario),
+  constantsOf: (scenario) => constantsIn("network", HOST_NETWORK_SETTINGS, scenario),
   operationsOf: ({ workloads }) => [
     ...new Set(workloads.flatMap(({ mix }) => operationsOfClients("", mix, false))),
   ],

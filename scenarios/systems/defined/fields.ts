@@ -1,26 +1,21 @@
 /**
- * Fields of scenarios of a system that is described in one value (models/system/system.ts): those that every scenario has, its settings under
+ * Fields of scenarios of a system that is described in one value (models/system/definition.ts): those that every scenario has, its settings under
  * its name, and clients that carry out its operations.
  */
 
 import { z } from "zod";
-import { CLUSTER_DEFAULTS, NETWORK_SETTINGS } from "../../../models/boki/protocol/config.ts";
-import type { System } from "../../../models/system/system.ts";
+import type { System } from "../../../models/system/definition.ts";
+import { CORES_PER_HOST, HOST_NETWORK_SETTINGS } from "../../../models/system/hardware.ts";
 import { arrivalFields } from "../../format/arrival-fields.ts";
 import { count, quantity, text, weight, word } from "../../format/fields.ts";
+import { diskFields, networkOf } from "../../format/hardware-fields.ts";
 import { TIME } from "../../format/quantity.ts";
 import { commonFields } from "../../format/schema-common.ts";
 import { settingFields } from "../../format/setting-fields.ts";
-import { diskFields, networkOf } from "../boki/schema-cluster.ts";
-
-/** Those of the log but for what only its own nodes have. */
-const { pipeLatency: _, zookeeperDelay: __, ...NETWORK } = NETWORK_SETTINGS;
 
 const hostFields = z
   .strictObject({
-    cores: count({ description: "Processors of each machine." }, 1, 1_024).prefault(
-      CLUSTER_DEFAULTS.coresPerHost,
-    ),
+    cores: count({ description: "Processors of each machine." }, 1, 1_024).prefault(CORES_PER_HOST),
   })
   .meta({ description: "The machines." });
 
@@ -65,7 +60,7 @@ export function definedFields({ name, summary, settings, operations, mutations =
         .meta({ description: `The settings of ${name}.` })
         .prefault({}),
       host: hostFields.prefault({}),
-      network: networkOf(NETWORK).prefault({}),
+      network: networkOf(HOST_NETWORK_SETTINGS).prefault({}),
       disk: diskFields.prefault({}),
       workload: z
         .array(workloadFields)

@@ -12,9 +12,9 @@ import { corfu } from "../../../models/logs/corfu/corfu.ts";
 import { erwin } from "../../../models/logs/erwin/erwin.ts";
 import { raft } from "../../../models/logs/raft/raft.ts";
 import { scalog } from "../../../models/logs/scalog/scalog.ts";
+import type { System } from "../../../models/system/definition.ts";
 import { expectStars } from "../../../models/system/missing-yield.ts";
 import type { Settings } from "../../../models/system/settings.ts";
-import type { System } from "../../../models/system/system.ts";
 import { RUNTIMES } from "../../format/scenario.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: systems with settings of every kind side by side.

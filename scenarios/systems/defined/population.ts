@@ -1,7 +1,7 @@
 /** Who there is in a deployment of a system that is described in one value: only the system knows, so it is built once for that. */
 
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
 import { createSystem } from "../../../models/system/deployment.ts";
+import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../../../models/system/hardware.ts";
 import type { AnySystem } from "./known.ts";
 
 /** Names of processes by their role, without clients. What the system throws when it is built comes out of this. */
@@ -17,7 +17,7 @@ export function rolesIn(
     clients: [],
     check: false,
     free: true,
-    network: { ...NETWORK_DEFAULTS, coresPerHost: 1 },
+    network: { ...HOST_NETWORK_DEFAULTS, coresPerHost: 1 },
     disk: DISK_DEFAULTS,
   });
   const roles = new Map<string, string[]>();

@@ -1,9 +1,9 @@
 /** Running a scenario of a system that is described in one value. */
 
 import { createSystem } from "../../../models/system/deployment.ts";
+import type { Running, RunOptions } from "../../../models/system/running.ts";
 import { FOREVER } from "../../../sim/units.ts";
 import type { DefinedScenario } from "../../format/scenario.ts";
-import type { Running, RunOptions } from "../running.ts";
 import { type AnySystem, definedSystem } from "./known.ts";
 import { phasesOf } from "./phases.ts";
 

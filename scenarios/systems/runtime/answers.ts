@@ -6,7 +6,7 @@ import { NETWORK_SETTINGS } from "../../../models/applications/network.ts";
 import { COSTS as BASELINE_COSTS } from "../../../models/baselines/costs.ts";
 import { COSTS as LOG_COSTS } from "../../../models/boki/deployment/costs.ts";
 import { COSTS } from "../../../models/nightcore/deployment/costs.ts";
-import { ALL_REQUESTS, isHandler } from "../../format/operation-names.ts";
+import { ALL_REQUESTS, isHandler } from "../../../models/system/operation-names.ts";
 import { isNightcore, type Runtime, type RuntimeScenario } from "../../format/scenario.ts";
 import type { Answers } from "../answers.ts";
 import { constantsIn, costConstants } from "../constants.ts";

@@ -2,12 +2,12 @@
 
 import type { DeploymentConfig } from "../../../models/applications/deployment.ts";
 import type { Observation } from "../../../models/nightcore/protocol/observations.ts";
+import { handlerOperation } from "../../../models/system/operation-names.ts";
+import type { RunOptions } from "../../../models/system/running.ts";
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { handlerOperation } from "../../format/operation-names.ts";
 import type { RuntimeScenario } from "../../format/scenario.ts";
-import type { RunOptions } from "../running.ts";
 import { functionPrograms } from "./functions.ts";
 
 export type Observer = (at: Address, observation: Observed, nowNanos: Nanos) => void;

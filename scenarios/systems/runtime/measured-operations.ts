@@ -1,7 +1,7 @@
 /** What runs of applications measure. By itself, because threads that simulate need no more of how scenarios are read. */
 
 import { type Application, LOG_OPERATIONS } from "../../../models/applications/application.ts";
-import { ALL_REQUESTS, handlerOperation } from "../../format/operation-names.ts";
+import { ALL_REQUESTS, handlerOperation } from "../../../models/system/operation-names.ts";
 import { isNightcore, type Runtime } from "../../format/scenario.ts";
 import { knownFunctions } from "./functions.ts";
 

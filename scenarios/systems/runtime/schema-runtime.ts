@@ -24,11 +24,12 @@ import {
   word,
   wrong,
 } from "../../format/fields.ts";
+import { diskFields, networkOf } from "../../format/hardware-fields.ts";
 import { FACTOR, FINE_TIME, parseQuantity, RATE, TIME } from "../../format/quantity.ts";
 import { RUNTIMES } from "../../format/scenario.ts";
 import { commonFields } from "../../format/schema-common.ts";
 import { sectionOf } from "../../format/setting-fields.ts";
-import { bokiFields, diskFields, networkOf, withReplicas } from "../boki/schema-cluster.ts";
+import { bokiFields, withReplicas } from "../boki/schema-cluster.ts";
 import { value } from "./applications/schema.ts";
 import { lambdaFields, openFaasFields, rpcFields } from "./schema-baselines.ts";
 import { nightcoreFields } from "./schema-nightcore.ts";

@@ -17,9 +17,9 @@ import { loopingSince } from "../../../models/nightcore/worker/loops.ts";
 import { createStack, type StackDeployment, stackStartUpOf } from "../../../models/nightcore-boki/cluster.ts";
 import { hasForgotten, isOfLog, logPart, runtimePart } from "../../../models/nightcore-boki/inspect.ts";
 import { STACK_PHASES } from "../../../models/nightcore-boki/phases.ts";
+import { observerOf, type Running, type RunOptions } from "../../../models/system/running.ts";
 import type { Violation } from "../../../sim/metrics/violations.ts";
 import { hasFaults, type RuntimeScenario } from "../../format/scenario.ts";
-import { observerOf, type Running, type RunOptions } from "../running.ts";
 import { deploymentOf, measureHandlers, type Observer, runtimePool } from "./application.ts";
 import { tablesNeverWritten } from "./tables.ts";
 

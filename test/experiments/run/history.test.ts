@@ -1,10 +1,10 @@
 /** The history of a run, as the checker of linearizability reads it. */
 
 import { expect, test } from "vitest";
-import { historyLines } from "../../../experiments/run/history.ts";
 import { runReplication } from "../../../experiments/run/replication.ts";
 import { parseHistory } from "../../../histories/format/read.ts";
 import { log } from "../../../histories/models/log.ts";
+import { historyLines } from "../../../models/boki/client/history-lines.ts";
 import { loadScenario } from "../../../scenarios/systems/load.ts";
 import type { Outcome } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";

@@ -19,12 +19,12 @@ import {
   BOKI_DEFAULTS,
   type BokiConfig,
   type ClusterConfig,
-  DISK_DEFAULTS,
   NETWORK_DEFAULTS,
   type NetworkConfig,
 } from "../../../models/boki/protocol/config.ts";
 import type { DefectId } from "../../../models/boki/protocol/defects.ts";
 import type { BokiMessage } from "../../../models/boki/protocol/messages.ts";
+import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
 import type { WorkloadConfig } from "../../../models/workloads/config.ts";
 import type { FaultPlan } from "../../../sim/faults/fault.ts";
 import { installFaults } from "../../../sim/faults/injector.ts";

@@ -4,13 +4,9 @@ import {
   type Deployment,
   START_UP_NANOS,
 } from "../../../models/boki/deployment/cluster.ts";
-import {
-  BOKI_DEFAULTS,
-  CLUSTER_DEFAULTS,
-  DISK_DEFAULTS,
-  NETWORK_DEFAULTS,
-} from "../../../models/boki/protocol/config.ts";
+import { BOKI_DEFAULTS, CLUSTER_DEFAULTS, NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
 import type { StorageState } from "../../../models/boki/storage/state.ts";
+import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
 import type { WorkloadConfig } from "../../../models/workloads/config.ts";
 import { stateDifference } from "../../../sim/structures/clone.ts";
 import { MILLISECOND } from "../../../sim/units.ts";

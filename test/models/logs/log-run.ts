@@ -1,9 +1,10 @@
 /** Runs of a shared log, short and seeded, for its tests. */
 
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
+import { NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
+import type { System } from "../../../models/system/definition.ts";
 import { createSystem, type SystemConfig } from "../../../models/system/deployment.ts";
+import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
 import { defaultsOf, type Settings, type ValuesOf } from "../../../models/system/settings.ts";
-import type { System } from "../../../models/system/system.ts";
 import type { FaultPlan } from "../../../sim/faults/fault.ts";
 import { installFaults } from "../../../sim/faults/injector.ts";
 import type { Simulation } from "../../../sim/simulation.ts";

@@ -1,9 +1,9 @@
 /** A system as small as one can be: a register on one server, with a bug to switch on. */
 
 import { check, historyOf, MODELS } from "../../../api/histories.ts";
+import { defineSystem } from "../../../models/system/definition.ts";
 import { answer, ask, failed, ok, unknown } from "../../../models/system/requests.ts";
 import { count, time } from "../../../models/system/settings.ts";
-import { defineSystem } from "../../../models/system/system.ts";
 import type { Address, Machine } from "../../../sim/machine.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 

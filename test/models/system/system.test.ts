@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
+import { NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
 import type { Arrival } from "../../../models/system/arrivals.ts";
 import { createSystem } from "../../../models/system/deployment.ts";
+import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
 import { ok, pause } from "../../../models/system/requests.ts";
 import { defaultsOf } from "../../../models/system/settings.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";

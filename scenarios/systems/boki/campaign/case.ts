@@ -13,9 +13,9 @@ import {
   type NetworkConfig,
 } from "../../../../models/boki/protocol/config.ts";
 import type { DefectId } from "../../../../models/boki/protocol/defects.ts";
+import { type Case, EMPTY, LATENCY } from "../../../../models/system/fuzz/case.ts";
 import type { Processors } from "../../../../models/system/hardware.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../../sim/units.ts";
-import { type Case, EMPTY, LATENCY } from "../../../cases/case.ts";
 
 /**
  * A place in the log, as a call knows it: the record `back` places before the newest it has appended or read, moved by

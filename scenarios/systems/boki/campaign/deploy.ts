@@ -8,13 +8,14 @@ import {
 } from "../../../../models/boki/deployment/cluster.ts";
 import { playersOf } from "../../../../models/boki/deployment/role-selectors.ts";
 import { createInvariants } from "../../../../models/boki/invariants/invariants.ts";
-import { CLUSTER_DEFAULTS, DISK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
+import { CLUSTER_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import { Mutation } from "../../../../models/boki/protocol/mutations.ts";
 import type { Observation } from "../../../../models/boki/protocol/observations.ts";
+import { hasFaults } from "../../../../models/system/fuzz/case.ts";
+import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import type { Simulation } from "../../../../sim/simulation.ts";
 import { oldestFirst } from "../../../../sim/structures/in-flight.ts";
 import { MILLISECOND, type Nanos } from "../../../../sim/units.ts";
-import { hasFaults } from "../../../cases/case.ts";
 import type { Deployed, RunOfCase } from "../../../cases/case-system.ts";
 import { BODY, body } from "./body.ts";
 import { type CallerState, caller } from "./caller.ts";

@@ -2,10 +2,10 @@
 
 import type { Reconfiguration } from "../../../../models/boki/control/operator.ts";
 import type { BokiConfig, NetworkConfig } from "../../../../models/boki/protocol/config.ts";
+import type { Draw } from "../../../../models/system/fuzz/draw.ts";
 import type { Distribution } from "../../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../../../../sim/units.ts";
 import type { Drawing } from "../../../cases/case-system.ts";
-import type { Draw } from "../../../cases/draw.ts";
 import {
   CASE_CLUSTER,
   type CaseCall,

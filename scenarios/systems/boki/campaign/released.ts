@@ -4,7 +4,8 @@
 
 import type { LogFailure } from "../../../../models/boki/invariants/violations.ts";
 import { Mutation } from "../../../../models/boki/protocol/mutations.ts";
-import type { CommonCase } from "../../../cases/case.ts";
+import type { CommonCase } from "../../../../models/system/fuzz/case.ts";
+import type { Failure as AnyFailure, Verdict as AnyVerdict } from "../../../../models/system/fuzz/verdict.ts";
 import { type Expected, formatCase as formatAny, readCase } from "../../../cases/case-file.ts";
 import { drawCase } from "../../../cases/draw-case.ts";
 import { asBefore, upgraded } from "../../../cases/layouts/layout.ts";
@@ -13,7 +14,6 @@ import type { SmallerCase } from "../../../cases/make-small.ts";
 import { runCase } from "../../../cases/run-case.ts";
 import { type ShrinkOptions, shrinkCase } from "../../../cases/shrink.ts";
 import { sizeOf as sizeOfAny } from "../../../cases/size.ts";
-import type { Failure as AnyFailure, Verdict as AnyVerdict } from "../../../cases/verdict.ts";
 import { type CaseCall, type CaseCluster, EMPTY_LOG_CASE, type LogCase } from "./case.ts";
 import { isWithinBudget as survives } from "./fault-budget.ts";
 import type { MarkName } from "./marks.ts";

@@ -1,9 +1,9 @@
 /** What may go wrong in a case of the log: victims within the fault budget, and now and then one more. */
 
+import type { Draw } from "../../../../models/system/fuzz/draw.ts";
+import { linkRisks, one, type Risk, several } from "../../../../models/system/fuzz/draw-faults.ts";
 import type { DiskRule, Fault, FaultPlan, Selector } from "../../../../sim/faults/fault.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
-import type { Draw } from "../../../cases/draw.ts";
-import { linkRisks, one, type Risk, several } from "../../../cases/draw-faults.ts";
 import { CASE_BOKI, CASE_CLUSTER, type LogCase } from "./case.ts";
 import { budgetOf, leavesEnough } from "./fault-budget.ts";
 

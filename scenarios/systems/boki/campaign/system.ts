@@ -7,10 +7,10 @@ import { INVARIANTS } from "../../../../models/boki/invariants/violations.ts";
 import { BOKI_SETTINGS, NETWORK_SETTINGS } from "../../../../models/boki/protocol/config.ts";
 import { DEFECT_IDS, DEFECTS, PUBLISHED_DEFECTS } from "../../../../models/boki/protocol/defects.ts";
 import { MUTATIONS } from "../../../../models/boki/protocol/mutations.ts";
+import { EVERY_RUN } from "../../../../models/system/fuzz/verdict.ts";
 import { count, nanos, population, settingsOf } from "../../../cases/case-fields.ts";
 import type { CaseSystem } from "../../../cases/case-system.ts";
 import { LOG_1 } from "../../../cases/layouts/log-1.ts";
-import { EVERY_RUN } from "../../../cases/verdict.ts";
 import {
   CASE_BOKI,
   CASE_CLUSTER,

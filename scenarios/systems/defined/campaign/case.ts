@@ -1,8 +1,8 @@
 /** What cases of a system that is described in one value add to those of all systems. */
 
+import type { Case } from "../../../../models/system/fuzz/case.ts";
 import type { Distribution } from "../../../../sim/random/distribution.ts";
 import type { Nanos } from "../../../../sim/units.ts";
-import type { Case } from "../../../cases/case.ts";
 
 /** An operation that a client begins. */
 export interface CaseOperation {

@@ -1,13 +1,13 @@
 /** Builds the deployment of a case of a system that is described in one value, with its own checks. */
 
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import { createSystem } from "../../../../models/system/deployment.ts";
+import { LATENCY } from "../../../../models/system/fuzz/case.ts";
+import type { Ended } from "../../../../models/system/fuzz/verdict.ts";
+import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import type { FaultPeriod } from "../../../../sim/faults/fault.ts";
 import { FOREVER, type Nanos, SECOND } from "../../../../sim/units.ts";
-import { LATENCY } from "../../../cases/case.ts";
 import type { Deployed, RunOfCase } from "../../../cases/case-system.ts";
 import { pendingIn } from "../../../cases/settling.ts";
-import type { Ended } from "../../../cases/verdict.ts";
 import type { AnySystem } from "../known.ts";
 import type { DefinedCase } from "./case.ts";
 
@@ -46,7 +46,7 @@ export function deploy(
     check: true,
     settings,
     mutation: mutation === "none" ? undefined : mutation,
-    network: { ...NETWORK_DEFAULTS, latency: LATENCY, ...network, coresPerHost: 8 },
+    network: { ...HOST_NETWORK_DEFAULTS, latency: LATENCY, ...network, coresPerHost: 8 },
     disk: DISK_DEFAULTS,
     clients: clientsOf(requests),
   });

@@ -1,12 +1,12 @@
 /** Draws cases of a system that is described in one value, from what it says of itself. */
 
+import type { Draw } from "../../../../models/system/fuzz/draw.ts";
+import { linkRisks, one, type Risk } from "../../../../models/system/fuzz/draw-faults.ts";
 import { defaultsOf, type Settings } from "../../../../models/system/settings.ts";
 import type { Selector } from "../../../../sim/faults/fault.ts";
 import type { Distribution } from "../../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../../sim/units.ts";
 import type { Drawing } from "../../../cases/case-system.ts";
-import type { Draw } from "../../../cases/draw.ts";
-import { linkRisks, one, type Risk } from "../../../cases/draw-faults.ts";
 import type { AnySystem } from "../known.ts";
 import type { CaseOperation, DefinedCase } from "./case.ts";
 

@@ -2,14 +2,14 @@
 
 import { z } from "zod";
 import type { Bug } from "../../../../models/system/bugs.ts";
+import { EMPTY } from "../../../../models/system/fuzz/case.ts";
+import { EVERY_RUN } from "../../../../models/system/fuzz/verdict.ts";
 import { defaultsOf, type Setting, type Settings } from "../../../../models/system/settings.ts";
 import { onOneLine, SLIP } from "../../../../models/system/user-code-error.ts";
-import { EMPTY } from "../../../cases/case.ts";
 import { distribution, nanos } from "../../../cases/case-fields.ts";
 import type { CaseSystem, Mistake } from "../../../cases/case-system.ts";
 import { wordsOf } from "../../../cases/describe-error.ts";
 import { DEFINED_1 } from "../../../cases/layouts/defined-1.ts";
-import { EVERY_RUN } from "../../../cases/verdict.ts";
 import type { DefinedScenario } from "../../../format/scenario.ts";
 import { programHash } from "../../../programs/programs.ts";
 import type { AnySystem } from "../known.ts";

@@ -9,8 +9,8 @@ import type {
 import type { ClientsConfig } from "../../../../models/applications/deployment.ts";
 import { NETWORK_DEFAULTS, type NetworkConfig } from "../../../../models/applications/network.ts";
 import { NIGHTCORE_DEFAULTS, type NightcoreConfig } from "../../../../models/nightcore/protocol/config.ts";
+import { type Case, LATENCY } from "../../../../models/system/fuzz/case.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../../sim/units.ts";
-import { type Case, LATENCY } from "../../../cases/case.ts";
 
 /** A call of the function of this name. */
 export interface CaseCall {

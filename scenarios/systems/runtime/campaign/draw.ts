@@ -4,9 +4,9 @@ import { LANGUAGES, type Language } from "../../../../models/applications/applic
 import type { NetworkConfig } from "../../../../models/applications/network.ts";
 import { NIGHTCORE_SETTINGS, type NightcoreConfig } from "../../../../models/nightcore/protocol/config.ts";
 import { INLINE_BYTES_MAX } from "../../../../models/nightcore/protocol/messages.ts";
+import type { Draw } from "../../../../models/system/fuzz/draw.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../../sim/units.ts";
 import type { Drawing } from "../../../cases/case-system.ts";
-import type { Draw } from "../../../cases/draw.ts";
 import { type CaseFunction, type CaseLoad, type CaseStep, callsIn, type RuntimeCase } from "./case.ts";
 
 export function drawParts({ streamOf, given }: Drawing): Partial<RuntimeCase> {

@@ -3,10 +3,10 @@
  * is known only when a fault strikes, so parts are struck and not names.
  */
 
+import type { Draw } from "../../../../models/system/fuzz/draw.ts";
+import { one, type Risk } from "../../../../models/system/fuzz/draw-faults.ts";
 import type { Selector } from "../../../../sim/faults/fault.ts";
 import { MILLISECOND, type Nanos } from "../../../../sim/units.ts";
-import type { Draw } from "../../../cases/draw.ts";
-import { one, type Risk } from "../../../cases/draw-faults.ts";
 import { clientNames, type RuntimeCase } from "./case.ts";
 
 /** An engine is not there again before its workers, which may be in a long computation, have heard of its end. */

@@ -9,13 +9,13 @@ import { START_UP_NANOS } from "../../../../models/nightcore/deployment/start-up
 import { RUNTIME_INVARIANTS } from "../../../../models/nightcore/invariants/violations.ts";
 import { NIGHTCORE_SETTINGS, RELEASED } from "../../../../models/nightcore/protocol/config.ts";
 import { BUGS } from "../../../../models/nightcore/protocol/mutations.ts";
-import { EMPTY } from "../../../cases/case.ts";
+import { EMPTY } from "../../../../models/system/fuzz/case.ts";
+import { partsOf } from "../../../../models/system/fuzz/faults.ts";
+import { EVERY_RUN } from "../../../../models/system/fuzz/verdict.ts";
 import { count, distribution, nanos, population, settingsOf } from "../../../cases/case-fields.ts";
 import type { CaseSystem, Mistake } from "../../../cases/case-system.ts";
-import { partsOf } from "../../../cases/faults.ts";
 import { RUNTIME_1 } from "../../../cases/layouts/runtime-1.ts";
 import { inWords } from "../../../cases/timeline.ts";
-import { EVERY_RUN } from "../../../cases/verdict.ts";
 import { suggestion } from "../../../format/problems.ts";
 import { type CaseStep, callsIn, clientNames, type RuntimeCase } from "./case.ts";
 import { deploy } from "./deploy.ts";

@@ -6,9 +6,9 @@ import { playersOf, readPart } from "../../../../models/boki/deployment/role-sel
 import {
   BOKI_DEFAULTS,
   CLUSTER_DEFAULTS,
-  DISK_DEFAULTS,
   NETWORK_DEFAULTS,
 } from "../../../../models/boki/protocol/config.ts";
+import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import { MILLISECOND } from "../../../../sim/units.ts";
 
 /** A deployment of two physical logs that moves on to a view of other sequencers after 50 ms. */

@@ -1,10 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
+import { NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import { counter } from "../../../../models/libraries/state-machines/counter.ts";
 import { keyValues } from "../../../../models/libraries/state-machines/key-values.ts";
 import { MUTATIONS_OF_LISTS } from "../../../../models/libraries/state-machines/mutations.ts";
 import type { ServerState } from "../../../../models/libraries/state-machines/server-state.ts";
 import { defineStateMachine } from "../../../../models/libraries/state-machines/system.ts";
+import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
 import { failuresOf, isFound } from "../../logs/cases.ts";

@@ -1,10 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
+import { NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import type { AuxiliaryState } from "../../../../models/logs/auxiliary.ts";
 import { corfu } from "../../../../models/logs/corfu/corfu.ts";
 import type { Projection } from "../../../../models/logs/corfu/projection.ts";
 import type { SequencerState } from "../../../../models/logs/corfu/sequencer.ts";
 import type { Script } from "../../../../models/system/client.ts";
+import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import { createPhases } from "../../../../models/system/phases.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
 import { followPath } from "../../../../sim/trace/critical-path.ts";

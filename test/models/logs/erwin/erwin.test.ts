@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
+import { NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import type { AuxiliaryState } from "../../../../models/logs/auxiliary.ts";
 import { erwinChecks } from "../../../../models/logs/erwin/checks.ts";
 import { erwin } from "../../../../models/logs/erwin/erwin.ts";
 import type { View } from "../../../../models/logs/erwin/messages.ts";
 import type { Mutation } from "../../../../models/logs/erwin/mutations.ts";
+import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
 import { failuresOf, isFound } from "../cases.ts";
 import { type RunOptions, runLog } from "../log-run.ts";

@@ -1,10 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
+import { NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import { raftChecks } from "../../../../models/logs/raft/checks.ts";
 import { entryAt, lastOf } from "../../../../models/logs/raft/log.ts";
 import type { Mutation } from "../../../../models/logs/raft/mutations.ts";
 import { raft } from "../../../../models/logs/raft/raft.ts";
 import type { NodeState } from "../../../../models/logs/raft/state.ts";
+import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import type { ValuesOf } from "../../../../models/system/settings.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";

@@ -1,10 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { DISK_DEFAULTS, NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
+import { NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import { cutAfter, placeOf, positionAt } from "../../../../models/logs/scalog/cuts.ts";
 import type { Mutation } from "../../../../models/logs/scalog/mutations.ts";
 import type { OrdererState } from "../../../../models/logs/scalog/orderer.ts";
 import { scalog } from "../../../../models/logs/scalog/scalog.ts";
 import type { StorageState } from "../../../../models/logs/scalog/server.ts";
+import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import type { ValuesOf } from "../../../../models/system/settings.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
 import { last, list, slice } from "../../../../sim/structures/list.ts";

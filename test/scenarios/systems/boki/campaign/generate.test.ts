@@ -1,7 +1,7 @@
 /** What a campaign draws: the same for a seed and a run number, possible, varied, and within what the protocol promises. */
 
 import { describe, expect, test } from "vitest";
-import { hasFaults } from "../../../../../scenarios/cases/case.ts";
+import { hasFaults } from "../../../../../models/system/fuzz/case.ts";
 import type { Operation } from "../../../../../scenarios/systems/boki/campaign/case.ts";
 import { leavesEnough } from "../../../../../scenarios/systems/boki/campaign/fault-budget.ts";
 import {

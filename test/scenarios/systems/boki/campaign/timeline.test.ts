@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
+import type { Happening } from "../../../../../models/system/fuzz/happening.ts";
 import { renderTimeline } from "../../../../../reports/documents/timeline.ts";
 import { runCase } from "../../../../../scenarios/cases/run-case.ts";
-import type { Happening } from "../../../../../scenarios/cases/seen.ts";
 import { tellCase } from "../../../../../scenarios/cases/timeline.ts";
 import { EMPTY_LOG_CASE, type LogCase } from "../../../../../scenarios/systems/boki/campaign/case.ts";
 import { LOG } from "../../../../../scenarios/systems/boki/campaign/system.ts";

@@ -1,9 +1,9 @@
 /** What a run of a case shows, and to whom. */
 
-import type { FaultPeriod } from "../../sim/faults/fault.ts";
-import type { OperationId } from "../../sim/machine.ts";
-import type { Simulation } from "../../sim/simulation.ts";
-import type { Nanos } from "../../sim/units.ts";
+import type { FaultPeriod } from "../../../sim/faults/fault.ts";
+import type { OperationId } from "../../../sim/machine.ts";
+import type { Simulation } from "../../../sim/simulation.ts";
+import type { Nanos } from "../../../sim/units.ts";
 
 /** Times count from the moment the deployment is up. */
 export interface Happening {

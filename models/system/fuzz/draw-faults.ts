@@ -7,8 +7,8 @@ import type {
   RepeatedFault,
   Selector,
   TimedFault,
-} from "../../sim/faults/fault.ts";
-import { MICROSECOND, MILLISECOND, type Nanos } from "../../sim/units.ts";
+} from "../../../sim/faults/fault.ts";
+import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { Draw } from "./draw.ts";
 
 /** Something that may go wrong, and whom it may strike. */

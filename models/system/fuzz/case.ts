@@ -6,9 +6,9 @@
  * What differs from the case of nothing is spelled out and nothing else, so that a small case is a short text.
  */
 
-import type { FaultPlan } from "../../sim/faults/fault.ts";
-import type { Distribution } from "../../sim/random/distribution.ts";
-import { MICROSECOND, type Nanos } from "../../sim/units.ts";
+import type { FaultPlan } from "../../../sim/faults/fault.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
+import { MICROSECOND, type Nanos } from "../../../sim/units.ts";
 
 /** What is the same in cases of all systems. */
 export interface CommonCase {

@@ -1,6 +1,6 @@
 /** What came of the run of a case. */
 
-import type { Nanos } from "../../sim/units.ts";
+import type { Nanos } from "../../../sim/units.ts";
 
 /** A promise that was broken in a run: which, when, and what was expected and found. */
 export interface Failure<Name extends string = string> {

@@ -1,13 +1,12 @@
 /** What running a scenario needs of its system, whichever it is. */
 
-import type { ViewChange } from "../../models/boki/deployment/view-changes.ts";
-import type { PoolSize } from "../../models/nightcore/deployment/pools.ts";
-import type { Phases } from "../../models/system/phases.ts";
-import type { Places } from "../../models/system/resource-pools.ts";
 import type { Address, Observed, OperationId } from "../../sim/machine.ts";
 import type { Violation } from "../../sim/metrics/violations.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
+import type { Phases } from "./phases.ts";
+import type { Places } from "./resource-pools.ts";
+import type { PoolSize, ViewChange } from "./result-sections.ts";
 
 /** What is asked for besides the scenario. */
 export interface RunOptions {

@@ -1,6 +1,6 @@
 /** Whom the faults of a case strike. */
 
-import type { Fault, FaultPlan, RepeatedFault, Selector, TimedFault } from "../../sim/faults/fault.ts";
+import type { Fault, FaultPlan, RepeatedFault, Selector, TimedFault } from "../../../sim/faults/fault.ts";
 import type { Case } from "./case.ts";
 
 /** The ends of a fault that select processes. */

@@ -5,11 +5,11 @@
  * The object is the LogBook and the process the function worker. Aux data and calls are left out: the model of a log has none.
  */
 
-import type { LogResult } from "../../models/boki/client/log-api.ts";
-import { type LogBookId, type Seqnum, TAG_ALL, type Tag } from "../../models/boki/protocol/identifiers.ts";
-import type { OperationId, Outcome } from "../../sim/machine.ts";
-import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
-import type { Nanos } from "../../sim/units.ts";
+import type { OperationId, Outcome } from "../../../sim/machine.ts";
+import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
+import type { Nanos } from "../../../sim/units.ts";
+import { type LogBookId, type Seqnum, TAG_ALL, type Tag } from "../protocol/identifiers.ts";
+import type { LogResult } from "./log-api.ts";
 
 /** What a worker puts down of an invocation, as far as it matters here. */
 interface Asked {

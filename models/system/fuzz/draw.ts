@@ -1,7 +1,7 @@
 /** Drawing from a random stream, in the words of a generator. */
 
-import { exp, log } from "../../sim/random/deterministic-math.ts";
-import type { RandomStream } from "../../sim/random/streams.ts";
+import { exp, log } from "../../../sim/random/deterministic-math.ts";
+import type { RandomStream } from "../../../sim/random/streams.ts";
 
 export interface Draw {
   /** An integer from low to high, both included. */
