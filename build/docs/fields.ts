@@ -6,7 +6,7 @@ import { definedForm } from "../../scenarios/systems/defined/form.ts";
 import { definedNames, definedSystem } from "../../scenarios/systems/defined/known.ts";
 import { applicationFormat, runtimeFormat, scenarioFormat } from "../../scenarios/systems/formats.ts";
 import { definitionTable, tablesOf } from "./field-tables.ts";
-import { anchorOf, code, codeList, type GeneratedFile, page, table } from "./markdown.ts";
+import { code, codeList, contents, type GeneratedFile, page, table } from "./markdown.ts";
 
 export const FIELD_PAGES: readonly GeneratedFile[] = [
   { file: "docs/reference/scenario-fields.md", text: scenarioFields },
@@ -86,7 +86,7 @@ function systemSettings(): string {
     `A scenario selects one of these systems with \`system: NAME\` and configures it under \`settings\`. On the command
 line, use \`--set settings.FIELD=VALUE\`. Boki and Nightcore are configured with
 [scenario fields](scenario-fields.md) instead.`,
-    names.map((name) => `[${name}](#${anchorOf(name)})`).join(" · "),
+    contents(names),
     ...names.map((name) => {
       const { format } = definedForm(definedSystem(name)!);
       const leaveOut = Object.keys(format.described().properties!).filter((field) => field !== "settings");

@@ -1,7 +1,13 @@
 /** Every file that `npm run docs` writes. `test/docs/generated.test.ts` fails if one of them is stale. */
 
+import { API_PAGE } from "./api.ts";
+import { CATALOGUE_PAGE } from "./catalogue.ts";
+import { CLI_PAGE } from "./cli.ts";
+import { DEFECTS_PAGE } from "./defects.ts";
 import { FIELD_PAGES } from "./fields.ts";
+import { INVARIANTS_PAGE } from "./invariants.ts";
 import { type GeneratedFile, read } from "./markdown.ts";
+import { MUTATIONS_PAGE } from "./mutations.ts";
 import { withSamples } from "./samples.ts";
 import { SCHEMAS } from "./schemas.ts";
 import { VALIDATION_EXAMPLES } from "./validation-examples.ts";
@@ -10,6 +16,12 @@ import { VALIDATION_EXAMPLES } from "./validation-examples.ts";
 const TUTORIALS = ["README.md"];
 
 export const GENERATED_FILES: readonly GeneratedFile[] = [
+  CLI_PAGE,
+  API_PAGE,
+  CATALOGUE_PAGE,
+  INVARIANTS_PAGE,
+  DEFECTS_PAGE,
+  MUTATIONS_PAGE,
   ...FIELD_PAGES,
   ...VALIDATION_EXAMPLES,
   ...SCHEMAS,

@@ -38,3 +38,11 @@ export const anchorOf = (heading: string): string =>
     .toLowerCase()
     .replaceAll(/[^\w\- ]/g, "")
     .replaceAll(" ", "-");
+
+/** Keeps text from the code, such as `<name>`, from being read as HTML. Code spans stay as they are. */
+export const plain = (text: string): string =>
+  text.replaceAll(/`[^`]*`|</g, (match) => (match === "<" ? "&lt;" : match));
+
+/** A line of links to the sections with these headings. */
+export const contents = (headings: readonly string[]): string =>
+  headings.map((heading) => `[${heading}](#${anchorOf(heading)})`).join(" · ");

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { exportsOf } from "./exports.ts";
+import { exportsOf } from "../../build/docs/exports.ts";
 
 describe.each(["api/index.ts", "api/kernel.ts", "api/histories.ts", "api/system.ts", "api/functions.ts"])(
   "of %s",

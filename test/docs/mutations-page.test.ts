@@ -1,49 +1,45 @@
-/** docs/reference/mutations.md is what `npm run mutations` wrote: a row for every mutation and every defect, as the code has them. */
+/** The stored results of `npm run mutations` cover the mutations in the code, and support what the README claims. */
 
 import { readFileSync } from "node:fs";
-import { expect, test } from "vitest";
-import { DEFECTS } from "../../models/boki/protocol/defects.ts";
-import { MUTATIONS } from "../../models/boki/protocol/mutations.ts";
-import type { Bug } from "../../models/system/bugs.ts";
-import { definedNames } from "../../scenarios/systems/defined/known.ts";
+import { describe, expect, test } from "vitest";
+import { bugsOf, isAsExpected, storedResults } from "../../build/docs/mutations.ts";
 import { caseSystems, systemOf } from "../../scenarios/systems/targets.ts";
 
-const whole = readFileSync("docs/reference/mutations.md", "utf8");
-const [, page = ""] = whole.split("\n## The system boki\n");
-const rows = new Map(
-  [...page.matchAll(/^\| (\w+) \| `(\w+)` \| ([^|]*) \| ([^|]*) \| ([^|]*) \|(?: [^|]* \|){3}$/gm)].map(
-    ([, id, name, says, expected, broke]) => [`${id} ${name}`, { says, expected, broke }],
-  ),
-);
-const bugs: readonly (readonly [string, Bug])[] = [
-  ...Object.entries(MUTATIONS).map(([name, bug]) => [`B${bug.number} ${name}`, bug] as const),
-  ...Object.entries(DEFECTS).map(([id, bug]) => [`${id} ${bug.name}`, bug] as const),
-];
+const stored = storedResults();
 
-test.each(bugs)("%s has its row, as the code has it", (id, { says, breaks }) => {
-  expect(rows.get(id)).toMatchObject({ says, expected: breaks.join(" ") || "nothing" });
+describe.each(caseSystems.names)("the results of %s", (system) => {
+  const bugs = bugsOf(system);
+  const results = stored[system]?.results ?? {};
+
+  test("cover exactly its mutations and defects (run `npm run mutations` if not)", () => {
+    expect(Object.keys(results).sort()).toEqual(bugs.map(({ name }) => name).sort());
+  });
+
+  test("find every bug and report no harmless change", () => {
+    expect(bugs.filter((bug) => !isAsExpected(bug, results[bug.name])).map(({ id }) => id)).toEqual([]);
+  });
+
+  test("name only invariants that the system has", () => {
+    const known = Object.keys(systemOf({ system }).promises);
+    const named = Object.values(results).flatMap(({ violated }) => violated);
+    expect(named.filter((name) => !known.includes(name))).toEqual([]);
+  });
 });
 
-test.each(definedNames())("the part of %s has all of its bugs", (system) => {
-  const [part = ""] = whole.split(`\n## The system ${system}\n`)[1]!.split("\n## ");
-  for (const [name, { says, breaks }] of Object.entries(systemOf({ system }).bugs))
-    expect(part).toContain(`| \`${name}\` | ${says} | ${breaks.join(" ") || "nothing"} |`);
+test("a bug that was missed and a false alarm are both unexpected", () => {
+  expect(isAsExpected({ says: "", breaks: ["A1"] }, { runs: 9, violated: [] })).toBe(false);
+  expect(isAsExpected({ says: "", breaks: [] }, { runs: 9, violated: ["A1"] })).toBe(false);
 });
 
-test("the README gives the number of mutations that break an invariant", () => {
-  const mutations = caseSystems.names.flatMap((system) => Object.values(systemOf({ system }).bugs));
-  const count = mutations.filter(({ breaks }) => breaks.length > 0).length;
-  expect(readFileSync("README.md", "utf8")).toContain(`${count} bugs`);
+test("the README gives the number of bugs that can be injected", () => {
+  const bugs = caseSystems.names
+    .flatMap(bugsOf)
+    .filter(({ isDefect, breaks }) => !isDefect && breaks.length > 0);
+  expect(readFileSync("README.md", "utf8")).toContain(`${bugs.length} bugs`);
 });
 
-test("what keeps every promise raised no alarm, and nearly everything else was found", () => {
-  const found = bugs.filter(([id]) => rows.get(id)!.broke !== "nothing");
-  expect(found.filter(([, { breaks }]) => breaks.length === 0)).toEqual([]);
-  expect(found.length).toBeGreaterThanOrEqual(70);
-});
-
-test("a defect that alone breaks nothing is shown by a test", () => {
-  for (const [id, { breaks, shownBy }] of Object.entries<Bug>(DEFECTS)) {
+test("a defect that violates no invariant on its own is shown by a unit test", () => {
+  for (const { id, breaks, shownBy } of bugsOf("boki").filter(({ isDefect }) => isDefect)) {
     expect(shownBy === undefined, id).toBe(breaks.length > 0);
     if (shownBy !== undefined)
       expect(readFileSync(shownBy.test, "utf8"), id).toMatch(new RegExp(`\\b${id}\\b`));

@@ -4,8 +4,6 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { COSTS } from "../../models/nightcore/deployment/costs.ts";
 import { RUNTIME_INVARIANTS } from "../../models/nightcore/invariants/violations.ts";
-import { BUGS } from "../../models/nightcore/protocol/mutations.ts";
-import type { Bug } from "../../models/system/bugs.ts";
 
 const page = readFileSync("docs/models/nightcore.md", "utf8");
 
@@ -47,24 +45,4 @@ function cellsOf(text: string, section: string): string[][] {
 
 test("the invariants on the page are those of the code", () => {
   expect(Object.fromEntries(cellsOf(page, "Invariants"))).toEqual(RUNTIME_INVARIANTS);
-});
-
-describe("bugs", () => {
-  test("in the table of mutations are those of the code, in its words, each found by what it was expected to break", () => {
-    const rows = cellsOf(readFileSync("docs/reference/mutations.md", "utf8"), "The system nightcore");
-    const bugs = Object.entries(BUGS).map(([name, { number, says, breaks }]) => [
-      `B${number}`,
-      name,
-      says,
-      breaks.join(" "),
-    ]);
-    expect(rows.map((cells) => cells.slice(0, 4))).toEqual(bugs);
-    for (const [, name, , , broke] of rows) {
-      const { breaks }: Bug = BUGS[name as keyof typeof BUGS];
-      expect(
-        broke!.split(" ").some((each) => breaks.includes(each)),
-        name,
-      ).toBe(true);
-    }
-  });
 });

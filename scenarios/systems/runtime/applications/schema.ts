@@ -454,11 +454,13 @@ export const applicationFields = z
             "queues",
             NO_NAME,
           ).prefault("queues"),
-          consumer: z.strictObject({
-            name: text({ description: "Name of the consumer." }, NAME, "TimelineWriter", NO_NAME),
-            threads: count({ description: "Messages that it works on at a time." }, 1, 10_000).prefault(1),
-            steps: steps.meta({ description: "What it does with each; its calls enter from outside." }),
-          }),
+          consumer: z
+            .strictObject({
+              name: text({ description: "Name of the consumer." }, NAME, "TimelineWriter", NO_NAME),
+              threads: count({ description: "Messages that it works on at a time." }, 1, 10_000).prefault(1),
+              steps: steps.meta({ description: "What it does with each; its calls enter from outside." }),
+            })
+            .meta({ description: "The process that consumes the queue's messages." }),
         }),
       )
       .meta({ description: "Message queues." })

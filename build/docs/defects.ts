@@ -1,0 +1,65 @@
+/** The page that lists where the released code of Boki, its libraries and Nightcore departs from the design. */
+
+import { WORKFLOW_SETTINGS, WORKFLOWS_RELEASED } from "../../models/libraries/workflows/settings.ts";
+import { NIGHTCORE_SETTINGS, RELEASED, RELEASED_WITH_BOKI } from "../../models/nightcore/protocol/config.ts";
+import type { Settings } from "../../models/system/settings.ts";
+import { SECOND } from "../../sim/units.ts";
+import { code, type GeneratedFile, page, plain, table } from "./markdown.ts";
+import { bugsOf } from "./mutations.ts";
+
+export const DEFECTS_PAGE: GeneratedFile = { file: "docs/reference/defects.md", text: defectsPage };
+
+function defectsPage(): string {
+  const defects = bugsOf("boki").filter(({ isDefect }) => isDefect);
+  return page(
+    "Defects of the released code",
+    "the defects and profiles in models/",
+    `By default (\`profile: intended\`) bokisim simulates each system as designed, completed where the papers leave a
+mechanism open. \`profile: published\` simulates the code that the authors released. This page lists the
+differences. Some are bugs. Others are features that a research prototype did not need, such as failure detection.`,
+    `**These defects were inferred from reading the source. None was reproduced by running the real systems.** When
+the fuzzer finds one, it shows what the defect does in the model. The authors' published logs support two of them:
+Nightcore's inverted growth throttle and BokiFlow's empty scans. The source that was read is commit \`8e8c9ca\` of
+Boki, commit \`f041db0\` of Nightcore, and the libraries in the authors' \`ut-osa/boki-benchmarks\` repository.`,
+    "## Boki",
+    `\`defects: [P3, P9]\` in a scenario enables single defects, and \`npx bokisim fuzz --defect P3\` searches for a run
+that exposes one. \`profile: published\` enables all but P20, which belongs to the authors' later development branch.
+The last column names the [invariants](invariants.md#boki) that the defect can violate when it is enabled alone. See
+also the [fuzzing results](mutations.md#defects-of-boki).`,
+    table(
+      ["ID", "name", "defect", "violates"],
+      defects.map(({ id, name, says, breaks }) => [id, code(name), plain(says), breaks.join(" ") || "none"]),
+    ),
+    "The fuzzer cannot find a defect that violates no invariant on its own. A unit test shows each of those instead:",
+    table(
+      ["ID", "why no invariant fails", "test"],
+      defects.flatMap(({ id, shownBy }) => (shownBy ? [[id, plain(shownBy.why), code(shownBy.test)]] : [])),
+    ),
+    "## Nightcore",
+    `Each difference is a field under \`nightcore:\`, so a scenario can change one at a time. Boki was released with its
+own copy of the runtime, which \`system: nightcore-boki\` uses. That system also defaults to \`membership: zookeeper\`
+as designed. The [model](../models/nightcore.md#design-and-release) explains the consequences.`,
+    profileTable(NIGHTCORE_SETTINGS, { "Nightcore's release": RELEASED, "Boki's copy": RELEASED_WITH_BOKI }),
+    "## BokiFlow and Beldi",
+    "Each difference is a field under `workflows:`.",
+    profileTable(WORKFLOW_SETTINGS, { release: WORKFLOWS_RELEASED }),
+    "## BokiStore",
+    "The [guide to durable objects](../guides/objects.md) lists the defects of the released library.",
+  );
+}
+
+/** Has a row for each setting that one of the profiles changes. */
+function profileTable(settings: Settings, profiles: Readonly<Record<string, object>>): string {
+  const overrides = Object.values(profiles) as Readonly<Record<string, unknown>>[];
+  const rows = Object.entries(settings)
+    .filter(([name]) => overrides.some((override) => name in override))
+    .map(([name, { kind, byDefault, says }]) => {
+      const shown = (value: unknown): string => {
+        if (kind === "onOff") return value ? "on" : "off";
+        return kind === "time" ? `${Number(value) / SECOND}s` : String(value);
+      };
+      const values = [byDefault, ...overrides.map((override) => override[name] ?? byDefault)];
+      return [code(name.replace(/Nanos$/, "")), ...values.map((value) => code(shown(value))), plain(says)];
+    });
+  return table(["field", "design", ...Object.keys(profiles), "meaning"], rows);
+}

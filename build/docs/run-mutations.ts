@@ -1,0 +1,85 @@
+/**
+ * Fuzzes each system once for each of its mutations and defects, stores the results in mutation-results.json, and
+ * regenerates docs/reference/mutations.md from them.
+ *
+ *     npm run mutations -- [--runs 1000] [--jobs J] [--seed 1] [--system NAME] [--only NAME]...
+ *
+ * `--system` updates only that system's results. `--only` prints results without storing them. The exit status is 1
+ * if a bug was not found, or if a harmless change was reported as a violation.
+ */
+
+import { writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { CAMPAIGN } from "../../experiments/fuzz/campaign-work.ts";
+import type { Quarry } from "../../experiments/fuzz/hunt.ts";
+import { eachOf } from "../../experiments/runner/each-of.ts";
+import { threads } from "../../experiments/runner/threads.ts";
+import { describeSize } from "../../scenarios/cases/size.ts";
+import { caseSystems } from "../../scenarios/systems/targets.ts";
+import { ROOT } from "./markdown.ts";
+import {
+  bugsOf,
+  isAsExpected,
+  MUTATIONS_PAGE,
+  type MutationResult,
+  RESULTS_FILE,
+  storedResults,
+} from "./mutations.ts";
+
+/** Runs of other systems are shorter than Boki's, so they get more runs in about the same time. */
+const RUNS_FACTOR: Readonly<Record<string, number>> = { boki: 1, nightcore: 5 };
+const RUNS_FACTOR_OTHERS = 10;
+
+const { values } = parseArgs({
+  options: {
+    runs: { type: "string", default: "1000" },
+    jobs: { type: "string", default: String(availableParallelism()) },
+    seed: { type: "string", default: "1" },
+    system: { type: "string", default: "" },
+    only: { type: "string", multiple: true, default: [] },
+    shrink: { type: "string", default: "4000" },
+  },
+});
+const seed = Number(values.seed);
+
+const stored = storedResults();
+const unexpected: string[] = [];
+for (const system of caseSystems.names) {
+  if (values.system !== "" && values.system !== system) continue;
+  const runs = Number(values.runs) * (RUNS_FACTOR[system] ?? RUNS_FACTOR_OTHERS);
+  const bugs = bugsOf(system).filter(
+    ({ id, name }) => values.only.length === 0 || values.only.includes(id) || values.only.includes(name),
+  );
+  const results: [string, MutationResult][] = [];
+  await eachOf(bugs, Number(values.jobs), async (bug, _, index) => {
+    const injected = bug.isDefect
+      ? { mutation: "none", given: { defects: [bug.id] } }
+      : { mutation: bug.name, given: {} };
+    const campaign = { system, seed, calm: false, ...injected };
+    const task = { kind: "hunt", campaign, runs, shrinkAttempts: Number(values.shrink) } as const;
+    const result = resultOf((await threads.perform(CAMPAIGN, task)) as Quarry);
+    console.log(
+      `${system} ${bug.id} ${bug.name}: ${result.violated.join(" ") || "nothing"} violated in ${result.runs} runs`,
+    );
+    if (!isAsExpected(bug, result)) unexpected.push(`${system} ${bug.id}`);
+    results[index] = [bug.name, result];
+  });
+  stored[system] = { seed, runsMax: runs, results: Object.fromEntries(results) };
+}
+
+if (values.only.length === 0) {
+  writeFileSync(join(ROOT, RESULTS_FILE), `${JSON.stringify(stored, undefined, 2)}\n`);
+  writeFileSync(join(ROOT, MUTATIONS_PAGE.file), await MUTATIONS_PAGE.text());
+}
+if (unexpected.length === 0) console.log("All results are as expected.");
+else {
+  console.log(`Unexpected results: ${unexpected.join(", ")}`);
+  process.exitCode = 1;
+}
+
+function resultOf({ runs, found }: Quarry): MutationResult {
+  if (found === undefined) return { runs, violated: [] };
+  return { runs, violated: [...new Set([found.first, ...found.names])], shrunk: describeSize(found.shrunk) };
+}
