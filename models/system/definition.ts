@@ -9,6 +9,7 @@ import type { Address, CostModel, Machine, Observed, Tagged } from "../../sim/ma
 import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Bug } from "./bugs.ts";
+import type { LowLevelDeployment } from "./low-level.ts";
 import type { PhaseTable } from "./phases.ts";
 import type { Ended, Step } from "./requests.ts";
 import type { Settings, ValuesOf } from "./settings.ts";
@@ -24,6 +25,8 @@ export interface System<S extends Settings = Settings, Places = unknown> {
   conflicts?(settings: ValuesOf<S>): readonly Conflict<S>[];
   /** Adds the processes. What it returns, plain data such as addresses, is what clients and checks are told of them. */
   build(deployment: Deployment<ValuesOf<S>>): Places;
+  /** How long the processes need to come up. Loads, faults and the warm-up begin afterwards. Default: 0. */
+  startUpNanos?(settings: ValuesOf<S>): Nanos;
   /** What clients can do, by the names that `mix` has for it. */
   readonly operations: Readonly<Record<string, Operation<Places>>>;
   /** What must hold: a sentence each, by the name that a failure has. */
@@ -82,6 +85,8 @@ export interface Deployment<Values> {
   readonly mutation: string | undefined;
   /** Adds a process, on a machine of its own unless it is beside another. Addresses are those that `Effects.send` takes. */
   add<Config, State, Message extends Tagged>(role: string, options: Part<Config, State, Message>): Address;
+  /** @internal */
+  readonly lowLevel: LowLevelDeployment;
 }
 
 /** A process: what it runs, and on what. */

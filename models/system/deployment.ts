@@ -3,12 +3,14 @@
 import type { Address, Observed } from "../../sim/machine.ts";
 import { createViolations, type Violation } from "../../sim/metrics/violations.ts";
 import type { LinkProfile } from "../../sim/network/network.ts";
-import { type Host, Simulation } from "../../sim/simulation.ts";
+import { Simulation } from "../../sim/simulation.ts";
 import type { SimulationOptions } from "../../sim/simulation-options.ts";
+import type { Nanos } from "../../sim/units.ts";
 import { type ClientConfig, createClient } from "./client.ts";
 import { CLIENT_COSTS, MESSAGE_COSTS } from "./costs.ts";
 import type { Checks, Deployment, System } from "./definition.ts";
 import type { DiskConfig, HostNetworkConfig } from "./hardware.ts";
+import type { LowLevelDeployment, RoleRouting } from "./low-level.ts";
 import type { Settings, ValuesOf } from "./settings.ts";
 import { oneLine, onOneLine, slip } from "./user-code-error.ts";
 
@@ -33,6 +35,7 @@ export interface SystemConfig<S extends Settings = Settings>
 export interface SystemDeployment<Places = unknown> {
   readonly simulation: Simulation;
   readonly places: Places;
+  readonly startUpNanos: Nanos;
   /** All but the clients. */
   readonly nodes: readonly Address[];
   readonly clients: readonly Address[];
@@ -85,12 +88,20 @@ export function createSystem<S extends Settings, Places>(
   };
   const inOrderLink: LinkProfile = { ...between, connections: 1 };
   const rolesInOrder = new Set<string>();
+  let ownRouting: RoleRouting | undefined;
   let observed: Checks | undefined;
+  const startUpNanos = system.startUpNanos?.(settings) ?? 0;
   const simulation: Simulation = new Simulation({
     ...options,
+    ...(startUpNanos > 0 && {
+      seriesFromNanos: startUpNanos,
+      warmupNanos: startUpNanos + (options.warmupNanos ?? 0),
+    }),
     history: history || check,
     routing(from, to) {
       const [sender, receiver] = [simulation.processes[from.address]!, simulation.processes[to.address]!];
+      const own = ownRouting?.(sender.role, receiver.role, sender.host === receiver.host);
+      if (own !== undefined) return own;
       if (sender.host === receiver.host) return BESIDE;
       return sender.role === receiver.role && rolesInOrder.has(sender.role) ? inOrderLink : between;
     },
@@ -99,12 +110,34 @@ export function createSystem<S extends Settings, Places>(
         observed?.observe?.(at, observation, nowNanos),
     }),
   });
-  const hostOf = (name: string, cores: number, hasDisk: boolean, bitsPerSecond: number): Host =>
-    simulation.addHost({ name, cores, bitsPerSecond, ...(hasDisk && { disk }) });
   const { wakeLatency, cpuJitter, bitsPerSecond, coresPerHost } = network;
   const counts = new Map<string, number>();
   const nodes: Address[] = [];
+  const lowLevel: LowLevelDeployment = {
+    seed: options.seed,
+    free,
+    latency: network.latency,
+    addHost: (name, hasDisk, processors) =>
+      simulation.addHost({
+        name,
+        cores: coresPerHost,
+        bitsPerSecond: free ? 0 : bitsPerSecond,
+        ...processors,
+        ...(hasDisk && { disk }),
+      }),
+    addProcess(process) {
+      if (nodes.length >= PROCESSES_MAX) throw slip(`it has more than ${PROCESSES_MAX} processes`);
+      const { costs: _costs, pools: _pools, ...withoutCosts } = process;
+      const address = simulation.addProcess(free ? withoutCosts : { ...process, wakeLatency, cpuJitter });
+      nodes.push(address);
+      return address;
+    },
+    route(routing) {
+      ownRouting = routing;
+    },
+  };
   const deployment: Deployment<ValuesOf<S>> = {
+    lowLevel,
     settings,
     mutation,
     add(
@@ -128,31 +161,21 @@ export function createSystem<S extends Settings, Places>(
         if (!NAME.test(each))
           throw slip(`${JSON.stringify(each)} is no name of letters, digits, dots, dashes and underscores`);
       }
-      if (nodes.length >= PROCESSES_MAX) throw slip(`it has more than ${PROCESSES_MAX} processes`);
       const host =
-        beside === undefined
-          ? hostOf(named, coresPerHost, hasDisk, free ? 0 : bitsPerSecond)
-          : simulation.processes[beside]!.host;
+        beside === undefined ? lowLevel.addHost(named, hasDisk) : simulation.processes[beside]!.host;
       if (onDisk.length > 0 && host.disk === undefined)
         throw slip(`${named} has no disk for what is to be on it`);
       for (const [table, key, value] of onDisk) host.disk!.setUp(table, key, value);
-      const address = simulation.addProcess({
+      if (inOrder) rolesInOrder.add(role);
+      return lowLevel.addProcess({
         name: named,
         role,
         machine,
         config: given as never,
         host,
-        ...(!free && {
-          costs:
-            costs === undefined ? MESSAGE_COSTS : { ...MESSAGE_COSTS, ...(costs as typeof MESSAGE_COSTS) },
-          pools: [{ name: "io", threads }],
-          wakeLatency,
-          cpuJitter,
-        }),
+        costs: costs === undefined ? MESSAGE_COSTS : { ...MESSAGE_COSTS, ...(costs as typeof MESSAGE_COSTS) },
+        pools: [{ name: "io", threads }],
       });
-      nodes.push(address);
-      if (inOrder) rolesInOrder.add(role);
-      return address;
     },
   };
   const places = system.build(deployment);
@@ -162,8 +185,13 @@ export function createSystem<S extends Settings, Places>(
       name: `client-${name}`,
       role: "client",
       machine,
-      config: { ...client, places },
-      host: hostOf(`client-${name}`, 1, false, 0),
+      config: {
+        ...client,
+        places,
+        startNanos: startUpNanos + client.startNanos,
+        stopNanos: startUpNanos + client.stopNanos,
+      },
+      host: simulation.addHost({ name: `client-${name}`, cores: 1, bitsPerSecond: 0 }),
       ...(!free && { costs: CLIENT_COSTS }),
     }),
   );
@@ -182,6 +210,7 @@ export function createSystem<S extends Settings, Places>(
   return {
     simulation,
     places,
+    startUpNanos,
     nodes,
     clients: clientAddresses,
     hasSettled: () => system.hasSettled?.(run) ?? true,

@@ -45,7 +45,7 @@ export interface CaseSystem<Subject extends Case = Case> extends Simpler<Subject
   /** What people compare cases by, besides faults. */
   sizeOf(subject: Subject): Readonly<Record<string, number>>;
   /** When the deployment is up. */
-  readonly startUpNanos: Nanos;
+  startUpOf(subject: Subject): Nanos;
   readonly phases: Phases;
   /** A hash of the program that describes the system; undefined: it ships. */
   readonly program?: () => string | undefined;

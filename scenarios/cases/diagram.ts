@@ -30,7 +30,7 @@ export function caseDiagram<Subject extends Case>(
   subject: Subject,
   file: string,
 ): SpaceTime | undefined {
-  const { startUpNanos } = system;
+  const startUpNanos = system.startUpOf(subject);
   const operations: TracedOperation[] = [];
   let tracer: Tracer | undefined;
   const { verdict, timeline, simulation, periods } = tellCase(system, subject, {

@@ -19,7 +19,8 @@ export function runCase<Subject extends Case>(
   subject: Subject,
   { onBuilt, onEnd }: CaseWatcher = {},
 ): Verdict {
-  const { startUpNanos, clearLoss, endless } = system;
+  const { clearLoss, endless } = system;
+  const startUpNanos = system.startUpOf(subject);
   const withinBudget = system.survives?.(subject) ?? true;
   const isFailure = (name: string): boolean => withinBudget || clearLoss?.has(name) !== true;
   const failures: Failure[] = [];

@@ -46,7 +46,8 @@ function timelineOf<Subject extends Case>(
   { recorder: { history }, processes }: Simulation,
   periods: readonly FaultPeriod[],
 ): Happening[] {
-  const { startUpNanos, told = inWords } = system;
+  const { told = inWords } = system;
+  const startUpNanos = system.startUpOf(subject);
   const since = (nanos: Nanos | undefined): Nanos | undefined => nanos && nanos - startUpNanos;
   const endings = new Map<OperationId, HistoryEvent>();
   for (const event of history) if (event.type !== "invoke") endings.set(event.operation, event);

@@ -9,11 +9,12 @@ import type { CaseSystem } from "./case-system.ts";
 
 /** `onBuilt` is for before the run, `onEnd` for after it, and then there is a trace. */
 export function traceCase(
-  { startUpNanos, phases }: Pick<CaseSystem, "startUpNanos" | "phases">,
-  { seed }: Pick<Case, "seed">,
+  { startUpOf, phases }: Pick<CaseSystem, "startUpOf" | "phases">,
+  subject: Case,
   name: string,
   request: TraceRequest,
 ) {
+  const startUpNanos = startUpOf(subject);
   // What comes before a fault is in a case for its sake: all of it is traced.
   const run = {
     name,
@@ -21,7 +22,7 @@ export function traceCase(
     durationNanos: FOREVER - startUpNanos,
     labelOf: ({ fault }: FaultPeriod) => fault.kind,
   };
-  const recorder = traceRecorder(run, seed, request);
+  const recorder = traceRecorder(run, subject.seed, request);
   const faults: FaultPeriod[] = [];
   return {
     onBuilt: (simulation: Simulation) => recorder.attach({ simulation, startUpNanos, phases }, faults),

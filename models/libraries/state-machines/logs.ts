@@ -4,7 +4,7 @@ import { corfu } from "../../logs/corfu/corfu.ts";
 import { erwin } from "../../logs/erwin/erwin.ts";
 import { raft } from "../../logs/raft/raft.ts";
 import { scalog } from "../../logs/scalog/scalog.ts";
-import type { ClientArgs, System } from "../../system/definition.ts";
+import type { ClientArgs, Deployment, System } from "../../system/definition.ts";
 import type { Ended, Step } from "../../system/requests.ts";
 import { type Setting, type Settings, word } from "../../system/settings.ts";
 
@@ -94,8 +94,8 @@ export const conflictsOfLog = (values: OfLog) =>
     }),
   );
 
-export const buildLog = (values: OfLog, add: Parameters<AnyLog["build"]>[0]["add"]): unknown =>
-  (LOGS[values.log] as AnyLog).build({ settings: settingsOf(values), mutation: undefined, add });
+export const buildLog = (values: OfLog, deployment: Deployment<unknown>): unknown =>
+  (LOGS[values.log] as AnyLog).build({ ...deployment, settings: settingsOf(values), mutation: undefined });
 
 export const mayCrashInLog = (values: OfLog): Readonly<Record<string, number>> =>
   (LOGS[values.log] as AnyLog).mayCrash?.(settingsOf(values)) ?? {};

@@ -122,12 +122,13 @@ export function defineStateMachine<State extends object>(
         ...(conflictsOfLog(values) as never[]),
       ];
     },
-    build({ settings: values, mutation, add }) {
+    build(deployment) {
+      const { settings: values, mutation, add } = deployment;
       const { servers, machines, commandSize, recordSize, snapshotEvery, snapshotSize } = values;
       const copies = Math.min(values.copies, servers);
       const hosts: Address[][] = Array.from({ length: machines }, () => []);
       const config = {
-        log: buildLog(values, add),
+        log: buildLog(values, deployment),
         machinesOnLog: machines,
         snapshots: snapshotEvery === 0 ? undefined : values.snapshotsIn === "log" ? "log" : addStore(),
         snapshotEveryNanos: snapshotEvery,

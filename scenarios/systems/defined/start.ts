@@ -11,7 +11,7 @@ export function startDefined(scenario: DefinedScenario, options: RunOptions): Ru
   const system = systemOf(scenario);
   const { settings, network, disk, mutation, check, warmupNanos, workloads } = scenario;
   const { seed, mode, completions, history, seriesIntervalNanos } = options;
-  const { simulation, nodes, promises } = createSystem(system, {
+  const { simulation, nodes, promises, startUpNanos } = createSystem(system, {
     seed,
     mode,
     completions,
@@ -27,7 +27,7 @@ export function startDefined(scenario: DefinedScenario, options: RunOptions): Ru
   });
   return {
     simulation,
-    startUpNanos: 0,
+    startUpNanos,
     playersOf: () => nodes,
     invariants: promises,
     viewChanges: [],

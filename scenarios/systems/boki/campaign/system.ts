@@ -63,7 +63,7 @@ const REPLICAS_OF = [
 export const LOG: CaseSystem<LogCase> = {
   empty: EMPTY_LOG_CASE,
   firstLayout: LOG_1,
-  startUpNanos: START_UP_NANOS,
+  startUpOf: () => START_UP_NANOS,
   phases: LOG_PHASES,
   bugs: MUTATIONS,
   defects: DEFECTS,

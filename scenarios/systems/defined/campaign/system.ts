@@ -36,7 +36,7 @@ export function caseSystemOf(system: AnySystem): CaseSystem<DefinedCase> {
     empty: { ...EMPTY, system: system.name },
     firstLayout: DEFINED_1,
     program: () => programHash(system.name),
-    startUpNanos: 0,
+    startUpOf: (of) => system.startUpNanos?.(all(of)) ?? 0,
     phases: phasesOf(system),
     bugs: Object.fromEntries(
       Object.entries<string | Bug>(system.mutations ?? {}).map(([name, bug]) => [

@@ -38,7 +38,7 @@ const launchDelay = z.strictObject(Object.fromEntries(LANGUAGES.map((language) =
 export const RUNTIME: CaseSystem<RuntimeCase> = {
   empty: { ...EMPTY, system: "nightcore", functions: [] },
   firstLayout: RUNTIME_1,
-  startUpNanos: START_UP_NANOS,
+  startUpOf: () => START_UP_NANOS,
   phases: RUNTIME_PHASES,
   bugs: BUGS,
   published: { settings: RELEASED },
