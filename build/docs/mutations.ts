@@ -21,7 +21,7 @@ export interface MutationResult {
 interface SystemResults {
   readonly seed: number;
   readonly runsMax: number;
-  /** Keyed by the name of the mutation or defect. */
+  /** Keyed by `ListedBug.key`. */
   readonly results: Readonly<Record<string, MutationResult>>;
 }
 
@@ -29,6 +29,8 @@ export interface ListedBug extends Bug {
   /** The ID that `--mutation` or `--defect` accepts. */
   readonly id: string;
   readonly name: string;
+  /** The name of a mutation or the ID of a defect, because a mutation and a defect can share a name. */
+  readonly key: string;
   readonly isDefect: boolean;
 }
 
@@ -42,9 +44,10 @@ export function bugsOf(system: string): ListedBug[] {
       ...bug,
       id: `B${bug.number ?? i + 1}`,
       name,
+      key: name,
       isDefect: false,
     })),
-    ...Object.entries(defects).map(([id, bug]) => ({ ...bug, id, isDefect: true })),
+    ...Object.entries(defects).map(([id, bug]) => ({ ...bug, id, key: id, isDefect: true })),
   ];
 }
 
@@ -79,13 +82,13 @@ function sectionOf(system: string): string[] {
   const bugs = all.filter(({ isDefect, breaks }) => !isDefect && breaks.length > 0);
   const harmless = all.filter(({ isDefect, breaks }) => !isDefect && breaks.length === 0);
   const defects = all.filter(({ isDefect }) => isDefect);
-  const found = bugs.filter(({ name }) => results[name]?.violated.length);
+  const found = bugs.filter(({ key }) => results[key]?.violated.length);
   const indirect = found.filter(
-    ({ name, breaks }) => !results[name]!.violated.some((each) => breaks.includes(each)),
+    ({ key, breaks }) => !results[key]!.violated.some((each) => breaks.includes(each)),
   );
 
-  const rowOf = ({ id, name, says, breaks }: ListedBug): string[] => {
-    const result = results[name];
+  const rowOf = ({ id, key, name, says, breaks }: ListedBug): string[] => {
+    const result = results[key];
     const outcome =
       result === undefined
         ? ["not run yet", "", ""]

@@ -64,7 +64,7 @@ for (const system of caseSystems.names) {
       `${system} ${bug.id} ${bug.name}: ${result.violated.join(" ") || "nothing"} violated in ${result.runs} runs`,
     );
     if (!isAsExpected(bug, result)) unexpected.push(`${system} ${bug.id}`);
-    results[index] = [bug.name, result];
+    results[index] = [bug.key, result];
   });
   stored[system] = { seed, runsMax: runs, results: Object.fromEntries(results) };
 }

@@ -12,11 +12,11 @@ describe.each(caseSystems.names)("the results of %s", (system) => {
   const results = stored[system]?.results ?? {};
 
   test("cover exactly its mutations and defects (run `npm run mutations` if not)", () => {
-    expect(Object.keys(results).sort()).toEqual(bugs.map(({ name }) => name).sort());
+    expect(Object.keys(results).sort()).toEqual(bugs.map(({ key }) => key).sort());
   });
 
   test("find every bug and report no harmless change", () => {
-    expect(bugs.filter((bug) => !isAsExpected(bug, results[bug.name])).map(({ id }) => id)).toEqual([]);
+    expect(bugs.filter((bug) => !isAsExpected(bug, results[bug.key])).map(({ id }) => id)).toEqual([]);
   });
 
   test("name only invariants that the system has", () => {
