@@ -96,7 +96,7 @@ type WorkerEffects = Effects<BokiMessage>;
 
 const WAKE = "sleep";
 const TIMEOUT = "timeout";
-/** After this long the slip `retriesSlowAppend` sends an append again. */
+/** The mutation `retriesSlowAppend` resends an append after this delay. */
 const SLOW_APPEND_NANOS: Nanos = MILLISECOND;
 
 /** A worker that knows the given programs. They are code, so they are no part of its state. */
@@ -238,12 +238,12 @@ export function createWorker(
       const open = find(state.open, client);
       if (open === undefined) continue;
       const { request, begunNanos } = open;
-      if (!isGivenUp(request, defects) || out.now - begunNanos < operationTimeoutNanos) continue;
-      const looksEmpty = defects.cancelledReadLooksEmpty && isRead(request);
-      const outcome = looksEmpty ? "empty" : "timedOut";
+      if (!canTimeOut(request, defects) || out.now - begunNanos < operationTimeoutNanos) continue;
+      let outcome: LogResult["outcome"] = "timedOut";
+      if (defects.cancelledReadLooksEmpty && isRead(request)) outcome = "empty";
       end(state, client, open, { outcome, seqnum: 0, record: undefined, aux: undefined }, 0, out);
     }
-    if (numbersOf(state.open).some((client) => isGivenUp(find(state.open, client)!.request, defects)))
+    if (numbersOf(state.open).some((client) => canTimeOut(find(state.open, client)!.request, defects)))
       armTimeout(state, out);
   }
 
@@ -358,7 +358,7 @@ export function createWorker(
       attempt: 0,
     };
     add(state.open, client, open);
-    if (isGivenUp(request, state.config.defects)) armTimeout(state, out);
+    if (canTimeOut(request, state.config.defects)) armTimeout(state, out);
     observeBegun(open, out);
     switch (request.op) {
       case "append":
@@ -388,13 +388,12 @@ export function createWorker(
   }
 }
 
-/**
- * Whether an operation that takes too long is given up. The release has no time-outs, but a function may cease to wait for a read,
- * and is told then that there is nothing.
- */
-function isGivenUp(request: LogRequest, { noTimeouts, cancelledReadLooksEmpty }: Defects): boolean {
-  if (request.op === "invoke") return false;
-  return !noTimeouts || (cancelledReadLooksEmpty && isRead(request));
+/** Whether an operation can time out. The release has no timeouts, but its functions can cancel a read. */
+function canTimeOut(request: LogRequest, defects: Defects): boolean {
+  let timesOut = request.op !== "invoke";
+  if (defects.noTimeouts) timesOut = false;
+  if (defects.cancelledReadLooksEmpty && isRead(request)) timesOut = true;
+  return timesOut;
 }
 
 function isRead({ op }: LogRequest): boolean {

@@ -15,7 +15,7 @@ import type { Nanos } from "../../../sim/units.ts";
 import type { MetalogEntry } from "../metalog/entry.ts";
 import type { Defects } from "../protocol/defects.ts";
 import type { LogspaceId, NodeId, ViewId } from "../protocol/identifiers.ts";
-import type { BokiMessage, FinalLog, SealedLog, ZooKeeperEvent } from "../protocol/messages.ts";
+import type { BokiMessage, FinalLog, ZooKeeperEvent } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 import { createView, type View, type ViewSpec } from "../protocol/view.ts";
@@ -66,6 +66,7 @@ export interface ControllerState {
 }
 
 type ControllerEffects = Effects<BokiMessage>;
+type SealReport = Extract<ZooKeeperEvent, { topic: "seal" }>;
 
 /** The released default seed of the LogBook hash; only that it is fixed matters here. */
 const HASH_SEED = 0x02f9bedc;
@@ -133,7 +134,7 @@ function follow(state: ControllerState, event: ZooKeeperEvent, out: ControllerEf
       }
       return;
     case "seal":
-      takeReport(state, event.viewId, event.sequencer, event.logs, out);
+      takeReport(state, event, out);
       return;
     case "view":
       switch (event.phase) {
@@ -163,7 +164,8 @@ function decide(state: ControllerState, out: ControllerEffects): void {
       const view = state.view!;
       const members = membersAfter(state, view);
       if (members === undefined) return;
-      const mustChange = members.changed && !state.config.defects.noFailureDetection;
+      let mustChange = members.changed;
+      if (state.config.defects.noFailureDetection) mustChange = false;
       if (state.ordered === undefined && !mustChange) return;
       if (!enoughMembers(members, state.config)) {
         out.count("controller.tooFewNodes");
@@ -196,11 +198,13 @@ function publishFirstView(state: ControllerState, out: ControllerEffects): void 
   publishView(state, specOf(state, 0, members, out), out);
 }
 
-/** Who would be in the view after `view`. The release takes its nodes again, whether or not they are online. */
+/** Returns the members that the view after `view` would have. */
 function membersAfter(state: ControllerState, view: View): ReturnType<typeof nextMembers> | undefined {
   const { config, session, ordered } = state;
   if (session.directory === undefined) return undefined;
-  return nextMembers(view, session.directory, config, ordered?.sequencers, config.defects.noFailureDetection);
+  let keepsOffline = false;
+  if (config.defects.noFailureDetection) keepsOffline = true;
+  return nextMembers(view, session.directory, config, ordered?.sequencers, keepsOffline);
 }
 
 function enoughMembers(members: Members, config: ControllerConfig): boolean {
@@ -219,7 +223,7 @@ function nextSpec(state: ControllerState, view: View, members: Members, out: Con
     engines: shuffle(members.engines, out),
     storages: shuffle(members.storages, out),
   };
-  return specOf(state, view.viewId + 1, shuffled, out, view);
+  return specOf(state, view.viewId + 1, shuffled, out);
 }
 
 function specOf(
@@ -227,12 +231,8 @@ function specOf(
   viewId: ViewId,
   { sequencers, engines, storages }: Members,
   out: ControllerEffects,
-  before?: View,
 ): ViewSpec {
-  const { metalogReplicas, userlogReplicas, indexReplicas, physicalLogs, hashTokens, mutation } =
-    state.config;
-  // The slip: the tokens are not dealt anew, and may name a sequencer that has left.
-  const keepsTokens = mutation === Mutation.tokensKept && before !== undefined;
+  const { metalogReplicas, userlogReplicas, indexReplicas, physicalLogs } = state.config;
   const ids = (members: readonly { readonly id: NodeId }[]) => members.map(({ id }) => id);
   const births = (members: Members[keyof Members]) => members.map(({ birth }) => birth);
   return {
@@ -246,9 +246,7 @@ function specOf(
     storages: ids(storages),
     births: { sequencers: births(sequencers), engines: births(engines), storages: births(storages) },
     hashSeed: HASH_SEED,
-    hashTokens: keepsTokens
-      ? before.hashTokens
-      : dealTokens(ids(sequencers).slice(0, physicalLogs), hashTokens, out),
+    hashTokens: dealTokens(state, ids(sequencers).slice(0, physicalLogs), out),
   };
 }
 
@@ -270,37 +268,27 @@ function publish(state: ControllerState, event: ZooKeeperEvent, name: string, ou
 
 // ---- Sealing -------------------------------------------------------------------------------------------------------
 
-function takeReport(
-  state: ControllerState,
-  viewId: ViewId,
-  sequencer: NodeId,
-  logs: readonly SealedLog[],
-  out: ControllerEffects,
-): void {
-  const { mutation } = state.config;
-  const isCurrent = viewId === state.view?.viewId;
-  // The slip: a late report of the view before is counted for this one.
-  const counts = isCurrent || mutation === Mutation.earlierReportCounted;
-  if (state.phase !== "sealing" || !counts) {
+/** Records a sequencer's seal report, if it belongs to the view that is being sealed. */
+function takeReport(state: ControllerState, report: SealReport, out: ControllerEffects): void {
+  if (state.config.mutation === Mutation.earlierReportCounted) report = relabelledAsCurrent(state, report);
+  const { viewId, sequencer, logs } = report;
+  if (state.phase !== "sealing" || viewId !== state.view?.viewId) {
     out.count("controller.lateReport");
     return;
   }
-  logs.forEach(({ logspace, tail }, i) => {
-    const seal = isCurrent
-      ? state.seals.find((each) => each.logspace === logspace)
-      : state.seals[i % state.seals.length];
-    if (seal === undefined || seal.reports.some((report) => report.sequencer === sequencer)) return;
+  for (const { logspace, tail } of logs) {
+    const seal = state.seals.find((each) => each.logspace === logspace);
+    if (seal === undefined || seal.reports.some((each) => each.sequencer === sequencer)) continue;
     seal.reports.push({ sequencer, tail });
-  });
+  }
 }
 
+/** A log is sealed once ceil(R/2) sequencers have reported: such a set overlaps every commit quorum. */
 function isSealed(state: ControllerState, seal: Seal): boolean {
   const { metalogReplicas, mutation } = state.config;
-  const needed =
-    mutation === Mutation.sealQuorumTooSmall
-      ? Math.max(1, Math.floor(metalogReplicas / 2))
-      : Math.floor((metalogReplicas + 1) / 2);
-  return seal.reports.length >= needed;
+  let quorum = Math.ceil(metalogReplicas / 2);
+  if (mutation === Mutation.sealQuorumTooSmall) quorum = Math.max(1, Math.floor(metalogReplicas / 2));
+  return seal.reports.length >= quorum;
 }
 
 function publishEnd(state: ControllerState, out: ControllerEffects): void {
@@ -320,9 +308,8 @@ function endOf(viewId: ViewId): string {
 /** What all reports of a log together say: every entry that anybody reported, up to the highest position. */
 function finalOf({ logspace, reports }: Seal, mutation: number): FinalLog {
   const byPosition = new Map<number, MetalogEntry>();
-  // The slip: only what came first counts.
-  const used = mutation === Mutation.tailOfFirstReport ? reports.slice(0, 1) : reports;
-  for (const { tail } of used) for (const entry of tail) byPosition.set(entry.position, entry);
+  if (mutation === Mutation.tailOfFirstReport) reports = reports.slice(0, 1);
+  for (const { tail } of reports) for (const entry of tail) byPosition.set(entry.position, entry);
   const tail = [...byPosition.values()].sort((a, b) => a.position - b.position);
   const last = tail[tail.length - 1];
   let final = last === undefined ? 0 : last.position + 1;
@@ -332,12 +319,15 @@ function finalOf({ logspace, reports }: Seal, mutation: number): FinalLog {
 
 // ---- Choices -------------------------------------------------------------------------------------------------------
 
-/** Deals the active sequencers over the tokens in turn, then shuffles. */
-function dealTokens(active: readonly NodeId[], count: number, out: ControllerEffects): NodeId[] {
-  return shuffle(
-    Array.from({ length: count }, (_, k) => active[k % active.length]!),
-    out,
-  );
+/** Assigns the hash tokens to the primaries round-robin, then shuffles them. */
+function dealTokens(
+  { config, view }: ControllerState,
+  primaries: readonly NodeId[],
+  out: ControllerEffects,
+): readonly NodeId[] {
+  if (config.mutation === Mutation.tokensKept && view !== undefined) return view.hashTokens;
+  const tokens = Array.from({ length: config.hashTokens }, (_, k) => primaries[k % primaries.length]!);
+  return shuffle(tokens, out);
 }
 
 /** Fisher and Yates. */
@@ -348,4 +338,13 @@ function shuffle<T>(list: readonly T[], out: ControllerEffects): T[] {
     [shuffled[i], shuffled[j]] = [shuffled[j]!, shuffled[i]!];
   }
   return shuffled;
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+/** Makes a late report of an earlier view look like a report of the view that is being sealed. */
+function relabelledAsCurrent({ phase, view, seals }: ControllerState, report: SealReport): SealReport {
+  if (phase !== "sealing" || report.viewId === view!.viewId) return report;
+  const logs = report.logs.map(({ tail }, i) => ({ logspace: seals[i % seals.length]!.logspace, tail }));
+  return { ...report, viewId: view!.viewId, logs };
 }

@@ -74,10 +74,7 @@ function producerOf(state: EngineState, logspace: LogspaceId): ProducerState {
   const { id, mutation, defects } = state.config;
   const shard = state.view!.enginePositions.get(id)!;
   const producer = createProducer(logspace, id, shard, mutation, defects);
-  if (mutation === Mutation.countersCarriedOver) {
-    for (const { nextCounter } of state.producers.values())
-      producer.nextCounter = Math.max(producer.nextCounter, nextCounter);
-  }
+  if (mutation === Mutation.countersCarriedOver) producer.nextCounter = highestCounter(state);
   state.producers.set(logspace, producer);
   return state.producers.get(logspace)!;
 }
@@ -99,14 +96,13 @@ function completeAppends(
   ordered: readonly OrderedAppend[],
   out: EngineEffects,
 ): void {
-  const { logspace } = producer.applier;
+  const { logspace, mutation } = producer.applier;
   const outcome = "ok";
   out.work("complete", ordered.length);
   ordered.forEach(({ append, seqnum, progress }, i) => {
     const { worker, client, call, record } = append;
-    // The slip: by the time the record is cached, the next operation has taken the place of this one.
-    const next = ordered[i + 1]?.append ?? append;
-    const { record: cached } = state.config.mutation === Mutation.cachedAfterRecycle ? next : append;
+    let cached = record;
+    if (mutation === Mutation.cachedAfterRecycle) cached = ordered[i + 1]?.append.record ?? record;
     cacheRecord(state, seqnum, cached);
     out.observe?.({
       kind: "appendDone",
@@ -145,9 +141,10 @@ export function endAppends(
   const { standing, ordered } = orderTail(producer, end, out);
   completeAppends(state, producer, ordered, out);
   const { metalogPosition: position, logspace } = producer.applier;
-  // The slip: who has every entry already does nothing, and leaves its open appends open.
-  if (standing === "there" && mutation === Mutation.finalizeSkippedWhenThere) return;
-  if (standing === "behind" && !defects.noFetchAtFinalize) {
+  if (mutation === Mutation.finalizeSkippedWhenThere && standing === "there") return;
+  let canCatchUp = standing === "behind";
+  if (defects.noFetchAtFinalize) canCatchUp = false;
+  if (canCatchUp) {
     fetchEntries(state, logspace, position, out);
     return;
   }
@@ -189,7 +186,7 @@ export function repairAppends(state: EngineState, producer: ProducerState, out: 
   if (complete) return false;
   let resent = 0;
   for (const counter of numbersOf(pending)) {
-    // The slip of exchanged pairs apart, the oldest come first.
+    // The counters are in ascending order, so the oldest appends come first.
     if (counter >= lastLook || resent === RESENT_MAX) break;
     resent++;
     if (end !== undefined) continue;
@@ -206,4 +203,11 @@ export function lacksEntries({ pending, end, complete, lastLook }: ProducerState
   if (complete) return false;
   if (end !== undefined) return true;
   return pending.count > 0 && numbersOf(pending)[0]! < lastLook;
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+/** Returns the highest append counter of the engine's earlier logs. */
+function highestCounter({ producers }: EngineState): number {
+  return Math.max(0, ...[...producers.values()].map(({ nextCounter }) => nextCounter));
 }

@@ -21,9 +21,9 @@ export function setAux(
   if (contextOf(state, worker, call, client, out) === undefined) return;
   const { cache, config } = state;
   out.observe?.({ kind: "auxSet", seqnum, aux } satisfies Observation);
-  // The slip files aux data under the seqnum that follows.
-  const filed = config.mutation === Mutation.auxOffByOne ? seqnum + 1 : seqnum;
-  if (cache !== undefined) lruPut(cache, -cacheKey(state, filed), aux, aux.sizeBytes);
+  let filedUnder = seqnum;
+  if (config.mutation === Mutation.auxOffByOne) filedUnder++;
+  if (cache !== undefined) lruPut(cache, -cacheKey(state, filedUnder), aux, aux.sizeBytes);
   const done = {
     kind: "opResult",
     client,

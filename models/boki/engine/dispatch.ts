@@ -65,7 +65,9 @@ export function startNestedCall(
 
 /** A call has seen what its parent has seen by the time that it is made. */
 function progressForChild({ config }: EngineState, parent: CallContext): MetalogProgress {
-  return config.mutation === Mutation.childStartsAtZero ? 0 : parent.progress;
+  let { progress } = parent;
+  if (config.mutation === Mutation.childStartsAtZero) progress = 0;
+  return progress;
 }
 
 function startCall(state: EngineState, context: CallContext, input: CallInput, out: EngineEffects): void {
@@ -133,8 +135,8 @@ function finishCall(state: EngineState, context: CallContext, output: unknown, o
 function closeContext(state: EngineState, { call, parent, progress }: CallContext, out: EngineEffects): void {
   state.contexts.delete(call);
   out.observe?.({ kind: "callEnded", call } satisfies Observation);
-  if (parent !== undefined && !state.config.defects.childProgressNotMerged)
-    raiseProgress(state, parent, progress);
+  if (state.config.defects.childProgressNotMerged) return;
+  if (parent !== undefined) raiseProgress(state, parent, progress);
 }
 
 // ---- Calls that a function runtime runs (docs/models/nightcore-boki.md) -----------------------------------------------------------
@@ -179,10 +181,7 @@ export function closeCall(state: EngineState, call: CallId, out: EngineEffects):
 export function takeWorkerStarted(state: EngineState, worker: Address, out: EngineEffects): void {
   for (const context of state.contexts.values()) {
     if (context.worker !== worker) continue;
-    if (state.config.defects.noFailureDetection) {
-      abort(state, `worker ${worker} exited while it ran call ${context.call}`, out);
-      return;
-    }
+    if (state.config.defects.noFailureDetection) return void abortOnWorkerExit(state, context, out);
     out.count("engine.callLost");
     finishCall(state, context, LOST, out);
     const next = state.queuedCalls.shift();
@@ -236,7 +235,8 @@ export function contextOf(
   const context = state.contexts.get(call);
   if (context !== undefined) return context;
   unknownCall(out);
-  if (!state.config.defects.unknownCallNotAnswered) answerPlainly(worker, client, "cancelled", out);
+  if (state.config.defects.unknownCallNotAnswered) return undefined;
+  answerPlainly(worker, client, "cancelled", out);
   return undefined;
 }
 
@@ -248,6 +248,12 @@ function unknownCall(out: EngineEffects): void {
 export function raiseProgress(state: EngineState, call: CallId, progress: MetalogProgress): void {
   const context = state.contexts.get(call);
   if (context === undefined) return;
-  if (progress > context.progress || state.config.mutation === Mutation.progressNotMax)
-    context.progress = progress;
+  if (progress > context.progress) context.progress = progress;
+  if (state.config.mutation === Mutation.progressNotMax) context.progress = progress;
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+function abortOnWorkerExit(state: EngineState, { worker, call }: CallContext, out: EngineEffects): void {
+  abort(state, `worker ${worker} exited while it ran call ${call}`, out);
 }

@@ -82,8 +82,8 @@ export const engine: Machine<EngineConfig, EngineState, BokiMessage> = {
           {
             install: (view) => installView(state, view, out),
             freeze: () => {
-              // The slip that is none: appends are taken to the end, and discarded then.
-              if (mutation !== Mutation.activeUntilFinalize) state.active = false;
+              if (mutation === Mutation.activeUntilFinalize) return;
+              state.active = false;
             },
             finalize: (view, { logs }) => finalizeView(state, view, logs, out),
           },
@@ -127,7 +127,6 @@ export const engine: Machine<EngineConfig, EngineState, BokiMessage> = {
         const { logspace, positions, records } = message;
         const view = viewOf(logspace);
         if (holdsFor(state, view, from, message, mutation)) return;
-        // The slip: what is late for a view that is past is dropped.
         if (mutation === Mutation.pastIndexDataDropped && view < state.view!.viewId) return;
         return updateIndex(state, logspace, (index) => takeIndexData(index, positions, records, out), out);
       }
@@ -199,7 +198,8 @@ function installView(state: EngineState, view: View, out: EngineEffects): void {
 
 /** Comes to the end of each log of the view, in the order of the view's list. */
 function finalizeView(state: EngineState, view: View, logs: readonly FinalLog[], out: EngineEffects): void {
-  state.active = state.config.mutation === Mutation.activeAtFinalize;
+  state.active = false;
+  if (state.config.mutation === Mutation.activeAtFinalize) state.active = true;
   for (const log of logs) {
     const producer = state.producers.get(log.logspace);
     if (producer !== undefined) endAppends(state, producer, log, out);
@@ -218,16 +218,13 @@ function endIndexOf(state: EngineState, log: FinalLog, out: EngineEffects): void
     (index) => {
       const { standing, answers } = endIndex(index, log, out);
       const { metalogPosition } = index.applier;
-      const isBehind = standing === "behind";
-      if (standing === "tooFarAhead" || standing === "oneAhead" || (isBehind && noFetch(state)))
+      let canCatchUp = standing === "behind";
+      if (state.config.defects.noFetchAtFinalize) canCatchUp = false;
+      if (canCatchUp) fetchEntries(state, logspace, metalogPosition, out);
+      else if (standing !== "there" && standing !== "reached")
         abort(state, `index of log ${logspace} is at ${metalogPosition}, the end is at ${log.final}`, out);
-      else if (isBehind) fetchEntries(state, logspace, metalogPosition, out);
       return answers;
     },
     out,
   );
-}
-
-function noFetch({ config }: EngineState): boolean {
-  return config.defects.noFetchAtFinalize;
 }

@@ -53,8 +53,8 @@ export function takeRemoteRead(state: EngineState, query: ReadQuery, out: Engine
     passOn(state, query, out);
     return;
   }
-  const { continuationTakenForInitial } = state.config.defects;
-  askIndex(state, index, continuationTakenForInitial ? { ...query, initial: true } : query, out);
+  if (state.config.defects.continuationTakenForInitial) query = { ...query, initial: true };
+  askIndex(state, index, query, out);
 }
 
 /**
@@ -90,7 +90,7 @@ export function updateIndex(
   if (isBehind(index)) armRepair(state, out);
   // A blocking read that had to wait for the index first may begin to block only now.
   if (!timed && index.blocked.length > 0) armExpiry(state, index, out);
-  else if (timed && expiresOnAdvance(state)) expire(state, index, out);
+  if (expiresOnAdvance(state) && timed) expire(state, index, out);
 }
 
 /** Whether an index lacks something that it knows of. */
@@ -110,15 +110,15 @@ export function isBehind({ complete, end, applier, cuts, received, waiting }: In
 /** Carries answers of an index to who asked: from the cache, by way of a storage node, or as "no such record". */
 export function serve(state: EngineState, answers: readonly Answer[], out: EngineEffects): void {
   for (const answer of answers) {
-    if (answer.goesOn !== undefined) {
-      goOn(state, answer, out);
-      // The slip: the read is answered here all the same.
-      if (state.config.mutation !== Mutation.foundAndEmptyBoth) continue;
-    }
-    const { query, found, progress } = answer;
-    if (found === undefined) deliver(state, query.origin, withoutRecord(query.op, "empty", 0, progress), out);
-    else fetchRecord(state, query, found, progress, out);
+    if (answer.goesOn === undefined) respond(state, answer, out);
+    else goOn(state, answer, out);
+    if (state.config.mutation === Mutation.foundAndEmptyBoth && answer.goesOn) respond(state, answer, out);
   }
+}
+
+function respond(state: EngineState, { query, found, progress }: Answer, out: EngineEffects): void {
+  if (found === undefined) deliver(state, query.origin, withoutRecord(query.op, "empty", 0, progress), out);
+  else fetchRecord(state, query, found, progress, out);
 }
 
 function fetchRecord(
@@ -143,9 +143,8 @@ function fetchRecord(
 
 /** A storage node that holds a record, by turns. */
 function storageOf(state: EngineState, { seqnum, engine }: FoundRecord): Address | undefined {
-  // The slip asks the storage nodes that the engine has now.
-  const isNow = state.config.mutation === Mutation.readsFromCurrentView;
-  const view = isNow ? state.view! : state.views.get(viewOfJoined(seqnum))!;
+  let view = state.views.get(viewOfJoined(seqnum))!;
+  if (state.config.mutation === Mutation.readsFromCurrentView) view = state.view!;
   const shard = view.enginePositions.get(engine);
   if (shard === undefined) return undefined;
   const set = view.storageSets[shard]!;
@@ -197,21 +196,11 @@ function goOn(
     return;
   }
   const older = state.views.get(viewOf(query.logspace) - 1)!;
-  const ceasesToBlock = config.defects.olderBlockingReadDoesNotBlock && query.direction === "nextBlock";
-  put(
-    state,
-    {
-      ...query,
-      direction: ceasesToBlock ? "next" : query.direction,
-      logspace: logspaceOfLogBook(older, query.logBook),
-      progress,
-      initial: config.mutation === Mutation.continuationIsInitial,
-      foundBefore: found,
-      bound,
-      passedOn: 0,
-    },
-    out,
-  );
+  const logspace = logspaceOfLogBook(older, query.logBook);
+  const next = { ...query, logspace, progress, initial: false, foundBefore: found, bound, passedOn: 0 };
+  if (config.mutation === Mutation.continuationIsInitial) next.initial = true;
+  if (config.defects.olderBlockingReadDoesNotBlock && next.direction === "nextBlock") next.direction = "next";
+  put(state, next, out);
 }
 
 /** Puts a query to the index of its log, here or elsewhere. */
@@ -223,9 +212,9 @@ function put(state: EngineState, query: ReadQuery, out: EngineEffects): void {
     return;
   }
   const target = remoteIndex(state, query.logspace);
+  if (state.config.defects.failedContinuationNotAnswered && target === undefined) return;
   if (target !== undefined) out.send(target, { kind: "remoteRead", query });
-  else if (!state.config.defects.failedContinuationNotAnswered)
-    deliver(state, query.origin, withoutRecord(query.op, "notHere"), out);
+  else deliver(state, query.origin, withoutRecord(query.op, "notHere"), out);
 }
 
 /** Blocking reads of an older view can be matched in the current one only; they are put to that from its beginning. */
@@ -241,15 +230,11 @@ export function putBlockedToCurrentView(state: EngineState, index: IndexState, o
 
 // ---- The limit of blocking reads -----------------------------------------------------------------------------------
 
-/** The slip and the release look at the limit only when the index advances. */
-function expiresOnAdvance({ config }: EngineState): boolean {
-  return config.defects.blockedReadForgotten || config.mutation === Mutation.blockingLimitOnAdvance;
-}
-
 /** Sets the timer for the first blocking read that will reach its limit. */
 function armExpiry(state: EngineState, index: IndexState, out: EngineEffects): void {
   const at = nextExpiryNanos(index, state.config.blockingReadLimitNanos);
-  if (at === undefined || expiresOnAdvance(state)) return;
+  if (at === undefined) return;
+  if (expiresOnAdvance(state)) return;
   out.setTimer(index.applier.logspace, Math.max(0, at - out.now));
 }
 
@@ -262,4 +247,11 @@ export function expireReads(state: EngineState, logspace: LogspaceId, out: Engin
 
 function expire(state: EngineState, index: IndexState, out: EngineEffects): void {
   serve(state, expireBlocked(index, state.config.blockingReadLimitNanos, out.now), out);
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+/** Whether the limit of blocking reads is checked only when the index advances, instead of by a timer. */
+function expiresOnAdvance({ config }: EngineState): boolean {
+  return config.defects.blockedReadForgotten || config.mutation === Mutation.blockingLimitOnAdvance;
 }

@@ -81,7 +81,6 @@ export function createProducer(
 /** The localid of this engine's next append to the log. */
 export function nextLocalid(state: ProducerState): number {
   let counter = state.nextCounter++;
-  // The slip hands out 1, 0, 3, 2, ...: an engine's appends are no longer ordered as they were issued.
   if (state.applier.mutation === Mutation.localidsSwapped) counter += counter % 2 === 0 ? 1 : -1;
   return join(state.engine, counter);
 }
@@ -121,7 +120,9 @@ function placeAppends(
   if (index < 0) return;
   const start = vectorAt(entry.starts, shard);
   const first = firstPosition(applier, entry, index);
-  const behind = applier.mutation === Mutation.appendProgressOffByOne ? 0 : 1;
+  // A caller that gets the result has seen the metalog up to and including this entry.
+  let progress = join(applier.logspace, entry.position + 1);
+  if (applier.mutation === Mutation.appendProgressOffByOne) progress--;
   for (let j = 0; j < entry.deltas[index]!; j++) {
     const append = remove(state.pending, start + j);
     const localid = join(engine, start + j);
@@ -134,7 +135,7 @@ function placeAppends(
       seqnum,
     } satisfies Observation);
     if (append === undefined) continue;
-    ordered.push({ append, seqnum, progress: join(applier.logspace, entry.position + behind) });
+    ordered.push({ append, seqnum, progress });
   }
 }
 

@@ -47,10 +47,9 @@ export function finishRead(
     out.count("engine.unknownRead");
     return;
   }
-  if (outcome === "notHere") {
-    if (!state.config.defects.noRetransmission) return;
-    outcome = "dataLost";
-  }
+  if (state.config.defects.noRetransmission && outcome === "notHere") outcome = "dataLost";
+  // The read stays open, and the repair timer sends it again.
+  if (outcome === "notHere") return;
   remove(state.reads, op);
   out.observe?.({
     kind: "readDone",

@@ -117,11 +117,7 @@ export function releaseHeldReads(state: EngineState, out: EngineEffects): void {
       state.heldReads.push(op);
       continue;
     }
-    // The release registers the read once more, under the same number.
-    if (state.config.defects.heldReadRegisteredTwice) {
-      out.count("engine.readRegisteredTwice");
-      add(state.reads, op, { ...read });
-    }
+    if (state.config.defects.heldReadRegisteredTwice) registerAgain(state, op, out);
     putRead(state, op, out);
   }
 }
@@ -131,10 +127,10 @@ export function takeReadResult(state: EngineState, result: ReadResult, out: Engi
   const read = find(state.reads, result.op);
   const asksOn =
     result.outcome === "notHere" &&
-    !state.config.defects.noRetransmission &&
     read !== undefined &&
     read.turnedAway < TURNED_AWAY_MAX &&
     !state.heldReads.includes(result.op);
+  if (state.config.defects.noRetransmission) return void finishRead(state, result, out);
   if (!asksOn) {
     finishRead(state, result, out);
     return;
@@ -150,7 +146,9 @@ export function repairReads(state: EngineState, out: EngineEffects): boolean {
   for (const op of numbersOf(state.reads)) {
     const read = find(state.reads, op);
     if (read === undefined) continue;
-    if (!config.defects.noTimeouts && out.now - read.begunNanos >= config.operationTimeoutNanos) {
+    let timedOut = out.now - read.begunNanos >= config.operationTimeoutNanos;
+    if (config.defects.noTimeouts) timedOut = false;
+    if (timedOut) {
       // Its worker has ceased to wait.
       finishRead(state, { ...withoutRecord(op, "empty"), outcome: "timedOut" }, out);
     } else if (out.now - read.askedNanos >= patienceNanos(state, read) && !heldReads.includes(op)) {
@@ -166,4 +164,12 @@ export function repairReads(state: EngineState, out: EngineEffects): boolean {
 function patienceNanos({ config }: EngineState, { direction }: ReadOperation): number {
   const { readRetryNanos, blockingReadLimitNanos } = config;
   return direction === "nextBlock" ? readRetryNanos + blockingReadLimitNanos : readRetryNanos;
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+/** Registers an open read a second time, under the same number. */
+function registerAgain(state: EngineState, op: number, out: EngineEffects): void {
+  out.count("engine.readRegisteredTwice");
+  add(state.reads, op, { ...find(state.reads, op)! });
 }

@@ -145,13 +145,12 @@ export function indexOf(state: EngineState, logspace: LogspaceId): IndexState | 
   return state.indexes.get(logspace);
 }
 
-/**
- * Whether a view counts on this engine, in this life of it. The release knows no lives: one that has booted again begins where the
- * one before did, and is far behind.
- */
+/** Whether this incarnation of the engine is a member of the view. The release ignores incarnations. */
 export function takesPart(state: EngineState, view: View): boolean {
   const { id, defects } = state.config;
-  return defects.noFailureDetection ? view.enginePositions.has(id) : belongsTo(state, "engines", view);
+  let isMember = belongsTo(state, "engines", view);
+  if (defects.noFailureDetection) isMember = view.enginePositions.has(id);
+  return isMember;
 }
 
 /** The engines that hold the index of a log. */
@@ -177,7 +176,9 @@ const RECORD_HEADER_BYTES: Bytes = 64;
 
 /** The key of a record in the cache; aux data has its negative. Keys count from 1, as 0 has no negative. */
 export function cacheKey(state: EngineState, seqnum: Seqnum): number {
-  return (state.config.mutation === Mutation.cacheKeyedByPosition ? positionOf(seqnum) : keyOf(seqnum)) + 1;
+  let key = keyOf(seqnum);
+  if (state.config.mutation === Mutation.cacheKeyedByPosition) key = positionOf(seqnum);
+  return key + 1;
 }
 
 /** The engine's timer for what is overdue. */
@@ -185,7 +186,8 @@ export const REPAIR = "repair";
 
 /** Something is open, so a look after it will be due. */
 export function armRepair(state: EngineState, out: EngineEffects): void {
-  if (state.repairArmed || state.config.defects.noRetransmission) return;
+  if (state.repairArmed) return;
+  if (state.config.defects.noRetransmission) return;
   state.repairArmed = true;
   out.setTimer(REPAIR, state.config.repairIntervalNanos);
 }

@@ -28,12 +28,9 @@ export function startTrim(
   const { call, client, tag, seqnum } = message;
   const context = contextOf(state, worker, call, client, out);
   if (context === undefined) return;
-  const { trimEndsProcess, liteIgnoresTrim } = state.config.defects;
-  // The release has no trims; the design that P20 belongs to has.
-  if (trimEndsProcess && !liteIgnoresTrim) {
-    abort(state, `call ${call} trims`, out);
-    return;
-  }
+  const { defects } = state.config;
+  // The release has no trims. The later design, to which `liteIgnoresTrim` belongs, has them.
+  if (defects.trimEndsProcess && !defects.liteIgnoresTrim) return void abortOnTrim(state, call, out);
   if (state.view === undefined || !state.active) {
     answerPlainly(worker, client, "trimFailed", out);
     return;
@@ -85,4 +82,10 @@ export function repairTrims(state: EngineState, out: EngineEffects): boolean {
     operation.seen = true;
   }
   return state.trims.size > 0;
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+function abortOnTrim(state: EngineState, call: MessageOf<"trim">["call"], out: EngineEffects): void {
+  abort(state, `call ${call} trims`, out);
 }

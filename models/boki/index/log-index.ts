@@ -1,6 +1,6 @@
 /**
  * The index of one physical log, on the engines of its index set: which records a LogBook has, and which carry a tag
- * (docs/models/boki.md, "The index"). Its state is in index-state.ts, its reads are in index-reads.ts.
+ * (docs/models/boki.md, "The index"). Its state is in state.ts, its reads are in reads.ts.
  *
  * The index needs two things to know of a record: the metalog entry that ordered it, and its LogBook and tags, which every
  * storage replica of it sends. It advances by whole cuts, when all records of the next cut are known, so that what it
@@ -39,13 +39,11 @@ export function takeIndexData(
   const { mutation } = state.applier;
   for (let i = 0; i < positions.length; i++) {
     const position = positions[i]!;
-    if (mutation === Mutation.indexWithoutDedup && position < state.indexedSeqnum) {
-      indexRecord(state, position, records[i]!);
-      continue;
-    }
+    const record = records[i]!;
+    const isIndexed = position < state.indexedSeqnum;
+    if (mutation === Mutation.indexWithoutDedup && isIndexed) indexRecord(state, position, record);
     if (mutation === Mutation.earlyIndexDataDropped && position >= state.applier.seqnumPosition) continue;
-    if (position < state.indexedSeqnum || has(state.received, position)) continue;
-    add(state.received, position, records[i]!);
+    if (!isIndexed && !has(state.received, position)) add(state.received, position, record);
   }
   while (has(state.received, state.dataPosition)) state.dataPosition++;
   return advance(state, out);
@@ -64,9 +62,7 @@ export function endIndex(
   out: Effects<BokiMessage>,
 ): { readonly standing: FinalStanding; readonly answers: Answer[] } {
   const { applier } = state;
-  // The slip: who has every entry already does nothing, and so never counts as ended.
-  if (applier.mutation === Mutation.finalizeSkippedWhenThere && applier.metalogPosition === end.final)
-    return { standing: "there", answers: [] };
+  if (applier.mutation === Mutation.finalizeSkippedWhenThere && isAt(state, end)) return skippedEnd();
   state.end = end;
   const standing = finish(applier, end, (applied) => queueEntry(state, applied, out));
   const answers = [...advance(state, out), ...settleEnd(state, out)];
@@ -77,26 +73,20 @@ export function endIndex(
 function queueEntry(state: IndexState, entry: MetalogEntry, out: Effects<BokiMessage>): void {
   out.observe?.({ kind: "applied", role: "index", node: state.engine, entry } satisfies Observation);
   state.cuts.push(entry);
-  // The slip: a trim takes effect at once, and in full.
-  if (entry.trim !== undefined && state.applier.mutation === Mutation.trimBoundEarly)
-    applyTrim(state.trims, entry.trim, entry.trim.seqnum);
+  if (state.applier.mutation === Mutation.trimBoundEarly) trimImmediately(state, entry);
 }
 
 function advance(state: IndexState, out: Effects<BokiMessage>): Answer[] {
   const { applier } = state;
   const before = state.indexedMetalog;
-  if (applier.mutation === Mutation.indexPerRecord) {
-    // The slip: the index shows records, and the position of their cut, as soon as the first of the cut are known.
-    while (state.cuts.length > 0 && state.dataPosition > state.indexedSeqnum)
-      indexCut(state, state.dataPosition);
-  }
+  if (applier.mutation === Mutation.indexPerRecord) indexPartialCuts(state);
   while (state.cuts.length > 0 && endOf(state.cuts[0]!) <= state.dataPosition)
     indexCut(state, endOf(state.cuts[0]!));
   // Also where nothing has changed: the real index does not ask.
   if (state.blocked.length > 0) out.work("blockedReadCheck", state.blocked.length);
-  if (state.indexedMetalog === before) {
-    return applier.mutation === Mutation.admitsByApplied ? releaseWaiting(state, out) : [];
-  }
+  const isUnchanged = state.indexedMetalog === before;
+  if (applier.mutation === Mutation.admitsByApplied && isUnchanged) return releaseWaiting(state, out);
+  if (isUnchanged) return [];
   out.observe?.({
     kind: "indexAdvanced",
     engine: state.engine,
@@ -149,8 +139,10 @@ function indexRecord(state: IndexState, position: number, record: LogRecord): vo
   if (position === state.engineOf.length) append(state.engineOf, highOf(record.localid));
   const book = bookOf(state, record.logBook);
   append(book.all, position);
-  const tags = mutation === Mutation.onlyFirstTagIndexed ? record.tags.slice(0, 1) : record.tags;
-  const tagBook = mutation === Mutation.tagsSharedByLogBooks ? bookOf(state, 0) : book;
+  let { tags } = record;
+  let tagBook = book;
+  if (mutation === Mutation.onlyFirstTagIndexed) tags = tags.slice(0, 1);
+  if (mutation === Mutation.tagsSharedByLogBooks) tagBook = bookOf(state, 0);
   for (const tag of tags) {
     let positions = get(tagBook.byTag, tag);
     if (positions === undefined) {
@@ -174,4 +166,21 @@ function bookOf(state: IndexState, logBook: LogBookId): BookIndex {
     book = get(state.books, logBook)!;
   }
   return book;
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+const isAt = ({ applier }: IndexState, end: FinalLog): boolean => applier.metalogPosition === end.final;
+
+const skippedEnd = (): ReturnType<typeof endIndex> => ({ standing: "there", answers: [] });
+
+/** Applies a trim in full before the index has reached it. */
+function trimImmediately(state: IndexState, { trim }: MetalogEntry): void {
+  if (trim !== undefined) applyTrim(state.trims, trim, trim.seqnum);
+}
+
+/** Exposes the records of a cut, and the cut's position, as soon as the first of them are known. */
+function indexPartialCuts(state: IndexState): void {
+  while (state.cuts.length > 0 && state.dataPosition > state.indexedSeqnum)
+    indexCut(state, state.dataPosition);
 }

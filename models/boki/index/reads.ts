@@ -46,11 +46,11 @@ export interface Answer {
 /** Takes a read in: answered now, or kept until the index shows enough, or until a match. */
 export function ask(state: IndexState, query: ReadQuery, out: Effects<BokiMessage>): Answer[] {
   if (!query.initial) {
-    if (isEnded(state) || state.applier.mutation === Mutation.continuationBeforeComplete)
-      return evaluate(state, query, out);
+    if (isEnded(state)) return evaluate(state, query, out);
+    if (state.applier.mutation === Mutation.continuationBeforeComplete) return evaluate(state, query, out);
     out.count("index.continuationWaited");
-    // The release looks at those that wait once, at the end of the view.
-    if (!state.defects.finalizedNeverEntered || state.end === undefined) state.continuations.push(query);
+    if (state.defects.finalizedNeverEntered && state.end !== undefined) return [];
+    state.continuations.push(query);
     return [];
   }
   const needed = positionOf(query.progress);
@@ -66,9 +66,9 @@ export function ask(state: IndexState, query: ReadQuery, out: Effects<BokiMessag
 }
 
 function admittedPosition(state: IndexState): number {
-  return state.applier.mutation === Mutation.admitsByApplied
-    ? state.applier.metalogPosition
-    : state.indexedMetalog;
+  let position = state.indexedMetalog;
+  if (state.applier.mutation === Mutation.admitsByApplied) position = state.applier.metalogPosition;
+  return position;
 }
 
 function evaluate(state: IndexState, query: ReadQuery, out: Effects<BokiMessage>): Answer[] {
@@ -89,12 +89,12 @@ function evaluate(state: IndexState, query: ReadQuery, out: Effects<BokiMessage>
 export function lookUp(state: IndexState, query: ReadQuery): Answer {
   const { logspace, mutation } = state.applier;
   const { direction, initial, logBook, tag } = query;
-  const shown = initial && mutation !== Mutation.readReturnsOwnProgress;
-  const progress = shown ? join(logspace, state.indexedMetalog) : query.progress;
+  let progress = initial ? join(logspace, state.indexedMetalog) : query.progress;
+  if (mutation === Mutation.readReturnsOwnProgress) progress = query.progress;
   const bound = Math.max(query.bound, boundOf(state.trims, logBook, tag));
   const view = viewOf(logspace);
-  const tagBook = mutation === Mutation.tagsSharedByLogBooks && tag !== TAG_ALL ? 0 : logBook;
-  const book = get(state.books, tagBook);
+  let book = get(state.books, logBook);
+  if (mutation === Mutation.tagsSharedByLogBooks && tag !== TAG_ALL) book = get(state.books, 0);
   const positions = tag === TAG_ALL ? book?.all : book && get(book.byTag, tag);
 
   if (direction === "prev") {
@@ -112,8 +112,9 @@ export function lookUp(state: IndexState, query: ReadQuery): Answer {
   const from = Math.max(query.seqnum, bound);
   const position = positions && find(positions, direction, from, logspace, mutation);
   const hit = foundAt(state, position);
-  // The slip keeps what the newer view has; rightly the older one's match comes first.
-  const found = mutation === Mutation.newerHitKept ? (query.foundBefore ?? hit) : (hit ?? query.foundBefore);
+  // A match in this view precedes any match from a newer view.
+  let found = hit ?? query.foundBefore;
+  if (mutation === Mutation.newerHitKept) found = query.foundBefore ?? hit;
   if (viewOfJoined(from) < view) return { query, found, progress, goesOn: "older", bound };
   const blocksAgain = direction === "nextBlock" && !initial && found === undefined;
   return { query, found, progress, goesOn: blocksAgain ? "newest" : undefined, bound };
@@ -139,17 +140,18 @@ function find(
   if (seqnum < base) return undefined;
   const bound = seqnum - base;
   if (positions.length > 0 && bound > last(positions)!) return last(positions);
-  // The newest at or before the bound is the one in front of the first behind it.
-  const behind = lowerBound(positions, mutation === Mutation.readPrevStrict ? bound : bound + 1);
-  return behind > 0 ? at(positions, behind - 1) : undefined;
+  // The newest record at or before the bound is the predecessor of the first record after the bound.
+  let after = lowerBound(positions, bound + 1);
+  if (mutation === Mutation.readPrevStrict) after = lowerBound(positions, bound);
+  return after > 0 ? at(positions, after - 1) : undefined;
 }
 
 // ---- When the index has advanced -----------------------------------------------------------------------------------
 
 /** Blocking reads that have a match by now. */
 export function releaseBlocked(state: IndexState, out: Effects<BokiMessage>): Answer[] {
-  const { mutation } = state.applier;
-  if (state.blocked.length === 0 || mutation === Mutation.blockingOnlyOnArrival) return [];
+  if (state.blocked.length === 0) return [];
+  if (state.applier.mutation === Mutation.blockingOnlyOnArrival) return [];
   const answers: Answer[] = [];
   const still: IndexState["blocked"] = [];
   for (const blocked of state.blocked) {

@@ -91,6 +91,8 @@ const ENGINE_OF = -1;
 
 /** Whether a read from a newer view may look here: nothing will be added any more. */
 export function isEnded({ complete, end, defects }: IndexState): boolean {
-  if (defects.finalizedNeverEntered) return false;
-  return complete || (end !== undefined && defects.releasesUnfinishedAtFinalize);
+  let ended = complete;
+  if (defects.releasesUnfinishedAtFinalize && end !== undefined) ended = true;
+  if (defects.finalizedNeverEntered) ended = false;
+  return ended;
 }

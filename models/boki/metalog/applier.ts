@@ -19,7 +19,7 @@ export interface ApplierState {
   /** Lite: positions in the engine list of the shards it cares for, ascending. */
   readonly interested: readonly number[];
   readonly mutation: number;
-  /** The slip, and P20: a trim orders nothing, so a lite applier drops it without moving over it. */
+  /** Set only by the mutation and the defect `liteIgnoresTrim`: the applier drops trims without advancing. */
   readonly ignoresTrims: boolean;
   /** The next metalog position to apply; a lite applier has passed over what it was not sent. */
   metalogPosition: number;
@@ -38,13 +38,14 @@ export function createApplier(
   mutation: number,
   liteIgnoresTrim = false,
 ): ApplierState {
-  const slips = liteIgnoresTrim || mutation === Mutation.liteIgnoresTrim;
+  let ignoresTrims = false;
+  if (mutation === Mutation.liteIgnoresTrim || liteIgnoresTrim) ignoresTrims = mode === "lite";
   return {
     logspace,
     mode,
     interested,
     mutation,
-    ignoresTrims: mode === "lite" && slips,
+    ignoresTrims,
     metalogPosition: 0,
     seqnumPosition: 0,
     progress: interested.map(() => 0),
@@ -61,7 +62,7 @@ export function provide(
   apply: (entry: MetalogEntry) => void,
 ): void {
   if (entry.position < state.metalogPosition) return;
-  if (entry.trim !== undefined && state.ignoresTrims) return;
+  if (state.ignoresTrims && entry.trim !== undefined) return;
   if (!canApply(state, entry)) {
     state.early.set(entry.position, entry);
     return;
@@ -95,10 +96,7 @@ export function finish(
   apply: (entry: MetalogEntry) => void,
 ): FinalStanding {
   const { final, tail } = log;
-  if (state.mutation === Mutation.tailWithoutDuplicateCheck) {
-    for (const entry of tail) advance(state, entry, apply);
-    return "reached";
-  }
+  if (state.mutation === Mutation.tailWithoutDuplicateCheck) return applyWholeTail(state, log, apply);
   if (state.metalogPosition === final) return "there";
   if (state.metalogPosition > final) {
     return state.metalogPosition === final + 1 ? "oneAhead" : "tooFarAhead";
@@ -140,11 +138,26 @@ function earliest(state: ApplierState): MetalogEntry {
 
 /** Seqnum position of the first record that an entry orders for the shard at index `at` of its shards. */
 export function firstPosition(state: ApplierState, entry: MetalogEntry, at: number): number {
-  if (state.mutation === Mutation.runningOnlyInterested && state.mode === "lite") {
-    // The slip: a lite applier that skips shards it does not care for forgets to count their records.
-    let running = entry.startSeqnum;
-    for (let i = 0; i < at; i++) if (state.interested.includes(entry.shards[i]!)) running += entry.deltas[i]!;
-    return running;
-  }
-  return entry.firsts[at]!;
+  let first = entry.firsts[at]!;
+  if (state.mutation === Mutation.runningOnlyInterested) first = firstAmongOwnShards(state, entry, at);
+  return first;
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+function applyWholeTail(
+  state: ApplierState,
+  log: FinalLog,
+  apply: (entry: MetalogEntry) => void,
+): FinalStanding {
+  for (const entry of log.tail) advance(state, entry, apply);
+  return "reached";
+}
+
+/** Like `firstPosition`, but a lite applier counts only the records of the shards that it follows. */
+function firstAmongOwnShards(state: ApplierState, entry: MetalogEntry, at: number): number {
+  if (state.mode === "full") return entry.firsts[at]!;
+  let running = entry.startSeqnum;
+  for (let i = 0; i < at; i++) if (state.interested.includes(entry.shards[i]!)) running += entry.deltas[i]!;
+  return running;
 }

@@ -1,8 +1,13 @@
 /**
- * Mutations: bugs that can be switched on, one at a time, to prove that the checkers fire (docs/models/boki.md,
- * "Mutations"). Each is a small patch at one place of a role, marked by its name there; 0 is none. The numbers up to 60
- * are the catalogue's; those from 101 are ours, for invariants that no catalogued slip breaks alone; those from 201 are no
- * bugs but changes that keep every promise of the protocol, to prove that the checkers do not fire at them.
+ * Mutations: bugs that can be injected, one at a time, to prove that the checkers detect them
+ * (docs/models/boki.md, "Mutations"). Number 0 is none. Numbers up to 60 come from the catalogue. Numbers from
+ * 101 cover invariants that no catalogued bug violates alone. Numbers from 201 are harmless changes, which
+ * the checkers must not report.
+ *
+ * In a role file, a mutation is one line of the form `if (mutation === Mutation.name) ...`. The line either
+ * overrides the result of the correct rule above it or skips a step, so deleting it leaves the correct
+ * protocol. Longer faulty logic goes into a helper under "Injected bugs" at the end of the file. The defects
+ * in defects.ts follow the same convention.
  */
 
 import { type NumberedBug, numbersOf } from "../../system/bugs.ts";

@@ -131,8 +131,8 @@ export function holdsFor(
   mutation: number,
 ): boolean {
   if (gate.view !== undefined && view <= gate.view.viewId) return false;
-  // The slip: such messages are dropped.
-  if (mutation !== Mutation.futureDropped) gate.held.push({ view, from, message });
+  gate.held.push({ view, from, message });
+  if (mutation === Mutation.futureDropped) gate.held.pop();
   return true;
 }
 

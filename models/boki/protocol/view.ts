@@ -56,7 +56,7 @@ export interface View extends ViewSpec {
   readonly sequencerPositions: ReadonlyMap<NodeId, number>;
 }
 
-/** `mutation`: see mutations.ts; the slips about the lists of a view are made here. */
+/** Derives a view's storage sets, index sets and lookup tables from its member lists. */
 export function createView(spec: ViewSpec, mutation = 0): View {
   const { sequencers, engines, storages, userlogReplicas, indexReplicas } = spec;
   const storageSets = engines.map((_, position) =>
@@ -67,19 +67,14 @@ export function createView(spec: ViewSpec, mutation = 0): View {
   storageSets.forEach((set, engine) => {
     for (const storage of set) sourceEngines[storagePositions.get(storage)!]!.push(engine);
   });
+  let indexEngines = engines;
+  if (mutation === Mutation.indexPlanByStorages) indexEngines = engines.slice(0, storages.length);
   return {
     ...spec,
     logspaces: sequencers.slice(0, spec.physicalLogs).map((sequencer) => logspaceId(spec.viewId, sequencer)),
     storageSets,
     sourceEngines,
-    indexSets: sequencers.map((_, position) =>
-      deal(
-        // The slip: the plan is dealt modulo the number of storage nodes.
-        mutation === Mutation.indexPlanByStorages ? engines.slice(0, storages.length) : engines,
-        position * indexReplicas,
-        indexReplicas,
-      ),
-    ),
+    indexSets: sequencers.map((_, position) => deal(indexEngines, position * indexReplicas, indexReplicas)),
     enginePositions: positionsOf(engines),
     storagePositions,
     sequencerPositions: positionsOf(sequencers),

@@ -39,7 +39,6 @@ export function takeEntry(
   provide(state.applier, entry, (applied) => hold(state, self, applied, out));
   const position = state.applier.metalogPosition;
   const { logspace, mutation } = state.applier;
-  // The slip: what counts is the highest entry that has arrived, gaps or not.
   if (mutation === Mutation.backupAcksHighest) return Math.max(position, entry.position + 1);
   if (position === before) return entry.position < before ? position : undefined;
   out.observe?.({ kind: "acknowledged", sequencer: self, logspace, position } satisfies Observation);

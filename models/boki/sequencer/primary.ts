@@ -32,7 +32,7 @@ export interface PrimaryState {
   readonly backups: readonly NodeId[];
   readonly indexSet: readonly NodeId[];
   readonly mutation: number;
-  /** Without backups there is nobody to wait for: the primary is the quorum. The release waits all the same (P5). */
+  /** True if the log has no backups, so that the primary alone is a quorum. */
   readonly commitsAlone: boolean;
   /** By shard, then by position in its storage set: records that replica holds without a gap. Made at the first report. */
   stored: (number[] | undefined)[];
@@ -75,13 +75,15 @@ export function createPrimary(
 ): PrimaryState {
   const position = view.sequencerPositions.get(sequencer)!;
   const backups = backupsOf(view, position);
+  let commitsAlone = backups.length === 0;
+  if (defects.loneSequencerNeverCommits) commitsAlone = false;
   return {
     logspace,
     view,
     backups,
     indexSet: view.indexSets[position]!,
     mutation,
-    commitsAlone: backups.length === 0 && !defects.loneSequencerNeverCommits,
+    commitsAlone,
     stored: [],
     lastCut: vectorOfZeros(view.engines.length),
     dirty: new Set(),
@@ -110,11 +112,11 @@ export function takeShardProgress(
   const sources = view.sourceEngines[storagePosition]!;
   for (let i = 0; i < sources.length; i++) {
     const shard = sources[i]!;
-    const count = counts[i]!;
     const stored = (state.stored[shard] ??= view.storageSets[shard]!.map(() => 0));
     const replica = view.storageSets[shard]!.indexOf(storage);
     const before = stored[replica]!;
-    if (count <= before && state.mutation !== Mutation.progressOverwrites) continue;
+    let count = Math.max(before, counts[i]!);
+    if (state.mutation === Mutation.progressOverwrites) count = counts[i]!;
     if (count === before) continue;
     out.observe?.({
       kind: "progressTaken",
@@ -132,13 +134,16 @@ export function takeShardProgress(
 
 /** How many records of a shard all its replicas hold. */
 function replicatedCount(state: PrimaryState, stored: readonly number[]): number {
-  return state.mutation === Mutation.cutUsesMax ? Math.max(...stored) : Math.min(...stored);
+  let count = Math.min(...stored);
+  if (state.mutation === Mutation.cutUsesMax) count = Math.max(...stored);
+  return count;
 }
 
 /** Whether the previous cut is committed, so that another may be made. Of trims there may be several under way as well. */
 export function mayCut(state: PrimaryState): boolean {
-  if (state.mutation === Mutation.severalOutstanding) return true;
-  return state.replicatedPosition >= state.cutsEnd && hasRoom(state);
+  let allowed = state.replicatedPosition >= state.cutsEnd && hasRoom(state);
+  if (state.mutation === Mutation.severalOutstanding) allowed = true;
+  return allowed;
 }
 
 function hasRoom({ metalogPosition, replicatedPosition, uncommittedMax }: PrimaryState): boolean {
@@ -158,12 +163,12 @@ export function cut(state: PrimaryState, directory: Directory, out: Effects<Boki
   const shardCount = view.engines.length;
   out.work("cutPerShard", shardCount);
   const entry = cutEntry(logspace, metalogPosition, seqnumPosition, lastCut, shards, deltas, shardCount);
-  if (state.mutation !== Mutation.lastCutNotUpdated) state.lastCut = vectorPlus(lastCut, shards, deltas);
+  state.lastCut = vectorPlus(lastCut, shards, deltas);
+  if (state.mutation === Mutation.lastCutNotUpdated) state.lastCut = lastCut;
   state.seqnumPosition += entry.total;
   state.cutsEnd = entry.position + 1;
   replicate(state, entry, directory, out);
   if (state.mutation === Mutation.propagatesOnCreation) propagate(state, entry, directory, out);
-  // The slip: the index into the sorted acknowledgements is one too high, so the primary alone is a quorum.
   if (state.mutation === Mutation.quorumOffByOne) commit(state, state.metalogPosition, directory, out);
 }
 
@@ -253,12 +258,12 @@ function commit(
   out: Effects<BokiMessage>,
 ): void {
   while (state.replicatedPosition < position) {
-    const entry = entryAt(state.window, state.replicatedPosition)!;
+    let entry = entryAt(state.window, state.replicatedPosition)!;
     state.replicatedPosition++;
-    if (entry.trim !== undefined) propagateTrim(state, entry, entry.trim, directory, out);
-    else if (state.mutation === Mutation.cutMadeAnewWhenSent)
-      propagate(state, madeAnew(state, entry), directory, out);
-    else if (state.mutation !== Mutation.propagatesOnCreation) propagate(state, entry, directory, out);
+    if (state.mutation === Mutation.cutMadeAnewWhenSent && !entry.trim) entry = recomputedCut(state, entry);
+    if (state.mutation === Mutation.propagatesOnCreation && !entry.trim) continue;
+    if (entry.trim === undefined) propagate(state, entry, directory, out);
+    else propagateTrim(state, entry, entry.trim, directory, out);
   }
   while (state.waitingTrims.length > 0 && hasRoom(state))
     makeTrim(state, state.waitingTrims.shift()!, directory, out);
@@ -286,15 +291,6 @@ function propagateTrim(
   if (origin !== undefined) out.send(origin, { kind: "trimResult", op, done: true, progress });
 }
 
-/** The slip `cutMadeAnewWhenSent`: the same cut with what may be ordered by now. */
-function madeAnew(state: PrimaryState, entry: CutEntry): CutEntry {
-  const { logspace, position, startSeqnum, starts, shards, shardCount } = entry;
-  const deltas = shards.map(
-    (shard) => replicatedCount(state, state.stored[shard]!) - vectorAt(starts, shard),
-  );
-  return cutEntry(logspace, position, startSeqnum, starts, shards, deltas, shardCount);
-}
-
 /** The position before which the primary and enough backups hold everything: with n backups, the upper half of them. */
 function quorumPosition(state: PrimaryState): number {
   const ascending = [...state.acked].sort((a, b) => a - b);
@@ -309,12 +305,10 @@ function propagate(
   out: Effects<BokiMessage>,
 ): void {
   const { view } = state;
-  const engines = new Set<NodeId>(state.mutation === Mutation.forgetsIndexEngines ? [] : state.indexSet);
+  const engines = new Set<NodeId>(state.indexSet);
   const storages = new Set<NodeId>();
-  if (state.mutation === Mutation.propagatesToAll) {
-    for (const engine of view.engines) engines.add(engine);
-    for (const storage of view.storages) storages.add(storage);
-  }
+  if (state.mutation === Mutation.forgetsIndexEngines) engines.clear();
+  if (state.mutation === Mutation.propagatesToAll) addEveryNode(view, engines, storages);
   for (const shard of entry.shards) {
     engines.add(view.engines[shard]!);
     for (const storage of view.storageSets[shard]!) storages.add(storage);
@@ -328,4 +322,20 @@ function propagate(
     const address = directory.storage[storage];
     if (address !== undefined) out.send(address, { kind: "metalogs", entry });
   }
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+/** Returns the same cut with the progress that is known now. */
+function recomputedCut(state: PrimaryState, entry: CutEntry): CutEntry {
+  const { logspace, position, startSeqnum, starts, shards, shardCount } = entry;
+  const deltas = shards.map(
+    (shard) => replicatedCount(state, state.stored[shard]!) - vectorAt(starts, shard),
+  );
+  return cutEntry(logspace, position, startSeqnum, starts, shards, deltas, shardCount);
+}
+
+function addEveryNode(view: View, engines: Set<NodeId>, storages: Set<NodeId>): void {
+  for (const engine of view.engines) engines.add(engine);
+  for (const storage of view.storages) storages.add(storage);
 }

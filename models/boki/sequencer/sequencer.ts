@@ -1,10 +1,11 @@
 /**
- * A sequencer node: primary of at most one physical log, and backup of those whose primaries precede it in the view's list
- * (docs/models/boki.md, "The sequencer node"). The protocol itself is in metalog-primary.ts and metalog-backup.ts; here is
- * what a node adds: views from their beginning to their end, routing to the right component, and the clock of the cuts.
+ * A sequencer node: the primary of at most one physical log, and a backup for the primaries that precede it
+ * in the view's list (docs/models/boki.md, "The sequencer node"). The replication protocol is in primary.ts
+ * and backup.ts. This file adds view changes, message routing and the cut timer.
  *
- * A frozen sequencer makes no cut, takes no entry and counts no acknowledgement: what it has reported to the controller must
- * stay all there is (docs/models/boki-recovery.md, "Sealing").
+ * The sealing rule: once a sequencer has seen the freeze of a view, it makes no cut or trim, acknowledges no
+ * entry and commits nothing in that view. The controller derives the end of each log from the seal reports,
+ * so a report must remain a complete account of its sender (docs/models/boki-recovery.md, "Sealing").
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
@@ -99,7 +100,7 @@ export const sequencer: Machine<SequencerConfig, SequencerState, BokiMessage> = 
       case "shardProgress": {
         if (holdsFor(state, viewOf(message.logspace), from, message, mutation)) return;
         const primary = state.primaries.get(message.logspace);
-        if (primary === undefined || !takesPart(state, message.logspace, Mutation.frozenPrimaryCuts)) return;
+        if (primary === undefined || sealForbids(state, "cut", message.logspace)) return;
         takeShardProgress(primary, message.storage, message.counts, out);
         if (primary.dirty.size > 0) armCut(state, out);
         return;
@@ -109,13 +110,12 @@ export const sequencer: Machine<SequencerConfig, SequencerState, BokiMessage> = 
         const { logspace } = message.entry;
         if (holdsFor(state, viewOf(logspace), from, message, mutation)) return;
         const backup = state.backups.get(logspace);
-        if (backup === undefined || !takesPart(state, logspace, Mutation.frozenBackupAcks)) return;
+        if (backup === undefined || sealForbids(state, "acknowledge", logspace)) return;
         const position = takeEntry(backup, id, message.entry, out);
         if (position === undefined) return;
-        out.send(from, { kind: "metalogProgress", logspace, backup: id, position });
-        if (mutation === Mutation.acknowledgesTwice) {
-          out.send(from, { kind: "metalogProgress", logspace, backup: id, position });
-        }
+        const ack = { kind: "metalogProgress", logspace, backup: id, position } as const;
+        out.send(from, ack);
+        if (mutation === Mutation.acknowledgesTwice) out.send(from, ack);
         return;
       }
 
@@ -123,8 +123,7 @@ export const sequencer: Machine<SequencerConfig, SequencerState, BokiMessage> = 
         const primary = state.primaries.get(message.logspace);
         const directory = directoryOf(state);
         if (primary === undefined || directory === undefined) return;
-        const slips = mutation === Mutation.frozenPrimaryCommits || mutation === Mutation.frozenPrimaryCuts;
-        if (!takesPart(state, message.logspace, slips ? mutation : Mutation.none)) return;
+        if (sealForbids(state, "commit", message.logspace)) return;
         takeMetalogProgress(primary, message.backup, message.position, directory, out);
         return;
       }
@@ -134,7 +133,7 @@ export const sequencer: Machine<SequencerConfig, SequencerState, BokiMessage> = 
         if (holdsFor(state, viewOf(logspace), from, message, mutation)) return;
         const primary = state.primaries.get(logspace);
         const directory = directoryOf(state);
-        if (primary === undefined || directory === undefined || !takesPart(state, logspace, Mutation.none)) {
+        if (primary === undefined || directory === undefined || sealForbids(state, "trim", logspace)) {
           out.send(from, { kind: "trimResult", op: what.op, done: false, progress: 0 });
           return;
         }
@@ -165,13 +164,27 @@ export const sequencer: Machine<SequencerConfig, SequencerState, BokiMessage> = 
   },
 };
 
+/** The steps by which a sequencer extends a log. */
+type Step = "cut" | "trim" | "acknowledge" | "commit";
+
+/** The sealing rule: no step is allowed in a log whose view is frozen or has been replaced. */
+function sealForbids(state: SequencerState, step: Step, logspace: LogspaceId): boolean {
+  if (viewOf(logspace) !== state.view?.viewId) return true;
+  let frozen = state.phase !== "normal";
+  const { mutation } = state.config;
+  if (mutation === Mutation.frozenBackupAcks && step === "acknowledge") frozen = false;
+  if (mutation === Mutation.frozenPrimaryCuts && (step === "cut" || step === "commit")) frozen = false;
+  if (mutation === Mutation.frozenPrimaryCommits && step === "commit") frozen = false;
+  return frozen;
+}
+
 // ---- Ordering ------------------------------------------------------------------------------------------------------
 
 function makeCut(state: SequencerState, out: Effects<BokiMessage>): void {
   const primary = currentPrimary(state);
   const directory = directoryOf(state);
   if (primary === undefined || directory === undefined || primary.dirty.size === 0) return;
-  if (!takesPart(state, primary.logspace, Mutation.frozenPrimaryCuts)) return;
+  if (sealForbids(state, "cut", primary.logspace)) return;
   if (!mayCut(primary)) {
     // The previous entry is still on its way to a quorum: this tick makes no cut.
     out.count("sequencer.cutSkipped");
@@ -186,21 +199,15 @@ function makeCut(state: SequencerState, out: Effects<BokiMessage>): void {
 /** The timer ticks all the time; a tick with nothing to order does nothing, so it is armed only while there is something. */
 function armCut(state: SequencerState, out: Effects<BokiMessage>): void {
   const { globalCutNanos, mutation, threads } = state.config;
-  // The slip: the timer of one of the threads never ticks. With a single thread no cut is ever made.
+  let intervalNanos = globalCutNanos;
+  if (mutation === Mutation.oneThreadNeverTicks) intervalNanos *= 2;
   if (mutation === Mutation.oneThreadNeverTicks && threads === 1) return;
-  const skipped = mutation === Mutation.oneThreadNeverTicks ? 2 : 1;
-  out.setTimerAtTick(CUT, skipped * globalCutNanos, state.cutPhaseNanos);
+  out.setTimerAtTick(CUT, intervalNanos, state.cutPhaseNanos);
 }
 
 function currentPrimary(state: SequencerState): PrimaryState | undefined {
   const { view, config } = state;
   return view && state.primaries.get(logspaceId(view.viewId, config.id));
-}
-
-/** Whether a log is one of the current view and not frozen. `slip`: the mutation that forgets to ask for the latter. */
-function takesPart(state: SequencerState, logspace: LogspaceId, slip: number): boolean {
-  if (viewOf(logspace) !== state.view?.viewId) return false;
-  return state.phase === "normal" || (slip !== Mutation.none && state.config.mutation === slip);
 }
 
 // ---- Views ---------------------------------------------------------------------------------------------------------
@@ -233,11 +240,8 @@ function freeze(state: SequencerState, view: View, out: Effects<BokiMessage>): v
     const window = primary?.window ?? state.backups.get(logspace)?.window;
     if (window === undefined) continue;
     let tail = newest(window, sealTailEntries);
-    if (primary !== undefined && mutation === Mutation.reportOmitsNewest) tail.pop();
-    if (primary !== undefined && mutation === Mutation.reportsReplicatedOnly) {
-      const end = primary.replicatedPosition;
-      tail = slice(window, end - sealTailEntries, end);
-    }
+    if (mutation === Mutation.reportOmitsNewest && primary) tail.pop();
+    if (mutation === Mutation.reportsReplicatedOnly && primary) tail = committedTail(state, primary);
     logs.push({ logspace, tail });
   }
   if (logs.length === 0) return;
@@ -267,7 +271,7 @@ function endPrimary(
   log: FinalLog,
   out: Effects<BokiMessage>,
 ): void {
-  const { id, defects } = state.config;
+  const { id } = state.config;
   const ahead = primary.metalogPosition - log.final;
   const cuts = ahead > 0 ? cutsFrom(primary.window, log.final) : 0;
   if (cuts > 1 || ahead < 0) {
@@ -275,10 +279,7 @@ function endPrimary(
     return;
   }
   primary.replicatedPosition = log.final;
-  if (!defects.discardedEntryKept) {
-    dropBehind(primary.window, log.final);
-    primary.metalogPosition = log.final;
-  }
+  discardUnsealed(state, primary.window, primary, log.final);
   const position = primary.metalogPosition;
   out.observe?.({ kind: "ended", role: "primary", node: id, log, position } satisfies Observation);
 }
@@ -295,26 +296,34 @@ function endLog(
   const before = backup.applier.metalogPosition;
   const standing = endBackup(backup, id, log, more, out);
   const isAhead = standing === "oneAhead" || standing === "tooFarAhead";
-  if (
-    (isAhead && cutsFrom(backup.window, log.final) > 1) ||
-    (standing === "behind" && defects.noFetchAtFinalize)
-  ) {
+  let isFatal = isAhead && cutsFrom(backup.window, log.final) > 1;
+  if (defects.noFetchAtFinalize && standing === "behind") isFatal = true;
+  if (isFatal) {
     const { metalogPosition } = backup.applier;
     abort(state, `backup of log ${log.logspace} is at ${metalogPosition}, the end is at ${log.final}`, out);
     return;
   }
   if (standing === "behind") {
-    // Who got nothing new out of an answer asks again at the next look, not at once.
+    // If a response brought no new entry, the next fetch waits for the repair timer.
     if (more.length === 0 || backup.applier.metalogPosition > before) fetch(state, backup, out);
     else armRepair(state, out);
     return;
   }
-  if (isAhead && !defects.discardedEntryKept) {
-    dropBehind(backup.window, log.final);
-    backup.applier.metalogPosition = log.final;
-  }
+  if (isAhead) discardUnsealed(state, backup.window, backup.applier, log.final);
   const position = backup.applier.metalogPosition;
   out.observe?.({ kind: "ended", role: "backup", node: id, log, position } satisfies Observation);
+}
+
+/** Discards the entries from position `final` on, which the seal left out of the log. */
+function discardUnsealed(
+  state: SequencerState,
+  window: MetalogWindow,
+  replica: { metalogPosition: number },
+  final: number,
+): void {
+  if (state.config.defects.discardedEntryKept) return;
+  dropBehind(window, final);
+  replica.metalogPosition = final;
 }
 
 // ---- Catching up ---------------------------------------------------------------------------------------------------
@@ -371,4 +380,11 @@ function repair(state: SequencerState, out: Effects<BokiMessage>): void {
     if (backup.end !== undefined && backup.applier.metalogPosition < backup.end.final)
       fetch(state, backup, out);
   }
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+function committedTail({ config }: SequencerState, primary: PrimaryState): MetalogEntry[] {
+  const end = primary.replicatedPosition;
+  return slice(primary.window, end - config.sealTailEntries, end);
 }

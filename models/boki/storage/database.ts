@@ -26,7 +26,9 @@ export type Row =
   | { readonly kind: "nothing" };
 
 export function tableOf(logspace: LogspaceId, mutation: number): string {
-  return mutation === Mutation.databaseKeyWithoutLogspace ? "log" : `log ${logspace}`;
+  let table = `log ${logspace}`;
+  if (mutation === Mutation.databaseKeyWithoutLogspace) table = "log";
+  return table;
 }
 
 export function rowAt(table: string, position: number, out: Effects<BokiMessage>): Row {
@@ -43,9 +45,11 @@ export function rowAt(table: string, position: number, out: Effects<BokiMessage>
 export function evict(state: LogStorageState, maxLiveRecords: number, out: Effects<BokiMessage>): void {
   if (state.live.size <= maxLiveRecords) return;
   const end = orderedCount(state);
+  let evictableBelow = state.persistedPosition;
+  if (state.mutation === Mutation.evictsUnflushed) evictableBelow = Number.POSITIVE_INFINITY;
   while (state.live.size > maxLiveRecords && state.evicted < end) {
     const position = at(state.ordered, state.evicted - state.forgotten);
-    if (position >= state.persistedPosition && state.mutation !== Mutation.evictsUnflushed) break;
+    if (position >= evictableBelow) break;
     state.evicted++;
     if (!remove(state.live, position)) continue;
     const seqnum = join(state.applier.logspace, position);

@@ -45,13 +45,17 @@ export function flushLogs(state: StorageState, out: StorageEffects): void {
   for (const logspace of state.unflushedLogs) {
     const log = state.logs.get(logspace)!;
     const hasTable = viewOf(logspace) <= state.tablesOf;
-    if (hasTable || defects.flushesBeforeTableExists) {
+    let mayFlush = hasTable;
+    if (defects.flushesBeforeTableExists) mayFlush = true;
+    if (mayFlush) {
       out.work("flushRecord", flush(log, hasTable, out));
       evict(log, maxLiveRecords, out);
     }
     const isFlushed = log.flushed === orderedCount(log);
+    let hasEnded = log.complete;
+    if (defects.finalizedNeverEntered) hasEnded = false;
     if (!isFlushed) left.push(logspace);
-    else if (log.complete && !defects.finalizedNeverEntered) retire(log, out);
+    else if (hasEnded) retire(log, out);
     if (isFlushed && isJournalled(state)) noteFlushed(log, out);
   }
   state.unflushedLogs = [];
@@ -63,15 +67,16 @@ export function flushLogs(state: StorageState, out: StorageEffects): void {
 
 /** A log has ended: it may leave memory now, or with the next flush. */
 export function retireWhenFlushed(state: StorageState, log: LogStorageState, out: StorageEffects): void {
-  if (!log.retired && !state.config.defects.finalizedNeverEntered)
-    markUnflushed(state, log.applier.logspace, out);
+  if (state.config.defects.finalizedNeverEntered) return;
+  if (!log.retired) markUnflushed(state, log.applier.logspace, out);
 }
 
 /** Whether progress is withheld, because too much waits for the flush. */
 export function withholdsProgress(state: StorageState, out: StorageEffects): boolean {
   const { config } = state;
   if (!state.withholds) {
-    if (config.defects.noBackPressure || unflushedRecords(state) <= config.unflushedRecordsMax) return false;
+    if (unflushedRecords(state) <= config.unflushedRecordsMax) return false;
+    if (config.defects.noBackPressure) return false;
     state.withholds = true;
     out.count("storage.progressWithheld");
   }

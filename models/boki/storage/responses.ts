@@ -19,34 +19,23 @@ import { noteDamage, type ReadOutcome, readAt } from "./shard-reads.ts";
 import type { CollectedRecord, Ordered, ParkedRead } from "./shards.ts";
 import { armRepair, logOf, type StorageEffects, type StorageState } from "./state.ts";
 
-/** Tells every index engine of a physical log what was ordered. */
+/** Sends the positions, LogBooks and tags of newly ordered records to every index engine of their log. */
 export function announce(
   state: StorageState,
   logspace: LogspaceId,
-  { positions, records }: Ordered,
+  ordered: Ordered,
   out: StorageEffects,
 ): void {
+  if (state.config.mutation === Mutation.oneReplicaAnnounces) ordered = ledRecords(state, logspace, ordered);
+  const { positions, records } = ordered;
   if (positions.length === 0) return;
-  if (state.config.mutation === Mutation.oneReplicaAnnounces) {
-    const own = records.map((record) => isFirstReplica(state, logspace, record));
-    send(
-      positions.filter((_, i) => own[i]),
-      records.filter((_, i) => own[i]),
-    );
-    return;
-  }
-  send(positions, records);
-
-  function send(announced: readonly number[], of: readonly LogRecord[]): void {
-    if (announced.length === 0) return;
-    const view = state.views.get(viewOf(logspace))!;
-    const indexSet = view.indexSets[view.sequencerPositions.get(sequencerOf(logspace))!]!;
-    const tagCount = countTags(of);
-    for (const engine of indexSet) {
-      const address = directoryOf(state)?.engine[engine];
-      if (address !== undefined)
-        out.send(address, { kind: "indexData", logspace, positions: announced, records: of, tagCount });
-    }
+  const view = state.views.get(viewOf(logspace))!;
+  const indexSet = view.indexSets[view.sequencerPositions.get(sequencerOf(logspace))!]!;
+  const tagCount = countTags(records);
+  for (const engine of indexSet) {
+    const address = directoryOf(state)?.engine[engine];
+    if (address !== undefined)
+      out.send(address, { kind: "indexData", logspace, positions, records, tagCount });
   }
 }
 
@@ -54,12 +43,6 @@ function countTags(records: readonly LogRecord[]): number {
   let count = 0;
   for (const record of records) count += record.tags.length;
   return count;
-}
-
-/** Whether this node is the first in the storage set of a record's shard. */
-function isFirstReplica(state: StorageState, logspace: LogspaceId, record: LogRecord): boolean {
-  const view = state.views.get(viewOf(logspace))!;
-  return view.storageSets[view.enginePositions.get(highOf(record.localid))!]![0] === state.config.id;
 }
 
 /** Announces again what an index engine lacks, as far as it is here and ordered. */
@@ -133,4 +116,15 @@ export function answer(
   const fits = kept !== undefined && recordBytes(record) + kept.sizeBytes <= state.config.resultBytesMax;
   const aux = fits ? kept : undefined;
   out.send(address, { kind: "readResult", op, outcome: "ok", seqnum, record, aux, progress });
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+/** Keeps the records for whose shard this node is the first replica. */
+function ledRecords(state: StorageState, logspace: LogspaceId, { positions, records }: Ordered): Ordered {
+  const view = state.views.get(viewOf(logspace))!;
+  const isFirst = records.map(
+    ({ localid }) => view.storageSets[view.enginePositions.get(highOf(localid))!]![0] === state.config.id,
+  );
+  return { positions: positions.filter((_, i) => isFirst[i]), records: records.filter((_, i) => isFirst[i]) };
 }

@@ -79,9 +79,8 @@ export function takeParked(
   positions.forEach((position, i) => {
     const waiting = state.parked.get(position);
     if (waiting === undefined) return;
-    if (state.mutation === Mutation.wakesOneParkedRead)
-      released.push({ read: waiting[0]!, record: records[i]! });
-    else for (const read of waiting) released.push({ read, record: records[i]! });
+    if (state.mutation === Mutation.wakesOneParkedRead) waiting.length = 1;
+    for (const read of waiting) released.push({ read, record: records[i]! });
     state.parked.delete(position);
   });
   return released;

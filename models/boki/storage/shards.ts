@@ -215,10 +215,9 @@ export function journalTable(logspace: LogspaceId): string {
 
 /** What a progress report carries. */
 export function progressVector(state: LogStorageState): number[] {
-  if (state.mutation === Mutation.progressReversed) {
-    return [...state.counts].reverse();
-  }
-  return [...state.counts];
+  const counts = [...state.counts];
+  if (state.mutation === Mutation.progressReversed) counts.reverse();
+  return counts;
 }
 
 /** What one or more entries ordered here: parallel positions and records. */
@@ -289,13 +288,9 @@ function place(
 }
 
 function firstOf(state: LogStorageState, entry: MetalogEntry, index: number): number {
-  if (state.mutation === Mutation.sortedShardOrder && state.storage === 1) {
-    // The slip: shards are walked from the last engine to the first.
-    let running = entry.startSeqnum;
-    for (let k = entry.shards.length - 1; k > index; k--) running += entry.deltas[k]!;
-    return running;
-  }
-  return firstPosition(state.applier, entry, index);
+  let first = firstPosition(state.applier, entry, index);
+  if (state.mutation === Mutation.sortedShardOrder && state.storage === 1) first = reversed(entry, index);
+  return first;
 }
 
 function enliven(state: LogStorageState, { positions, records }: Ordered): void {
@@ -319,4 +314,13 @@ export function fileUnderBook(
     book = get(books, logBook)!;
   }
   append(book.positions, position);
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+/** Returns the first position of a shard's records if the cut is numbered from its last shard to its first. */
+function reversed(entry: MetalogEntry, index: number): number {
+  let running = entry.startSeqnum;
+  for (let k = entry.shards.length - 1; k > index; k--) running += entry.deltas[k]!;
+  return running;
 }

@@ -89,7 +89,8 @@ export function logOf(state: StorageState, logspace: LogspaceId): LogStorageStat
 }
 
 export function isJournalled({ config }: StorageState): boolean {
-  return config.journal && !config.defects.acknowledgesFromMemory;
+  if (config.defects.acknowledgesFromMemory) return false;
+  return config.journal;
 }
 
 /** A log's progress goes out with the next local cut. */
@@ -106,7 +107,8 @@ export function markUnflushed(state: StorageState, logspace: LogspaceId, out: St
 
 /** Something is open, so a look after it will be due. */
 export function armRepair(state: StorageState, out: StorageEffects): void {
-  if (state.repairArmed || state.config.defects.noRetransmission) return;
+  if (state.repairArmed) return;
+  if (state.config.defects.noRetransmission) return;
   state.repairArmed = true;
   out.setTimer(REPAIR, state.config.repairIntervalNanos);
 }

@@ -173,16 +173,14 @@ export const storage: Machine<StorageConfig, StorageState, BokiMessage> = {
 
 function hold(state: StorageState, logspace: LogspaceId, record: LogRecord, out: StorageEffects): void {
   const { viewId } = state.view!;
-  let into = logspace;
-  if (viewOf(logspace) < viewId) {
-    if (state.config.mutation !== Mutation.oldReplicateAccepted) return;
-    // The slip: the log of the same sequencer in this view takes it.
-    into = logspaceId(viewId, sequencerOf(logspace));
-  }
-  const log = logOf(state, into);
+  const { mutation } = state.config;
+  if (mutation === Mutation.oldReplicateAccepted) logspace = logspaceId(viewId, sequencerOf(logspace));
+  // The log of an earlier view is sealed, so a record that arrives late for it is dropped.
+  if (viewOf(logspace) < viewId) return;
+  const log = logOf(state, logspace);
   if (log === undefined || log.end !== undefined || !holdRecord(log, record, out)) return;
-  if (log.journal === undefined) markDirty(state, into, out);
-  else journalLog(state, into, out);
+  if (log.journal === undefined) markDirty(state, logspace, out);
+  else journalLog(state, logspace, out);
   armRepair(state, out);
 }
 
@@ -281,22 +279,22 @@ function recoverLog(state: StorageState, end: FinalLog, out: StorageEffects): vo
 function endLog(state: StorageState, log: LogStorageState, end: FinalLog, out: StorageEffects): void {
   const { mutation, defects } = state.config;
   const { applier } = log;
-  // The slip: who has every entry already does nothing.
   if (mutation === Mutation.finalizeSkippedWhenThere && applier.metalogPosition === end.final) return;
   for (const entry of end.tail) {
     if (entry.trim !== undefined && entry.position < end.final) noteTrim(state, entry, out);
   }
   const { standing, ordered } = orderTail(log, end, out);
   settle(state, log, ordered, out);
-  const isBehind = standing === "behind";
+  let canCatchUp = standing === "behind";
+  if (defects.noFetchAtFinalize) canCatchUp = false;
   if (standing === "there" || standing === "reached") {
     completeLog(state, log, end, out);
-  } else if (!isBehind || defects.noFetchAtFinalize) {
-    const { logspace, metalogPosition } = applier;
-    abort(state, `storage of log ${logspace} is at ${metalogPosition}, the end is at ${end.final}`, out);
-  } else {
+  } else if (canCatchUp) {
     fetchEntries(state, applier.logspace, applier.metalogPosition, out);
     armRepair(state, out);
+  } else {
+    const { logspace, metalogPosition } = applier;
+    abort(state, `storage of log ${logspace} is at ${metalogPosition}, the end is at ${end.final}`, out);
   }
 }
 

@@ -149,10 +149,13 @@ export function takeDone(
   const record = state.records[slot]!;
   const dispatcher = state.dispatchers[record.fn]!;
   const { mutation } = state.config;
-  traceEnd(state, record, ok && mutation !== Bug.successAsFailure, processingNanos, out.now);
+  let tracedOk = ok;
+  if (mutation === Bug.successAsFailure) tracedOk = false;
+  traceEnd(state, record, tracedOk, processingNanos, out.now);
   observeEnd(state, record, ok, out);
   worker!.slot = NO_SLOT;
-  if (mutation !== Bug.neverCountedDown) dispatcher.running--;
+  dispatcher.running--;
+  if (mutation === Bug.neverCountedDown) dispatcher.running++;
   becomeFree(state, dispatcher, client, giveUp, out);
   answer(state, record, ok, output, processingNanos, out);
   freeRecord(state, slot);
@@ -200,7 +203,8 @@ function isTold({ config }: EngineState, reason: DropReason): boolean {
     case "workerLost":
       return workerLost === "fail";
     case "queueingLimit":
-      return droppedCalls === "fail" && config.mutation !== Bug.dropSilent;
+      if (config.mutation === Bug.dropSilent) return false;
+      return droppedCalls === "fail";
   }
 }
 
@@ -269,7 +273,9 @@ function answerCaller(
   const { node, settings } = state.config;
   const caller = state.workers[client];
   if (caller === undefined) {
-    if (!settings.callerChecked || state.config.mutation === Bug.callerUnchecked) {
+    let { callerChecked } = settings;
+    if (state.config.mutation === Bug.callerUnchecked) callerChecked = false;
+    if (!callerChecked) {
       crash(state, "callerGone", `call ${call} has ended, and worker ${client}, which made it, is gone`, out);
       return;
     }

@@ -52,8 +52,8 @@ export function currentLimit(state: EngineState, dispatcher: Dispatcher): number
   );
   const known = rate.perSecond > 0 && delayMicros > 0;
   const running = littlesLaw(limitCoefficient, rate.perSecond, delayMicros, limitRounding);
-  const limit =
-    mutation === Bug.clampLost && known ? Math.max(min, running) : limitOf(running, known, min, max);
+  let limit = limitOf(running, known, min, max);
+  if (mutation === Bug.clampLost && known) limit = Math.max(min, running);
   return limitAtLeastOne ? Math.max(1, limit) : limit;
 }
 
@@ -97,10 +97,22 @@ export function becomeFree(
   drop: Drop,
   out: EngineEffects,
 ): void {
+  assignNextCall(state, dispatcher, client, drop, out);
+  if (state.config.settings.shrinking) shrink(state, dispatcher, out);
+  if (out.observe !== undefined) settleObserved(state, dispatcher, currentLimit(state, dispatcher), out);
+}
+
+/** Gives a free worker the next waiting call, or adds the worker to the idle list. */
+function assignNextCall(
+  state: EngineState,
+  dispatcher: Dispatcher,
+  client: ClientId,
+  drop: Drop,
+  out: EngineEffects,
+): void {
   const { settings, mutation } = state.config;
-  if (mutation === Bug.freedIdle) {
-    dispatcher.idle.push(client);
-  } else if (settings.limitOnDrain) {
+  if (mutation === Bug.freedIdle) return void dispatcher.idle.push(client);
+  if (settings.limitOnDrain) {
     dispatcher.idle.push(client);
     drain(state, dispatcher, drop, out);
   } else {
@@ -108,8 +120,6 @@ export function becomeFree(
     if (next === NO_SLOT) dispatcher.idle.push(client);
     else dispatch(state, dispatcher, client, next, "queue", out);
   }
-  if (settings.shrinking) shrink(state, dispatcher, out);
-  if (out.observe !== undefined) settleObserved(state, dispatcher, currentLimit(state, dispatcher), out);
 }
 
 /** Calls that wait run on idle workers, as far as the limit allows. */

@@ -63,7 +63,7 @@ type RateSettings = Pick<
   "rateExponent" | "averageWeight" | "rateTimeConstantNanos" | "averageSamplesMin"
 >;
 
-/** An arrival. The first one has no gap before it and only sets the clock. `gapMicrosMin`: 1, but for a slip. */
+/** Records an arrival. The first one only sets the clock. Shorter gaps than `gapMicrosMin` are rounded up. */
 export function addArrival(
   rate: RateEstimator,
   nowMicros: Micros,

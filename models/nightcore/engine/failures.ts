@@ -131,10 +131,14 @@ function makeUpFor(
     if (record.call !== 0 && record.caller === client) record.callerGone = true;
   }
   sweepFiles(state, client, slot, out);
-  if (slot !== NO_SLOT && state.config.mutation === Bug.deadWorkerRuns) freeRecord(state, slot);
-  else if (slot !== NO_SLOT) failRunning(state, dispatcher, slot, out);
+  if (slot !== NO_SLOT) failLostCall(state, dispatcher, slot, out);
   refill(state, dispatcher, out);
   if (state.config.settings.limitOnDrain) drain(state, dispatcher, giveUp, out);
+}
+
+function failLostCall(state: EngineState, dispatcher: Dispatcher, slot: number, out: EngineEffects): void {
+  if (state.config.mutation === Bug.deadWorkerRuns) return void freeRecord(state, slot);
+  failRunning(state, dispatcher, slot, out);
 }
 
 /**

@@ -11,12 +11,10 @@ export function dispatchMessage(
   { call, method, input, inputBytes, caller, async, session }: CallRecord,
   sentNanos: Nanos,
 ): EngineToWorker {
-  // The message is recycled, and lacks what it should have been filled in with.
-  const sent = state.config.mutation === Bug.messageNotCleared ? (state.lastInput ?? input) : input;
-  if (state.config.mutation === Bug.messageNotCleared) state.lastInput = input;
+  if (state.config.mutation === Bug.messageNotCleared) input = previousInput(state, input);
   const from =
     state.config.settings.nestedPipes && caller !== 0 && !async ? state.workers[caller] : undefined;
-  const message = { kind: "dispatch", client, call, method, input: sent, inputBytes, sentNanos } as const;
+  const message = { kind: "dispatch", client, call, method, input, inputBytes, sentNanos } as const;
   if (from === undefined) return session === undefined ? message : { ...message, session };
   const replyTo = { process: from.process, client: caller };
   return session === undefined ? { ...message, replyTo } : { ...message, replyTo, session };
@@ -38,4 +36,13 @@ export function replyConnection(state: EngineState, out: EngineEffects): number 
   const turn = state.replyTurns[thread]!;
   state.replyTurns[thread] = (turn + 1) % connectionsPerThread;
   return thread + engineThreads * turn;
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+/** Returns the input of the previous call, which a recycled message would still hold. */
+function previousInput(state: EngineState, input: CallRecord["input"]): CallRecord["input"] {
+  const previous = state.lastInput ?? input;
+  state.lastInput = input;
+  return previous;
 }

@@ -131,7 +131,7 @@ export interface EngineState {
   reconnects: number;
   /** By I/O thread: which of its connections to the gateway takes the next reply. */
   readonly replyTurns: number[];
-  /** For the slip of recycled messages: the input that was sent last. */
+  /** The last input sent to a worker. Used only by the injected bug `messageNotCleared`. */
   lastInput: CallInput | undefined;
   /** The timer for launches that have failed is set. */
   launchesArmed: boolean;

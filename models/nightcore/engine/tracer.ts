@@ -23,7 +23,7 @@ export type NewCall = Pick<
 /** A place for the record of a call that arrives now; its arrival counts for the rate. */
 export function traceArrival(state: EngineState, arrived: NewCall, now: Nanos): number {
   const receivedMicros = microsOf(now);
-  if (state.config.mutation !== Bug.rateLate) traceRate(state, state.dispatchers[arrived.fn]!, now);
+  countArrival(state, arrived, now);
   const slot = state.freeSlots.pop() ?? state.records.push(emptyRecord()) - 1;
   const record = state.records[slot]!;
   record.call = arrived.call;
@@ -45,10 +45,17 @@ export function traceArrival(state: EngineState, arrived: NewCall, now: Nanos): 
   return slot;
 }
 
+function countArrival(state: EngineState, { fn }: NewCall, now: Nanos): void {
+  if (state.config.mutation === Bug.rateLate) return;
+  traceRate(state, state.dispatchers[fn]!, now);
+}
+
 /** A call of the function has come. */
 export function traceRate({ config }: EngineState, { rate }: Dispatcher, now: Nanos): void {
   const { settings, mutation } = config;
-  addArrival(rate, microsOf(now), settings, mutation === Bug.zeroGap ? 0 : 1);
+  let gapMicrosMin = 1;
+  if (mutation === Bug.zeroGap) gapMicrosMin = 0;
+  addArrival(rate, microsOf(now), settings, gapMicrosMin);
 }
 
 function emptyRecord(): CallRecord {
@@ -98,9 +105,11 @@ export function traceEnd(
   const queueingMicros = queueingOf(record);
   if (record.parent !== 0) {
     const parent = state.records[record.parentSlot]!;
-    // The place may have come to another call, if the caller did not wait for this one.
-    const times = state.config.mutation === Bug.queueingTwice ? 2 : 1;
-    if (parent.call === record.parent) parent.childQueueingMicros += times * queueingMicros;
+    // The slot may hold another call by now, if the caller did not wait for this one.
+    if (parent.call === record.parent) {
+      parent.childQueueingMicros += queueingMicros;
+      if (state.config.mutation === Bug.queueingTwice) parent.childQueueingMicros += queueingMicros;
+    }
   }
   if (ok) feed(state, record, finishedMicros, queueingMicros, handlerNanos);
 }

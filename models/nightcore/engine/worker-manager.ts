@@ -72,15 +72,9 @@ export function requestWorker(
 }
 
 /** Numbers are given out in order, and never again. */
-function nextClient({ config, workers, dispatchers }: EngineState): ClientId {
-  if (config.mutation === Bug.numberReused) {
-    const free = workers.findIndex(
-      (worker, client) =>
-        client > 0 && worker === undefined && dispatchers.every(({ requested }) => !requested.has(client)),
-    );
-    if (free > 0) return free;
-  }
-  return workers.push(undefined) - 1;
+function nextClient(state: EngineState): ClientId {
+  if (state.config.mutation === Bug.numberReused && freedClient(state) > 0) return freedClient(state);
+  return state.workers.push(undefined) - 1;
 }
 
 /** A launcher has come: the function's first workers are asked for. There is one of a function at a time. */
@@ -209,7 +203,8 @@ export function expireLaunches(state: EngineState, out: EngineEffects): void {
   for (const dispatcher of state.dispatchers) {
     const { requested } = dispatcher;
     for (const [client, sinceNanos] of requested) {
-      if (sinceNanos + LAUNCH_TIMEOUT_NANOS > out.now || state.config.mutation === Bug.requestKept) continue;
+      if (sinceNanos + LAUNCH_TIMEOUT_NANOS > out.now) continue;
+      if (state.config.mutation === Bug.requestKept) continue;
       requested.delete(client);
       out.count("engine.launchFailed");
     }
@@ -219,4 +214,14 @@ export function expireLaunches(state: EngineState, out: EngineEffects): void {
     state.launchesArmed = true;
     out.setTimer(LAUNCHES, LAUNCH_TIMEOUT_NANOS / 5);
   }
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+/** Returns the lowest number whose worker is gone, or -1. */
+function freedClient({ workers, dispatchers }: EngineState): ClientId {
+  return workers.findIndex(
+    (worker, client) =>
+      client > 0 && worker === undefined && dispatchers.every(({ requested }) => !requested.has(client)),
+  );
 }

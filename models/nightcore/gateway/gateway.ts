@@ -69,7 +69,7 @@ interface OpenCall {
   readonly client: Address;
   /** Which of the client's connections in time it came by: what breaks them all ends a life. */
   readonly life: number;
-  /** Another one only by the slip of a shared context. */
+  /** Replaced only by the injected bug `sharedContext`. */
   request: Request;
   readonly receivedNanos: Nanos;
   dispatchedNanos: Nanos;
@@ -101,7 +101,7 @@ export interface GatewayState {
   lives: number;
   /** Number of the last call. */
   lastCall: number;
-  /** For the slip of a buffer that is not cleared: what was sent to a node last. */
+  /** The last message sent to a node. Used only by the injected bug `bufferNotCleared`. */
   lastSent: Extract<NightcoreMessage, { kind: "externalCall" }> | undefined;
   /** The timer for the oldest call is set. */
   timeoutArmed: boolean;
@@ -203,21 +203,13 @@ function takeRequest(state: GatewayState, client: Address, request: Request, out
   open.awaited = false;
 }
 
-/** A slip: a request takes over the context of the one that is under way for the same client. */
-function shareContext({ calls }: GatewayState, client: Address, request: Request): void {
-  for (const open of oldestFirst(calls)) {
-    if (open.client === client && open.awaited)
-      open.request = { ...open.request, exchange: request.exchange };
-  }
-}
-
 /** Whether one more call may run. */
 function hasRoom({ nodes, running, config }: GatewayState): boolean {
   const nodeCount = nodes.listed.length;
   const { maxRunningPerNode, admitOneMore } = config.settings;
-  const slack = (admitOneMore ? 1 : 0) + (config.mutation === Bug.admissionOffByOne ? 1 : 0);
-  const most = maxRunningPerNode * nodeCount + slack;
-  return nodeCount > 0 && (maxRunningPerNode === 0 || running < most);
+  let limit = maxRunningPerNode * nodeCount + (admitOneMore ? 1 : 0);
+  if (config.mutation === Bug.admissionOffByOne) limit++;
+  return nodeCount > 0 && (maxRunningPerNode === 0 || running < limit);
 }
 
 /** Gives a call to a node. False: there is no way there, and the call has ended. */
@@ -228,7 +220,8 @@ function dispatch(state: GatewayState, open: OpenCall, out: GatewayEffects): boo
   const place = pickNode(nodes, config.settings, config.functionOf[method]!, out);
   const node = nodes.known[place]!;
   let connection = nextConnection(node, out.thread);
-  const searches = config.settings.failureHandling && config.mutation !== Bug.failedSendCounts;
+  let searches = config.settings.failureHandling;
+  if (config.mutation === Bug.failedSendCounts) searches = false;
   if (connection === undefined && searches) connection = anyConnection(node);
   node.inFlight++;
   if (connection === undefined) {
@@ -247,11 +240,7 @@ function dispatch(state: GatewayState, open: OpenCall, out: GatewayEffects): boo
     queueingNanos: out.now - open.receivedNanos,
   } satisfies Observation);
   const sent = { kind: "externalCall", call, connection, method, input, inputBytes, async } as const;
-  if (config.mutation === Bug.bufferNotCleared) {
-    const before = state.lastSent;
-    if (before?.connection === connection) out.send(node.engine, before, connection);
-    state.lastSent = sent;
-  }
+  if (config.mutation === Bug.bufferNotCleared) resendPrevious(state, node.engine, sent, out);
   out.send(node.engine, sent, connection);
   return true;
 }
@@ -274,10 +263,9 @@ function takeReply(
     overheadNanos: out.now - open.dispatchedNanos - processingNanos,
   } satisfies Observation);
   end(state, open, ok ? 200 : 500, output, out);
-  const ignoresLimit = state.config.mutation === Bug.drainIgnoresLimit;
-  if (ignoresLimit) admit(state, out);
+  if (state.config.mutation === Bug.drainIgnoresLimit) return void admitTwo(state, out);
   if (state.config.settings.drainAll) admitAll(state, out);
-  else if (ignoresLimit || hasRoom(state)) admit(state, out);
+  else if (hasRoom(state)) admit(state, out);
 }
 
 /** Gives the call that waits longest to a node. Those whose clients are gone are passed over. False: nobody waits. */
@@ -434,11 +422,16 @@ function loseNode(state: GatewayState, place: number, out: GatewayEffects): void
   if (nodesLeave && (membership === "connections" || failureHandling)) giveUpNode(state, place, out);
 }
 
+function unlistNode({ nodes, config }: GatewayState, place: number): void {
+  if (config.mutation === Bug.deadNodeListed) return;
+  unlist(nodes, place);
+}
+
 function giveUpNode(state: GatewayState, place: number, out: GatewayEffects): void {
   const { nodes, calls, config } = state;
   const node = nodes.known[place]!;
   if (nodes.listed.includes(place)) {
-    if (config.mutation !== Bug.deadNodeListed) unlist(nodes, place);
+    unlistNode(state, place);
     out.observe?.({ kind: "nodeUnlisted", node: node.node } satisfies Observation);
   }
   // The copy with Boki forgets the node, and goes on counting what it had.
@@ -491,4 +484,33 @@ function settleObserved({ config, nodes, calls, running }: GatewayState, out: Ga
         : config.settings.maxRunningPerNode * nodes.listed.length,
     inFlight: nodes.known.map((node) => node.inFlight),
   } satisfies Observation);
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+/** Sends the previous message again if it used the same connection, as a send buffer that is not cleared would. */
+function resendPrevious(
+  state: GatewayState,
+  engine: Address,
+  sent: NonNullable<GatewayState["lastSent"]>,
+  out: GatewayEffects,
+): void {
+  const previous = state.lastSent;
+  if (previous?.connection === sent.connection) out.send(engine, previous, sent.connection);
+  state.lastSent = sent;
+}
+
+/** Admits waiting calls without checking the limit first. */
+function admitTwo(state: GatewayState, out: GatewayEffects): void {
+  admit(state, out);
+  if (state.config.settings.drainAll) admitAll(state, out);
+  else admit(state, out);
+}
+
+/** Makes a request take over the context of the same client's requests that are in flight. */
+function shareContext({ calls }: GatewayState, client: Address, request: Request): void {
+  for (const open of oldestFirst(calls)) {
+    if (open.client === client && open.awaited)
+      open.request = { ...open.request, exchange: request.exchange };
+  }
 }

@@ -341,7 +341,7 @@ function takeReturned(state: WorkerState, message: Returned, out: WorkerEffects)
 
 /** Which of the open calls a result is of; -1: none. The release's C++ library takes whatever comes for what it waits for. */
 function placeOf({ language, config }: WorkerState, open: readonly OpenCall[], call: CallId): number {
-  if (language === "cpp" && config.mutation === Bug.resultUncompared) return open.length - 1;
+  if (config.mutation === Bug.resultUncompared && language === "cpp") return open.length - 1;
   for (let i = 0; i < open.length; i++) if (open[i]!.call === call) return i;
   return -1;
 }
