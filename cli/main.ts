@@ -132,8 +132,9 @@ function statusOf(error: unknown, argv: readonly string[]): number {
   return EXIT_BUG;
 }
 
-/** Addresses of queues have them, and what is told of a mistake may end in a log. */
-const withoutPasswords = (text: string): string => text.replaceAll(/(rediss?:\/\/)\S*@/g, "$1...@");
+/** Hides the credentials of a queue address that a message quotes. A password may contain spaces and @. */
+const withoutPasswords = (text: string): string =>
+  text.replaceAll(/(rediss?:\/).*@/gi, "$1/...@").replaceAll(/([?&]password=)\S*/g, "$1...");
 
 /**
  * What the user's files and disks do not allow is no defect: a file that may not be read, a full disk, a file called `out`, a directory called

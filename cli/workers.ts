@@ -1,4 +1,4 @@
-/** `--jobs` and `--on`: who makes the runs of a command, and how many at a time. */
+/** `--jobs` and `--on`: where a command executes its runs, and how many run concurrently. */
 
 import { availableParallelism } from "node:os";
 import { threadsMost } from "../experiments/runner/at-a-time.ts";
@@ -7,10 +7,10 @@ import { QUEUED } from "../scenarios/format/defaults.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { tell } from "./output.ts";
 
-/** Where the address of a queue is if the command line has none: there others can read it. */
+/** Holds the default queue address. Other users of a machine can read a command line, but not a variable. */
 const VARIABLE = "BOKISIM_QUEUE";
-export const JOBS_HELP = `runs at a time (default: one for each processor; with --on as many as the workers take, at most ${QUEUED})`;
-export const ON_HELP = `let the workers of a queue make the runs, such as redis://queue.lab:6379 (default: $${VARIABLE})`;
+export const JOBS_HELP = `concurrent runs (default: one per CPU; with --on, ${QUEUED} runs in the queue)`;
+export const ON_HELP = `distribute runs to workers through Redis, such as redis://queue.lab:6379 (default: $${VARIABLE})`;
 
 export interface WorkersChoice {
   readonly jobs?: number | undefined;
@@ -18,7 +18,7 @@ export interface WorkersChoice {
   readonly quiet?: true | undefined;
 }
 
-/** Does the work with threads of this process, or with the workers of a queue. */
+/** Calls `work` with local threads, or with remote workers if `--on` was given. */
 export async function withWorkers<T>(
   { jobs, on, quiet }: WorkersChoice,
   work: (hands: Hands) => Promise<T>,
@@ -28,16 +28,16 @@ export async function withWorkers<T>(
     return work({ jobs: threads, workers: undefined, atATime: () => threads });
   }
   const { withQueue } = await import("../experiments/runner/queue/queue.ts");
-  return withQueue(queueAddress(on, "--on"), { jobs, tell: quiet === true ? () => {} : tell }, work);
+  return withQueue(queueAddress(on, "--on"), { jobs, log: quiet === true ? () => {} : tell }, work);
 }
 
 export const threadsFor = (jobs: number = availableParallelism()): number => Math.min(jobs, threadsMost());
 
-/** `before`: what stands before the address on the command line. */
+/** `before` is the text that precedes the address on the command line, for the example in the error. */
 export function queueAddress(given: string | true | undefined, before: string): string {
   const address = typeof given === "string" ? given : process.env[VARIABLE];
   if (address) return address;
   throw new InputError(
-    `there is no address of a queue: give one, as in ${before} redis://queue.lab:6379, or set ${VARIABLE}`,
+    `No queue address was given. Pass one, as in ${before} redis://queue.lab:6379, or set ${VARIABLE}.`,
   );
 }

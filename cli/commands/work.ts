@@ -1,4 +1,4 @@
-/** `bokisim work`: makes the runs of commands that other machines were given. */
+/** `bokisim work`: executes runs that commands on other machines submit with `--on`. */
 
 import type { Command } from "@commander-js/extra-typings";
 import { interruptSignal } from "../interrupt.ts";
@@ -8,37 +8,42 @@ import { parseWhole } from "../values.ts";
 import { queueAddress, threadsFor } from "../workers.ts";
 
 const HELP = `
-Takes runs from the queue on a Redis server, and works until it is told to end (Ctrl-C, SIGTERM). What it has not finished then is made by
-others. Start one on each machine; docs/guides/distributed-runs.md has the set-up.
+The worker takes runs from a queue on a Redis server until it receives Ctrl-C or SIGTERM. It then returns
+its unfinished runs to the queue. Start one worker on each machine. docs/guides/distributed-runs.md
+describes the set-up and the server's requirements.
 
-Only commands of the same version get anything from it, and with --load only those that load the same files. Whoever can write to the queue
-decides what it computes.
+A worker serves only commands that use the same version of bokisim and the same --load files. Anyone who
+can write to the queue controls what the worker computes.
 
-The address may have a password in it. In $BOKISIM_QUEUE nobody else on the machine sees it.
+If the address contains a password, put it in $BOKISIM_QUEUE, because other users of the machine can read
+the command line. Percent-encode special characters in the password, such as %40 for @.
 
 Examples:
   bokisim work redis://queue.lab:6379
   BOKISIM_QUEUE=rediss://runs:secret@queue.lab:6380 bokisim work --jobs 4
-  bokisim sweep quickstart --over boki.globalCut=100us..2ms:log:50 --on redis://queue.lab:6379`;
+  bokisim sweep quickstart --over boki.globalCut=100us..2ms:log:50 --on redis://queue.lab:6379
+  bokisim work --clear redis://queue.lab:6379`;
 
 export function addWork(program: Command, _: Services): void {
   program
     .command("work")
-    .summary("make runs for commands on other machines")
-    .description("Make runs for commands on other machines, which ask for them with --on.")
-    .argument("[address]", "where the queue is, such as redis://queue.lab:6379 (default: $BOKISIM_QUEUE)")
-    .option("--jobs <number>", "runs at a time (default: one for each processor)", parseWhole(1))
-    .option("--quiet", "say nothing")
+    .summary("execute runs for commands on other machines")
+    .description("Execute runs that commands on other machines submit with --on.")
+    .argument("[address]", "the Redis server, such as redis://queue.lab:6379 (default: $BOKISIM_QUEUE)")
+    .option("--jobs <number>", "concurrent runs (default: one per CPU)", parseWhole(1))
+    .option("--clear", "delete all of bokisim's jobs and results from the server, then exit")
+    .option("--quiet", "print no status messages")
     .addHelpText("after", HELP)
-    .action(async (given, { jobs, quiet }) => {
+    .action(async (given, { jobs, clear, quiet }) => {
       const address = queueAddress(given, "bokisim work");
+      const log = quiet === true ? () => {} : tell;
+      if (clear === true) {
+        const { clearServer } = await import("../../experiments/runner/queue/retention.ts");
+        log(`keys deleted: ${await clearServer(address)}`);
+        return;
+      }
       const { serveQueue } = await import("../../experiments/runner/queue/worker.ts");
-      const say = quiet === true ? () => {} : tell;
-      const done = await serveQueue(address, {
-        jobs: threadsFor(jobs),
-        signal: interruptSignal(),
-        tell: say,
-      });
-      say(`finished ${done} pieces of work`);
+      const finished = await serveQueue(address, { jobs: threadsFor(jobs), signal: interruptSignal(), log });
+      log(`stopped; jobs finished: ${finished}`);
     });
 }

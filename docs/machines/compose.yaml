@@ -1,4 +1,6 @@
-# A queue and a worker: QUEUE_PASSWORD=... docker compose up, in the folder where bokisim is installed.
+# Starts a Redis server and a worker. In the folder where bokisim is installed, run:
+#   QUEUE_PASSWORD=... docker compose up
+# The password becomes part of a URL, so use only letters and digits.
 services:
   queue:
     image: redis:7

@@ -28,6 +28,6 @@ process.on("message", async ({ module, ...handed }: Order) => {
     answer({ thrown: { message, stack, code } });
   }
 });
-// A terminal sends it to all of its processes, and this one is told by its parent what to do.
-process.on("SIGINT", () => {});
+// Terminals and service managers signal the whole process group. The parent decides when this process stops.
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => {});
 process.on("disconnect", () => process.exit());

@@ -36,10 +36,15 @@ export interface Processes {
 
 export function processes(): Processes {
   const waiting: ChildProcess[] = [];
+  const take = (): ChildProcess => {
+    const child = waiting.pop() ?? startProcess();
+    // An idle process may have been killed.
+    return child.connected || child.pid === undefined ? child : take();
+  };
   return {
     make: (module, task, { signal, onProgress }) =>
       new Promise((resolve, reject) => {
-        const child = waiting.pop() ?? startProcess();
+        const child = take();
         const end = (): void => {
           child.removeAllListeners();
           signal?.removeEventListener("abort", stop);
@@ -70,7 +75,7 @@ export function processes(): Processes {
         child.send(order, (error) => error && fail(error));
       }),
     close() {
-      for (const child of waiting.splice(0)) child.disconnect();
+      for (const child of waiting.splice(0)) if (child.connected) child.disconnect();
     },
   };
 }

@@ -65,10 +65,10 @@ describe("the package in an empty folder", { timeout: 300_000 }, () => {
   });
 
   test("says what else to install for work on several machines", async () => {
-    const { status, err } = await bokisim(["run", "quickstart", "--on", "redis://queue.invalid"]);
+    const { status, err } = await bokisim(["run", "quickstart", "--on", "redis://127.0.0.1:1"]);
     expect({ status, err }).toEqual({
       status: 2,
-      err: "to work on several machines bokisim needs two packages beside it: npm install bullmq ioredis\n",
+      err: expect.stringContaining("npm install bullmq ioredis"),
     });
   });
 

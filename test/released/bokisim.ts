@@ -1,4 +1,4 @@
-/** Runs the command as its users do: by the name that package.json gives it, in a process of its own, as installed or in a checkout. */
+/** Runs the installed command, or that of the checkout, in a separate process. */
 
 import { spawn } from "node:child_process";
 import { join } from "node:path";
@@ -15,6 +15,7 @@ export interface Ended {
 
 export interface Surroundings {
   readonly cwd?: string;
+  readonly env?: NodeJS.ProcessEnv;
   /** Presses Ctrl-C once the command has written to standard error. */
   readonly interrupted?: boolean;
 }
@@ -27,10 +28,10 @@ export const bokisimOfCheckout = (args: readonly string[]): Promise<Ended> =>
 
 export function node(
   args: readonly string[],
-  { cwd = ROOT, interrupted = false }: Surroundings = {},
+  { cwd = ROOT, env: extra, interrupted = false }: Surroundings = {},
 ): Promise<Ended> {
   return new Promise((resolve, reject) => {
-    const env = { ...process.env, NO_COLOR: "1" };
+    const env = { ...process.env, NO_COLOR: "1", ...extra };
     const child = spawn(process.execPath, args, { cwd, env, stdio: ["ignore", "pipe", "pipe"] });
     let out = "";
     let err = "";

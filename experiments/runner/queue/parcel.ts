@@ -1,4 +1,4 @@
-/** What travels between machines: pieces of work, and what came of them. */
+/** How tasks and results are identified and serialized, for the queue and for the local result cache. */
 
 import { createHash } from "node:crypto";
 import { gunzipSync, gzipSync } from "node:zlib";
@@ -6,7 +6,7 @@ import { programsHash } from "../../../scenarios/programs/programs.ts";
 import { codeVersion } from "../../run/code-version.ts";
 import type { Work } from "../workers.ts";
 
-/** JSON, compressed, as text: the result of a long run has half a megabyte, and a fifth of that when it is packed. */
+/** Gzipped JSON in base64. Packing shrinks the 0.5 MB result of a long run by about 80%. */
 export type Packed = string;
 
 export const pack = (content: unknown): Packed =>
@@ -20,19 +20,19 @@ export interface Product {
   readonly result: Packed;
 }
 
-/** An error as it crosses from one process, or machine, to another. */
+/** An error, serialized for another process or machine. */
 export interface Thrown {
   readonly message: string;
   readonly stack?: string | undefined;
   readonly code?: string | undefined;
 }
 
-/** What a job holds: first what is to be done, and then what came of it in its place. */
+/** The data of a job: first its task, which the worker then replaces with the result. */
 export type Parcel =
   | { readonly task: unknown; readonly isWatched: boolean; readonly thrown?: Thrown }
   | Product;
 
-/** The same for the same work, whoever asks for it: so it is done once, and what was finished is found again. `code`: of which it is, where that is not known. */
+/** Hashes a task, so that equal tasks share one result. Pass `code` if the store mixes several versions. */
 export const idOf = <Task>(
   { name, dependsOn }: Pick<Work<Task, unknown>, "name" | "dependsOn">,
   task: Task,
@@ -43,10 +43,10 @@ export const idOf = <Task>(
     .digest("hex")
     .slice(0, 32);
 
-/** Only whoever has the same code gets the same results, so others have another queue. */
+/** Identifies the code that computes results. Different code gives different results, so each has a queue. */
 export interface Code {
   readonly version: string;
-  /** A hash of the programs that --load names; absent where there are none. */
+  /** A hash of the programs given to --load, if any. */
   readonly programs?: string;
 }
 

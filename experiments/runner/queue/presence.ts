@@ -1,46 +1,55 @@
-/** Who works: each worker says so again and again, and whoever falls silent is forgotten. */
+/** Tracks the live workers. Each worker refreshes a heartbeat key, which expires if the worker stops. */
 
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
-import type { Queue } from "bullmq";
-import { PREFIX } from "./connection.ts";
+import { type Connection, keysMatching, PREFIX } from "./connection.ts";
 import { type Code, ownCode } from "./parcel.ts";
 
-export interface Present extends Code {
+export interface WorkerInfo extends Code {
   readonly host: string;
-  /** Runs at a time. */
+  /** The number of runs that the worker executes concurrently. */
   readonly jobs: number;
 }
 
-const KEY = `${PREFIX}:worker:`;
-const EVERY_MILLIS = 5_000;
-const FORGOTTEN_SECONDS = 20;
+const KEY_PREFIX = `${PREFIX}:worker:`;
+const HEARTBEAT_MILLIS = 5_000;
+const EXPIRY_SECONDS = 20;
 
-type Server = Pick<Queue, "getBackend">;
-
-/** Returns what ends it. */
-export function announce(server: Server, jobs: number): () => Promise<void> {
-  const key = KEY + randomUUID();
-  const present: Present = { ...ownCode(), host: hostname(), jobs };
-  const say = async (): Promise<void> => {
-    const client = await server.getBackend().client;
-    await client.set(key, JSON.stringify(present), { EX: FORGOTTEN_SECONDS });
+/**
+ * Starts this worker's heartbeat, and returns a function that stops it. Calls `onRejected` when the server
+ * starts to reject the heartbeat, for example after a failover has turned the server into a replica.
+ */
+export function startHeartbeat(
+  connection: Connection,
+  jobs: number,
+  onRejected: (error: unknown) => void,
+): () => Promise<void> {
+  const key = KEY_PREFIX + randomUUID();
+  const info: WorkerInfo = { ...ownCode(), host: hostname(), jobs };
+  let isRejected = false;
+  const beat = async (): Promise<void> => {
+    try {
+      const client = await connection.getBackend().client;
+      await client.set(key, JSON.stringify(info), { EX: EXPIRY_SECONDS });
+      isRejected = false;
+    } catch (error) {
+      if (!isRejected && (error as Error).name === "ReplyError") onRejected(error);
+      isRejected = true;
+    }
   };
-  const again = (): void => void say().catch(() => {});
-  again();
-  const timer = setInterval(again, EVERY_MILLIS);
+  void beat();
+  const timer = setInterval(beat, HEARTBEAT_MILLIS);
   return async () => {
     clearInterval(timer);
-    await (await server.getBackend().client).del(key);
+    // The key expires by itself if the server rejects the deletion.
+    await (await connection.getBackend().client).del(key).catch(() => {});
   };
 }
 
-/** Of whatever version. */
-export async function whoIsThere(server: Server): Promise<Present[]> {
-  const client = await server.getBackend().client;
-  const keys = new Set<string>();
-  for await (const some of client.scanStream({ match: `${KEY}*`, count: 1_000 }))
-    for (const key of some as readonly string[]) keys.add(key);
-  const said = await Promise.all([...keys].map((key) => client.get(key)));
-  return said.flatMap((text) => (text === null ? [] : [JSON.parse(text) as Present]));
+/** Returns the live workers of all versions. */
+export async function liveWorkers(connection: Connection): Promise<WorkerInfo[]> {
+  const client = await connection.getBackend().client;
+  const keys = await keysMatching(connection, `${KEY_PREFIX}*`);
+  const values = await Promise.all(keys.map((key) => client.get(key)));
+  return values.flatMap((text) => (text === null ? [] : [JSON.parse(text) as WorkerInfo]));
 }

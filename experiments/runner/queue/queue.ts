@@ -1,8 +1,8 @@
 /**
- * Workers on other machines, which take what they do from a queue (worker.ts).
+ * The command's side of the queue: submits jobs to remote workers (worker.ts) and collects their results.
  *
- * What is asked for has a name that follows from what it is (`idOf`), so asking twice is asking once: whoever loses the server, or is given the same
- * command again, asks for the same and gets what is there, or will be.
+ * A job's ID is a hash of its task, so submitting is idempotent. After an outage, or when a command is repeated,
+ * the same tasks are submitted again and any stored results are reused.
  */
 
 import { randomUUID } from "node:crypto";
@@ -12,176 +12,176 @@ import { InputError } from "../../../scenarios/format/input-error.ts";
 import { createSpotCheck } from "../spot-check.ts";
 import type { Asked, Work, Workers } from "../workers.ts";
 import { WorkLost } from "../workers.ts";
+import { parseAddress } from "./address.ts";
 import {
-  closed,
-  connected,
+  bullmqOptions,
+  CLOSE_TIMEOUT_MILLIS,
+  connect,
   delay,
-  loadLibrary,
-  PREFIX,
-  readAddress,
-  reasonOf,
-  tellOfOutages,
+  disconnect,
+  loadBullmq,
+  reportOutages,
+  serverError,
 } from "./connection.ts";
 import { idOf, ownCode, type Parcel, queueName, unpack } from "./parcel.ts";
-import { type Present, whoIsThere } from "./presence.ts";
-import { makeRoom } from "./room.ts";
+import { liveWorkers, type WorkerInfo } from "./presence.ts";
+import { freeMemory, RETENTION, startCleaning } from "./retention.ts";
 
 export interface RemoteWorkers extends Workers {
-  /** Runs at a time, of all workers that are known to be there. */
+  /** The total concurrency of the live workers. */
   readonly atATime: () => number;
   close(): Promise<void>;
 }
 
-/** How often a piece of work may end the process that does it. */
-const TRIES = 3;
-/** What was finished stays on the server for a day, for the same command; of long runs a thousand have 100 MB. */
-const KEPT = { age: 24 * 60 * 60, count: 2_000 };
-/** Whatever should have been heard of is looked after this often. */
-const LOOK_EVERY_MILLIS = 10_000;
-const CLOSING_MILLIS = 1_000;
+/** How often a job may crash its process before the command fails. */
+const ATTEMPTS = 3;
+/** Events can be lost, so all pending jobs are also polled at this interval. */
+const POLL_MILLIS = 10_000;
 
-/** Somebody who waits for a piece of work. */
-interface Asker extends Pick<Asked<unknown>, "onProgress"> {
+/** A caller that waits for the result of a job. */
+interface Waiter extends Pick<Asked<unknown>, "onProgress"> {
   readonly resolve: (result: unknown) => void;
   readonly reject: (error: unknown) => void;
 }
 
-interface Awaited {
+interface PendingJob {
   readonly work: string;
   readonly task: unknown;
-  readonly askers: Set<Asker>;
-  /** What there is of it was there before anybody here asked. */
+  readonly waiters: Set<Waiter>;
+  /** True until the first poll. Whatever that poll finds was left by an earlier command. */
   isNew: boolean;
 }
 
-/** `tell`: of who works, and of what goes wrong. `hasPrograms`: what they did before may be something else by now. */
+/** Connects to the queue. If `hasPrograms` is true, one stored result is recomputed before any is reused. */
 export async function openQueue(
-  text: string,
-  tell: (news: string) => void,
+  url: string,
+  log: (message: string) => void,
   hasPrograms?: boolean,
 ): Promise<RemoteWorkers> {
-  const address = readAddress(text);
-  const { connection, shown } = address;
-  const { Queue, QueueEvents } = await loadLibrary();
+  const address = parseAddress(url);
+  const { shown } = address;
+  const { QueueEvents } = await loadBullmq();
   const name = queueName(ownCode());
-  const queue = new Queue<Parcel>(name, { connection, prefix: PREFIX });
-  await connected(queue, address);
-  const events = new QueueEvents(name, { connection, prefix: PREFIX });
+  const queue = await connect<Parcel>(name, address);
+  const stopCleaning = await startCleaning(queue);
+  const events = new QueueEvents(name, bullmqOptions(address));
   events.on("error", () => {});
   await events.waitUntilReady();
 
-  const awaited = new Map<string, Awaited>();
+  const pending = new Map<string, PendingJob>();
   const withdrawn: Promise<unknown>[] = [];
   let finished = 0;
-  const settle = (id: string, how: (asker: Asker) => void): void => {
-    const { askers = [] } = awaited.get(id) ?? {};
-    awaited.delete(id);
-    for (const asker of askers) how(asker);
+  const settle = (id: string, deliver: (waiter: Waiter) => void): void => {
+    const { waiters = [] } = pending.get(id) ?? {};
+    pending.delete(id);
+    for (const waiter of waiters) deliver(waiter);
   };
 
-  // Of this code and these programs, as all in this queue.
-  const holds = createSpotCheck(() => queue.clean(0, 0, "completed"), hasPrograms);
-  const again = async ({ work, task }: Awaited): Promise<unknown> => {
+  // All results in this queue come from the same code and programs, so one check covers them all.
+  const isStillValid = createSpotCheck(() => queue.clean(0, 0, "completed"), hasPrograms);
+  const recompute = async ({ work, task }: PendingJob): Promise<unknown> => {
     const id = randomUUID();
     const result = await new Promise((resolve) => {
-      // Whoever wants it is told of what goes wrong when it is done for them.
-      const asker: Asker = { resolve, reject: resolve, onProgress: undefined };
-      awaited.set(id, { work, task, askers: new Set([asker]), isNew: false });
-      lookAfter(id);
+      // An error only fails the check. It is reported when the real job fails in the same way.
+      const waiter: Waiter = { resolve, reject: resolve, onProgress: undefined };
+      pending.set(id, { work, task, waiters: new Set([waiter]), isNew: false });
+      poll(id);
     });
     await queue.remove(id);
     return result;
   };
 
-  /** Asks for it where nobody has, and takes what came of it where something has. */
-  const look = async (id: string): Promise<void> => {
-    const wanted = awaited.get(id);
-    if (wanted === undefined) return;
+  /** Submits the job if the server does not have it, or delivers its outcome if it has finished. */
+  const pollOrThrow = async (id: string): Promise<void> => {
+    const entry = pending.get(id);
+    if (entry === undefined) return;
     const job: Job<Parcel> | undefined = await queue.getJob(id);
-    const { isNew } = wanted;
+    const { isNew } = entry;
     if (job !== undefined && "result" in job.data) {
       const result = unpack(job.data.result);
-      const isOld = isNew && !(await holds(result, () => again(wanted)));
-      wanted.isNew = false;
-      if (isOld) return look(id);
+      const isStale = isNew && !(await isStillValid(result, () => recompute(entry)));
+      entry.isNew = false;
+      if (isStale) return pollOrThrow(id);
       finished++;
       settle(id, ({ resolve }) => resolve(result));
       return;
     }
-    wanted.isNew = false;
+    entry.isNew = false;
     if (job?.failedReason && job.finishedOn !== undefined) {
-      // It may have been for want of memory, which there may be more of by now.
-      if (isNew) await job.remove().then(() => look(id));
+      // Retry a job that failed for an earlier command, because the workers may have more memory now.
+      if (isNew) await job.remove().then(() => pollOrThrow(id));
       else settle(id, ({ reject }) => reject(failureOf(job)));
     } else if (job === undefined) {
-      const isWatched = [...wanted.askers].some(({ onProgress }) => onProgress !== undefined);
+      const isWatched = [...entry.waiters].some(({ onProgress }) => onProgress !== undefined);
       await queue.add(
-        wanted.work,
-        { task: wanted.task, isWatched },
+        entry.work,
+        { task: entry.task, isWatched },
         {
           jobId: id,
-          attempts: TRIES,
-          removeOnComplete: KEPT,
-          removeOnFail: KEPT,
+          attempts: ATTEMPTS,
+          removeOnComplete: RETENTION,
+          removeOnFail: RETENTION,
         },
       );
     }
   };
-  const lookAfter = (id: string): void => {
-    look(id).catch((error: Error) => {
-      const refusal = new InputError(`${shown}: ${reasonOf(error)}`);
-      settle(id, ({ reject }) => reject(refusal));
+  const poll = (id: string): void => {
+    pollOrThrow(id).catch((error: Error) => {
+      settle(id, ({ reject }) => reject(serverError(address, error)));
     });
   };
-  const lookAfterAll = (): void => {
-    for (const id of awaited.keys()) lookAfter(id);
+  const pollAll = (): void => {
+    for (const id of pending.keys()) poll(id);
   };
-  events.on("completed", ({ jobId }) => lookAfter(jobId));
-  events.on("failed", ({ jobId }) => lookAfter(jobId));
+  events.on("completed", ({ jobId }) => poll(jobId));
+  events.on("failed", ({ jobId }) => poll(jobId));
   events.on("progress", ({ jobId, data }) => {
-    for (const { onProgress } of awaited.get(jobId)?.askers ?? []) onProgress?.(data);
+    for (const { onProgress } of pending.get(jobId)?.waiters ?? []) onProgress?.(data);
   });
   let lostMillis = Number.NEGATIVE_INFINITY;
   events.on("stalled", ({ jobId }) => {
-    // All that it had.
-    if (!awaited.has(jobId) || performance.now() - lostMillis < LOOK_EVERY_MILLIS) return;
+    // All jobs of a lost worker stall together, and one message is enough.
+    if (!pending.has(jobId) || performance.now() - lostMillis < POLL_MILLIS) return;
     lostMillis = performance.now();
-    tell("a worker was lost; what it had is given to another");
+    log("a worker stopped responding; its jobs are back in the queue");
   });
-  await tellOfOutages(queue, address, tell, lookAfterAll);
+  await reportOutages(queue, address, log, pollAll);
 
-  let workers: readonly Present[] = [];
-  let told = "";
-  const lookForWorkers = async (): Promise<void> => {
-    const all = await whoIsThere(queue);
+  let workers: readonly WorkerInfo[] = [];
+  let lastStatus = "";
+  const pollWorkers = async (): Promise<void> => {
+    const all = await liveWorkers(queue);
     workers = all.filter((each) => queueName(each) === name);
-    const says =
-      workers.length > 0 ? presentText(workers) : (othersText(all) ?? `nobody works for ${shown} yet`);
-    if (says !== told) tell(says);
-    told = says;
+    const status =
+      workers.length > 0
+        ? describeWorkers(workers)
+        : (describeMismatch(all) ?? `waiting for a worker to connect to ${shown}`);
+    if (status !== lastStatus) log(status);
+    lastStatus = status;
   };
-  const all = await whoIsThere(queue);
-  const others = othersText(all);
-  if (others !== undefined && !all.some((each) => queueName(each) === name)) {
-    await closed(events, queue);
-    throw new InputError(`${shown}: ${others}`);
+  const all = await liveWorkers(queue);
+  const mismatch = describeMismatch(all);
+  if (mismatch !== undefined && !all.some((each) => queueName(each) === name)) {
+    stopCleaning();
+    await disconnect(events, queue);
+    throw new InputError(`${shown}: ${mismatch}`);
   }
-  await lookForWorkers();
-  let isShort = false;
-  const lookForRoom = async (): Promise<void> => {
-    // By then whoever waits for it has looked.
-    if (!(await makeRoom(queue, 2 * LOOK_EVERY_MILLIS)) || isShort) return;
-    tell(`${shown} has hardly any memory left, and keeps no finished runs for a command that is given again`);
-    isShort = true;
+  await pollWorkers();
+  let hasWarnedOfMemory = false;
+  const pollMemory = async (): Promise<void> => {
+    // After two polling intervals, every waiting command has fetched its results.
+    if (!(await freeMemory(queue, 2 * POLL_MILLIS)) || hasWarnedOfMemory) return;
+    log(`${shown} is nearly out of memory; dropping finished runs, so a repeated command cannot reuse them`);
+    hasWarnedOfMemory = true;
   };
-  await lookForRoom().catch(() => {});
+  await pollMemory().catch(() => {});
   const timer = setInterval(() => {
-    lookForRoom().catch(() => {});
-    lookAfterAll();
-    lookForWorkers().catch(() => {});
-  }, LOOK_EVERY_MILLIS);
+    pollMemory().catch(() => {});
+    pollAll();
+    pollWorkers().catch(() => {});
+  }, POLL_MILLIS);
   const minutes = setInterval(() => {
-    if (workers.length > 0) tell(`${presentText(workers)}; ${finished} pieces of work in the last minute`);
+    if (workers.length > 0) log(`${describeWorkers(workers)}; ${finished} jobs finished in the last minute`);
     finished = 0;
   }, 60_000);
 
@@ -196,17 +196,17 @@ export async function openQueue(
       const id = idOf(work, task);
       return new Promise<Result>((resolve, reject) => {
         const stop = (): void => {
-          const wanted = awaited.get(id);
-          wanted?.askers.delete(asker);
-          if (wanted?.askers.size === 0) {
-            awaited.delete(id);
-            // What has been begun is finished, and kept for whoever asks again.
+          const entry = pending.get(id);
+          entry?.waiters.delete(waiter);
+          if (entry?.waiters.size === 0) {
+            pending.delete(id);
+            // BullMQ does not remove a running job, so its result is kept for a repeated command.
             withdrawn.push(queue.remove(id).catch(() => {}));
           }
           reject(signal!.reason);
         };
         const done = (): void => signal?.removeEventListener("abort", stop);
-        const asker: Asker = {
+        const waiter: Waiter = {
           resolve: (result) => {
             done();
             resolve(result as Result);
@@ -215,46 +215,47 @@ export async function openQueue(
             done();
             reject(error);
           },
-          onProgress: onProgress as Asker["onProgress"],
+          onProgress: onProgress as Waiter["onProgress"],
         };
         if (signal?.aborted) return reject(signal.reason);
         signal?.addEventListener("abort", stop);
-        const before = awaited.get(id);
-        if (before !== undefined) return void before.askers.add(asker);
-        awaited.set(id, { work: work.name, task, askers: new Set([asker]), isNew: true });
-        lookAfter(id);
+        const before = pending.get(id);
+        if (before !== undefined) return void before.waiters.add(waiter);
+        pending.set(id, { work: work.name, task, waiters: new Set([waiter]), isNew: true });
+        poll(id);
       });
     },
 
     async close() {
       clearInterval(timer);
       clearInterval(minutes);
-      await Promise.race([Promise.all(withdrawn), delay(CLOSING_MILLIS)]);
-      await closed(events, queue);
+      stopCleaning();
+      await Promise.race([Promise.all(withdrawn), delay(CLOSE_TIMEOUT_MILLIS)]);
+      await disconnect(events, queue);
     },
   };
 }
 
-/** What whoever makes runs is told of who makes them. */
+/** Where an experiment executes its runs. Without `workers`, it uses local threads. */
 export interface Hands {
   readonly jobs: number;
   readonly workers: Workers | undefined;
-  /** How many runs go on at a time, as far as that is known by now. */
+  /** The current number of concurrent runs, or infinity while no worker is connected. */
   readonly atATime: () => number;
 }
 
-/** Does something with the workers of a queue. `jobs`: runs that are in the queue at a time. */
+/** Calls `use` with the remote workers, then disconnects. `jobs` limits the number of jobs in the queue. */
 export async function withQueue<T>(
   address: string,
   {
     jobs = QUEUED,
-    tell = () => {},
-  }: { readonly jobs?: number | undefined; readonly tell?: (news: string) => void },
-  something: (hands: Hands) => Promise<T>,
+    log = () => {},
+  }: { readonly jobs?: number | undefined; readonly log?: (message: string) => void },
+  use: (hands: Hands) => Promise<T>,
 ): Promise<T> {
-  const workers = await openQueue(address, tell);
+  const workers = await openQueue(address, log);
   try {
-    return await something({ jobs, workers, atATime: () => workers.atATime() || Number.POSITIVE_INFINITY });
+    return await use({ jobs, workers, atATime: () => workers.atATime() || Number.POSITIVE_INFINITY });
   } finally {
     await workers.close();
   }
@@ -263,24 +264,24 @@ export async function withQueue<T>(
 function failureOf({ data, failedReason, attemptsMade }: Job<Parcel>): Error {
   const thrown = "thrown" in data ? data.thrown : undefined;
   if (thrown === undefined)
-    return new WorkLost(`it was given to workers ${attemptsMade} times, and at last ${failedReason}`);
+    return new WorkLost(`it was attempted ${attemptsMade} times, and the last time ${failedReason}`);
   return Object.assign(new Error(thrown.message), thrown);
 }
 
 /** `2 workers, 16 at a time: ada 8, bob 8` */
-function presentText(workers: readonly Present[]): string {
+function describeWorkers(workers: readonly WorkerInfo[]): string {
   const jobs = workers.reduce((sum, each) => sum + each.jobs, 0);
   const named = workers.map((each) => `${each.host} ${each.jobs}`).sort();
   const shown = named.length > 8 ? [...named.slice(0, 8), `${named.length - 8} more`] : named;
   return `${workers.length} ${workers.length === 1 ? "worker" : "workers"}, ${jobs} at a time: ${shown.join(", ")}`;
 }
 
-/** Why those who are there cannot help; undefined: nobody is. */
-function othersText(all: readonly Present[]): string | undefined {
+/** Explains why a live worker cannot serve this command. Returns undefined if there is no such worker. */
+function describeMismatch(all: readonly WorkerInfo[]): string | undefined {
   const own = ownCode();
   const [other] = all.filter((each) => queueName(each) !== queueName(own));
   if (other === undefined) return undefined;
   return other.version === own.version
-    ? `the worker on ${other.host} was started with another --load, or a file of it differs; all have to load the same`
-    : `the worker on ${other.host} has bokisim ${other.version}, and this is ${own.version}; only the same version gives the same results`;
+    ? `the worker on ${other.host} was started with another --load, or with different file contents. Load the same files everywhere.`
+    : `the worker on ${other.host} runs bokisim ${other.version}, but this is ${own.version}. Install the same package everywhere.`;
 }

@@ -1,4 +1,4 @@
-/** Takes work from a queue and does it, until it is told to leave. */
+/** A remote worker: takes jobs from the queue and executes each in a child process, until it is stopped. */
 
 import type { Job } from "bullmq";
 import { CAMPAIGN } from "../../fuzz/campaign-work.ts";
@@ -7,119 +7,127 @@ import { REPLICATION } from "../../run/replications.ts";
 import { UPDATED } from "../on-thread.ts";
 import { ProcessLost, processes } from "../processes.ts";
 import type { Work } from "../workers.ts";
+import { parseAddress } from "./address.ts";
 import {
-  closed,
-  connected,
+  bullmqOptions,
+  connect,
   delay,
-  isThere,
-  loadLibrary,
-  PREFIX,
-  readAddress,
-  tellOfOutages,
+  disconnect,
+  isConnected,
+  loadBullmq,
+  reportOutages,
+  serverError,
 } from "./connection.ts";
 import { ownCode, type Parcel, queueName } from "./parcel.ts";
-import { announce } from "./presence.ts";
-import { whenThereIsRoom } from "./room.ts";
+import { startHeartbeat } from "./presence.ts";
+import { retryWhileFull, setTimeToLive, startCleaning } from "./retention.ts";
 
 export interface WorkerOptions {
-  /** Runs at a time. */
+  /** The number of jobs to execute concurrently. */
   readonly jobs: number;
-  /** Tells it to leave. */
+  /** Stops the worker. */
   readonly signal: AbortSignal;
-  readonly tell: (news: string) => void;
-  /** Whose work nobody heard of for so long is given to another. */
-  readonly lostAfterMillis?: number;
+  readonly log: (message: string) => void;
+  /** A job goes to another worker if its worker has not renewed the job's lock for this long. */
+  readonly lockMillis?: number;
 }
 
-/** All that is ever asked of a worker. */
+/** A job can name only these kinds of work, so the queue cannot make a worker load other code. */
 const WORKS: readonly Pick<Work<never, unknown>, "name" | "module">[] = [REPLICATION, CAMPAIGN, FAULT_SEARCH];
 
-const LOST_AFTER_MILLIS = 30_000;
-/** Of how many workers that were lost with it a piece of work may have been: machines go for many reasons, and what it does to a process has another. */
-const LOST_MAX = 20;
-/** Whoever tells it to leave ends it soon: some do so after ten seconds. */
-const LEAVING_MILLIS = 5_000;
-const CLOSING_MILLIS = 2_000;
+const LOCK_MILLIS = 30_000;
+/** How often a job may lose its worker. The limit is high, because the job is rarely the cause. */
+const STALLS_MAX = 20;
+/** Time for running jobs to finish after a stop. Docker sends SIGKILL 10 s after SIGTERM. */
+const GRACE_MILLIS = 5_000;
+const HAND_BACK_MILLIS = 2_000;
+/** A signal sent to a process group or a control group can reach a child before it reaches the worker. */
+const SIGNAL_SKEW_MILLIS = 250;
 const PROGRESS_EVERY_MILLIS = 2_000;
 
-/** Returns how many pieces of work it has finished. */
-export async function serveQueue(text: string, options: WorkerOptions): Promise<number> {
-  const { jobs, signal, tell, lostAfterMillis = LOST_AFTER_MILLIS } = options;
-  const address = readAddress(text);
-  const { connection } = address;
-  const { Queue, UnrecoverableError, WaitingError, Worker } = await loadLibrary();
+/** Returns the number of jobs that the worker finished. */
+export async function serveQueue(url: string, options: WorkerOptions): Promise<number> {
+  const { jobs, signal, log, lockMillis = LOCK_MILLIS } = options;
+  const address = parseAddress(url);
+  const { UnrecoverableError, WaitingError, Worker } = await loadBullmq();
   const name = queueName(ownCode());
-  const queue = new Queue<Parcel>(name, { connection, prefix: PREFIX });
-  await connected(queue, address);
-  const leaving = new AbortController();
+  const queue = await connect<Parcel>(name, address);
+  const stopCleaning = await startCleaning(queue);
+  const graceOver = new AbortController();
   const outdated = new AbortController();
-  const makers = processes();
-  let done = 0;
+  const stopping = AbortSignal.any([signal, outdated.signal]);
+  const children = processes();
+  let finished = 0;
 
-  const perform = async (job: Job<Parcel>, token: string | undefined): Promise<void> => {
-    // Done before, by somebody who was lost before that was known.
-    if ("result" in job.data) return;
+  const execute = async (job: Job<Parcel>, token: string | undefined): Promise<void> => {
+    // Another worker stored the result, but was lost before it could mark the job as completed.
+    if ("result" in job.data) return setTimeToLive(queue, job);
     const { task, isWatched } = job.data;
     const work = WORKS.find((each) => each.name === job.name);
-    if (work === undefined) throw new UnrecoverableError(`there is no work of the name ${job.name}`);
-    let toldMillis = performance.now();
+    if (work === undefined) throw new UnrecoverableError(`unknown kind of job: ${job.name}`);
+    let reportedMillis = performance.now();
     const onProgress = (progress: unknown): void => {
       const nowMillis = performance.now();
-      if (!isWatched || nowMillis - toldMillis < PROGRESS_EVERY_MILLIS) return;
-      toldMillis = nowMillis;
+      if (!isWatched || nowMillis - reportedMillis < PROGRESS_EVERY_MILLIS) return;
+      reportedMillis = nowMillis;
       job.updateProgress(progress as object).catch(() => {});
     };
-    const made = await makers.make(work.module, task, { signal: leaving.signal, onProgress }).then(
+    const made = await children.make(work.module, task, { signal: graceOver.signal, onProgress }).then(
       (product) => product,
       (error: Error) => ({ error }),
     );
     if ("result" in made) {
-      await whenThereIsRoom(() => job.updateData(made));
-      done++;
+      await retryWhileFull(() => job.updateData(made));
+      await setTimeToLive(queue, job);
+      finished++;
       return;
     }
     if (made.error.message === UPDATED) outdated.abort();
-    if (leaving.signal.aborted || outdated.signal.aborted) {
+    // A child ignores stop signals, except while it is starting. A stop must not count as a crash of the job.
+    if (made.error instanceof ProcessLost) await delay(SIGNAL_SKEW_MILLIS);
+    if (stopping.aborted) {
       await job.moveToWait(token);
       throw new WaitingError();
     }
-    // Another machine may have more memory.
+    // BullMQ retries the job, possibly on a machine with more memory.
     if (made.error instanceof ProcessLost) throw made.error;
     const { message, stack, code } = made.error as NodeJS.ErrnoException;
     await job.updateData({ ...job.data, thrown: { message, stack, code } });
     throw new UnrecoverableError(message);
   };
 
-  const worker = new Worker<Parcel>(name, perform, {
-    connection,
-    prefix: PREFIX,
+  const worker = new Worker<Parcel>(name, execute, {
+    ...bullmqOptions(address),
     concurrency: jobs,
-    lockDuration: lostAfterMillis,
-    stalledInterval: lostAfterMillis,
-    maxStalledCount: LOST_MAX,
+    lockDuration: lockMillis,
+    stalledInterval: lockMillis,
+    maxStalledCount: STALLS_MAX,
   });
-  // The other connection tells of outages, and whatever else is wrong with a piece of work is told to who waits for it.
+  // The queue's connection reports outages, and the command that submitted a job reports the job's errors.
   worker.on("error", () => {});
-  await tellOfOutages(queue, address, tell);
-  const leave = announce(queue, jobs);
-  tell(`working for ${address.shown}, ${jobs} at a time; Ctrl-C ends this, and others take over`);
-  const ended = AbortSignal.any([signal, outdated.signal]);
-  await new Promise<void>((resolve) => {
-    if (ended.aborted) resolve();
-    ended.addEventListener("abort", () => resolve());
+  worker.on("failed", (job) => {
+    if (job?.finishedOn !== undefined) setTimeToLive(queue, job).catch(() => {});
   });
-  if (outdated.signal.aborted) tell(UPDATED);
-  const patienceMillis = (await isThere(queue)) ? LEAVING_MILLIS : 0;
+  await reportOutages(queue, address, log);
+  const stopHeartbeat = startHeartbeat(queue, jobs, (error) => log(serverError(address, error).message));
+  log(`connected to ${address.shown}; running up to ${jobs} at a time. Press Ctrl-C to stop.`);
+  await new Promise<void>((resolve) => {
+    if (stopping.aborted) resolve();
+    stopping.addEventListener("abort", () => resolve());
+  });
+  if (outdated.signal.aborted) log(UPDATED);
+  stopCleaning();
+  const graceMillis = (await isConnected(queue)) ? GRACE_MILLIS : 0;
   await worker.pause(true);
-  const handBack = setTimeout(() => leaving.abort(), patienceMillis);
-  const end = async (): Promise<void> => {
+  const graceTimer = setTimeout(() => graceOver.abort(), graceMillis);
+  const shutDown = async (): Promise<void> => {
     await worker.close();
-    await leave();
+    await stopHeartbeat();
   };
-  // Without the server nothing can be handed back: then others find out by themselves.
-  await Promise.race([end(), delay(patienceMillis + CLOSING_MILLIS)]);
-  clearTimeout(handBack);
-  await closed(worker, queue);
-  makers.close();
-  return done;
+  // If the server is down, jobs cannot be handed back. Other workers take them when their locks expire.
+  await Promise.race([shutDown(), delay(graceMillis + HAND_BACK_MILLIS)]);
+  clearTimeout(graceTimer);
+  await disconnect(worker, queue);
+  children.close();
+  return finished;
 }

@@ -1,14 +1,16 @@
-/** Runs on other machines: what comes out is what comes out on one, whatever happens to the workers, the server and the network. */
+/** Distributed runs give the same results as local runs, whatever happens to the workers and the server. */
 
 import { execFile } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeAll, describe, expect, test } from "vitest";
+import { Queue } from "bullmq";
+import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { runScenario } from "../../../../experiments/run/run.ts";
+import { ownCode, queueName } from "../../../../experiments/runner/queue/parcel.ts";
 import { openQueue, type RemoteWorkers } from "../../../../experiments/runner/queue/queue.ts";
+import { clearServer } from "../../../../experiments/runner/queue/retention.ts";
 import { loadAny } from "../../../../scenarios/systems/load.ts";
-import { HAS_SERVER, type Server, startServer, startWorker, type TestWorker } from "./server.ts";
+import { HAS_SERVER, startServer, startWorker, type TestWorker, temporaryDirectory } from "./server.ts";
 
 const TEXT = `
 name: shared
@@ -22,32 +24,13 @@ variants: [{ name: slow, set: { boki.globalCut: 1ms } }, { name: fast, set: { bo
 const RUNS = 12;
 const SCENARIO = loadAny(TEXT, "shared.yaml");
 
-const opened: { close(): unknown }[] = [];
-const started: TestWorker[] = [];
-afterEach(async () => {
-  for (const each of opened.splice(0).reverse()) await each.close();
-  for (const { process } of started.splice(0)) process.kill("SIGKILL");
-});
-
-async function server(options?: Parameters<typeof startServer>[0]): Promise<Server> {
-  const one = await startServer(options);
-  opened.push(one);
-  return one;
-}
-
-async function worker(address: string, load?: readonly string[]): Promise<TestWorker> {
-  const one = await startWorker(address, load);
-  started.push(one);
-  return one;
-}
-
-async function queueAt(address: string, news: string[] = []): Promise<RemoteWorkers> {
-  const queue = await openQueue(address, (each) => news.push(each));
-  opened.push(queue);
+async function queueAt(address: string, messages: string[] = []): Promise<RemoteWorkers> {
+  const queue = await openQueue(address, (each) => messages.push(each));
+  onTestFinished(() => queue.close());
   return queue;
 }
 
-/** `onRun`: told how many are over. */
+/** Calls `onRun` with the number of finished runs. */
 const run = (workers?: RemoteWorkers, onRun?: (runsDone: number) => void, signal?: AbortSignal) =>
   runScenario(SCENARIO, {
     jobs: workers === undefined ? 2 : RUNS,
@@ -57,55 +40,95 @@ const run = (workers?: RemoteWorkers, onRun?: (runsDone: number) => void, signal
     ...(signal && { signal }),
   });
 
-/** Of all that were told to leave: how many pieces of work they finished. */
+/** Stops the workers, and returns the number of jobs that they finished. */
 async function finishedBy(workers: readonly TestWorker[]): Promise<number> {
   for (const { process } of workers) process.kill("SIGTERM");
   await Promise.all(workers.map(({ ended }) => ended));
-  return workers.reduce((sum, { said }) => sum + Number(said.at(-1)?.replace("finished ", "")), 0);
+  return workers.reduce((sum, { lines }) => sum + Number(lines.at(-1)?.replace("finished ", "")), 0);
 }
 
-describe.skipIf(!HAS_SERVER)("with workers on other machines", () => {
-  let onOne: string;
+describe.skipIf(!HAS_SERVER)("with remote workers", () => {
+  let local: string;
   beforeAll(async () => {
-    onOne = JSON.stringify(await run());
+    local = JSON.stringify(await run());
   });
 
-  test("results are the same as on one, also if workers die, hang and leave", async () => {
-    const { address } = await server();
-    const [dies, hangs, leaves, stays] = await Promise.all([1, 2, 3, 4].map(() => worker(address)));
+  test("results equal local ones, even if workers crash, hang or stop", async () => {
+    const { address } = await startServer();
+    const [dies, hangs, leaves, stays] = await Promise.all([1, 2, 3, 4].map(() => startWorker(address)));
     const shared = await run(await queueAt(address), (runsDone) => {
       if (runsDone === 1) dies!.process.kill("SIGKILL");
       if (runsDone === 2) hangs!.process.kill("SIGSTOP");
       if (runsDone === 3) leaves!.process.kill("SIGTERM");
     });
-    expect(JSON.stringify(shared)).toBe(onOne);
+    expect(JSON.stringify(shared)).toBe(local);
     expect(await leaves!.ended).toBe(0);
     expect(stays!.process.exitCode).toBe(null);
   });
 
+  test.each(["starting", "running"])(
+    "SIGTERM to the process group is not a crash of a %s job",
+    async (stage) => {
+      const server = await startServer();
+      const worker = await startWorker(server.address);
+      const workers = await queueAt(server.address);
+      const jobs = new Queue(queueName(ownCode()), { connection: server.client(), prefix: "bokisim" });
+      const endless = loadAny(TEXT.replace("60ms", "1000s"), "endless.yaml");
+      const stop = new AbortController();
+      const running = runScenario(endless, {
+        jobs: 1,
+        workers,
+        checked: false,
+        onProgress() {},
+        signal: stop.signal,
+      });
+      const { id } = await vi.waitUntil(
+        async () => (await jobs.getActive()).find(({ progress }) => stage === "starting" || progress !== 0),
+        { timeout: 60_000, interval: 10 },
+      );
+      process.kill(-worker.process.pid!, "SIGTERM");
+      expect(await worker.ended).toBe(0);
+      expect(await jobs.getJobState(id!)).toBe("waiting");
+      expect(await jobs.getJob(id!)).toMatchObject({ attemptsMade: 0 });
+      stop.abort();
+      await running.catch(() => {});
+    },
+  );
+
+  test("a command finishes although the server is cleared while it runs", async () => {
+    const { address } = await startServer();
+    await startWorker(address);
+    let cleared: Promise<number> | undefined;
+    const result = await run(await queueAt(address), (runsDone) => {
+      if (runsDone === 2) cleared ??= clearServer(address);
+    });
+    expect(await cleared).toBeGreaterThan(RUNS);
+    expect(JSON.stringify(result)).toBe(local);
+  });
+
   test.each([
-    ["with its memory", true],
-    ["without its memory", false],
-  ])("a server may stop, and start again %s", async (_, remembers) => {
-    const one = await server({ remembers });
-    await worker(one.address);
-    const news: string[] = [];
-    const shared = await run(await queueAt(one.address, news), (runsDone) => {
+    ["with its data", "yes"],
+    ["without its data", "no"],
+  ])("the server may crash and restart %s", async (_, appendonly) => {
+    const one = await startServer({ config: { appendonly, appendfsync: "always" } });
+    await startWorker(one.address);
+    const messages: string[] = [];
+    const shared = await run(await queueAt(one.address, messages), (runsDone) => {
       if (runsDone === 2) void one.restart();
       if (runsDone !== 6) return;
       one.signal("SIGSTOP");
       setTimeout(() => one.signal("SIGCONT"), 500);
     });
-    expect(JSON.stringify(shared)).toBe(onOne);
-    expect(news.join("\n")).toMatch(/does not answer; .*\n.* answers again/);
+    expect(JSON.stringify(shared)).toBe(local);
+    expect(messages.join("\n")).toMatch(/lost the connection.*\nreconnected/);
   });
 
-  test("who waits for a server that is gone ends when it is told to", async () => {
-    const one = await server();
-    const { process, ended } = await worker(one.address);
+  test("a worker and a command can be stopped while the server is down", async () => {
+    const one = await startServer();
+    const { process, ended } = await startWorker(one.address);
     const queue = await openQueue(one.address, () => {});
     const stop = new AbortController();
-    // Its first run is over when the server ends.
+    // Kills the server after the first run.
     const stopped = run(queue, () => one.signal("SIGKILL"), stop.signal).catch(() => {});
     await new Promise((resolve) => setTimeout(resolve, 2_000));
     process.kill("SIGTERM");
@@ -115,39 +138,39 @@ describe.skipIf(!HAS_SERVER)("with workers on other machines", () => {
     expect(await ended).toBe(0);
   });
 
-  test("a command that is given again, and two at once, have nothing done twice; with programs one run", async () => {
-    const { address } = await server();
-    const workers = [await worker(address)];
+  test("repeated and concurrent commands share runs, and a command with programs repeats one as a check", async () => {
+    const { address } = await startServer();
+    const workers = [await startWorker(address)];
     const lost = await openQueue(address, () => {});
-    // As if it were killed: it withdraws nothing.
+    // Like a killed command, this one leaves its jobs in the queue.
     await new Promise<void>((resolve) => void run(lost, (runsDone) => runsDone === 3 && resolve()));
     await lost.close();
     const results = await Promise.all([run(await queueAt(address)), run(await queueAt(address))]);
     const careful = await openQueue(address, () => {}, true);
-    opened.push(careful);
+    onTestFinished(() => careful.close());
     results.push(await run(careful));
-    expect(results.map((each) => JSON.stringify(each))).toEqual([onOne, onOne, onOne]);
+    expect(results.map((each) => JSON.stringify(each))).toEqual([local, local, local]);
     expect(await finishedBy(workers)).toBe(RUNS + 1);
   });
 
-  test("passwords are shown to nobody, and a worker listens on no port", async () => {
-    const { address } = await server({ password: "open-sesame" });
-    const news: string[] = [];
-    const one = await worker(address);
-    await run(await queueAt(address, news));
+  test("no message contains the password, and a worker listens on no port", async () => {
+    const { port } = await startServer({ config: { requirepass: "open-sesame" } });
+    const address = `redis://:open-sesame@127.0.0.1:${port}`;
+    const messages: string[] = [];
+    const one = await startWorker(address);
+    await run(await queueAt(address, messages));
     const wrong = await openQueue(address.replace("sesame", "barley"), () => {}).catch(String);
     expect(wrong).toMatch(/^InputError: 127\.0\.0\.1:\d+: WRONGPASS/);
-    expect([...news, ...one.said, wrong].join("\n")).not.toMatch(/sesame|barley/);
+    expect([...messages, ...one.lines, wrong].join("\n")).not.toMatch(/sesame|barley/);
     if (process.platform === "linux") expect(portsOf(one.process.pid!)).toEqual([]);
   });
 
-  test("a run that ends every process is told as such, and whoever loads something else is refused", async () => {
-    const { address } = await server();
-    const directory = mkdtempSync(join(tmpdir(), "bokisim-crash-"));
-    opened.push({ close: () => rmSync(directory, { recursive: true }) });
+  test("a run that always crashes is reported, and a command with other programs is rejected", async () => {
+    const { address } = await startServer();
+    const directory = temporaryDirectory();
     writeFileSync(join(directory, "crash.ts"), CRASHING);
     writeFileSync(join(directory, "crash.yaml"), ON_CRASHING);
-    await worker(address, [join(directory, "crash.ts")]);
+    await startWorker(address, [join(directory, "crash.ts")]);
     expect(await openQueue(address, () => {}).catch(String)).toContain("was started with another --load");
     const command = ["run", "crash.yaml", "--load", "crash.ts", "--json", "--quiet", "--on"];
     const ended = await new Promise((resolve) => {
@@ -156,12 +179,11 @@ describe.skipIf(!HAS_SERVER)("with workers on other machines", () => {
         resolve({ status: error?.code, out, err }),
       );
     });
-    const why = "it was given to workers 3 times, and at last its process ended with SIGKILL";
     const again = "bokisim run crash.yaml --set replications=1 --seed 7 --load crash.ts";
     expect(ended).toEqual({
       status: 2,
       out: "",
-      err: `a run ended every process that made it: ${why}. It may need more memory than the workers have. To see it: ${again}\n`,
+      err: expect.stringMatching(new RegExp(`3 times.*SIGKILL.*${again}`, "s")),
     });
   });
 });
@@ -179,7 +201,7 @@ duration: 50ms
 workload: [{ name: all, arrival: { poisson: { rate: 1k/s } }, mix: { read: 1 } }]
 `;
 
-/** On which it listens. */
+/** Returns the inodes of the process's listening sockets. */
 function portsOf(pid: number): string[] {
   const sockets = readdirSync(`/proc/${pid}/fd`).flatMap((fd) => {
     try {

@@ -1,16 +1,20 @@
-/** A Redis server and workers of a test's own, as real processes: what goes wrong between machines does so here. */
+/** Starts real Redis servers and workers on the loopback interface. Each stops when the current test ends. */
 
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { setTimeout as delay } from "node:timers/promises";
+import { Redis } from "ioredis";
+import { onTestFinished } from "vitest";
 
-/** Where continuous integration runs, its absence is a failure; elsewhere the tests are skipped. */
+/** In CI a missing redis-server is a failure. Elsewhere the tests that need it are skipped. */
 const isRequired = process.env.CI_REQUIRE_REDIS === "1";
 export const HAS_SERVER = isRequired || isInstalled();
-if (!HAS_SERVER) console.log("Tests with other machines skipped: there is no redis-server (see .ci/run).");
+if (!HAS_SERVER) console.log("Tests of distributed runs skipped: there is no redis-server (see .ci/run).");
 
 function isInstalled(): boolean {
   try {
@@ -21,54 +25,93 @@ function isInstalled(): boolean {
   }
 }
 
-export interface Server {
-  readonly address: string;
-  signal(name: NodeJS.Signals): void;
-  /** Ends at once, and starts again with what is on its disk. */
-  restart(): Promise<void>;
-  close(): void;
+export function temporaryDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), "bokisim-queue-"));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
 }
 
-export async function startServer({ remembers = false, password = "" } = {}): Promise<Server> {
+export interface Certificate {
+  readonly certificateFile: string;
+  readonly keyFile: string;
+}
+
+/** Creates a self-signed certificate for `localhost`. */
+export function createCertificate(): Certificate {
+  const cwd = temporaryDirectory();
+  const command = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 1 -subj /CN=localhost
+    -addext subjectAltName=DNS:localhost -keyout key.pem -out certificate.pem`;
+  execFileSync("openssl", command.split(/\s+/), { cwd, stdio: "ignore" });
+  return { certificateFile: join(cwd, "certificate.pem"), keyFile: join(cwd, "key.pem") };
+}
+
+export interface ServerOptions {
+  /** Directives of redis.conf. */
+  readonly config?: Readonly<Record<string, string | number>>;
+  /** Makes the server accept only TLS connections. */
+  readonly tls?: Certificate;
+}
+
+export interface Server {
+  readonly port: number;
+  /** Without credentials or TLS. */
+  readonly address: string;
+  /** Opens a connection that closes when the test ends. */
+  client(): Redis;
+  signal(name: NodeJS.Signals): void;
+  /** Kills the server and starts it again with the data on its disk. */
+  restart(): Promise<void>;
+}
+
+export async function startServer({ config, tls }: ServerOptions = {}): Promise<Server> {
   const port = await freePort();
-  const directory = mkdtempSync(join(tmpdir(), "bokisim-redis-"));
-  const settings = [
-    "--port",
-    String(port),
-    "--bind",
-    "127.0.0.1",
-    "--dir",
-    directory,
-    "--save",
-    "",
-    "--appendonly",
-    remembers ? "yes" : "no",
-    "--appendfsync",
-    "always",
-    ...(password === "" ? [] : ["--requirepass", password]),
-  ];
+  const directives = {
+    port,
+    bind: "127.0.0.1",
+    dir: temporaryDirectory(),
+    save: '""',
+    ...(tls && {
+      port: 0,
+      "tls-port": port,
+      "tls-cert-file": tls.certificateFile,
+      "tls-key-file": tls.keyFile,
+      "tls-auth-clients": "no",
+    }),
+    ...config,
+  };
   const start = async (): Promise<ChildProcess> => {
-    const started = spawn("redis-server", settings, { stdio: "ignore" });
-    while (!(await answers(port))) await delay(20);
+    const started = spawn("redis-server", ["-"], { stdio: ["pipe", "ignore", "inherit"] });
+    started.stdin.end(
+      Object.entries(directives)
+        .map(([name, value]) => `${name} ${value}\n`)
+        .join(""),
+    );
+    while (!(await isListening(port))) {
+      if (started.exitCode !== null) throw new Error(`redis-server exited with status ${started.exitCode}`);
+      await delay(20);
+    }
     return started;
   };
   let running = await start();
+  onTestFinished(() => void running.kill("SIGKILL"));
   return {
-    address: `redis://${password && `:${password}@`}127.0.0.1:${port}`,
+    port,
+    address: `redis://127.0.0.1:${port}`,
+    client() {
+      const client = new Redis(port, "127.0.0.1", { maxRetriesPerRequest: null });
+      onTestFinished(() => client.disconnect());
+      return client;
+    },
     signal: (name) => void running.kill(name),
     async restart() {
       running.kill("SIGKILL");
-      await new Promise((resolve) => running.once("exit", resolve));
+      await once(running, "exit");
       running = await start();
-    },
-    close() {
-      running.kill("SIGKILL");
-      rmSync(directory, { recursive: true, force: true });
     },
   };
 }
 
-const answers = (port: number): Promise<boolean> =>
+const isListening = (port: number): Promise<boolean> =>
   new Promise((resolve) => {
     const socket = connect(port, "127.0.0.1", () => {
       socket.destroy();
@@ -77,7 +120,7 @@ const answers = (port: number): Promise<boolean> =>
     socket.on("error", () => resolve(false));
   });
 
-const freePort = (): Promise<number> =>
+export const freePort = (): Promise<number> =>
   new Promise((resolve) => {
     const server = createServer().listen(0, "127.0.0.1", () => {
       const { port } = server.address() as { port: number };
@@ -85,30 +128,33 @@ const freePort = (): Promise<number> =>
     });
   });
 
-const delay = (millis: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, millis));
-
 export interface TestWorker {
+  /** The leader of a separate process group. */
   readonly process: ChildProcess;
-  /** What it has said, by lines. */
-  readonly said: readonly string[];
-  /** Its status, or the signal that ended it. */
+  readonly lines: readonly string[];
+  /** The exit status, or the signal that ended the worker. */
   readonly ended: Promise<number | NodeJS.Signals>;
 }
 
-/** Returns when it works. Work of one that is lost is given to another after a second. */
-export async function startWorker(address: string, load: readonly string[] = []): Promise<TestWorker> {
+/** Resolves when the worker is connected. Its locks expire after one second. */
+export async function startWorker(
+  address: string,
+  load: readonly string[] = [],
+  env: NodeJS.ProcessEnv = {},
+): Promise<TestWorker> {
   const file = new URL("./worker-process.ts", import.meta.url).pathname;
   const started = spawn(process.execPath, [file, ...load], {
-    env: { ...process.env, BOKISIM_QUEUE: address },
+    env: { ...process.env, ...env, BOKISIM_QUEUE: address },
     stdio: ["ignore", "pipe", "inherit"],
+    detached: true,
   });
-  const said: string[] = [];
-  const lines = createInterface(started.stdout);
-  const isReady = new Promise<void>((resolve) => lines.once("line", () => resolve()));
-  lines.on("line", (line) => said.push(line));
+  onTestFinished(() => void started.kill("SIGKILL"));
+  const lines: string[] = [];
+  const output = createInterface(started.stdout);
+  output.on("line", (line) => lines.push(line));
   const ended = new Promise<number | NodeJS.Signals>((resolve) =>
-    started.once("exit", (status, signal) => resolve(signal ?? status!)),
+    started.once("close", (status, signal) => resolve(signal ?? status!)),
   );
-  await Promise.race([isReady, ended]);
-  return { process: started, said, ended };
+  await Promise.race([once(output, "line"), ended]);
+  return { process: started, lines, ended };
 }

@@ -1,4 +1,4 @@
-/** A worker as `bokisim work` is one, but for its patience: one run at a time, and what a lost one had is given to another after a second. */
+/** A worker like `bokisim work --jobs 1`, except that its locks expire after one second. */
 
 import { serveQueue } from "../../../../experiments/runner/queue/worker.ts";
 import { loadSystems } from "../../../../scenarios/systems/load-systems.ts";
@@ -9,8 +9,8 @@ await loadSystems(process.argv.slice(2));
 const done = await serveQueue(process.env.BOKISIM_QUEUE!, {
   jobs: 1,
   signal: leave.signal,
-  lostAfterMillis: 1_000,
-  tell: (news) => console.log(news),
+  lockMillis: 1_000,
+  log: (message) => console.log(message),
 });
 console.log(`finished ${done}`);
 process.exit();

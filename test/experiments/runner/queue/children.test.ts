@@ -1,0 +1,39 @@
+/** The child processes in which a remote worker executes its jobs. */
+
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { processes } from "../../../../experiments/runner/processes.ts";
+import { unpack } from "../../../../experiments/runner/queue/parcel.ts";
+import { temporaryDirectory } from "./server.ts";
+
+/** Returns a function that runs a job, which sends its process a signal and returns the process ID. */
+function signallingJob() {
+  const file = join(temporaryDirectory(), "job.mjs");
+  writeFileSync(
+    file,
+    `export default async ({ task }) => {
+      process.kill(process.pid, task);
+      return { result: process.pid };
+    };`,
+  );
+  const children = processes();
+  onTestFinished(() => children.close());
+  return async (signal: string | 0) =>
+    unpack((await children.make(pathToFileURL(file), signal, {})).result) as number;
+}
+
+test("a child keeps working after the signals that stop a process group", async () => {
+  const run = signallingJob();
+  const pid = await run(0);
+  for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"]) expect(await run(signal)).toBe(pid);
+});
+
+test("an idle child that was killed is replaced", async () => {
+  const run = signallingJob();
+  const pid = await run(0);
+  process.kill(pid, "SIGKILL");
+  await vi.waitFor(() => expect(() => process.kill(pid, 0)).toThrow(), { timeout: 60_000 });
+  expect(await run(0)).not.toBe(pid);
+});
