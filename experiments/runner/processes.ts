@@ -37,9 +37,10 @@ export interface Processes {
 export function processes(): Processes {
   const waiting: ChildProcess[] = [];
   const take = (): ChildProcess => {
-    const child = waiting.pop() ?? startProcess();
+    const child = waiting.pop();
+    if (child === undefined) return startProcess();
     // An idle process may have been killed.
-    return child.connected || child.pid === undefined ? child : take();
+    return child.connected ? child : take();
   };
   return {
     make: (module, task, { signal, onProgress }) =>

@@ -15,7 +15,7 @@ function signallingJob() {
     file,
     `export default async ({ task }) => {
       process.kill(process.pid, task);
-      return { result: process.pid };
+      return process.pid;
     };`,
   );
   const children = processes();
