@@ -41,5 +41,11 @@ export {
   word,
 } from "../models/system/settings.ts";
 
-/** What operations ask for, with `yield*`. */
-export const { ask, askAll, choose, clock, pause, recall, remember, sample } = starred(requests);
+/** The requests of an operation. Call each with `yield*`. */
+export const { ask, askAll, choose, now, recall, remember, sample, sleep } = starred(requests);
+
+const aliases = starred({ clock: requests.now, pause: requests.sleep });
+/** @deprecated Use `now`. */
+export const clock = aliases.clock;
+/** @deprecated Use `sleep`. */
+export const pause = aliases.pause;

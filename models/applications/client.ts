@@ -1,23 +1,30 @@
 /**
- * A load generator for applications: makes requests as the load says, over HTTP connections that carry one at a time, or share
- * a connection to an entry that takes several, and measures each from when it was due (docs/models/applications.md, "Clients").
+ * The load generator of an application: sends HTTP requests and measures each from the time it was due
+ * (docs/models/applications.md, "Clients"). A connection carries one request at a time, unless its entry
+ * multiplexes several.
  *
- * Each kind of request has an entry: servers that take it. Connection i of the load belongs to server i modulo their number; where
- * kinds have different entries it is one to a server of each, and with one of them broken it is not used. Every request is an operation `request`, and one of its own name.
- * What has failed is not tried again. If a connection breaks, nobody knows what became of the request that it carried.
+ * Each kind of request has an entry, which is the list of servers that accept it. Connection i goes to server i
+ * modulo the number of servers. If kinds have different entries, the connection stands for one connection to each
+ * entry, and is unusable while any of them is broken.
+ *
+ * Every request is measured both as `request` and under its own name. Failed requests are not retried. If a
+ * connection breaks, the outcome of its request is unknown.
  */
 
 import type { Address, Effects, Machine, OperationId, Outcome } from "../../sim/machine.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
-import { FOREVER, MICROSECOND, MILLISECOND, type Nanos, SECOND, toNanos } from "../../sim/units.ts";
+import { FOREVER, MICROSECOND, MILLISECOND, type Nanos } from "../../sim/units.ts";
 import {
-  dueNanos,
-  firstDueNanos,
-  newProgress,
-  type Progress,
-  sendNanos,
-  waitNanos,
-} from "../system/timetable.ts";
+  ARRIVAL,
+  armNextArrival,
+  continueLane,
+  createSchedule,
+  hasStopped,
+  isOpenLoop,
+  type Schedule,
+  startLanes,
+  wakeLane,
+} from "../system/arrival-scheduler.ts";
 import { type Application, variableOf } from "./application.ts";
 import { amountOf } from "./execution.ts";
 import { emptyFifo, type Fifo, keepOnly, push, take } from "./fifo.ts";
@@ -30,105 +37,97 @@ import {
   noteRequest,
   REQUESTS_PER_COLLECTION,
 } from "./go-generator.ts";
-import { type Load, momentAfter } from "./load.ts";
+import type { Load } from "./load.ts";
 import { type ApplicationMessage, type CallInput, type HttpStatus, RECONNECT_NANOS } from "./messages.ts";
 
-/** Where requests enter: processes of a web server, a gateway, a function's servers; and their number there (`httpRequest.target`). */
+/** The servers that accept a kind of request, and that kind's number there (`httpRequest.target`). */
 export interface Entry {
   readonly targets: readonly Address[];
   readonly number: number;
-  /** How many of the load's connections are one in truth, which carries a request of each at a time. Default: 1. */
+  /** How many of the load's connections share one real connection. Default: 1. */
   readonly callsPerConnection?: number;
 }
 
 export interface ClientConfig {
   readonly application: Pick<Application, "requests" | "mix" | "variables">;
   readonly load: Load;
-  /** What all requests are measured as; default: `request`. */
+  /** The name under which all requests are measured. Default: `request`. */
   readonly operation?: string;
-  /** By the number of a request. Two entries have the same servers, in the same order, or none in common. */
+  /** Indexed by kind of request. Two entries have the same servers in the same order, or none in common. */
   readonly entries: readonly Entry[];
-  /** When the load begins, and when the last request may; undefined: the load does not end. */
+  /** Requests start from `startNanos` until `stopNanos`, if that is given. */
   readonly startNanos: Nanos;
   readonly stopNanos: Nanos | undefined;
-  /** Which of how many clients this is, from 0, so that no two requests have the same number. */
+  /** This client's index among all `clients`, which keeps request numbers unique. */
   readonly index: number;
   readonly clients: number;
 }
 
-/** A request that has been drawn. */
+/** A request that has been generated. */
 interface Drawn {
   /** Its number in the application. */
   readonly kind: number;
   readonly input: CallInput;
-  /** From when on it is measured. */
+  /** Its latency counts from this time. */
   readonly dueNanos: Nanos;
 }
 
-interface Connection extends Progress {
-  /** The request under way; NOTHING: it is free. */
+interface Connection {
+  /** The request in flight, or `NOTHING`. */
   request: number;
-  /** The same as an operation of all requests, and as one of its name. */
+  /** The request's two measured operations: among all requests, and under its own name. */
   operation: OperationId;
   named: OperationId;
   /** The server that it went to. */
   server: Address;
   /** Broken, and not opened again yet. */
   broken: boolean;
-  /** Of a timetable: when its first request is due. */
-  readonly firstNanos: Nanos;
-  /** Where answers come in two parts. */
+  /** Only for a Go generator, which receives responses in two parts. */
   readonly conversation?: Conversation;
 }
 const NOTHING = -1;
 
 export interface ClientState {
   readonly config: ClientConfig;
-  /** Of all entries, each once. */
+  /** The distinct servers of all entries. */
   readonly servers: readonly Address[];
-  /** Those of them whose connections are broken. */
+  /** The servers whose connections are broken. */
   readonly lost: Set<Address>;
   readonly connections: Connection[];
-  /** Of an open load: connections that carry nothing, the one that has been free for longest first. */
+  /** The idle connections of an open loop, longest idle first. */
   readonly free: Fifo<number>;
   /** Requests that wait for a connection. */
   readonly waiting: Fifo<Drawn>;
-  /** When this life began. */
+  /** When this incarnation booted. */
   readonly bornNanos: Nanos;
   nextRequest: number;
-  /** What has come while the generator collects its garbage; undefined: it does not. */
+  /** Inputs that arrived during the generator's garbage collection; undefined outside a collection. */
   held: Held[] | undefined;
-  /** When its last collection began, or its load. */
+  /** When the last collection began, or else the load. */
   collectedNanos: Nanos;
-  /** Of given moments: how many have passed. */
-  moment: number;
-  /** Operations by request, and the shares of the mix, added up. */
+  readonly schedule: Schedule;
+  /** The operation name and the cumulative share of each kind of request. */
   readonly names: readonly string[];
   readonly shares: readonly number[];
 }
 
-/** An answer, or a connection whose next request is due. */
+/** A response, or a connection whose next request is due. */
 type Held = { readonly from: Address; readonly response: HttpResponse } | number;
 type HttpResponse = Extract<ApplicationMessage, { kind: "httpResponse" }>;
 
-const ARRIVAL = "arrival";
 const COLLECTS = "collects";
 const COLLECTED = "collected";
-/** A number from 0: a connection's next request is due. Below: time to open the connections to server -1 - timer again. */
+/** Timer n >= 0 starts the next request of connection n. Timer n < 0 reconnects to server -1 - n. */
 type ClientTimer = typeof ARRIVAL | typeof COLLECTS | typeof COLLECTED | number;
 type ClientEffects = Effects<ApplicationMessage, ClientTimer>;
 
-/** In requests; the rate makes time of it. */
-const GAP: Distribution = { kind: "exponential", mean: 1 };
-/**
- * A connection's timetable begins when the same event loop, which counts whole milliseconds, has come to opening it: those that share a phase on
- * paper are spread by this.
- */
+/** The generator's event loop counts whole milliseconds, so it opens a timetable's connections this late. */
 const CONNECT: Distribution = { kind: "uniform", low: 0, high: MILLISECOND };
 
 export const client: Machine<ClientConfig, ClientState, ApplicationMessage, ClientTimer> = {
   start(config, out) {
-    const { load, application, startNanos, entries } = config;
+    const { load, application, startNanos, stopNanos = FOREVER, entries } = config;
+    const schedule = createSchedule(load, startNanos, stopNanos);
     const total = application.mix.reduce((sum, share) => sum + share, 0);
     let sum = 0;
     const state: ClientState = {
@@ -139,38 +138,35 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
       free: emptyFifo(),
       waiting: emptyFifo(),
       bornNanos: out.now,
-      // No two lives count from the same, so that an answer to an earlier one belongs to nothing of this.
+      // Numbering from the boot time keeps responses to an earlier incarnation from matching.
       nextRequest: Math.max(0, Math.floor(out.now / MICROSECOND)),
       held: undefined,
       collectedNanos: Math.max(out.now, startNanos),
-      moment: 0,
+      schedule,
       names: namesOf(application),
       shares: application.mix.map((share) => (sum += share) / total),
     };
     for (const server of state.servers) out.watch(server);
     const count = load.kind === "closedLoop" ? load.clients : load.connections;
     for (let i = 0; i < count; i++) {
-      const firstNanos =
-        load.kind === "timetable"
-          ? firstDueNanos(startNanos, i, count, load.threads) + Math.floor(out.sample(CONNECT))
-          : startNanos;
       state.connections.push({
         request: NOTHING,
         server: NOTHING,
         operation: 0,
         named: 0,
         broken: false,
-        firstNanos,
-        ...newProgress(),
         ...(load.kind === "closedLoop" && load.generator === "go" ? { conversation: newConversation() } : {}),
       });
-      if (load.kind === "closedLoop") {
-        const spread = load.generator === "go" ? Math.floor((HELD_UP_EVERY * i) / count) : 0;
-        out.setTimer(i, Math.max(0, startNanos + spread - out.now));
-      } else if (load.kind === "timetable") out.setTimer(i, waitNanos(firstNanos, out));
-      else push(state.free, i);
+      if (isOpenLoop(schedule)) push(state.free, i);
     }
-    if (load.kind !== "closedLoop" && load.kind !== "timetable") nextArrival(state, startNanos, out);
+    if (isOpenLoop(schedule)) armNextArrival(schedule, startNanos, out);
+    else
+      startLanes<ClientTimer>(
+        schedule,
+        (lane) => lane,
+        out,
+        (lane) => openingDelay(load, lane, out),
+      );
     return state;
   },
 
@@ -215,16 +211,20 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
   },
 };
 
-/** The next request of a connection is due. */
-function goOnDue(state: ClientState, index: number, out: ClientEffects): void {
-  const connection = state.connections[index]!;
-  if (isOver(state, out.now) || connection.broken) return;
-  // Whoever is woken late has fallen behind by that.
-  if (state.config.load.kind === "timetable") sendNanos(connection, dueOf(state, connection), out.now);
-  sendNext(state, index, out);
+/** Returns how long after the start of the load the generator opens a connection. */
+function openingDelay(load: Load, index: number, out: ClientEffects): Nanos {
+  if (load.kind !== "closedLoop") return Math.floor(out.sample(CONNECT));
+  return load.generator === "go" ? Math.floor((HELD_UP_EVERY * index) / load.clients) : 0;
 }
 
-/** A load generator in Go has made another request: now and then that begins a collection, in which nobody gets on for a while. */
+/** Sends the next request of a connection whose timer has fired. */
+function goOnDue(state: ClientState, index: number, out: ClientEffects): void {
+  const { schedule, connections } = state;
+  if (hasStopped(schedule, out.now) || connections[index]!.broken) return;
+  send(state, index, draw(state, index, wakeLane(schedule, index, out.now) ?? out.now, out), out);
+}
+
+/** Schedules a Go generator's stop-the-world pause after every `REQUESTS_PER_COLLECTION` requests. */
 function collect(state: ClientState, out: ClientEffects): void {
   if (state.nextRequest % REQUESTS_PER_COLLECTION !== 0) return;
   out.setTimer(COLLECTS, Math.round(out.sample() * Math.max(0, out.now - state.collectedNanos)));
@@ -237,37 +237,7 @@ function holdUp(state: ClientState, out: ClientEffects): void {
   out.setTimer(COLLECTED, Math.round(state.connections.length * out.sample(COLLECTION_PER_CLIENT)));
 }
 
-/** A connection of a closed loop or a timetable makes its next request now. */
-function sendNext(state: ClientState, index: number, out: ClientEffects): void {
-  const { load } = state.config;
-  const connection = state.connections[index]!;
-  const due = load.kind === "timetable" ? dueOf(state, connection) : out.now;
-  connection.sent++;
-  send(state, index, draw(state, index, due, out), out);
-}
-
-function isOver({ config }: ClientState, now: Nanos): boolean {
-  return config.stopNanos !== undefined && now >= config.stopNanos;
-}
-
-// ---- Open loads ------------------------------------------------------------------------------------------------------
-
-function nextArrival(state: ClientState, sinceNanos: Nanos, out: ClientEffects): void {
-  const { load, startNanos } = state.config;
-  if (load.kind === "moments") {
-    // Who boots again has missed what was due before.
-    while (startNanos + load.atNanos[state.moment]! < out.now) state.moment++;
-    const atNanos = load.atNanos[state.moment++];
-    if (atNanos !== undefined && !isOver(state, startNanos + atNanos))
-      out.setTimer(ARRIVAL, startNanos + atNanos - out.now);
-    return;
-  }
-  if (load.kind !== "poisson" && load.kind !== "constantRate") return;
-  const requests = load.kind === "poisson" ? out.sample(GAP) : 1;
-  const at = startNanos + toNanos(momentAfter(load.rate, sinceNanos - startNanos, requests));
-  if (at < FOREVER && !isOver(state, at)) out.setTimer(ARRIVAL, Math.max(0, at - out.now));
-}
-
+/** Sends the next request of an open loop, or queues it if every connection is busy. */
 function takeArrival(state: ClientState, out: ClientEffects): void {
   const drawn = draw(state, state.nextRequest, out.now, out);
   const index = take(state.free);
@@ -276,12 +246,12 @@ function takeArrival(state: ClientState, out: ClientEffects): void {
     out.count("client.connectionAwaited");
     push(state.waiting, drawn);
   }
-  nextArrival(state, out.now, out);
+  armNextArrival(state.schedule, out.now, out);
 }
 
 // ---- Requests --------------------------------------------------------------------------------------------------------
 
-/** `number`: of whom it is, for variables that tell clients apart. */
+/** Generates a request. `number` identifies the user, for variables that differ by client. */
 function draw(state: ClientState, number: number, due: Nanos, out: ClientEffects): Drawn {
   const { application, index, clients } = state.config;
   const { shares } = state;
@@ -297,7 +267,7 @@ function draw(state: ClientState, number: number, due: Nanos, out: ClientEffects
   return { kind, input: { request: state.nextRequest++ * clients + index, variables }, dueNanos: due };
 }
 
-/** What the requests of each kind are measured as beside all of them; with only one kind that would be the same twice. */
+/** Returns the operation name of each kind of request; none if there is only one kind. */
 function namesOf({ requests }: Pick<Application, "requests">): string[] {
   return requests.length === 1 ? [] : requests.map(({ name }) => `request ${name}`);
 }
@@ -311,7 +281,7 @@ function send(state: ClientState, index: number, drawn: Drawn, out: ClientEffect
     noteRequest(connection.conversation, out.now);
     collect(state, out);
   }
-  // A generator in Go reads its clock when it runs: waking it is no part of what it measures.
+  // A Go generator reads its clock after it has woken up, so it does not measure the wake-up.
   const due = connection.conversation === undefined ? drawn.dueNanos : undefined;
   connection.operation = out.begin(operation, input.request, due);
   const name = state.names[kind];
@@ -351,7 +321,7 @@ function takeResponse(
   goOn(state, index, out);
 }
 
-/** Which connection of the load waits for an answer that came over this one; -1: none. */
+/** Returns the connection of the load that waits for this response, or -1. */
 function whoAwaits(state: ClientState, from: Address, exchange: number, onLink: number): number {
   const { targets, callsPerConnection = 1 } = entryWith(state, from);
   const target = targets.indexOf(from);
@@ -379,45 +349,20 @@ function end(
   if (connection.named !== 0) out.complete(connection.named, outcome, status);
 }
 
-/** A connection is free: what it does next. */
+/** Continues a connection that has become free. */
 function goOn(state: ClientState, index: number, out: ClientEffects): void {
-  const { load } = state.config;
-  const connection = state.connections[index]!;
-  // It goes on once it is opened again.
-  if (connection.broken) return;
-  switch (load.kind) {
-    case "closedLoop": {
-      const { conversation } = connection;
-      const body = conversation === undefined ? 0 : bodyDelay(conversation, out.now);
-      out.setTimer(index, body + out.sample(load.think));
-      return;
-    }
-    case "poisson":
-    case "constantRate":
-    case "moments": {
-      const next = take(state.waiting);
-      if (next !== undefined) send(state, index, next, out);
-      else push(state.free, index);
-      return;
-    }
-    case "timetable": {
-      const due = dueOf(state, connection);
-      if (due >= FOREVER || isOver(state, out.now)) return;
-      const at = sendNanos(connection, due, out.now);
-      // Only who waits meets the timer and its whole milliseconds.
-      if (at > out.now) out.setTimer(index, waitNanos(at, out));
-      else sendNext(state, index, out);
-    }
+  const { broken, conversation } = state.connections[index]!;
+  // A broken connection continues when it has been reopened.
+  if (broken) return;
+  if (isOpenLoop(state.schedule)) {
+    const next = take(state.waiting);
+    if (next !== undefined) send(state, index, next, out);
+    else push(state.free, index);
+    return;
   }
-}
-
-/** When the next request of a timetable's connection is due. */
-export function dueOf({ config }: Pick<ClientState, "config">, { firstNanos, sent }: Connection): Nanos {
-  const { load, startNanos } = config;
-  if (load.kind !== "timetable") throw new Error(`a connection of ${load.kind} has no timetable`);
-  const { rate, connections } = load;
-  if (typeof rate === "number") return dueNanos(firstNanos, sent, (connections * SECOND) / rate);
-  return startNanos + Math.floor(momentAfter(rate, firstNanos - startNanos, sent * connections));
+  const bodyNanos = conversation === undefined ? 0 : bodyDelay(conversation, out.now);
+  const due = continueLane<ClientTimer>(state.schedule, index, index, out, bodyNanos);
+  if (due !== undefined) send(state, index, draw(state, index, due, out), out);
 }
 
 // ---- Connections that break ------------------------------------------------------------------------------------------
@@ -452,7 +397,7 @@ function reconnect(state: ClientState, server: Address, out: ClientEffects): voi
   }
 }
 
-/** The entry that a server belongs to; others that it belongs to have the same servers. */
+/** Returns an entry that contains the server. All such entries have the same servers. */
 function entryWith({ config }: ClientState, server: Address): Entry {
   return config.entries.find(({ targets }) => targets.includes(server))!;
 }

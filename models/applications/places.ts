@@ -1,13 +1,11 @@
 /** Places that an application has on every system: connections of its clients, and threads of the consumers of its queues. */
 
 import type { Simulation } from "../../sim/simulation.ts";
-import { FOREVER, type Nanos, SECOND } from "../../sim/units.ts";
+import { overdueRequests } from "../system/arrival-scheduler.ts";
 import type { Places } from "../system/resource-pools.ts";
-import { overdue } from "../system/timetable.ts";
 import type { Application, Code } from "./application.ts";
-import { type ClientConfig, type ClientState, dueOf } from "./client.ts";
+import type { ClientState } from "./client.ts";
 import { fifoLength } from "./fifo.ts";
-import { rateAt } from "./load.ts";
 import type { QueueState } from "./queue.ts";
 
 type Seen = Pick<Simulation, "processes" | "stateOf" | "nowNanos">;
@@ -60,8 +58,8 @@ function connectionsOf(simulation: Seen): () => Places[] {
     clients.flatMap(({ name, address }): Places[] => {
       const client = simulation.stateOf(address) as ClientState | undefined;
       if (client === undefined || client.config.load.kind === "closedLoop") return [];
-      const { connections, waiting, config } = client;
-      const late = connections.map((each) => overdueOf(config, each, simulation.nowNanos));
+      const { connections, waiting, schedule } = client;
+      const late = connections.map((_, lane) => overdueRequests(schedule, lane, simulation.nowNanos));
       return [
         {
           name: `connections of ${name.slice("client-".length)}`,
@@ -74,19 +72,4 @@ function connectionsOf(simulation: Seen): () => Places[] {
         },
       ];
     });
-}
-
-/** Requests that a timetable's connection should have sent by now. */
-function overdueOf(
-  config: ClientConfig,
-  connection: ClientState["connections"][number],
-  nowNanos: Nanos,
-): number {
-  const { load, startNanos } = config;
-  if (load.kind !== "timetable") return 0;
-  const due = dueOf({ config }, connection);
-  const perSecond = rateAt(load.rate, Math.max(0, due - startNanos));
-  return due >= FOREVER || perSecond === 0
-    ? 0
-    : overdue(due, nowNanos, (load.connections * SECOND) / perSecond);
 }

@@ -1,127 +1,205 @@
 /**
- * Several programs at a time in one process: the operations of a client, or what a server does for others beside looking after itself.
+ * The generator driver: runs generator functions (requests.ts) as coroutines inside one process. Clients run
+ * their operations with it, servers their background tasks, and `sequentialRole` a whole role.
  *
- * Each asks for one thing at a time (models/system/requests.ts). What it has sent is numbered, and an answer belongs to the program that waits for
- * its number; what comes later, twice or for an earlier life of the process belongs to none. All share one memory (`recall`, `remember`).
+ * A coroutine waits for one request at a time. Every message that it sends gets a number, and a reply resumes the
+ * coroutine that waits for that number. Replies that are late, duplicated or meant for an earlier incarnation of
+ * the process match no number. All coroutines of a process share one memory (`recall`, `remember`).
  */
 
-import type { Effects, Tagged } from "../../sim/machine.ts";
+import type { Effects, Machine, Tagged, TimerName } from "../../sim/machine.ts";
 import { type ProgramRun, type Progress, resumeProgram, startProgram } from "../../sim/program.ts";
-import { add, find, type InFlight, remove } from "../../sim/structures/in-flight.ts";
-import { answerAtOnce } from "./at-once.ts";
+import { add, find, type InFlight, nothingInFlight, remove } from "../../sim/structures/in-flight.ts";
+import type { Nanos } from "../../sim/units.ts";
+import { firstNumber } from "./first-number.ts";
 import type { AnyMessage, ClientRequest, Step } from "./requests.ts";
-import { expectNumbers } from "./user-code-error.ts";
+import { expectNumbers, notARequest } from "./user-code-error.ts";
 
-/** A program that has not ended. */
-interface Open<About> {
+interface Coroutine<Context> {
   readonly name: string;
-  readonly about: About;
+  readonly context: Context;
   readonly run: ProgramRun<unknown, unknown>;
-  /** Answers to what it has asked, the first of which has this number; those to come are undefined. */
+  /** The number of the message that `replies[0]` answers. */
   firstAwaited: number;
-  answers: (Tagged | undefined)[];
-  /** How many more of them it waits for. */
+  /** Replies that have not arrived are undefined. */
+  replies: (Tagged | undefined)[];
+  /** How many more replies the coroutine needs. */
   missing: number;
 }
 
-/** Part of the state of the process. */
-export interface Several<About> {
-  /** Numbers of programs and of messages; no two lives may count from the same. */
+/** The driver's part of a process's state. */
+export interface Coroutines<Context> {
+  /** The next number for a coroutine or a message. */
   next: number;
-  readonly open: InFlight<Open<About>>;
-  /** Of each message without an answer: whose it is. */
+  readonly open: InFlight<Coroutine<Context>>;
+  /** Maps each unanswered message to the coroutine that sent it. */
   readonly asked: InFlight<number>;
   memory: unknown;
 }
 
-/** A timer that is a number: that program has waited long enough. */
-type Out = Effects<Tagged, number>;
-
-/**
- * Runs programs by their names. `whoOf`: whose slip it is when one asks for nonsense. `ended`: is given what a program has returned, and what
- * `begin` was told about it.
- */
-export function runSeveral<About, State extends Several<About>, Result>(
-  // biome-ignore lint/suspicious/noExplicitAny: programs with arguments of every kind side by side.
-  programs: Readonly<Record<string, (args: any) => Step<Result>>>,
-  whoOf: (name: string) => string,
-  ended: (state: State, about: About, result: Result, name: string, out: Out) => void,
-) {
+/** Returns the driver's state for a process that boots at `nowNanos`. */
+export function noCoroutines<Context>(nowNanos: Nanos): Coroutines<Context> {
   return {
-    /** `number`: one that `state.next` has given. */
-    begin(state: State, number: number, name: string, args: unknown, about: About, out: Out): void {
+    next: firstNumber(nowNanos),
+    open: nothingInFlight(),
+    asked: nothingInFlight(),
+    memory: undefined,
+  };
+}
+
+/** How a protocol matches replies to requests. */
+export interface Correlation {
+  /** Returns a copy of the message that carries the number. */
+  stamp(message: AnyMessage, number: number): AnyMessage;
+  numberOf(reply: Tagged): number | undefined;
+}
+
+/** The default: a request and its reply have the same `request` field. */
+export const BY_REQUEST_FIELD: Correlation = {
+  stamp: (message, request) => ({ ...message, request }),
+  numberOf: (reply) => (reply as Tagged & { readonly request?: number }).request,
+};
+
+type Out = Effects<Tagged, TimerName>;
+
+interface DriverOptions<Context, State, Result> {
+  // biome-ignore lint/suspicious/noExplicitAny: each program has its own argument type.
+  readonly programs: Readonly<Record<string, (args: any) => Step<Result>>>;
+  /** Names a program in error messages. */
+  describe(name: string): string;
+  /** Called when a coroutine returns, with the context that it was started with. */
+  onReturn(state: State, context: Context, result: Result, name: string, out: Out): void;
+  readonly correlation?: Correlation;
+  /** Names the timer of a process that runs one coroutine at a time. Default: the coroutine's number. */
+  readonly timer?: string;
+}
+
+export function coroutineDriver<Context, State extends Coroutines<Context>, Result>({
+  programs,
+  describe,
+  onReturn,
+  correlation: { stamp, numberOf } = BY_REQUEST_FIELD,
+  timer,
+}: DriverOptions<Context, State, Result>) {
+  return {
+    /** Starts a coroutine. The caller takes `number` from `state.next`. */
+    start(state: State, number: number, name: string, args: unknown, context: Context, out: Out): void {
       const run = { id: number, args, results: [] };
-      add(state.open, number, { name, about, run, firstAwaited: 0, answers: [], missing: 0 });
+      add(state.open, number, { name, context, run, firstAwaited: 0, replies: [], missing: 0 });
       advance(state, number, startProgram(programs[name]!, run, out.programs), out);
     },
 
-    /** Takes in an answer; false: nobody waits for it. */
-    take(state: State, message: Tagged, out: Out): boolean {
-      const { request } = message as Tagged & { readonly request?: number };
+    /** Delivers a reply. Returns false if no coroutine waits for it. */
+    receive(state: State, message: Tagged, out: Out): boolean {
+      const request = numberOf(message);
       const owner = request === undefined ? undefined : remove(state.asked, request);
-      const open = owner === undefined ? undefined : find(state.open, owner);
-      if (open === undefined) return false;
-      open.answers[request! - open.firstAwaited] = message;
-      open.missing--;
-      if (open.missing > 0) return true;
-      out.cancelTimer(owner!);
-      resume(state, owner!, answersTo(state, open), out);
+      const coroutine = owner === undefined ? undefined : find(state.open, owner);
+      if (coroutine === undefined) return false;
+      coroutine.replies[request! - coroutine.firstAwaited] = message;
+      coroutine.missing--;
+      if (coroutine.missing > 0) return true;
+      out.cancelTimer(timer ?? owner!);
+      resume(state, owner!, coroutine, out);
       return true;
     },
 
-    /** Its timer has expired. */
-    goOn(state: State, number: number, out: Out): void {
-      const open = find(state.open, number);
-      if (open !== undefined) resume(state, number, answersTo(state, open), out);
+    /** Resumes a coroutine whose timer has fired. */
+    timeout(state: State, number: number, out: Out): void {
+      const coroutine = find(state.open, number);
+      if (coroutine !== undefined) resume(state, number, coroutine, out);
     },
   };
 
-  function resume(state: State, number: number, result: unknown, out: Out): void {
-    const { name, run } = find(state.open, number)!;
-    advance(state, number, resumeProgram(programs[name]!, run, result, out.programs), out);
+  function resume(state: State, number: number, coroutine: Coroutine<Context>, out: Out): void {
+    const { name, run, firstAwaited, replies } = coroutine;
+    // Replies that are still missing are ignored if they arrive later.
+    for (const [i, reply] of replies.entries())
+      if (reply === undefined) remove(state.asked, firstAwaited + i);
+    advance(state, number, resumeProgram(programs[name]!, run, replies, out.programs), out);
   }
 
-  /** Carries out what a program asks for, until it has to wait or has ended. */
+  /** Executes a coroutine's requests until it has to wait or returns. */
   function advance(state: State, number: number, first: Progress<ClientRequest, Result>, out: Out): void {
-    const open = find(state.open, number)!;
-    const { name, about, run } = open;
+    const coroutine = find(state.open, number)!;
+    const { name, context, run } = coroutine;
     let progress = first;
     while (!progress.done) {
       const { request } = progress;
-      expectNumbers(request, whoOf(name));
+      expectNumbers(request, describe(name));
+      let result: unknown;
       switch (request?.kind) {
-        case "ask": {
-          open.firstAwaited = state.next;
-          open.answers = request.questions.map(() => undefined);
-          open.missing = request.enough;
+        case "ask":
+          coroutine.firstAwaited = state.next;
+          coroutine.replies = request.questions.map(() => undefined);
+          coroutine.missing = request.enough;
           for (const { to, message } of request.questions) {
             const asked = state.next++;
             add(state.asked, asked, number);
-            out.send(to, { ...message, request: asked } as AnyMessage);
+            out.send(to, stamp(message, asked));
           }
-          if (request.withinNanos !== undefined) out.setTimer(number, request.withinNanos);
+          if (request.withinNanos !== undefined) out.setTimer(timer ?? number, request.withinNanos);
           return;
-        }
         case "pause":
-          open.answers = [];
-          out.setTimer(number, request.nanos);
+          coroutine.replies = [];
+          out.setTimer(timer ?? number, request.nanos);
           return;
-        default: {
-          const result = answerAtOnce(request, state, out, whoOf(name));
-          progress = resumeProgram(programs[name]!, run, result, out.programs);
-        }
+        case "clock":
+          result = out.now;
+          break;
+        case "choose":
+          result = out.choose(request.options);
+          break;
+        case "sample":
+          result = out.sample(request.distribution);
+          break;
+        case "recall":
+          result = state.memory;
+          break;
+        case "remember":
+          state.memory = request.value;
+          break;
+        default:
+          throw notARequest(describe(name));
       }
+      progress = resumeProgram(programs[name]!, run, result, out.programs);
     }
     remove(state.open, number);
-    ended(state, about, progress.answer, name, out);
+    onReturn(state, context, progress.answer, name, out);
   }
 }
 
-/** What has been answered; the rest comes too late. */
-function answersTo<About>(
-  { asked }: Several<About>,
-  { firstAwaited, answers }: Open<About>,
-): readonly (Tagged | undefined)[] {
-  for (const [i, answer] of answers.entries()) if (answer === undefined) remove(asked, firstAwaited + i);
-  return answers;
+interface SequentialState<Config> extends Coroutines<undefined> {
+  readonly config: Config;
+  /** The number of the current round. */
+  round: number;
+}
+
+/**
+ * Returns a role that runs `round` again and again, such as a manager that monitors other nodes. Rounds pass data
+ * on with `remember`. Every round must wait for something.
+ */
+export function sequentialRole<Config>(
+  round: (config: Config) => Step<void>,
+): Machine<Config, SequentialState<Config>, Tagged> {
+  const driver = coroutineDriver<undefined, SequentialState<Config>, void>({
+    programs: { round },
+    describe: () => "a role",
+    onReturn: (state, _context, _result, _name, out) => startRound(state, out),
+    timer: "goOn",
+  });
+
+  function startRound(state: SequentialState<Config>, out: Out): void {
+    state.round = state.next++;
+    driver.start(state, state.round, "round", state.config, undefined, out);
+  }
+
+  return {
+    start(config, out) {
+      const state = { ...noCoroutines<undefined>(out.now), config, round: 0 };
+      startRound(state, out);
+      return state;
+    },
+    receive: (state, _from, message, out) => void driver.receive(state, message, out),
+    timeout: (state, _timer, out) => driver.timeout(state, state.round, out),
+  };
 }

@@ -1,29 +1,30 @@
 /**
- * What an operation of a client is written with: a generator function that asks and waits (docs/guides/custom-protocol.md).
+ * The API of generator code: client operations, and roles written with `sequentialRole`
+ * (docs/guides/custom-protocol.md). coroutines.ts executes the requests.
  *
  *     *append(client) {
  *       const token = yield* ask<Token>(client.places.sequencer, { kind: "token" });
  *       return ok({ position: token.position });
  *     }
  *
- * An operation is a function of its arguments and of what these give it: it reads no clock, draws no numbers and keeps nothing outside itself
- * but by them.
+ * Generator code must be deterministic. It reads the time, samples random numbers and keeps data between
+ * operations only through these functions.
  */
 
 import type { Address, Outcome, Tagged } from "../../sim/machine.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 import type { Nanos } from "../../sim/units.ts";
 
-/** A message of any kind; with the second form also one that is written in place, fields and all. */
+/** Any message. The second form lets an object literal have more fields than `kind`. */
 export type AnyMessage = Tagged | (Tagged & { readonly [field: string]: unknown });
 
-/** A message to a process that will answer it. */
+/** A request message and its destination. */
 export interface Question {
   readonly to: Address;
   readonly message: AnyMessage;
 }
 
-/** What an operation asks of the client that carries it out. */
+/** A request that generator code yields to its driver. */
 export type ClientRequest =
   | {
       readonly kind: "ask";
@@ -38,25 +39,25 @@ export type ClientRequest =
   | { readonly kind: "recall" }
   | { readonly kind: "remember"; readonly value: unknown };
 
-/** A part of an operation that gives a value. */
+/** Generator code that returns a value. */
 export type Step<Value> = Generator<ClientRequest, Value, unknown>;
 
-/** How an operation ended, and what it gave. */
+/** The outcome and the output of an operation. */
 export interface Ended {
   readonly outcome: Outcome;
   readonly output: unknown;
 }
 
-/** The operation has done what it was to do. */
+/** The operation took effect. */
 export const ok = (output?: unknown): Ended => ({ outcome: "ok", output });
-/** It has not, and never will. */
+/** The operation did not take effect and never will. */
 export const failed = (output?: unknown): Ended => ({ outcome: "failed", output });
-/** Nobody here knows whether it has, or will. */
+/** The operation may have taken effect, or may do so later. */
 export const unknown = (output?: unknown): Ended => ({ outcome: "unknown", output });
 
 /**
- * Sends a message and waits for the answer: the message that has its `request` (`answer` makes one). Undefined: none came within that time;
- * without a time it is waited for as long as the run lasts.
+ * Sends a message and returns the reply, which the receiver builds with `answer`. Returns undefined if no reply
+ * arrives within `withinNanos`. Without a timeout, waits until the run ends.
  */
 export function* ask<Reply extends Tagged>(
   to: Address,
@@ -71,8 +72,8 @@ export function* ask<Reply extends Tagged>(
 }
 
 /**
- * Sends several messages at once, and waits until `enough` have been answered (default: all) or the time is over. Answers are in the order of the
- * questions; those that have not come are undefined.
+ * Sends several messages concurrently and waits for `enough` replies (default: all) or the timeout. Returns the
+ * replies in the order of the requests, with undefined for each one that has not arrived.
  */
 export function* askAll<Reply extends Tagged>(
   questions: readonly Question[],
@@ -83,37 +84,37 @@ export function* askAll<Reply extends Tagged>(
   return (yield { kind: "ask", questions, withinNanos, enough }) as (Reply | undefined)[];
 }
 
-/** Waits for a time. */
-export function* pause(nanos: Nanos): Step<void> {
+/** Waits for a duration of simulated time. */
+export function* sleep(nanos: Nanos): Step<void> {
   yield { kind: "pause", nanos };
 }
 
-/** The time by the client's clock. */
-export function* clock(): Step<Nanos> {
+/** Returns the time on this process's clock. */
+export function* now(): Step<Nanos> {
   return (yield { kind: "clock" }) as Nanos;
 }
 
-/** An integer in [0, options). */
+/** Returns a random integer in [0, options). */
 export function* choose(options: number): Step<number> {
   return (yield { kind: "choose", options }) as number;
 }
 
-/** A draw from a distribution. */
+/** Returns a sample of a distribution. */
 export function* sample(distribution: Distribution): Step<number> {
   return (yield { kind: "sample", distribution }) as number;
 }
 
-/** What operations of this client have last remembered, plain data that is not to be changed; undefined: nothing yet, or the client has crashed since. */
+/** Returns the value that this process last passed to `remember`; undefined after a crash. Do not modify it. */
 export function* recall<Value>(): Step<Value | undefined> {
   return (yield { kind: "recall" }) as Value | undefined;
 }
 
-/** For later operations of this client, and for those that are under way. */
+/** Stores plain data for the other operations of this process, both concurrent and later ones. */
 export function* remember(value: unknown): Step<void> {
   yield { kind: "remember", value };
 }
 
-/** For machines: the answer to a message that a client waits for, to be sent to where that came from. */
+/** Builds the reply to a message that was sent with `ask`. The receiving machine sends it to the sender. */
 export function answer<Reply extends Tagged>(message: Tagged, reply: Reply): Reply {
   const { request } = message as Tagged & { readonly request?: number };
   return { ...reply, request };

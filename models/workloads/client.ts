@@ -1,26 +1,32 @@
 /**
- * A load generator: the client outside the cluster that issues function calls (docs/models/boki.md, "Workloads").
+ * The load generator of a Boki deployment: a client outside the cluster that issues function calls
+ * (docs/models/boki.md, "Workloads").
  *
- * Closed and paced loops are long calls: the client issues each once, and the function loops inside it, as the published
- * queue experiments do. The open arrivals issue a call per operation and measure it here, from when it was due.
+ * Closed and paced loops are long calls: the client issues each call once and the function loops inside it, as in
+ * the paper's queue experiments. The other arrival patterns issue one call per operation, which the client
+ * measures from the time it was due.
  *
- * A loop whose call has failed, or was lost with its engine, is begun anew. A call of one operation that has no reply for long is
- * given up: nobody knows what became of it.
+ * The client restarts a loop whose call has failed or was lost with its engine. A single-operation call that gets
+ * no reply times out with an unknown outcome.
  */
 
 import type { Address, Effects, Machine, OperationId, Outcome } from "../../sim/machine.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
-import { FOREVER, MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
+import { FOREVER, MILLISECOND, type Nanos } from "../../sim/units.ts";
 import type { BokiMessage } from "../boki/protocol/messages.ts";
-import { firstNumber } from "../system/first-number.ts";
 import {
-  dueNanos,
-  firstDueNanos,
-  newProgress,
-  type Progress,
-  sendNanos,
-  waitNanos,
-} from "../system/timetable.ts";
+  ARRIVAL,
+  armAtStart,
+  armNextArrival,
+  continueLane,
+  createSchedule,
+  hasStopped,
+  isOpenLoop,
+  type Schedule,
+  startLanes,
+  wakeLane,
+} from "../system/arrival-scheduler.ts";
+import { firstNumber } from "../system/first-number.ts";
 import type { WorkloadConfig } from "./config.ts";
 import type { ClientArgs } from "./programs.ts";
 
@@ -29,22 +35,16 @@ export interface ClientConfig {
   readonly workload: WorkloadConfig;
   /** When the cluster is up: the origin of the workload's times. */
   readonly readyNanos: Nanos;
-  /** A call of one operation without a reply for this long is given up; undefined: never. */
+  /** The timeout of a single-operation call, if there is one. */
   readonly giveUpNanos: Nanos | undefined;
   /** Name of the program that carries out one operation, and of the one that loops. */
   readonly programs: { readonly once: string; readonly loop: string };
 }
 
-/** One connection of the timetable client. */
-interface Connection extends Progress {
-  /** When its request 0 was due; the others follow at the connection's period. */
-  readonly originNanos: Nanos;
-}
-
 interface OpenRequest {
-  /** What is measured: a call of one operation. */
+  /** Undefined for a loop, which the client does not measure. */
   readonly operation: OperationId | undefined;
-  /** The connection that carries it, or the number of the loop that it is; -1: neither. */
+  /** The number of the request's connection or loop; -1 in an open loop. */
   readonly index: number;
   readonly sentNanos: Nanos;
 }
@@ -54,52 +54,42 @@ export interface ClientState {
   nextRequest: number;
   /** Requests without a reply, in the order they were sent. */
   open: Map<number, OpenRequest>;
-  /** The timer that looks for requests to be given up is set. */
+  /** Whether the timer that checks for timeouts is set. */
   giveUpArmed: boolean;
-  connections: Connection[];
-  /** From this follows when, within an interval, paced loops begin their rounds (pace.ts). */
+  readonly schedule: Schedule;
+  /** The seed for the phases of paced loops (pace.ts). */
   readonly phases: number;
-  /** Kept as objects because a compiled sampler is found by its distribution. */
-  readonly gap: Distribution;
+  /** Created once, because samplers are cached by identity. */
   readonly logBook: Distribution;
 }
 
-const ARRIVAL = "arrival";
 const GIVE_UP = "giveUp";
-/** Looks for requests to be given up, per time after which they are. */
+/** How many times per timeout period the client checks for timeouts. */
 const LOOKS_PER_GIVE_UP = 4;
 const PHASES = 2 ** 31;
-/** A loop that has failed is begun anew after this long. */
+/** The delay before a failed loop is restarted. */
 const LOOP_PAUSE_NANOS: Nanos = 10 * MILLISECOND;
 
 export const client: Machine<ClientConfig, ClientState, BokiMessage> = {
   start(config, out) {
-    const { arrival, logBooks, startNanos } = config.workload;
-    const perSecond = "perSecond" in arrival ? arrival.perSecond : 1;
+    const { workload, readyNanos } = config;
+    const { arrival, logBooks, startNanos, stopNanos } = workload;
+    const schedule = createSchedule(
+      arrival,
+      readyNanos + startNanos,
+      stopNanos === undefined ? FOREVER : readyNanos + stopNanos,
+    );
     const state: ClientState = {
       config,
-      // No two lives count from the same: a reply to an earlier one belongs to no request of this.
       nextRequest: firstNumber(out.now),
       open: new Map(),
       giveUpArmed: false,
-      connections: [],
+      schedule,
       phases: arrival.kind === "paced" ? out.choose(PHASES) : 0,
-      gap:
-        arrival.kind === "poisson"
-          ? { kind: "exponential", mean: SECOND / perSecond }
-          : { kind: "constant", value: SECOND / perSecond },
       logBook: { kind: "zipf", count: logBooks.count, exponent: logBooks.zipfExponent },
     };
-    const start = config.readyNanos + startNanos;
-    if (arrival.kind !== "timetable") {
-      out.setTimer(ARRIVAL, start - out.now);
-      return state;
-    }
-    for (let i = 0; i < arrival.connections; i++) {
-      const originNanos = firstDueNanos(start, i, arrival.connections, arrival.threads);
-      state.connections.push({ originNanos, ...newProgress() });
-      out.setTimer(i, waitNanos(originNanos, out));
-    }
+    if (arrival.kind === "timetable") startLanes(schedule, (lane) => lane, out);
+    else armAtStart(schedule, out);
     return state;
   },
 
@@ -122,77 +112,64 @@ export const client: Machine<ClientConfig, ClientState, BokiMessage> = {
       giveUp(state, out);
       return;
     }
-    const { workload, programs } = state.config;
-    const { arrival } = workload;
-    if (out.now >= stopOf(state)) return;
-    switch (arrival.kind) {
-      case "closedLoop":
-      case "paced":
-        if (timer !== ARRIVAL) {
-          startLoop(state, Number(timer), out);
-          return;
-        }
-        for (let index = 0; index < arrival.clients; index++) startLoop(state, index, out);
-        return;
-      case "poisson":
-      case "constantRate":
-        request(state, programs.once, { workload: workload.name }, -1, undefined, out);
-        out.setTimer(ARRIVAL, out.sample(state.gap));
-        return;
-      case "timetable": {
-        const connection = Number(timer);
-        // Whoever is woken late has fallen behind by that.
-        sendNanos(state.connections[connection]!, dueOf(state, connection), out.now);
-        sendNext(state, connection, out);
-        return;
-      }
+    const { schedule, config } = state;
+    const { arrival } = config.workload;
+    if (hasStopped(schedule, out.now)) return;
+    if (isOpenLoop(schedule)) {
+      callOnce(state, -1, undefined, out);
+      armNextArrival(schedule, out.now, out);
+    } else if (!("clients" in arrival)) {
+      callOnce(state, Number(timer), wakeLane(schedule, Number(timer), out.now), out);
+    } else if (timer === ARRIVAL) {
+      for (let index = 0; index < arrival.clients; index++) startLoop(state, index, out);
+    } else {
+      startLoop(state, Number(timer), out);
     }
   },
 };
 
-/** When the next request of a timetable's connection is due. */
-function dueOf({ config, connections }: ClientState, index: number): Nanos {
-  const { arrival } = config.workload;
-  if (arrival.kind !== "timetable") throw new Error(`a connection of ${arrival.kind} has no timetable`);
-  const { originNanos, sent } = connections[index]!;
-  return dueNanos(originNanos, sent, (arrival.connections * SECOND) / arrival.perSecond);
-}
-
-/** A connection of a timetable makes its next request now. */
-function sendNext(state: ClientState, index: number, out: Effects<BokiMessage>): void {
-  const due = dueOf(state, index);
-  state.connections[index]!.sent++;
-  request(state, state.config.programs.once, { workload: state.config.workload.name }, index, due, out);
+function callOnce(
+  state: ClientState,
+  index: number,
+  due: Nanos | undefined,
+  out: Effects<BokiMessage>,
+): void {
+  const { programs, workload } = state.config;
+  request(state, programs.once, { workload: workload.name }, index, due, out);
 }
 
 function startLoop(state: ClientState, index: number, out: Effects<BokiMessage>): void {
   const { workload, programs } = state.config;
   const { phases } = state;
-  const args: ClientArgs = { workload: workload.name, stopNanos: stopOf(state), index, rounds: 0, phases };
+  const args: ClientArgs = {
+    workload: workload.name,
+    stopNanos: state.schedule.stopNanos,
+    index,
+    rounds: 0,
+    phases,
+  };
   request(state, programs.loop, args, index, undefined, out);
 }
 
-/** A request is over: what its connection or its loop does next. */
-function goOn(state: ClientState, open: OpenRequest, failed: boolean, out: Effects<BokiMessage>): void {
-  const { arrival } = state.config.workload;
-  const isLoop = arrival.kind === "closedLoop" || arrival.kind === "paced";
-  if (isLoop && failed) out.setTimer(open.index, LOOP_PAUSE_NANOS);
-  if (arrival.kind !== "timetable") return;
-  if (out.now >= stopOf(state)) return;
-  const at = sendNanos(state.connections[open.index]!, dueOf(state, open.index), out.now);
-  // Only who waits meets the timer and its whole milliseconds.
-  if (at > out.now) out.setTimer(open.index, waitNanos(at, out));
-  else sendNext(state, open.index, out);
+/** Continues the loop or the connection whose request has ended. */
+function goOn(state: ClientState, { index }: OpenRequest, failed: boolean, out: Effects<BokiMessage>): void {
+  const { kind } = state.config.workload.arrival;
+  if (kind === "timetable") {
+    const due = continueLane(state.schedule, index, index, out);
+    if (due !== undefined) callOnce(state, index, due, out);
+  } else if (failed && !isOpenLoop(state.schedule)) {
+    out.setTimer(index, LOOP_PAUSE_NANOS);
+  }
 }
 
-/** A call that was lost, or whose operation ended so, may have done what it was to do. */
+/** A call that was lost or timed out may still have taken effect. */
 function outcomeOf(output: unknown): Outcome {
   if (typeof output !== "object" || output === null || !("error" in output)) return "ok";
   const { error } = output;
   return error === "lost" || error === "timedOut" || error === "trimFailed" ? "unknown" : "failed";
 }
 
-/** Gives up the requests that have waited for too long, and looks again as long as there are others. */
+/** Times out overdue requests, and checks again later if any request is still in flight. */
 function giveUp(state: ClientState, out: Effects<BokiMessage>): void {
   const { giveUpNanos } = state.config;
   state.giveUpArmed = false;
@@ -214,7 +191,7 @@ function armGiveUp(state: ClientState, out: Effects<BokiMessage>): void {
   out.setTimer(GIVE_UP, Math.ceil(giveUpNanos / LOOKS_PER_GIVE_UP));
 }
 
-/** Issues one function call. Those that are one operation are measured from here, or from when they were due. */
+/** Issues one function call. A single-operation call is measured from `due`, or else from now. */
 function request(
   state: ClientState,
   program: string,
@@ -232,9 +209,4 @@ function request(
   state.open.set(number, { operation, index, sentNanos: out.now });
   if (operation !== undefined) armGiveUp(state, out);
   out.send(gateway, { kind: "request", request: number, logBook, input: { program, args } });
-}
-
-function stopOf(state: ClientState): Nanos {
-  const { workload, readyNanos } = state.config;
-  return workload.stopNanos === undefined ? FOREVER : readyNanos + workload.stopNanos;
 }

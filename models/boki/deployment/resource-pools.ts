@@ -1,8 +1,7 @@
 /** Places that calls of the log's functions take: workers, and connections of the published load generator. */
 
-import { SECOND } from "../../../sim/units.ts";
+import { overdueRequests } from "../../system/arrival-scheduler.ts";
 import type { Places } from "../../system/resource-pools.ts";
-import { dueNanos, overdue } from "../../system/timetable.ts";
 import type { ClientState } from "../../workloads/client.ts";
 import type { EngineState } from "../engine/state.ts";
 import type { Deployment } from "./cluster.ts";
@@ -23,11 +22,9 @@ export function placesOf({ simulation, engines, clients }: Deployment): Places[]
     if (client === undefined) return [];
     const { workload } = client.config;
     if (workload.arrival.kind !== "timetable") return [];
-    const periodNanos = (workload.arrival.connections * SECOND) / workload.arrival.perSecond;
     const carrying = new Set([...client.open.values()].map(({ index }) => index));
-    const late = client.connections.map(({ originNanos, sent }) =>
-      overdue(dueNanos(originNanos, sent, periodNanos), simulation.nowNanos, periodNanos),
-    );
+    const { schedule } = client;
+    const late = schedule.timetable.map((_, lane) => overdueRequests(schedule, lane, simulation.nowNanos));
     return [
       {
         name: `connections of ${workload.name}`,

@@ -12,7 +12,7 @@ import type { Nanos } from "../../../sim/units.ts";
 import { LogError, type LogRequest, type LogResult, type RequestResult } from "../../boki/client/log-api.ts";
 import { join, logspaceId, type Seqnum, TAG_ALL, type Tag } from "../../boki/protocol/identifiers.ts";
 import type { AuxData, LogRecord } from "../../boki/protocol/messages.ts";
-import { type AnyMessage, answer, ask, clock, type Step } from "../../system/requests.ts";
+import { type AnyMessage, answer, ask, now, type Step } from "../../system/requests.ts";
 import type { Steps } from "./replay.ts";
 
 type Message =
@@ -108,7 +108,7 @@ export function* onLog<Result>(
   while (step.done !== true) {
     const { value: operation } = step;
     let result: RequestResult;
-    if (operation.op === "now") result = yield* clock();
+    if (operation.op === "now") result = yield* now();
     else if (operation.op === "work") result = 0;
     else {
       const message: AnyMessage = { kind: "operate", operation };

@@ -12,10 +12,10 @@ import {
   type Ended,
   failed,
   ok,
-  pause,
   recall,
   remember,
   type Step,
+  sleep,
   unknown,
 } from "../../system/requests.ts";
 import { count, time } from "../../system/settings.ts";
@@ -107,7 +107,7 @@ export const bokiQueue = defineSystem({
           const take = takeLeased(LEASED, NOTHING_LEASED, places.leaseNanos, mutation);
           const { view, taken } = yield* onLog(places, take);
           if (taken === undefined) return undefined;
-          yield* pause(yield* choose(2 * places.leaseNanos));
+          yield* sleep(yield* choose(2 * places.leaseNanos));
           const counts = yield* onLog(places, confirm(LEASED, view, taken.take, mutation));
           return { take: taken.take, push: taken.entry.seqnum, counts };
         }),

@@ -7,9 +7,9 @@ import type { ClientArgs, InputDraw, Operation } from "../../system/definition.t
 import {
   ask,
   choose,
-  clock,
   type Ended,
   failed,
+  now,
   ok,
   recall,
   remember,
@@ -81,7 +81,7 @@ export function operationsOf({
       [
         staleName(name),
         {
-          says: `${says} What a server has just now is good enough.`,
+          says: `${says} What a server has just nowNanos is good enough.`,
           input: inputOf(input),
           run: query(name, true),
         },
@@ -97,16 +97,16 @@ function* askServer(
 ): Step<Ended> {
   const given = input as Given;
   const message = messageOf(given);
-  const until = (yield* clock()) + places.giveUpNanos;
+  const until = (yield* now()) + places.giveUpNanos;
   let { patienceNanos } = places;
-  for (let now = yield* clock(); now < until; now = yield* clock()) {
+  for (let nowNanos = yield* now(); nowNanos < until; nowNanos = yield* now()) {
     const silent = (yield* recall<Silent>()) ?? [];
-    const servers = answering(places.hosts[given.machine]!, silent, now);
+    const servers = answering(places.hosts[given.machine]!, silent, nowNanos);
     const to = servers[yield* choose(servers.length)]!;
     const answer = yield* ask<Message<"answer">>(to, message, patienceNanos);
     if (answer !== undefined) return ok({ result: answer.result, next: answer.next } satisfies Output);
     const others = (yield* recall<Silent>()) ?? [];
-    yield* remember(withSilent(others, to, yield* clock(), places.patienceNanos));
+    yield* remember(withSilent(others, to, yield* now(), places.patienceNanos));
     // On a slow network no answer would ever be in time.
     patienceNanos *= 2;
   }

@@ -3,7 +3,7 @@
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { ClientArgs } from "../../system/definition.ts";
-import { ask, type Ended, failed, ok, pause, type Step } from "../../system/requests.ts";
+import { ask, type Ended, failed, ok, type Step, sleep } from "../../system/requests.ts";
 import type { Snapshot } from "./commands.ts";
 import type { Message, SnapshotMessage } from "./messages.ts";
 
@@ -27,7 +27,7 @@ const LONGER_MAX = 64;
 /** The newest snapshots that there are. Without them a server does not know where to begin, so it asks until it has them. */
 export function* restore({ input }: ClientArgs<unknown>): Step<Ended> {
   const { store, patienceNanos, machines, afterNanos } = input as Restoring;
-  if (afterNanos > 0) yield* pause(afterNanos);
+  if (afterNanos > 0) yield* sleep(afterNanos);
   for (let longer = 1; ; longer = Math.min(2 * longer, LONGER_MAX)) {
     const message = { kind: "load", machines } satisfies SnapshotMessage;
     const loaded = yield* ask<Message<"loaded">>(store, message, longer * patienceNanos);

@@ -1,10 +1,9 @@
 /** The state of a server that has copies of state machines, and what it is told. */
 
 import type { Address, Effects, Tagged } from "../../../sim/machine.ts";
-import { nothingInFlight } from "../../../sim/structures/in-flight.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { Asker } from "../../logs/asker.ts";
-import type { Several } from "../../system/coroutines.ts";
+import { type Coroutines, noCoroutines } from "../../system/coroutines.ts";
 import type { Command, Copy, Item, Saved, Snapshot } from "./commands.ts";
 import type { Message } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";
@@ -71,7 +70,7 @@ export interface InLog {
   readonly found: Map<number, Snapshot>;
 }
 
-export interface ServerState extends Several<Task> {
+export interface ServerState extends Coroutines<Task> {
   readonly config: ServerConfig;
   /** By the number of the state machine. */
   readonly copies: Map<number, Copy>;
@@ -113,12 +112,9 @@ export interface ServerState extends Several<Task> {
 export type Timer = "follow" | "snapshot" | number;
 export type Out = Effects<Tagged, Timer>;
 
-/** A server that knows nothing yet. `next`: what it counts programs and messages from. */
-export const newState = (config: ServerConfig, copies: Map<number, Copy>, next: number): ServerState => ({
-  next,
-  open: nothingInFlight(),
-  asked: nothingInFlight(),
-  memory: undefined,
+/** A server that knows nothing yet. */
+export const newState = (config: ServerConfig, copies: Map<number, Copy>, nowNanos: Nanos): ServerState => ({
+  ...noCoroutines(nowNanos),
   config,
   copies,
   played: 0,

@@ -11,8 +11,7 @@
 import type { Machine, Tagged } from "../../../sim/machine.ts";
 import { type Asker, askerOf } from "../../logs/asker.ts";
 import type { LogRecord } from "../../logs/records.ts";
-import { runSeveral } from "../../system/coroutines.ts";
-import { firstNumber } from "../../system/first-number.ts";
+import { coroutineDriver } from "../../system/coroutines.ts";
 import type { Ended } from "../../system/requests.ts";
 import {
   apply,
@@ -49,7 +48,11 @@ export function createServer(
   log: LogPrograms,
 ): Machine<ServerConfig, ServerState, Tagged, Timer> {
   const programs = { ...log, seek: log.read, appendPart: log.append, restore, look, save };
-  const running = runSeveral<Task, ServerState, Ended>(programs, () => "a server", ended);
+  const running = coroutineDriver<Task, ServerState, Ended>({
+    programs,
+    describe: () => "a server",
+    onReturn: ended,
+  });
 
   const keeper = createKeeper(begin, appendRecord);
 
@@ -57,7 +60,7 @@ export function createServer(
     start(config, out) {
       const { machines, followEveryNanos, snapshotEveryNanos, snapshots, mutation } = config;
       const copies = machines.map((each) => [each, emptyCopy(machine)] as const);
-      const state = newState(config, new Map(copies), firstNumber(out.now));
+      const state = newState(config, new Map(copies), out.now);
       // It has nothing to do with the log where there are fewer copies than servers.
       if (machines.length === 0) return state;
       if (out.now > 0) {
@@ -84,12 +87,12 @@ export function createServer(
           state.queries.push(asking);
           check(state, out);
         }
-      } else running.take(state, message, out);
+      } else running.receive(state, message, out);
     },
 
     timeout(state, timer, out) {
       const { config } = state;
-      if (typeof timer === "number") running.goOn(state, timer, out);
+      if (typeof timer === "number") running.timeout(state, timer, out);
       else if (timer === "follow") {
         check(state, out);
         out.setTimer("follow", config.followEveryNanos);
@@ -103,7 +106,7 @@ export function createServer(
   function begin(state: ServerState, task: Task, input: unknown, out: Out): void {
     const number = state.next++;
     const id = number * PROCESSES_MAX + (out.self % PROCESSES_MAX);
-    running.begin(state, number, task.kind, { places: state.config.log, id, input }, task, out);
+    running.start(state, number, task.kind, { places: state.config.log, id, input }, task, out);
   }
 
   function update(state: ServerState, asker: Asker, { command }: Message<"update">, out: Out): void {

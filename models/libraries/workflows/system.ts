@@ -7,9 +7,9 @@
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import { type Functions, programsOf } from "../../functions/functions.ts";
 import type { Bug } from "../../system/bugs.ts";
+import { sequentialRole } from "../../system/coroutines.ts";
 import { defineSystem } from "../../system/definition.ts";
-import { ask, choose, type Ended, ok, pause, type Step, unknown } from "../../system/requests.ts";
-import { sequentialRole } from "../../system/sequential-role.ts";
+import { ask, choose, type Ended, ok, type Step, sleep, unknown } from "../../system/requests.ts";
 import { count, time, type ValuesOf } from "../../system/settings.ts";
 import { type LogState, log } from "../queue/log.ts";
 import { ACCOUNTS, ATTACKED, type Move } from "./attacked.ts";
@@ -210,7 +210,7 @@ interface RestarterConfig {
 }
 
 function* lookForLost({ places, everyNanos }: RestarterConfig): Step<void> {
-  yield* pause(everyNanos);
+  yield* sleep(everyNanos);
   // It reads all that there is, one thing after the other.
   yield* askWorker(places, SECOND, RESTART);
 }

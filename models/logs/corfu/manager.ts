@@ -8,7 +8,7 @@
 
 import type { Address, Tagged } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { ask, askAll, pause, type Question, recall, remember, type Step } from "../../system/requests.ts";
+import { ask, askAll, type Question, recall, remember, type Step, sleep } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
 import { ATTEMPTS, insist, questions } from "../insist.ts";
 import { fill, type WriterConfig } from "./chain.ts";
@@ -60,7 +60,7 @@ export function* manage(config: ManagerConfig): Step<void> {
     // Where a chain is silent as a whole only its return helps, and until then the others are still good for reading.
     if (isCovered(projection, new Set(up))) yield* change(config, projection, up, undefined);
   }
-  yield* pause(probeEveryNanos);
+  yield* sleep(probeEveryNanos);
 }
 
 /** Puts the projection of the next epoch. `up`: the sequencer and the units that are to stay, as far as they are. */
@@ -91,7 +91,7 @@ function* change(
   }
 
   const projection = successor(current, { ...replacements, standing, next, replicas, joining });
-  yield* pause(agreementNanos);
+  yield* sleep(agreementNanos);
   const put = yield* ask<Reply<"put" | "exists">>(
     auxiliary,
     { kind: "putProjection", projection } satisfies AuxiliaryMessage<Projection>,

@@ -10,14 +10,14 @@ import {
   ask,
   askAll,
   choose,
-  clock,
   type Ended,
   failed,
+  now,
   ok,
-  pause,
   recall,
   remember,
   type Step,
+  sleep,
   unknown,
 } from "../../system/requests.ts";
 import { positionOf, type Reading } from "../log-clients.ts";
@@ -42,10 +42,10 @@ interface Known extends Reading {
 }
 
 export function* append({ places, id, input }: ClientArgs<CorfuPlaces>): Step<Ended> {
-  const giveUpAt = (yield* clock()) + places.giveUpNanos;
+  const giveUpAt = (yield* now()) + places.giveUpNanos;
   const record = recordOf(id, input);
   let token: { readonly epoch: number; readonly position: number; isTried: boolean } | undefined;
-  while ((yield* clock()) < giveUpAt) {
+  while ((yield* now()) < giveUpAt) {
     const { projection } = yield* known(places);
     const { epoch, sequencer } = projection;
     // A position of an older epoch may lie far above the tail of this one: what comes later would be ordered before it.
@@ -79,7 +79,7 @@ export function* append({ places, id, input }: ClientArgs<CorfuPlaces>): Step<En
 
 /** Gives what is at a position: a record, by its id, or junk. Without content: the log ends before it. */
 export function* read({ places, input }: ClientArgs<CorfuPlaces>): Step<Ended> {
-  const giveUpAt = (yield* clock()) + places.giveUpNanos;
+  const giveUpAt = (yield* now()) + places.giveUpNanos;
   const wanted = yield* positionOf(input, yield* known(places), () => findTail(places, giveUpAt));
   if (wanted === undefined) return failed();
   const { position, isThere } = wanted;
@@ -88,10 +88,10 @@ export function* read({ places, input }: ClientArgs<CorfuPlaces>): Step<Ended> {
 
 /** Reads a position that has been handed out. Where nothing is yet its writer gets some time, and is then taken for lost. */
 function* readAt(places: CorfuPlaces, position: number, giveUpAt: Nanos): Step<Ended> {
-  const fillAt = (yield* clock()) + places.fillWaitNanos;
+  const fillAt = (yield* now()) + places.fillWaitNanos;
   let waitNanos = places.retryWaitNanos;
   let isFilled = false;
-  for (let now = yield* clock(); now < giveUpAt; now = yield* clock()) {
+  for (let nowNanos = yield* now(); nowNanos < giveUpAt; nowNanos = yield* now()) {
     const { projection, readBelow, trimmedBelow } = yield* known(places);
     const chain = chainOf(projection, position);
     // Only the last replica shows that the others have it: what is read here must never be lost with a single one.
@@ -114,8 +114,8 @@ function* readAt(places: CorfuPlaces, position: number, giveUpAt: Nanos): Step<E
     }
     if (reply?.kind !== "unwritten") yield* refresh(places, projection);
     else if (isFilled) return failed({ position, isFilled });
-    else if (now < fillAt) {
-      yield* pause(Math.min(waitNanos, fillAt - now));
+    else if (nowNanos < fillAt) {
+      yield* sleep(Math.min(waitNanos, fillAt - nowNanos));
       waitNanos *= 2;
     } else {
       const filled = yield* fill(places, projection, position);
@@ -127,18 +127,18 @@ function* readAt(places: CorfuPlaces, position: number, giveUpAt: Nanos): Step<E
 }
 
 export function* tail({ places }: ClientArgs<CorfuPlaces>): Step<Ended> {
-  const next = yield* findTail(places, (yield* clock()) + places.giveUpNanos);
+  const next = yield* findTail(places, (yield* now()) + places.giveUpNanos);
   return next === undefined ? failed() : ok({ next });
 }
 
 /** Gives up all positions below one that the client knows of. */
 export function* trim({ places, input }: ClientArgs<CorfuPlaces>): Step<Ended> {
-  const giveUpAt = (yield* clock()) + places.giveUpNanos;
+  const giveUpAt = (yield* now()) + places.giveUpNanos;
   const { end } = yield* known(places);
   const below = (input as number) % (end + 1);
   // One of many units is often late.
   let { patienceNanos } = places;
-  while ((yield* clock()) < giveUpAt) {
+  while ((yield* now()) < giveUpAt) {
     const { projection } = yield* known(places);
     const trimmed = yield* trimUnits({ patienceNanos }, projection.epoch, unitsOf(projection), below);
     if (trimmed === "trimmed") return ok({ below });
@@ -153,7 +153,7 @@ export function* trim({ places, input }: ClientArgs<CorfuPlaces>): Step<Ended> {
  * same time that there is no newer epoch.
  */
 function* findTail(places: CorfuPlaces, giveUpAt: Nanos): Step<number | undefined> {
-  while ((yield* clock()) < giveUpAt) {
+  while ((yield* now()) < giveUpAt) {
     const { projection } = yield* known(places);
     const { epoch, sequencer } = projection;
     const [found, newest] = (yield* askAll(
@@ -178,7 +178,7 @@ function* refresh(places: CorfuPlaces, { epoch }: Projection): Step<void> {
   const message = { kind: "getProjection" };
   const newest = yield* ask<Reply<"projection">>(places.auxiliary, message, places.patienceNanos);
   if (newest !== undefined && newest.projection.epoch > epoch) yield* learn(places, newest);
-  else yield* pause(places.retryWaitNanos);
+  else yield* sleep(places.retryWaitNanos);
 }
 
 function* known({ first }: CorfuPlaces): Step<Known> {

@@ -8,7 +8,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { ask, askAll, pause, recall, remember, type Step } from "../../system/requests.ts";
+import { ask, askAll, recall, remember, type Step, sleep } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
 import { ATTEMPTS, insist, questions } from "../insist.ts";
 import type { ErwinMessage, Message, View } from "./messages.ts";
@@ -49,7 +49,7 @@ export function* manage(config: ControllerConfig): Step<void> {
     ];
     yield* change(config, view, up);
   }
-  yield* pause(probeEveryNanos);
+  yield* sleep(probeEveryNanos);
 }
 
 function* change(config: ControllerConfig, current: View, up: readonly Address[]): Step<void> {
@@ -84,7 +84,7 @@ function* change(config: ControllerConfig, current: View, up: readonly Address[]
   const standing = up.filter((replica, i) => seals[i] !== undefined && replica !== source.replica);
   const view: View = { epoch, members: [source.replica, ...standing].slice(0, members) };
   if (view.members.length < MEMBERS_MIN) return;
-  yield* pause(agreementNanos);
+  yield* sleep(agreementNanos);
   const projection = { kind: "putProjection", projection: view } satisfies AuxiliaryMessage<View>;
   const put = yield* ask(auxiliary, projection, detectionNanos);
   if (put?.kind !== "put") return;

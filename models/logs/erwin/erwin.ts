@@ -9,11 +9,11 @@
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
+import { sequentialRole } from "../../system/coroutines.ts";
 import { MESSAGE_COSTS } from "../../system/costs.ts";
 import { defineSystem } from "../../system/definition.ts";
 import { LOG_WORK_COSTS, MACHINE_COSTS } from "../../system/hardware.ts";
 import type { PhaseTable } from "../../system/phases.ts";
-import { sequentialRole } from "../../system/sequential-role.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
 import { latestInput, readInput, trimInput } from "../log-clients.ts";

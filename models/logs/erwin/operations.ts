@@ -7,14 +7,14 @@ import {
   ask,
   askAll,
   choose,
-  clock,
   type Ended,
   failed,
+  now,
   ok,
-  pause,
   recall,
   remember,
   type Step,
+  sleep,
   unknown,
 } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
@@ -72,7 +72,7 @@ function* addToAll({ places, id, input }: ClientArgs<ErwinPlaces>, until: Nanos)
   const { recordBytes, mutation } = places;
   const takers = new Set<Address>();
   let { patienceNanos } = places;
-  for (let attempt = 0; (yield* clock()) < until; attempt++) {
+  for (let attempt = 0; (yield* now()) < until; attempt++) {
     const { view } = yield* known(places);
     const message = {
       kind: "append",
@@ -107,7 +107,7 @@ export function* read({ places, input }: ClientArgs<ErwinPlaces>): Step<Ended> {
   const servers = places.shards[position % places.shards.length]!;
   const message = { kind: "read", position } satisfies ErwinMessage;
   let { patienceNanos } = places;
-  while ((yield* clock()) < until) {
+  while ((yield* now()) < until) {
     const reply = yield* ask<Message<"content" | "trimmed">>(
       servers[yield* choose(servers.length)]!,
       message,
@@ -137,7 +137,7 @@ export function* trim({ places, input }: ClientArgs<ErwinPlaces>): Step<Ended> {
   const below = (input as number) % (orderedBelow + 1);
   const message = { kind: "trim", below } satisfies ErwinMessage;
   let { patienceNanos } = places;
-  while ((yield* clock()) < until) {
+  while ((yield* now()) < until) {
     const replies = yield* askAll(questions(places.shards.flat(), message), patienceNanos);
     if (!replies.includes(undefined)) return ok({ below });
     patienceNanos = longer(places, patienceNanos);
@@ -156,7 +156,7 @@ export function* tail({ places }: ClientArgs<ErwinPlaces>): Step<Ended> {
  */
 function* findTail(places: ErwinPlaces, until: Nanos): Step<number | undefined> {
   let { patienceNanos } = places;
-  for (let attempt = 0; (yield* clock()) < until; attempt++) {
+  for (let attempt = 0; (yield* now()) < until; attempt++) {
     const { view } = yield* known(places);
     const message = { kind: "askEnd", epoch: view.epoch } satisfies ErwinMessage;
     const answers = yield* askAll<Message<"end" | "badEpoch">>(
@@ -184,7 +184,7 @@ function* refresh(places: ErwinPlaces, { epoch }: View, attempt: number): Step<v
   );
   if (newest !== undefined && newest.projection.epoch > epoch)
     yield* learn(places, { view: newest.projection });
-  else yield* pause(Math.min(places.retryWaitNanos * 2 ** attempt, places.patienceNanos));
+  else yield* sleep(Math.min(places.retryWaitNanos * 2 ** attempt, places.patienceNanos));
 }
 
 /** On a slow network no answer would ever be in time. */
@@ -192,7 +192,7 @@ const longer = ({ giveUpNanos }: ErwinPlaces, patienceNanos: Nanos): Nanos =>
   Math.min(2 * patienceNanos, giveUpNanos / 25);
 
 function* giveUpAt({ giveUpNanos }: ErwinPlaces): Step<Nanos> {
-  return (yield* clock()) + giveUpNanos;
+  return (yield* now()) + giveUpNanos;
 }
 
 function* known({ first }: ErwinPlaces): Step<Known> {

@@ -7,14 +7,14 @@ import {
   type AnyMessage,
   ask,
   choose,
-  clock,
   type Ended,
   failed,
+  now,
   ok,
-  pause,
   recall,
   remember,
   type Step,
+  sleep,
   unknown,
 } from "../../system/requests.ts";
 import { answering, positionOf, type Reading, type Silent, withSilent } from "../log-clients.ts";
@@ -67,7 +67,7 @@ export function* read({ places, input }: ClientArgs<RaftPlaces>): Step<Ended> {
   if (!isThere) return ok({ position });
   const { nodes, retryWaitNanos } = places;
   let { patienceNanos } = places;
-  for (let attempt = 1; (yield* clock()) < until; attempt++) {
+  for (let attempt = 1; (yield* now()) < until; attempt++) {
     const others = yield* candidates(places);
     const to = others[yield* choose(others.length)]!;
     const message = { kind: "read", position } satisfies RaftMessage;
@@ -87,7 +87,7 @@ export function* read({ places, input }: ClientArgs<RaftPlaces>): Step<Ended> {
     }
     if (reply === undefined) patienceNanos *= 2;
     // Somebody has it. If nobody has said so, most of them are down, or about to hear of it.
-    if (attempt % nodes.length === 0) yield* pause(retryWaitNanos);
+    if (attempt % nodes.length === 0) yield* sleep(retryWaitNanos);
   }
   return failed({ position });
 }
@@ -106,7 +106,7 @@ export function* askLeader<Reply extends Tagged>(
   until: Nanos,
 ): Step<Reply | undefined> {
   let { patienceNanos, retryWaitNanos } = places;
-  while ((yield* clock()) < until) {
+  while ((yield* now()) < until) {
     const { leader } = yield* known(places);
     const reply = yield* askNode<Reply | Message<"refused">>(places, leader, message, patienceNanos);
     if (reply !== undefined && reply.kind !== "refused") return reply as Reply;
@@ -120,7 +120,7 @@ export function* askLeader<Reply extends Tagged>(
     } else {
       yield* learn(places, { leader: others[(others.indexOf(leader) + 1) % others.length]! });
       if (reply === undefined) continue;
-      yield* pause(retryWaitNanos);
+      yield* sleep(retryWaitNanos);
       retryWaitNanos = Math.min(2 * retryWaitNanos, places.patienceNanos);
     }
   }
@@ -136,15 +136,15 @@ export function* askNode<Reply extends Tagged>(
 ): Step<Reply | undefined> {
   const { silent } = yield* known(places);
   const wasSilent = silent.some(({ node }) => node === to);
-  if (wasSilent) yield* learn(places, { silent: withSilent(silent, to, yield* clock(), patienceNanos) });
+  if (wasSilent) yield* learn(places, { silent: withSilent(silent, to, yield* now(), patienceNanos) });
   const reply = yield* ask<Reply>(to, message, patienceNanos);
   if (reply !== undefined && !wasSilent) return reply;
-  const now = yield* clock();
+  const nowNanos = yield* now();
   const { silent: others } = yield* known(places);
   yield* learn(places, {
     silent:
       reply === undefined
-        ? withSilent(others, to, now, patienceNanos)
+        ? withSilent(others, to, nowNanos, patienceNanos)
         : others.filter(({ node }) => node !== to),
   });
   return reply;
@@ -153,11 +153,11 @@ export function* askNode<Reply extends Tagged>(
 /** Those of some nodes that have not been silent just now. */
 export function* candidates(places: RaftPlaces, nodes = places.nodes): Step<readonly Address[]> {
   const { silent } = yield* known(places);
-  return answering(nodes, silent, yield* clock());
+  return answering(nodes, silent, yield* now());
 }
 
 export function* giveUpAt({ giveUpNanos }: RaftPlaces): Step<Nanos> {
-  return (yield* clock()) + giveUpNanos;
+  return (yield* now()) + giveUpNanos;
 }
 
 export function* known({ nodes }: RaftPlaces): Step<Known> {

@@ -6,13 +6,13 @@ import type { ClientArgs } from "../../system/definition.ts";
 import {
   askAll,
   choose,
-  clock,
   type Ended,
   failed,
+  now,
   ok,
-  pause,
   recall,
   type Step,
+  sleep,
   unknown,
 } from "../../system/requests.ts";
 import { positionOf } from "../log-clients.ts";
@@ -48,7 +48,7 @@ type Fate = Message<"appended" | "closed">;
 export function* append(client: ClientArgs<ScalogPlaces>): Step<Ended> {
   const { places } = client;
   const until = yield* giveUpAt(places);
-  for (let { patienceNanos } = places; (yield* clock()) < until; patienceNanos *= 2) {
+  for (let { patienceNanos } = places; (yield* now()) < until; patienceNanos *= 2) {
     const shard = yield* chooseShard(places);
     const fate = yield* appendTo(client, shard, patienceNanos, until);
     if (fate?.kind === "appended") {
@@ -108,7 +108,7 @@ function* appendTo(
       ? { ...message, isRepeated: true }
       : { kind: "locate", id }) satisfies StorageMessage,
   }));
-  while ((yield* clock()) < until) {
+  while ((yield* now()) < until) {
     // On a slow network no answer would ever be in time.
     patienceNanos *= 2;
     const fate = (yield* askAll<Fate>(questions, patienceNanos, 1)).find((each) => each !== undefined);
@@ -138,7 +138,7 @@ export function* read({ places, input }: ClientArgs<ScalogPlaces>): Step<Ended> 
   if (!isThere) return ok({ position });
   let { patienceNanos, retryWaitNanos } = places;
   let servers = places.shards.flat();
-  while ((yield* clock()) < until) {
+  while ((yield* now()) < until) {
     const likely = yield* candidates(places, servers);
     const to = likely[yield* choose(likely.length)]!;
     const message = { kind: "read", position } satisfies StorageMessage;
@@ -159,7 +159,7 @@ export function* read({ places, input }: ClientArgs<ScalogPlaces>): Step<Ended> 
     if (reply?.kind === "elsewhere") servers = [...places.shards[reply.shard]!];
     else if (reply === undefined) patienceNanos *= 2;
     else {
-      yield* pause(retryWaitNanos);
+      yield* sleep(retryWaitNanos);
       retryWaitNanos = Math.min(2 * retryWaitNanos, places.patienceNanos);
     }
   }

@@ -2,7 +2,7 @@
 
 import type { Application } from "../../../models/applications/application.ts";
 import type { ClientsConfig } from "../../../models/applications/deployment.ts";
-import type { Load, Rate } from "../../../models/applications/load.ts";
+import type { Load } from "../../../models/applications/load.ts";
 import { PUBLISHED_DEFECTS } from "../../../models/boki/protocol/defects.ts";
 import {
   WORKFLOW_DEFAULTS,
@@ -17,6 +17,7 @@ import {
   RELEASED_WITH_BOKI,
 } from "../../../models/nightcore/protocol/config.ts";
 import { SWITCHED } from "../../../models/nightcore/protocol/mutations.ts";
+import type { Rate } from "../../../models/system/rate.ts";
 import { TIMETABLE_THREADS } from "../../../models/system/timetable.ts";
 import { ownOf } from "../../../sim/structures/own-property.ts";
 import { resolveExpectations, resolveWarmup } from "../../format/common-resolve.ts";

@@ -278,7 +278,7 @@ describe("the published client", () => {
     const late: number[] = [];
     for (let connection = 0; connection < 8; connection++) {
       // It is opened by the same event loop, up to a millisecond late.
-      const { firstNanos } = state().connections[connection]!;
+      const { firstNanos } = state().schedule.timetable[connection]!;
       const openedLate = firstNanos - (connection % 2) * 5 * MILLISECOND;
       expect(openedLate).toBeGreaterThanOrEqual(0);
       expect(openedLate).toBeLessThan(MILLISECOND);
@@ -307,7 +307,7 @@ describe("the published client", () => {
     simulation.resume(1);
     simulation.run(700 * MILLISECOND);
     expect(results()!.maxNanos).toBeGreaterThan(90 * MILLISECOND);
-    const { firstNanos, sent: made } = state().connections[0]!;
+    const { firstNanos, sent: made } = state().schedule.timetable[0]!;
     expect(made).toBe(Math.ceil((700 * MILLISECOND - firstNanos) / (10 * MILLISECOND)));
     const atOnce = sent().filter(
       ({ atNanos }) => atNanos >= 115 * MILLISECOND && atNanos < 117 * MILLISECOND,

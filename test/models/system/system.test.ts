@@ -3,7 +3,7 @@ import { NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
 import type { Arrival } from "../../../models/system/arrivals.ts";
 import { createSystem } from "../../../models/system/deployment.ts";
 import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
-import { ok, pause } from "../../../models/system/requests.ts";
+import { ok, sleep } from "../../../models/system/requests.ts";
 import { defaultsOf } from "../../../models/system/settings.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { register } from "./kit.ts";
@@ -86,8 +86,8 @@ describe("a slip in the program of a system", () => {
     };
     expect(runOf(reading(forgetsTheStar))).toThrow(/read yields what is no request; is it "yield\* ask/);
     expect(runOf(reading(() => ok()))).toThrow(/read returns no steps; is it "\*run\(\) \{ ... \}"/);
-    expect(runOf(reading(() => pause("5ms" as never)))).toThrow(/read asks for something with nanos "5ms"/);
-    expect(runOf(reading(function* () {}))).toThrow(/read ends without a word of how: it returns ok\(\)/);
+    expect(runOf(reading(() => sleep("5ms" as never)))).toThrow(/read asks for something with nanos "5ms"/);
+    expect(runOf(reading(function* () {}))).toThrow(/read returned no outcome/);
     const check: (typeof register)["check"] = ({ broken }) => ({ finish: () => broken("latent", "") });
     expect(runOf({ check })).toThrow(/"latent" is broken, which is none of its promises/);
     const build: (typeof register)["build"] = ({ add, ...rest }) =>

@@ -4,7 +4,7 @@ import type { AuxiliaryState } from "../../../../models/logs/auxiliary.ts";
 import { corfu } from "../../../../models/logs/corfu/corfu.ts";
 import type { Projection } from "../../../../models/logs/corfu/projection.ts";
 import type { SequencerState } from "../../../../models/logs/corfu/sequencer.ts";
-import type { Script } from "../../../../models/system/client.ts";
+import type { Script } from "../../../../models/system/arrivals.ts";
 import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import { createPhases } from "../../../../models/system/phases.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
