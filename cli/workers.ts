@@ -1,8 +1,8 @@
 /** `--jobs` and `--on`: where a command executes its runs, and how many run concurrently. */
 
 import { availableParallelism } from "node:os";
-import { threadsMost } from "../experiments/runner/at-a-time.ts";
 import type { Hands } from "../experiments/runner/queue/queue.ts";
+import { maxThreads } from "../experiments/runner/thread-limit.ts";
 import { QUEUED } from "../scenarios/format/defaults.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { tell } from "./output.ts";
@@ -31,7 +31,7 @@ export async function withWorkers<T>(
   return withQueue(queueAddress(on, "--on"), { jobs, log: quiet === true ? () => {} : tell }, work);
 }
 
-export const threadsFor = (jobs: number = availableParallelism()): number => Math.min(jobs, threadsMost());
+export const threadsFor = (jobs: number = availableParallelism()): number => Math.min(jobs, maxThreads());
 
 /** `before` is the text that precedes the address on the command line, for the example in the error. */
 export function queueAddress(given: string | true | undefined, before: string): string {

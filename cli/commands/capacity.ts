@@ -10,9 +10,9 @@ import { ahead } from "../ahead.ts";
 import { CAPACITY_EXIT_CODES_HELP, EXIT_FAILED, EXIT_INTERRUPTED } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
 import { invariantStatus } from "../invariants.ts";
-import { keptRuns, writeBeside } from "../kept-runs.ts";
 import { hasAllRuns, staysText } from "../opened.ts";
 import { prepareReport, print, printJson, printReport } from "../output.ts";
+import { openResultCache, writeBeside } from "../result-cache.ts";
 import { runLines } from "../run-lines.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
@@ -85,7 +85,7 @@ async function capacity(services: Services, name: string, options: Options): Pro
   const text = await readInput(file);
   const { findCapacity } = await import("../../experiments/capacity/capacity.ts");
   if (options.out !== undefined) await prepareReport(options.out, ["capacity.json", "capacity.html"], [file]);
-  const kept = await keptRuns(options, () => options.out);
+  const cache = await openResultCache(options, () => options.out);
   const result = await withInterrupt((signal) =>
     withWorkers(options, ({ jobs, workers, atATime }) => {
       const searching = findCapacity(text, file, BOKISIM_VERSION, {
@@ -96,7 +96,7 @@ async function capacity(services: Services, name: string, options: Options): Pro
         set: options.set ?? [],
         variant: options.variant,
         jobs,
-        workers: kept?.workers ?? workers,
+        workers: cache?.workers ?? workers,
         curve: options.out !== undefined,
         signal,
         ...(options.quiet === true ? {} : tellRuns(atATime)),
@@ -115,11 +115,11 @@ async function capacity(services: Services, name: string, options: Options): Pro
   }
   if (options.out !== undefined) {
     const { out } = options;
-    const told = await writeBeside(kept, () => writePage(result, out, options));
+    const told = await writeBeside(cache, () => writePage(result, out, options));
     if (!options.json) await print(told);
   }
   if (result.stopped === true) return EXIT_INTERRUPTED;
-  await kept?.remove();
+  await cache?.remove();
   const status = invariantStatus(result.variants);
   return result.variants.every(({ perSecond }) => perSecond !== null) ? status : EXIT_FAILED;
 }

@@ -9,9 +9,9 @@ import { ahead } from "../ahead.ts";
 import { EXIT_INTERRUPTED, NUMBERS_EXIT_CODES_HELP } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
 import { invariantStatus } from "../invariants.ts";
-import { keptRuns, writeBeside } from "../kept-runs.ts";
 import { hasAllRuns, staysText, tellOfNamesake } from "../opened.ts";
 import { checkPictures, defaultDirectory, prepareReport, print, printJson, printReport } from "../output.ts";
+import { openResultCache, writeBeside } from "../result-cache.ts";
 import { runLines } from "../run-lines.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
@@ -105,7 +105,7 @@ async function compare(services: Services, names: readonly string[], options: Op
   const { compareScenarios } = await import("../../experiments/compare/comparison.ts");
   const directoryOf = (scenario: string) => options.out ?? defaultDirectory(`compare-${scenario}`);
   let report: string | undefined;
-  const kept = await keptRuns(options, () => report);
+  const cache = await openResultCache(options, () => report);
   const result = await withInterrupt((signal) =>
     withWorkers(options, ({ jobs, workers, atATime }) =>
       compareScenarios(texts, BOKISIM_VERSION, {
@@ -114,7 +114,7 @@ async function compare(services: Services, names: readonly string[], options: Op
         replicationsMin: minReplications,
         replicationsMax: maxReplications,
         jobs,
-        workers: kept?.workers ?? workers,
+        workers: cache?.workers ?? workers,
         set: options.set ?? [],
         seed: options.seed,
         signal,
@@ -134,10 +134,10 @@ async function compare(services: Services, names: readonly string[], options: Op
   if (result === "interrupted") return EXIT_INTERRUPTED;
   const finish = async (): Promise<number> => {
     if (result.stopped === true) return EXIT_INTERRUPTED;
-    await kept?.remove();
+    await cache?.remove();
     return invariantStatus(result.variants);
   };
-  const write = (directory: string) => writeBeside(kept, () => writePage(result, directory, options));
+  const write = (directory: string) => writeBeside(cache, () => writePage(result, directory, options));
   // Printed first: a full disk costs the files, and not what was found.
   if (options.json) {
     await printJson(`${JSON.stringify(result, undefined, 2)}\n`);

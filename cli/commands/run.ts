@@ -10,7 +10,6 @@ import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { ahead } from "../ahead.ts";
 import { EXIT_CODES_HELP, EXIT_FAILED, EXIT_HELD, EXIT_INTERRUPTED } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
-import { keptRuns, writeBeside } from "../kept-runs.ts";
 import { programFiles } from "../load-programs.ts";
 import { hasAllRuns, staysText, tellOfNamesake } from "../opened.ts";
 import {
@@ -23,6 +22,7 @@ import {
   printReport,
 } from "../output.ts";
 import { heardOf, progressDisplay, progressStyle } from "../progress.ts";
+import { openResultCache, writeBeside } from "../result-cache.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
 import { readInput } from "../text.ts";
@@ -168,14 +168,14 @@ async function run(services: Services, name: string, options: Options): Promise<
       : await openHistory(options.history, { scenario: file, reads, report });
   // A history or a trace may be longer than what can be kept.
   const isKept = scenario.runs > 1 && options.history === undefined && trace === undefined;
-  const kept = isKept ? await keptRuns(options, () => report) : undefined;
+  const cache = isKept ? await openResultCache(options, () => report) : undefined;
   const style = progressStyle(options.quiet === true, process.stderr);
   const display = heardOf(progressDisplay(style, process.stderr), programFiles(), process.stderr);
   const result = await withInterrupt((signal) =>
     withWorkers(options, ({ jobs, workers }) =>
       scenario.run({
         jobs,
-        workers: kept?.workers ?? workers,
+        workers: cache?.workers ?? workers,
         checked: options.checked === true,
         onProgress: (progress) => {
           display.update(progress);
@@ -202,7 +202,7 @@ async function run(services: Services, name: string, options: Options): Promise<
   }
   try {
     if (!options.json || options.out !== undefined)
-      await writeBeside(kept, () => writeFiles(result, traced, options));
+      await writeBeside(cache, () => writeFiles(result, traced, options));
   } finally {
     await history?.close();
   }
@@ -210,7 +210,7 @@ async function run(services: Services, name: string, options: Options): Promise<
   if (history !== undefined && scenario.runs > 1)
     printAside(`The history is of the first of ${scenario.runs} runs; --variant and --seed choose another\n`);
   if (result.stopped !== undefined) return EXIT_INTERRUPTED;
-  await kept?.remove();
+  await cache?.remove();
   return result.held ? EXIT_HELD : EXIT_FAILED;
 }
 

@@ -1,52 +1,41 @@
-/** Doing a long list of work, so much of it at a time. */
+/** `p-map` with graceful cancellation. `p-map` itself settles while its mappers are still running. */
 
 import { setMaxListeners } from "node:events";
 import { setImmediate } from "node:timers/promises";
+import pMap from "p-map";
 
 /**
- * Does the work for each item, so many at a time, and begins them in their order. It returns when the last is over. Where the signal comes before, it
- * begins no more and returns when those are over that had begun: whoever called it keeps what there is. The first that throws ends the others.
+ * Calls `work` for each item in order, `concurrency` at a time. If `signal` aborts, no further item starts, and
+ * the promise resolves once the running ones have ended, so that the caller can save what has finished. The
+ * first error cancels the other items in the same way and is then thrown.
  */
 export async function eachOf<Item>(
   items: Iterable<Item>,
-  atATime: number,
+  concurrency: number,
   work: (item: Item, signal: AbortSignal, index: number) => Promise<void>,
   signal?: AbortSignal,
 ): Promise<void> {
-  const end = new AbortController();
-  // Node 20 warns of more than ten, and a queue takes hundreds at a time.
-  setMaxListeners(0, end.signal);
-  const stop = (): void => end.abort(signal?.reason);
-  if (signal?.aborted) stop();
-  signal?.addEventListener("abort", stop);
-  const left = items[Symbol.iterator]();
-  let isEmpty = false;
-  let begun = 0;
-  const failures: unknown[] = [];
-  const lane = async (): Promise<void> => {
-    while (!end.signal.aborted) {
-      const next = left.next();
-      if (next.done) {
-        isEmpty = true;
-        return;
-      }
-      try {
-        await work(next.value, end.signal, begun++);
-      } catch (error) {
-        // What is thrown because of the end says nothing.
-        if (end.signal.aborted) return;
-        failures.push(error);
-        end.abort(error);
-      }
+  const failure = new AbortController();
+  const stop = AbortSignal.any([failure.signal, ...(signal === undefined ? [] : [signal])]);
+  // Node 20 warns above ten listeners, and a queue runs hundreds of items at a time.
+  setMaxListeners(0, stop);
+  async function* untilStopped(): AsyncGenerator<Item> {
+    if (stop.aborted) return;
+    for (const item of items) {
+      yield item;
+      // Lets this item's requests go out before the next item is prepared.
+      await setImmediate();
+      if (stop.aborted) return;
+    }
+  }
+  const attempt = async (item: Item, index: number): Promise<void> => {
+    try {
+      await work(item, stop, index);
+    } catch (error) {
+      // An error after cancellation is a consequence of the cancellation.
+      if (!stop.aborted) failure.abort(error);
     }
   };
-  const lanes: Promise<void>[] = [];
-  while (lanes.length < atATime && !isEmpty && !end.signal.aborted) {
-    lanes.push(lane());
-    // What the first have asked for is on its way before the last have found out what to ask for.
-    await setImmediate();
-  }
-  await Promise.all(lanes);
-  signal?.removeEventListener("abort", stop);
-  if (failures.length > 0) throw failures[0];
+  await pMap(untilStopped(), attempt, { concurrency });
+  failure.signal.throwIfAborted();
 }

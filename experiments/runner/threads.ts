@@ -6,9 +6,9 @@ import type { Piscina } from "piscina";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { hasPrograms, loadedPrograms } from "../../scenarios/programs/programs.ts";
 import { builtVersion } from "../run/code-version.ts";
-import { atATime, threadsMost } from "./at-a-time.ts";
 import { type Handed, UPDATED } from "./on-thread.ts";
 import { startThread } from "./start-thread.ts";
+import { createLimiter, maxThreads } from "./thread-limit.ts";
 import type { Asked, Work, Workers } from "./workers.ts";
 
 type Thread = Piscina<Handed<unknown>, unknown>;
@@ -64,10 +64,10 @@ function putBack(thread: Thread, module: string, programs: string | undefined): 
 }
 
 /** Each thread has a copy of all code, and a program may ask for hundreds of runs at once. */
-const inTurn = atATime(threadsMost());
+const limit = createLimiter(maxThreads());
 
 export const threads: Workers = {
-  perform: (work, task, asked = {}) => inTurn(() => perform(work, task, asked), asked.signal),
+  perform: (work, task, asked = {}) => limit(() => perform(work, task, asked), asked.signal),
 };
 
 /**

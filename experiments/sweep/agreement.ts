@@ -1,7 +1,7 @@
 /**
- * Going on with runs that another version of bokisim has made. Versions may simulate differently, so one of those runs is made again first: only
- * if its digest is the same does this version add runs of its own. What is the same in one run may still differ in another, so every run
- * says which version made it.
+ * Decides whether a sweep may add to runs that another version of bokisim made. Versions may simulate differently,
+ * so this version first repeats one of those runs and continues only if the digest is the same. Other runs may
+ * still differ, so every run records its version.
  */
 
 import { type Finished, findRun, repetition } from "./journal.ts";
@@ -9,14 +9,11 @@ import type { FinishedRun, RunOf } from "./journal-lines.ts";
 
 export interface Agreement {
   readonly agrees: boolean;
-  /** The run that was made for this; undefined where the journal could tell. */
+  /** The repeated run. Absent if the journal already had the answer. */
   readonly again?: FinishedRun;
 }
 
-/**
- * Whether code made runs that may have changed since, though the number of the version has not (`codeVersion`): there the old ones would pass for new.
- * Packages wrote the number alone.
- */
+/** Whether some runs come from different code with the same version number. They would pass for current runs. */
 export function isOtherCode({ runs }: Finished, version: string): boolean {
   return [...runs.values()].some(
     ({ run: { bokisimVersion } }) =>
@@ -29,15 +26,15 @@ const numberOf = (version: string): string => version.replace(/\+.*/, "");
 export async function agreement(
   { byVersion, runs, repeated }: Finished,
   version: string,
-  /** Whether nothing has changed that a run depends on, so that it can be made again. Asked of few, as it takes milliseconds. */
-  isAsItWas: (finished: FinishedRun) => boolean,
+  /** Whether a run's applications are unchanged, so that it can be repeated. Takes milliseconds per call. */
+  isRepeatable: (finished: FinishedRun) => boolean,
   make: (one: RunOf) => Promise<FinishedRun>,
 ): Promise<Agreement> {
   const [first] = byVersion.keys();
   if (first === undefined || first === version) return { agrees: true };
   const known = repeated.find(({ repeatedBy }) => repeatedBy === version);
   if (known !== undefined) return { agrees: known.same };
-  const before = [...runs.values()].sort((a, b) => operationsOf(a) - operationsOf(b)).find(isAsItWas);
+  const before = [...runs.values()].sort((a, b) => operationsOf(a) - operationsOf(b)).find(isRepeatable);
   if (before === undefined) return { agrees: true };
   const again = await make(before);
   const found = repetition(before, again);
@@ -45,12 +42,12 @@ export async function agreement(
   return { agrees: found.same, again };
 }
 
-/** Those of fewer operations are repeated sooner; one in which nothing was done would show nothing. */
+/** Estimates a run's cost. A run without operations sorts last, because repeating it would prove nothing. */
 export const operationsOf = ({ run }: FinishedRun): number =>
   run.operations.reduce((sum, { count, failed, unknown }) => sum + count + failed + unknown, 0) ||
   Number.MAX_VALUE;
 
-/** Programs may read anything: that what they depend on is as it was shows only when one of the runs is made again. */
+/** Repeats one run of this version, to detect a change in the data or environment that a loaded program reads. */
 export async function behavesOtherwise(
   { runs }: Finished,
   version: string,

@@ -1,17 +1,20 @@
 /**
- * What a sweep has finished, durably: a line of JSON for each run, written before the next begins. A sweep that is stopped, or whose machine
- * loses power, goes on where it was; a line that was not written to its end is no line.
+ * A sweep's journal: a header line, then one JSON line per finished run. While a sweep is running, it saves runs
+ * in a result store next to the journal. It merges the store into the journal when it ends, or, after a crash,
+ * when it next starts. The journal is only ever replaced atomically, so no lock is needed.
  *
- * Several versions of bokisim may have written to one journal. Each but the first began by making a run again that was there, and wrote it
- * down only if the digest was the same: so all runs belong together, and the journal itself says why.
+ * Several versions of bokisim may have added runs to one journal. Each version but the first began by repeating
+ * an existing run and recorded it only if the digest matched (agreement.ts).
  */
 
+import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
-import { copyFile, open, rename, stat } from "node:fs/promises";
+import { copyFile, rename } from "node:fs/promises";
 import { dirname, join, parse } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { makeDirectory, withPath, writeWhole } from "../../scenarios/format/files/whole-file.ts";
+import { makeDirectory, writeWhole } from "../../scenarios/format/files/whole-file.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
+import { type ResultStore, resultStore } from "../runner/result-store.ts";
 import {
   type FinishedRun,
   headLine,
@@ -25,7 +28,7 @@ import {
 } from "./journal-lines.ts";
 import { wholeLines } from "./journal-text.ts";
 
-/** A run that a version made again before it went on with what others had begun. */
+/** A run that a version repeated before it added to the runs of other versions. */
 export interface RepeatedRun extends Omit<RunOf, "applications"> {
   /** The version that had made it. */
   readonly bokisimVersion: string;
@@ -35,16 +38,16 @@ export interface RepeatedRun extends Omit<RunOf, "applications"> {
   readonly same: boolean;
 }
 
-/** What a journal held when it was read; whoever adds to it adds here as well. */
+/** The contents of a journal. A running sweep adds its runs to `runs`. */
 export interface Finished {
   readonly head: JournalHead;
-  /** By their keys. Of a run that was made again, the first. */
+  /** The runs that belong together, by key. For a repeated run, this is the original. */
   readonly runs: Map<string, FinishedRun>;
   /** One at most for each version. */
   readonly repeated: RepeatedRun[];
-  /** What each version wrote, in the order in which they came. */
+  /** The runs of each version, in the order in which the versions first wrote. */
   readonly byVersion: ReadonlyMap<string, ReadonlyMap<string, FinishedRun>>;
-  /** Lines that cannot be read, or are not as they were written, by their numbers. Their runs count as not made. */
+  /** The numbers of lines that are unreadable or fail their checksum. Their runs count as missing. */
   readonly damaged: readonly number[];
 }
 
@@ -56,25 +59,25 @@ export const nothingFinished = (head: JournalHead): Finished => ({
   damaged: [],
 });
 
-/** The journal in the file belongs to something else. */
+/** The journal belongs to another sweep. */
 export class JournalError extends InputError {
   override readonly name = "JournalError";
 }
 
-/** Nobody can tell what its runs are of. */
+/** The journal does not say which scenario its runs belong to. */
 export class UnreadableJournal extends JournalError {}
 
-/** A run that is finished; also one that may have been of other applications, as nobody can tell any more. */
+/** Finds a finished run. A run without an applications hash, as 0.1.0 wrote it, matches any applications. */
 export const findRun = (runs: ReadonlyMap<string, FinishedRun>, one: RunOf): FinishedRun | undefined =>
   runs.get(keyOf(one)) ?? runs.get(keyOf({ ...one, applications: undefined }));
 
 const HEAD_BEGIN = '{"format":"bokisim-sweep-journal-1"';
 
-/** Changes nothing in the file; undefined: there is none, or nothing in it. */
+/** Reads the journal file without changing it. Returns undefined if the file is missing or empty. */
 export async function readJournal(file: string): Promise<Finished | undefined> {
   if (!existsSync(file)) return undefined;
   let head: JournalHead | undefined;
-  /** What the lines are read by: where people join journals of one sweep, each has a head. */
+  /** The most recent header. Journals that a user has concatenated have one each. */
   let latest: JournalHead | undefined;
   let heads = 0;
   const found: FoundLine[] = [];
@@ -121,7 +124,7 @@ export async function readJournal(file: string): Promise<Finished | undefined> {
 /** A line with a run, while it is not known whether it should have a checksum. */
 interface FoundLine extends RunLine {
   readonly number: number;
-  /** A version, in one of the journals that were joined: it gave a checksum to all of its lines, or to none. */
+  /** One version within one concatenated journal. A writer checksums either all of its lines or none. */
   readonly writer: string;
 }
 
@@ -129,7 +132,7 @@ function headOf(line: string, file: string): JournalHead {
   const stored = readHead(line);
   if (stored.ok) return stored.content;
   throw new UnreadableJournal(
-    `${file} is not as bokisim wrote it (in its first line ${stored.mistake}): mend that line, name another directory with --out, or put it aside with --renew`,
+    `${file} has an invalid header on line 1 (${stored.mistake}). Fix that line, choose another directory with --out, or pass --renew to archive this journal and start a new one`,
   );
 }
 
@@ -141,7 +144,7 @@ function checkJoined(joined: JournalHead, { text, set }: JournalHead, place: str
   );
 }
 
-/** What belongs together, for each state that the applications had: runs of other applications say nothing of these. */
+/** Selects the runs that belong together, separately for each applications hash. */
 function together(byVersion: Finished["byVersion"]): Pick<Finished, "runs" | "repeated"> {
   const all = [...byVersion.values()].map((own) => [...own.values()]);
   const named = new Set(all.flat().flatMap(({ applications }) => applications ?? []));
@@ -157,7 +160,7 @@ function together(byVersion: Finished["byVersion"]): Pick<Finished, "runs" | "re
   };
 }
 
-/** The runs of the first version, and of every other that has made one of those again with the same digest and none with another. */
+/** Returns the first version's runs, plus those of each later version whose repeated runs all matched. */
 function joined(versions: readonly (readonly FinishedRun[])[]): Pick<Finished, "runs" | "repeated"> {
   const runs = new Map<string, FinishedRun>();
   const repeated: RepeatedRun[] = [];
@@ -185,75 +188,86 @@ export function repetition({ variant, settings, seed, run }: FinishedRun, again:
   };
 }
 
+/** A finished run in the result store. */
+interface PendingRun {
+  /** The hash of the header of the journal that the run belongs to. */
+  readonly journal: string;
+  readonly finished: FinishedRun;
+}
+
+const storeOf = (file: string): ResultStore => resultStore(`${file}.pending`);
+
+const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 32);
+
+const idOf = ({ bokisimVersion, text, set, renewedFor }: JournalHead): string =>
+  hashOf(JSON.stringify([bokisimVersion, text, set, renewedFor]));
+
+/** Reads the journal after merging the runs that an interrupted or concurrent sweep has left in the store. */
+export async function recoverJournal(file: string): Promise<Finished | undefined> {
+  const store = storeOf(file);
+  // The store is read first: a concurrent sweep deletes entries only after it has written them to the journal.
+  const keys = await store.keys();
+  const pending: (PendingRun | undefined)[] = [];
+  for (const key of keys) pending.push((await store.get(key)) as PendingRun | undefined);
+  let journal = await readJournal(file);
+  const id = journal && idOf(journal.head);
+  const own = pending.flatMap((each) => (each !== undefined && each.journal === id ? each.finished : []));
+  if (journal !== undefined && own.length > 0) {
+    await writeJournal(file, journal.head, [...runsOf(journal), ...own]);
+    journal = { ...(await readJournal(file))!, damaged: journal.damaged };
+  }
+  await store.delete(keys);
+  return journal;
+}
+
 export interface Journal {
+  /** Resolves once the run is on disk. */
   append(finished: FinishedRun): Promise<void>;
+  /** Writes the appended runs to the journal file and drops damaged lines. */
   close(): Promise<void>;
 }
 
-/**
- * To write to; begins with the head where there is no journal yet, and ends where its last whole line does. Damaged lines are left out. Where somebody removes
- * it meanwhile, it is there again with the next run, whole.
- */
+/** Opens a journal for adding runs, creating it if necessary. `before` is what the sweep has read from it. */
 export async function openJournal(file: string, before: Finished): Promise<Journal> {
-  const { damaged, head } = before;
-  let bytes = 0;
-  if (existsSync(file)) for await (const text of plainText(file, damaged)) bytes += Buffer.byteLength(text);
-  if (bytes === 0) await writeWhole(file, headLine(head));
-  // Also if somebody has saved it in another encoding: what is added is in UTF-8.
-  else if (bytes !== (await stat(file)).size) await writeWhole(file, plainText(file, damaged));
-  let handle = await open(file, "a");
-  const added: FinishedRun[] = [];
-  const add = async (finished: FinishedRun): Promise<void> => {
-    added.push(finished);
-    if ((await handle.stat()).nlink > 0) {
-      await handle.appendFile(runLine(finished));
-      await handle.datasync();
-      return;
-    }
-    await makeDirectory(dirname(file));
-    await writeWhole(file, linesOf(before, added));
-    await handle.close();
-    handle = await open(file, "a");
+  const { head } = before;
+  const store = storeOf(file);
+  const id = idOf(head);
+  /** Returns the runs that are in the file now. A concurrent sweep may have added some. */
+  const reread = async (): Promise<FinishedRun[] | undefined> => {
+    const current = await readJournal(file);
+    if (current === undefined || idOf(current.head) === id) return current && runsOf(current);
+    throw new JournalError(`another command has replaced ${file} while this sweep was running`);
   };
-  // One line at a time, each on the disk before anybody relies on it.
-  let last: Promise<void> = Promise.resolve();
+  if ((await reread()) === undefined) await writeJournal(file, head, runsOf(before));
+  await makeDirectory(store.directory);
+  const added = new Map<string, FinishedRun>();
   return {
-    append(finished) {
-      last = last.then(() =>
-        add(finished).catch((error: unknown) => {
-          throw withPath(error, file);
-        }),
-      );
-      return last;
+    async append(finished) {
+      const key = hashOf(`${id} ${finished.run.bokisimVersion} ${keyOf(finished)}`);
+      added.set(key, finished);
+      await store.put(key, { journal: id, finished } satisfies PendingRun);
     },
     async close() {
-      try {
-        await last;
-      } finally {
-        await handle.close();
-      }
+      await writeJournal(file, head, [...runsOf(before), ...((await reread()) ?? []), ...added.values()]);
+      await store.delete(added.keys());
+      await store.prune();
     },
   };
 }
 
-function* linesOf({ head, byVersion }: Finished, added: readonly FinishedRun[]): Generator<string> {
-  yield headLine(head);
-  for (const runs of byVersion.values()) for (const each of runs.values()) yield runLine(each);
-  for (const each of added) yield runLine(each);
-}
+const runsOf = ({ byVersion }: Finished): FinishedRun[] =>
+  [...byVersion.values()].flatMap((runs) => [...runs.values()]);
 
-/** What the journal has without what is damaged, in parts. */
-async function* plainText(file: string, damaged: readonly number[]): AsyncGenerator<string> {
-  const left = new Set(damaged);
-  let number = 0;
-  for await (const lines of wholeLines(file)) {
-    yield lines.map((line) => (left.has(++number) ? "" : `${line}\n`)).join("");
-  }
+/** Replaces the journal atomically. Of equal runs by one version, the last is kept. */
+async function writeJournal(file: string, head: JournalHead, runs: readonly FinishedRun[]): Promise<void> {
+  const distinct = new Map(runs.map((each) => [`${each.run.bokisimVersion} ${keyOf(each)}`, each]));
+  await makeDirectory(dirname(file));
+  await writeWhole(file, [headLine(head), ...[...distinct.values()].map(runLine)]);
 }
 
 /**
- * Puts aside, as `journal-0.1.0.jsonl`, a journal that has more than the runs of this version, and begins another with those. One that has
- * nothing else stays: a renewed sweep that was stopped goes on when it is asked for in the same words.
+ * Archives the journal, for example as `journal-0.1.0.jsonl`, and starts a new one with this version's runs, or
+ * with none if `isOther`. A journal with only this version's runs stays, so that an interrupted `--renew` resumes.
  */
 export async function renewJournal(
   file: string,
@@ -266,16 +280,16 @@ export async function renewJournal(
     before.head.bokisimVersion === version && [...before.byVersion.keys()].every((each) => each === version);
   if (isOwn && !isOther) return before;
   const kept = new Map(isOther ? [] : before.byVersion.get(version));
-  // It stays until the other is there: who is killed in between begins again with all runs of this version.
+  // Copied, not renamed: a crash before the new journal is written must not lose this version's runs.
   await copyFile(file, nameAside(file, before.head.bokisimVersion));
-  await writeWhole(file, [headLine(head), ...[...kept.values()].map(runLine)]);
+  await writeJournal(file, head, [...kept.values()]);
   return { ...nothingFinished(head), runs: kept, byVersion: new Map([[version, kept]]) };
 }
 
-/** As `journal-unreadable.jsonl`: what is in it may still be worth something to somebody. */
+/** Renames an unreadable journal to `journal-unreadable.jsonl`, so that the user can still salvage it. */
 export const putAside = (file: string): Promise<void> => rename(file, nameAside(file, "unreadable"));
 
-/** Nothing that was put aside before is written over. */
+/** Returns an archive name that is not taken. */
 function nameAside(file: string, version: string): string {
   const { dir, name, ext } = parse(file);
   const told = `${name}-${version.replaceAll(/[^\w.+-]/g, "-")}`;

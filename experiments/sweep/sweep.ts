@@ -33,13 +33,12 @@ import {
   openJournal,
   putAside,
   type RepeatedRun,
-  readJournal,
+  recoverJournal,
   renewJournal,
   UnreadableJournal,
 } from "./journal.ts";
 import { type FinishedRun, type JournalHead, keyOf, type RunOf } from "./journal-lines.ts";
 import type { PointLoad } from "./load-points.ts";
-import { withLock } from "./lock.ts";
 import { longestFirst } from "./longest-first.ts";
 import type { Swept } from "./over.ts";
 import { gridPlan, loadPlan, loadPoint, type Plan, runOf } from "./plan.ts";
@@ -182,17 +181,12 @@ export async function runSweep(
   expectSeeds("--seeds", options.seeds);
   if (options.constantsBy !== undefined) expectConstants(options);
   await makeDirectory(dirname(options.journal));
-  return withLock(`${options.journal}.lock`, (lost) => {
-    const { over, seeds, seed, variant, constantsBy } = options;
-    const words = JSON.stringify({ over, seeds, seed, variant, constantsBy });
-    const signal = AbortSignal.any([lost, ...(options.signal === undefined ? [] : [options.signal])]);
-    const alone: Sweep = (planOf, changed = {}) =>
-      sweepAlone(text, file, version, { ...options, words, signal, ...changed }, planOf);
-    if (constantsBy !== undefined) return sweepConstants(alone, constantsBy, options);
-    return alone((subject) =>
-      over === undefined ? loadPlan(subject) : gridPlan(subject, over, { ...options, signal }),
-    );
-  });
+  const { over, seeds, seed, variant, constantsBy } = options;
+  const words = JSON.stringify({ over, seeds, seed, variant, constantsBy });
+  const alone: Sweep = (planOf, changed = {}) =>
+    sweepAlone(text, file, version, { ...options, words, ...changed }, planOf);
+  if (constantsBy !== undefined) return sweepConstants(alone, constantsBy, options);
+  return alone((subject) => (over === undefined ? loadPlan(subject) : gridPlan(subject, over, options)));
 }
 
 function expectConstants({ constantsBy, over, seeds }: SweepOptions): void {
@@ -248,7 +242,7 @@ async function sweepAlone(
 ): Promise<SweepResult> {
   const { jobs, onRun, renew = false } = options;
   const asked = subjectOf(text, file, options);
-  const before = await readJournal(options.journal).catch(async (error: unknown) => {
+  const before = await recoverJournal(options.journal).catch(async (error: unknown) => {
     if (!renew || !(error instanceof UnreadableJournal)) throw error;
     await putAside(options.journal);
     return undefined;

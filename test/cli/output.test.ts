@@ -251,7 +251,7 @@ describe("a report that has more stays where the same work is stopped:", () => {
     const file = join(directory, "whole-sweep/sweep.csv");
     const whole = readFileSync(file, "utf8");
     const untilBegun =
-      "until [ -e whole-sweep/journal.jsonl.lock ]; do sleep 0.05; done; sleep 0.3; kill -TERM $!; wait $!";
+      "until [ -e whole-sweep/journal.jsonl.pending ]; do sleep 0.05; done; sleep 0.3; kill -TERM $!; wait $!";
     const { status, out } = await shell(`${sweep}1000s & ${untilBegun}`);
     expect({ status, out }).toEqual({ status: 130, out: expect.stringContaining("whole-sweep stays") });
     expect(readFileSync(file, "utf8")).toBe(whole);

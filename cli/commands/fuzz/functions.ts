@@ -10,9 +10,9 @@ import { BOKISIM_VERSION } from "../../../scenarios/version.ts";
 import { ahead } from "../../ahead.ts";
 import { EXIT_FAILED, EXIT_HELD, EXIT_INTERRUPTED } from "../../exit-codes.ts";
 import { interruptSignal } from "../../interrupt.ts";
-import { keptRuns } from "../../kept-runs.ts";
 import { defaultDirectory, prepareDirectory, printJson, printReport } from "../../output.ts";
 import { progressStyle } from "../../progress.ts";
+import { openResultCache } from "../../result-cache.ts";
 import { withWorkers } from "../../workers.ts";
 import { foundFiles } from "./case-files.ts";
 import { commandOf, type FuzzOptions, loadWords } from "./options.ts";
@@ -42,11 +42,11 @@ export async function fuzzFunctions(
     return found.write(title, text);
   };
   const early: Promise<{ readonly kind: string; readonly file: string | undefined }>[] = [];
-  const kept = await keptRuns(options, () => options.out);
+  const cache = await openResultCache(options, () => options.out);
   const result = await withWorkers(options, ({ jobs, workers }) =>
     searchFaults(scenario, {
       jobs,
-      workers: kept?.workers ?? workers,
+      workers: cache?.workers ?? workers,
       signal,
       seed: options.seed,
       runs: options.runs ?? RUNS,
@@ -84,7 +84,7 @@ export async function fuzzFunctions(
     await printReport((colour) => renderFaultSearch(result, commands, colour));
   }
   if (unwritten.length > 0) throw unwritten[0];
-  if (!signal.aborted) await kept?.remove();
+  if (!signal.aborted) await cache?.remove();
   if (result.variants.some(({ failedRuns }) => failedRuns > 0)) return EXIT_FAILED;
   return signal.aborted ? EXIT_INTERRUPTED : EXIT_HELD;
 }

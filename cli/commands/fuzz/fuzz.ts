@@ -12,9 +12,9 @@ import { BOKISIM_VERSION } from "../../../scenarios/version.ts";
 import { ahead } from "../../ahead.ts";
 import { EXIT_CODES_HELP, EXIT_FAILED, EXIT_HELD, EXIT_INTERRUPTED } from "../../exit-codes.ts";
 import { interruptSignal } from "../../interrupt.ts";
-import { keptRuns } from "../../kept-runs.ts";
 import { prepareDirectory, printJson, printReport } from "../../output.ts";
 import { progressStyle } from "../../progress.ts";
+import { openResultCache } from "../../result-cache.ts";
 import { scenarioFile } from "../../scenario-file.ts";
 import type { Services } from "../../services.ts";
 import { readInput } from "../../text.ts";
@@ -121,12 +121,12 @@ async function fuzz(services: Services, scenario: string | undefined, given: Fuz
   const signal = interruptSignal();
   const found = foundFiles(options.out);
   const early: Promise<{ readonly kind: string; readonly file: string } | undefined>[] = [];
-  const kept = await keptRuns(options, () => options.out);
+  const cache = await openResultCache(options, () => options.out);
   const result = await withWorkers(options, ({ jobs, workers }) => {
     const running = runCampaign(campaign, {
       runs: options.runs,
       jobs,
-      workers: kept?.workers ?? workers,
+      workers: cache?.workers ?? workers,
       shrinkAttempts: options.shrink,
       signal,
       onProgress: (progress) => display.update(progress),
@@ -176,7 +176,7 @@ async function fuzz(services: Services, scenario: string | undefined, given: Fuz
   }
   // Seeds and numbers of runs are known now, from which every case can be made again.
   if (unwritten.length > 0) throw unwritten[0];
-  if (!signal.aborted) await kept?.remove();
+  if (!signal.aborted) await cache?.remove();
   if (result.failedRuns > 0) return EXIT_FAILED;
   return signal.aborted ? EXIT_INTERRUPTED : EXIT_HELD;
 }

@@ -9,7 +9,7 @@ import { withoutChecksums } from "./edited-journal.ts";
 const directory = mkdtempSync(join(tmpdir(), "bokisim-journal-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-test("a journal that is removed while a sweep runs is there again with its next run, whole", async () => {
+test("a journal that is removed while a sweep runs is complete again when the sweep ends", async () => {
   const file = join(directory, "out/journal.jsonl");
   const made = (seed: number) => ({
     settings: ["boki.globalCut=1ms"],

@@ -1,13 +1,13 @@
 /** Sweeps whose surroundings change: applications, code, damaged journals, others at work. */
 
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { hostname, tmpdir } from "node:os";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { findCapacity } from "../../../experiments/capacity/capacity.ts";
 import { compareScenarios } from "../../../experiments/compare/comparison.ts";
 import { codeVersion } from "../../../experiments/run/code-version.ts";
-import { withLock } from "../../../experiments/sweep/lock.ts";
+import { JournalError } from "../../../experiments/sweep/journal.ts";
 import { runSweep, type SweepOptions, type SweepResult } from "../../../experiments/sweep/sweep.ts";
 import { BOKISIM_VERSION } from "../../../scenarios/version.ts";
 import { withoutChecksums } from "./edited-journal.ts";
@@ -152,9 +152,7 @@ describe("a finished sweep", () => {
     const journal = newJournal();
     const damaged = '{"format":"bokisim-sweep-journal-1","bokisimVersion":"1.0.0","text":null}\n';
     writeFileSync(journal, damaged);
-    await expect(sweep(journal)).rejects.toThrow(
-      `${journal} is not as bokisim wrote it (in its first line text is nothing where a text belongs)`,
-    );
+    await expect(sweep(journal)).rejects.toThrow(`${journal} has an invalid header on line 1`);
     expect(await sweep(journal, "1.0.0", { renew: true })).toMatchObject({ stopped: false, resumed: 0 });
     expect(readFileSync(journal.replace(".jsonl", "-unreadable.jsonl"), "utf8")).toBe(damaged);
   });
@@ -198,62 +196,59 @@ describe("an application that changes while others of its runs are to come", () 
   });
 });
 
-describe("the lock of a journal", () => {
-  const file = join(directory, "journal.lock");
-  const idle = async (): Promise<string> => "done";
-  const leftBy = (process: number, host = hostname()): void =>
-    writeFileSync(file, JSON.stringify({ process, host }));
-
-  test("lets one work at a time, and is gone afterwards", async () => {
-    await withLock(file, async () => {
-      await expect(withLock(file, idle)).rejects.toThrow(
-        `process ${process.pid} on ${hostname()} is at work`,
-      );
+describe("a sweep that was killed", () => {
+  /** Copies a sweep's folder as it is after the first of two runs, and returns the copy's journal. */
+  async function killed() {
+    writeFileSync(application, applicationOf(1));
+    const [running, copy] = [mkdtempSync(join(directory, "running-")), mkdtempSync(join(directory, "copy-"))];
+    const whole = await sweep(join(running, "journal.jsonl"), "1.0.0", {
+      jobs: 1,
+      onRun: ({ runsDone }) => runsDone === 1 && cpSync(running, copy, { recursive: true }),
     });
-    expect(existsSync(file)).toBe(false);
-    const failing = withLock(file, () => Promise.reject(new Error("full")));
-    await expect(failing).rejects.toThrow("full");
-    expect(existsSync(file)).toBe(false);
+    return { whole, copy, journal: join(copy, "journal.jsonl") };
+  }
+
+  test("resumes with its finished run, and leaves only the journal", async () => {
+    const { whole, copy, journal } = await killed();
+    expect(await sweep(journal)).toEqual({ ...whole, resumed: 1 });
+    expect(readdirSync(copy)).toEqual(["journal.jsonl"]);
   });
 
-  test.skipIf(process.getuid?.() === 0)("loses no work where it cannot be removed", async () => {
-    const place = mkdtempSync(join(directory, "protected-"));
-    const work = withLock(join(place, "lock"), async () => {
-      chmodSync(place, 0o500);
-      return "done";
-    });
-    expect(await work.finally(() => chmodSync(place, 0o700))).toBe("done");
+  test("is resumed by another version", async () => {
+    const { journal } = await killed();
+    expect(await sweep(journal, "1.1.0")).toMatchObject({ resumed: 1, repeated: [{ same: true }] });
   });
 
-  test("is taken over from a process that is gone, and from no other", async () => {
-    leftBy(2 ** 22 + 1);
-    expect(await withLock(file, idle)).toBe("done");
-    leftBy(process.ppid);
-    await expect(withLock(file, idle)).rejects.toThrow(`process ${process.ppid} `);
-    leftBy(2 ** 22 + 1, "elsewhere");
-    await expect(withLock(file, idle)).rejects.toThrow("on elsewhere");
+  test("repeats a run whose file is damaged", async () => {
+    const { whole, journal } = await killed();
+    const [entry] = readdirSync(`${journal}.pending`);
+    writeFileSync(join(`${journal}.pending`, entry), "H4sIAAAA");
+    expect(await sweep(journal)).toEqual(whole);
   });
 
-  test("of another container or machine is taken over if nobody touches it, as one that a loss of power has left empty", async () => {
-    const same = JSON.stringify({ process: process.pid, host: hostname(), space: "another", id: "1" });
-    for (const text of [same, ""]) {
-      writeFileSync(file, text);
-      const touching = setInterval(() => utimesSync(file, new Date(), new Date()), 50);
-      await expect(withLock(file, idle, 2_000)).rejects.toThrow("is at work on the same sweep");
-      clearInterval(touching);
-      expect(await withLock(file, idle, 300)).toBe("done");
-    }
+  test("gives no run to a journal of another scenario", async () => {
+    const { journal } = await killed();
+    const head = JSON.parse(readFileSync(journal, "utf8"));
+    writeFileSync(journal, `${JSON.stringify({ ...head, set: ["duration=10ms"] })}\n`);
+    expect(await sweep(journal, "1.0.0", { set: ["duration=10ms"] })).toMatchObject({ resumed: 0 });
+  });
+});
+
+describe("concurrent sweeps of one journal", () => {
+  test("both keep their runs", async () => {
+    writeFileSync(application, applicationOf(1));
+    const journal = newJournal();
+    await Promise.all([sweep(journal, "1.0.0", { seed: 1 }), sweep(journal, "1.0.0", { seed: 2 })]);
+    expect(await sweep(journal, "1.0.0", { seed: 1, seeds: 2 })).toMatchObject({ resumed: 4 });
   });
 
-  test("that another has taken meanwhile ends the work, and stays with the other", async () => {
-    const work = (lost: AbortSignal) =>
-      new Promise((resolve) => {
-        writeFileSync(file, "another's");
-        lost.addEventListener("abort", resolve);
-      });
-    await expect(withLock(file, work)).rejects.toThrow("another process has taken over this sweep");
-    expect(readFileSync(file, "utf8")).toBe("another's");
-    rmSync(file);
+  test("never mix scenarios", async () => {
+    writeFileSync(application, applicationOf(1));
+    const [journal, other] = [newJournal(), newJournal()];
+    await sweep(other, "1.0.0", { set: ["duration=10ms"] });
+    const replaced = sweep(journal, "1.0.0", { onRun: () => cpSync(other, journal) });
+    await expect(replaced).rejects.toThrow(JournalError);
+    expect(readFileSync(journal, "utf8")).toBe(readFileSync(other, "utf8"));
   });
 });
 

@@ -13,6 +13,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { JournalError } from "../../../experiments/sweep/journal.ts";
+import { runLine } from "../../../experiments/sweep/journal-lines.ts";
 import { runSweep, type SweepOptions, type SweepResult } from "../../../experiments/sweep/sweep.ts";
 import { withoutChecksums } from "./edited-journal.ts";
 
@@ -176,7 +177,7 @@ describe("a sweep that another version has begun", () => {
     const [, , , , , last] = linesOf(journal);
     const { settings, seed, run } = JSON.parse(last!);
     const other = { ...run, digest: "other", bokisimVersion: "0.1.0" };
-    appendFileSync(journal, `${JSON.stringify({ settings, seed, run: other })}\n`);
+    appendFileSync(journal, runLine({ settings, seed, run: other }));
     const result = await sweepBy("0.2.0", journal, { seeds: 2 });
     expect(result).toMatchObject({ notContinued: "model", stopped: true, resumed: 3, made: [] });
     expect(versionsOf(result).flat().sort()).toEqual(["0.1.0", "0.1.0", "0.1.0", undefined]);

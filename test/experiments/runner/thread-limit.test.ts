@@ -1,15 +1,15 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { atATime } from "../../../experiments/runner/at-a-time.ts";
+import { createLimiter } from "../../../experiments/runner/thread-limit.ts";
 
 test("what is asked for at once is done a few at a time, in its order, whatever fails", async () => {
-  const inTurn = atATime(3);
+  const limit = createLimiter(3);
   let atWork = 0;
   let most = 0;
   const begun: number[] = [];
   const ended = await Promise.allSettled(
     Array.from({ length: 20 }, (_, index) =>
-      inTurn(async () => {
+      limit(async () => {
         begun.push(index);
         most = Math.max(most, ++atWork);
         await setImmediate();
@@ -24,15 +24,17 @@ test("what is asked for at once is done a few at a time, in its order, whatever 
 });
 
 test("who gives up waiting has no turn, and keeps nobody from theirs", async () => {
-  const inTurn = atATime(1);
-  const first = inTurn(setImmediate);
+  const limit = createLimiter(1);
+  const { promise, resolve } = Promise.withResolvers();
+  const first = limit(() => promise);
   const controller = new AbortController();
   const { signal } = controller;
-  const second = inTurn(async () => "second", signal);
-  const third = inTurn(async () => "third");
+  const second = limit(async () => "second", signal);
+  const third = limit(async () => "third");
   controller.abort("enough");
   await expect(second).rejects.toBe("enough");
+  resolve();
   await first;
   expect(await third).toBe("third");
-  await expect(Promise.all([inTurn(setImmediate), inTurn(setImmediate, signal)])).rejects.toBe("enough");
+  await expect(Promise.all([limit(setImmediate), limit(setImmediate, signal)])).rejects.toBe("enough");
 });

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, expect, test } from "vitest";
 import { REPLICATION } from "../../../experiments/run/replications.ts";
-import { keptWork } from "../../../experiments/runner/kept.ts";
 import { idOf } from "../../../experiments/runner/queue/parcel.ts";
+import { resultCache } from "../../../experiments/runner/result-cache.ts";
 import type { Workers } from "../../../experiments/runner/workers.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 
@@ -27,7 +27,7 @@ const own: Workers = {
 /** As a command that makes these runs and is killed. */
 async function killed(tasks: readonly number[], where: string | undefined = place) {
   const found: string[] = [];
-  const kept = keptWork(
+  const kept = resultCache(
     () => where,
     (each) => found.push(each),
     own,
@@ -88,7 +88,7 @@ test("where programs of users may do something else by now, one thing is done ag
   ] as const) {
     const told: string[] = [];
     const changed: Workers = { perform: async (_, task) => ((task as number) ** power) as never };
-    const { workers } = keptWork(
+    const { workers } = resultCache(
       () => place,
       (each) => told.push(each),
       changed,
