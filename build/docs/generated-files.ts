@@ -3,6 +3,7 @@
 import { API_PAGE } from "./api.ts";
 import { CATALOGUE_PAGE } from "./catalogue.ts";
 import { CLI_PAGE } from "./cli.ts";
+import { COSTS_PAGE } from "./costs.ts";
 import { DEFECTS_PAGE } from "./defects.ts";
 import { FIELD_PAGES } from "./fields.ts";
 import { INVARIANTS_PAGE } from "./invariants.ts";
@@ -22,6 +23,7 @@ export const GENERATED_FILES: readonly GeneratedFile[] = [
   INVARIANTS_PAGE,
   DEFECTS_PAGE,
   MUTATIONS_PAGE,
+  COSTS_PAGE,
   ...FIELD_PAGES,
   ...VALIDATION_EXAMPLES,
   ...SCHEMAS,

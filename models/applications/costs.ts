@@ -1,15 +1,13 @@
 /**
- * What applications cost: their own computation by language, and the services around a runtime: web servers, consumers, stores
- * and queues (docs/models/applications.md, "Costs", gives the reason of each number).
- *
- * All numbers are global: per language, per kind of work, per kind of command. None belongs to one function or one data point.
- * A scenario may override any of them by name.
+ * Applies the costs of cost-table.ts to application code, and to the services around a runtime: web servers, consumers,
+ * stores and queues.
  */
 
 import type { CostModel, IdleCosts } from "../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../sim/units.ts";
-import { JSON_GO_NANOS, MACHINE_COSTS } from "../system/hardware.ts";
+import { defaultsOf } from "../system/settings.ts";
 import type { Language, StoreKind } from "./application.ts";
+import { COST_SETTINGS } from "./cost-table.ts";
 import { COLLECTION } from "./garbage.ts";
 import type { ApplicationMessage } from "./messages.ts";
 
@@ -47,122 +45,7 @@ export const COMMANDS = {
   bookkeeper: ["add"],
 } as const satisfies Record<StoreKind, readonly string[]>;
 
-/** CPU times in nanoseconds. */
-export const COSTS = {
-  /** What a call costs in its function's framework, C++: virtual call, tracing span, copies of arguments; */
-  handler: 2_000,
-  /** and in C++ alone, where it goes through Thrift's generated code and several shared libraries, none of which ran lately. */
-  handlerCpp: 9_000,
-  /** A character of a scan with std::regex, which tries its automaton anew at each one; */
-  regexScanCpp: 18,
-  /** with Go's regexp, which runs in linear time; */
-  regexScanGo: 40,
-  /** with V8's, which compiles to machine code; */
-  regexScanNode: 5,
-  /** with Python's, an interpreter in C. */
-  regexScanPython: 25,
-  /** Compile a pattern with std::regex: its automaton, and a table of 256 characters for each class of them. */
-  regexCompile: 12_000,
-  /** A byte of JSON in C++ (a tree of maps, by code that has not run lately), in Go (reflection), in Node.js and in Python (both written in C or C++). */
-  jsonCpp: 33,
-  jsonGo: JSON_GO_NANOS,
-  jsonNode: 8,
-  jsonPython: 15,
-  /** A byte of JSON that becomes a field of a message, C++: parsed, found by its name, converted. */
-  jsonMessage: 74,
-  /** A byte of JSON that is written field by field, C++. */
-  jsonWrite: 1,
-  /** A byte of a binary encoding, C++. */
-  encode: 2,
-  /** An entry of a table in memory: a distance between two positions, or strings compared outside the cache, C++. */
-  search: 62,
-  /** A lookup in a hash table, C++. */
-  lookup: 16,
-  /** A line of a log to a file, C++: format and write. */
-  logLine: 3_000,
-
-  /** Client libraries, C++, per request and reply, without the kernel's TCP: hiredis; */
-  clientRedis: 1_000,
-  /** and each further command of a pipeline; */
-  clientPerCommand: 400,
-  /** libmemcached; */
-  clientMemcached: 1_000,
-  /** the MongoDB driver: take a client and a session, choose a server, BSON both ways, one more system call; */
-  clientMongodb: 10_000,
-  /** what the drivers of other languages than C++ take beyond that, with their layers of operations, sessions and codecs; */
-  mongodbDriver: 22_000,
-  /** an AMQP library: frames, properties; */
-  clientRabbitmq: 10_000,
-  clientMysql: 20_000,
-  clientService: 10_000,
-  /** An SDK over HTTP: sign the request, JSON both ways. */
-  clientDynamodb: 60_000,
-  clientSqs: 60_000,
-  /** Pulsar's: frames and checksums, and goroutines that hand a message on to each other. */
-  clientPulsar: 10_000,
-
-  /** The same work in Go against C++: allocation, interfaces, its scheduler; */
-  factorGo: 1.7,
-  /** in Node.js: dynamic types, promises; */
-  factorNode: 2,
-  /** in Python: interpreted. */
-  factorPython: 11,
-  /** In LuaJIT, in a web server: most of it is compiled. */
-  factorLua: 3,
-
-  /** A garbage collection of the usual size, Go: marking a few megabytes, on the thread that its calls run on; */
-  collectionGo: 1_000_000,
-  /** Node.js: a scavenge of the young generation. */
-  collectionNode: 600_000,
-
-  ...MACHINE_COSTS,
-
-  /** A load generator in Go, each way: write or parse HTTP, and hand it over between the goroutines of a connection and a client. */
-  clientHttp: 15_000,
-  /** Web server, a client's request: parse, route, start a coroutine, decode the configuration and the arguments. */
-  webRequest: 110_000,
-  /** Ask a runtime: a connection from the pool, encode the arguments, write headers and body. */
-  webCall: 20_000,
-  /** Take in its answer: headers, four bytes at a time, and body; wake the coroutine. */
-  webResult: 30_000,
-  /** Answer the client. */
-  webReply: 5_000,
-  /** Consumer: take a message out of its frames and decode it; acknowledge it. */
-  consumerDelivery: 20_000,
-  consumerAcknowledge: 5_000,
-
-  /** redis, beyond the sockets: parse, look up, answer; per command of a pipeline. */
-  redisRequest: 3_000,
-  redisCommand: 1_500,
-  memcachedRequest: 2_500,
-  memcachedCommand: 1_000,
-  /** MongoDB: message, plan, lock, execute; then per document, or item of the document that is changed. */
-  mongodbFind: 75_000,
-  mongodbFindItem: 30,
-  mongodbInsert: 60_000,
-  mongodbInsertItem: 6_000,
-  mongodbFindAndModify: 100_000,
-  mongodbFindAndModifyItem: 300,
-  /** A command of a transaction takes more: its session, locks and snapshot are taken up and put away again around each. */
-  mongodbTransaction: 75_000,
-  /** The end of a transaction; and at a secondary each change, read from the primary's log and carried out. */
-  mongodbCommit: 40_000,
-  mongodbCopy: 30_000,
-  /** RabbitMQ: take a message in, route it and confirm it; hand it to a consumer; take its acknowledgement. */
-  rabbitmqPublish: 60_000,
-  rabbitmqDeliver: 30_000,
-  rabbitmqAcknowledge: 20_000,
-  /** MySQL: parse, plan, execute; then per row. */
-  mysqlRequest: 80_000,
-  mysqlRow: 1_000,
-  /** Pulsar's broker: decode, check and hand over an entry from thread to thread; give one to a consumer. */
-  pulsarSend: 60_000,
-  pulsarReceive: 40_000,
-  /** A bookie: check an entry, and write it to the journal and to a table in memory. */
-  bookkeeperAdd: 40_000,
-  /** Any other service, per unit. */
-  serviceUnit: 50_000,
-} as const;
+export const COSTS = defaultsOf(COST_SETTINGS);
 
 export type CostName = keyof typeof COSTS;
 export type Costs = { readonly [Name in CostName]: number };

@@ -5,25 +5,41 @@
  */
 
 import type { Effects } from "../../sim/machine.ts";
-import type { Distribution } from "../../sim/random/distribution.ts";
+import { fitted } from "../system/provenance.ts";
+import { count, defaultsOf, factors } from "../system/settings.ts";
 import type { Language } from "./application.ts";
 
 /** A kind of work: collections of the usual size. */
 export const COLLECTION = "collection";
 
-/** Calls of a process from one collection to the next; 0: it has none, or none that is felt. */
-export const CALLS_PER_COLLECTION: Readonly<Record<Language, number>> = {
-  cpp: 0,
-  // GOGC=1000, as published: a heap of some megabytes grows elevenfold before it is looked at.
-  go: 1_000,
-  // A young generation of 16 MB, and a few hundred kilobytes of objects from each call.
-  node: 50,
-  // It counts references; what is left to its collector is little.
-  python: 0,
+export const GARBAGE_CONSTANTS = {
+  callsPerCollectionGo: count(
+    1_000,
+    "Calls of a Go process between two garbage collections.",
+    fitted("The tails of Nightcore's applications, given the published `GOGC=1000`."),
+  ),
+  callsPerCollectionNode: count(
+    50,
+    "Calls of a Node.js process between two garbage collections.",
+    fitted("The tails of HipsterShop, given a young generation of 16 MB."),
+  ),
+  collectionSize: factors(
+    { kind: "lognormal", median: 1, sigma: 0.7 },
+    "Factor on the duration of each garbage collection.",
+    fitted("The tails of Nightcore's applications."),
+  ),
 };
 
-/** How much larger than usual a collection is; the median is 1. */
-const SIZE: Distribution = { kind: "lognormal", median: 1, sigma: 0.7 };
+const { callsPerCollectionGo, callsPerCollectionNode, collectionSize: SIZE } = defaultsOf(GARBAGE_CONSTANTS);
+
+/** Calls of a process between two collections; 0 if it has none that matter. */
+export const CALLS_PER_COLLECTION: Readonly<Record<Language, number>> = {
+  cpp: 0,
+  go: callsPerCollectionGo,
+  node: callsPerCollectionNode,
+  // Reference counting leaves little to Python's collector.
+  python: 0,
+};
 
 /** A process begins a call, of which it has begun `calls` before. */
 export function collectGarbage(callsPerCollection: number, calls: number, out: Effects): void {

@@ -12,8 +12,9 @@
  * those who are close together ever more, until all move in step.
  */
 
-import type { Distribution } from "../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../sim/units.ts";
+import { fitted } from "../system/provenance.ts";
+import { count, defaultsOf, times } from "../system/settings.ts";
 
 /** What the client's kernel knows of a connection. */
 export interface Conversation {
@@ -51,12 +52,18 @@ export function bodyDelay(conversation: Conversation, now: Nanos): Nanos {
   return at - now;
 }
 
-/** Requests from one collection to the next. A client of Go's `net/http` collected every 500 to 720; the published one also decodes lists of posts. */
-export const REQUESTS_PER_COLLECTION = 400;
-
-/** How long a collection holds up everybody, for each client: their stacks and buffers are what there is to look through. */
-export const COLLECTION_PER_CLIENT: Distribution = {
-  kind: "lognormal",
-  median: 35 * MICROSECOND,
-  sigma: 0.3,
+export const GENERATOR_CONSTANTS = {
+  requestsPerCollection: count(
+    400,
+    "Load generator in Go: requests between two garbage collections.",
+    fitted("The tails of Retwis. A `net/http` client was measured at 500 to 720."),
+  ),
+  collectionPerClient: times(
+    { kind: "lognormal", median: 35 * MICROSECOND, sigma: 0.3 },
+    "Load generator in Go: the pause of a collection, for each client.",
+    fitted("The tails of Retwis."),
+  ),
 };
+
+export const { requestsPerCollection: REQUESTS_PER_COLLECTION, collectionPerClient: COLLECTION_PER_CLIENT } =
+  defaultsOf(GENERATOR_CONSTANTS);

@@ -4,29 +4,36 @@ import type { LinkProfile } from "../../sim/network/network.ts";
 import { later } from "../../sim/random/distribution.ts";
 import { MICROSECOND, SECOND } from "../../sim/units.ts";
 import { MACHINES } from "../system/hardware.ts";
+import { assumed, fitted } from "../system/provenance.ts";
 import { defaultsOf, time, times, type ValuesOf } from "../system/settings.ts";
 
-const CALIBRATED = "docs/results/calibration-nightcore.md";
-/** Reasons: docs/models/nightcore.md, "Costs". */
 export const NETWORK_SETTINGS = {
   latency: MACHINES.latency,
   // The virtual server is in a namespace of its own, and passes everything on.
   ingressNanos: time(
     25 * MICROSECOND,
     "How much longer it takes between a client and what it asks, whose port is published by a virtual server.",
-    { source: CALIBRATED },
+    fitted("The external no-op call, which is 50 us too fast without it."),
   ),
   bitsPerSecond: MACHINES.bitsPerSecond,
   loopbackLatency: times(
     { kind: "constant", value: 5 * MICROSECOND },
     "Delay between processes of one host that talk over TCP.",
-    { source: CALIBRATED },
+    assumed("The CPU time of both ends is charged separately."),
   ),
   // Without the reader's wake-up.
-  pipeLatency: times({ kind: "constant", value: 200 }, "A crossing of a pipe.", { source: CALIBRATED }),
+  pipeLatency: times(
+    { kind: "constant", value: 200 },
+    "A crossing of a pipe.",
+    assumed("The CPU time of both ends and the wake-up are charged separately."),
+  ),
   wakeLatency: MACHINES.wakeLatency,
   cpuJitter: MACHINES.cpuJitter,
-  keepAliveNanos: time(10 * SECOND, "After this long a peer whose host has lost power is known to be gone."),
+  keepAliveNanos: time(
+    10 * SECOND,
+    "After this long a peer whose host has lost power is known to be gone.",
+    assumed("Ten keep-alive probes, one second apart."),
+  ),
 };
 
 export type NetworkConfig = ValuesOf<typeof NETWORK_SETTINGS>;

@@ -5,15 +5,15 @@ import type { Application } from "../applications/application.ts";
 import type { DeploymentConfig } from "../applications/deployment.ts";
 import type { FrontEndConfig } from "../applications/front-end.ts";
 import { CALLS_PER_COLLECTION } from "../applications/garbage.ts";
+import { fitted, fromSource } from "../system/provenance.ts";
 import { count, times, type ValuesOf } from "../system/settings.ts";
 
-const SETTINGS_FILE = "settings file of the ported Thrift services";
-const FITTED = "fitted to the published no-op; docs/models/baselines.md";
+const SETTINGS_FILE = "The settings file of the ported Thrift services.";
 
 export const RPC_SETTINGS = {
   // Those of the other languages have no such bound.
-  handlers: count(16, "Handler threads of a server of C++ functions: so many calls at a time.", {
-    source: SETTINGS_FILE,
+  handlers: count(16, "Handler threads of a server of C++ functions. Each runs one call at a time.", {
+    ...fromSource(SETTINGS_FILE),
     least: 1,
     most: 10_000,
   }),
@@ -22,13 +22,13 @@ export const RPC_SETTINGS = {
     2,
     "Threads of a server of C++ functions that read requests and write answers for its handlers.",
     {
-      source: SETTINGS_FILE,
+      ...fromSource(SETTINGS_FILE),
       least: 1,
       most: 1_000,
     },
   ),
   connections: count(128, "Connections from each process to each server.", {
-    source: SETTINGS_FILE,
+    ...fromSource(SETTINGS_FILE),
     least: 1,
     most: 65_536,
   }),
@@ -38,8 +38,8 @@ export type RpcConfig = ValuesOf<typeof RPC_SETTINGS>;
 export const OPENFAAS_SETTINGS = {
   gatewayDelay: times(
     { kind: "lognormal", median: 0.48 * MILLISECOND, sigma: 0.75 },
-    "What a call waits for at the gateway, besides the work on its way.",
-    { source: FITTED },
+    "Delay of each call at the gateway, in addition to its CPU time.",
+    fitted("The published no-op call on OpenFaaS."),
   ),
 };
 export type OpenFaasConfig = ValuesOf<typeof OPENFAAS_SETTINGS>;
@@ -55,7 +55,7 @@ export const LAMBDA_SETTINGS = {
       ],
     },
     "From a call's arrival at the service until an environment of the function has it.",
-    { source: FITTED },
+    fitted("The published no-op call on Lambda."),
   ),
 };
 export type LambdaConfig = ValuesOf<typeof LAMBDA_SETTINGS>;

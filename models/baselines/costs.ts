@@ -1,7 +1,6 @@
 /**
- * What calls cost in the systems that Nightcore is compared with, beside the machines and never in them (docs/models/baselines.md,
- * "Costs"). TCP, applications and services cost what they cost everywhere (models/applications/costs.ts): only what lies between a
- * socket and a function's code is here.
+ * The CPU time of calls in the systems that Nightcore is compared with. Only the work between a socket and a function's
+ * code is here: TCP, applications and services cost the same on every system.
  */
 
 import type { CostModel } from "../../sim/machine.ts";
@@ -16,36 +15,55 @@ import {
 import { isHandedBack } from "../applications/crossings.ts";
 import type { DeploymentConfig } from "../applications/deployment.ts";
 import type { ApplicationMessage } from "../applications/messages.ts";
+import { assumed, fitted, measured } from "../system/provenance.ts";
+import { cost, defaultsOf } from "../system/settings.ts";
 import type { RpcConfig } from "./config.ts";
 
 /** CPU times in nanoseconds, for each message of a call, at each end. */
-export const COSTS = {
-  /**
-   * What a message between containers costs beyond `tcpReceive` and `tcpSend`: nothing. Those are of messages over the overlay network with
-   * its virtual addresses already, as stores are asked over it too.
-   */
-  overlay: 0,
-  /** Thrift in C++: each frame is read in two steps; the binary protocol; the pool of connections under its lock. None of that code has run lately. */
-  rpcCpp: 10_000,
-  /** gRPC in Go: frames of HTTP/2, header tables, flow control, three goroutines, without the threads that are woken for them. */
-  rpcGo: 7_500,
-  /** gRPC in Node.js, which is JavaScript down to the frames of HTTP/2; */
-  rpcNode: 48_000,
-  /** and in Python: its core is C++, but every message passes the interpreter's lock between its threads. */
-  rpcPython: 60_000,
+export const COST_SETTINGS = {
+  overlay: cost(
+    0,
+    "RPC: extra time for a message between containers.",
+    assumed("`tcpReceive` and `tcpSend` already include the overlay network."),
+  ),
+  rpcCpp: cost(
+    10_000,
+    "Thrift in C++, each message at each end.",
+    fitted(
+      "The higher of two measurements (cold code, against 1.3 us in a loop), chosen when the published throughput ratio was known.",
+    ),
+  ),
+  rpcGo: cost(
+    7_500,
+    "gRPC in Go, each message at each end.",
+    measured("An echo server with 350 bytes each way, less bare TCP; scaled by 0.61."),
+  ),
+  rpcNode: cost(48_000, "gRPC in Node.js, each message at each end.", measured("As `rpcGo`.")),
+  rpcPython: cost(60_000, "gRPC in Python, each message at each end.", measured("As `rpcGo`.")),
+  httpCpp: cost(
+    4_000,
+    "HTTP in C++, each message at each end.",
+    assumed("Parsing or writing a header, and finding the handler."),
+  ),
+  httpGo: cost(
+    15_000,
+    "HTTP in Go, each message at each end.",
+    assumed("The same, with two goroutines for each connection."),
+  ),
+  httpNode: cost(25_000, "HTTP in Node.js, each message at each end.", assumed("The same in JavaScript.")),
+  httpPython: cost(
+    60_000,
+    "HTTP in Python, each message at each end.",
+    assumed("The same in an interpreter."),
+  ),
+  proxyMessage: cost(
+    25_000,
+    "A proxy in Go, each message in and out.",
+    assumed("`httpGo`, plus logs, metrics and copying the body."),
+  ),
+};
 
-  /** HTTP/1.1 in a function's process, C++: parse or write a head, find the handler; */
-  httpCpp: 4_000,
-  /** Go's net/http: two goroutines for a connection, a head as a map; */
-  httpGo: 15_000,
-  /** in Node.js; */
-  httpNode: 25_000,
-  /** in Python. */
-  httpPython: 60_000,
-
-  /** A proxy in Go, each message in and out: as `httpGo`, and its share of logs, metrics and the copying of a body. */
-  proxyMessage: 25_000,
-} as const;
+export const COSTS = defaultsOf(COST_SETTINGS);
 
 export type CostName = keyof typeof COSTS;
 export type Costs = { readonly [Name in CostName]: number };

@@ -7,30 +7,19 @@
 
 import type { Effects, Machine } from "../../sim/machine.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
-import { MICROSECOND, MILLISECOND } from "../../sim/units.ts";
 import type { StoreSpec } from "../applications/application.ts";
 import type { ApplicationMessage } from "../applications/messages.ts";
 import { answerOfTables, type Command, itemsOf, type Questions, type Tables, tablesWith } from "./items.ts";
-
-/** One request in 250 meets a partition that is being moved or a node that is busy. */
-const timeOf = (median: number): Distribution => ({
-  kind: "mixture",
-  weights: [249, 1],
-  parts: [
-    { kind: "lognormal", median, sigma: 0.35 },
-    { kind: "exponential", mean: 30 * MILLISECOND, floor: median },
-  ],
-});
+import { TIMINGS } from "./timings.ts";
 
 /** How long the service takes, beyond the network; a scan takes in addition a time for each item that it looks at. */
 const TIMES: Readonly<Record<Command, Distribution>> = {
-  get: timeOf(2.5 * MILLISECOND),
-  query: timeOf(2.5 * MILLISECOND),
-  scan: { kind: "lognormal", median: 6 * MILLISECOND, sigma: 0.05 },
-  update: timeOf(3.6 * MILLISECOND),
-  delete: timeOf(3.6 * MILLISECOND),
+  get: TIMINGS.dynamodbRead,
+  query: TIMINGS.dynamodbRead,
+  scan: TIMINGS.dynamodbScan,
+  update: TIMINGS.dynamodbWrite,
+  delete: TIMINGS.dynamodbWrite,
 };
-const SCANNED_ITEM = 80 * MICROSECOND;
 const READS: ReadonlySet<Command> = new Set(["get", "query", "scan"]);
 
 type Asked = Extract<ApplicationMessage, { kind: "storeRequest" }>;
@@ -56,7 +45,7 @@ export const dynamodb: Machine<Pick<StoreSpec, "items">, DynamodbState, Applicat
       state.read.add((message.question as Questions["scan"]).table);
     const items =
       command === "scan" && message.question !== undefined
-        ? itemsOf(state.tables, message.question as Questions["scan"]).length * SCANNED_ITEM
+        ? itemsOf(state.tables, message.question as Questions["scan"]).length * TIMINGS.dynamodbScanItem
         : 0;
     out.setTimer(number, Math.round(out.sample(TIMES[command]) + items));
   },

@@ -4,15 +4,8 @@
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
-import type { Distribution } from "../../sim/random/distribution.ts";
-import { MICROSECOND } from "../../sim/units.ts";
 import type { ApplicationMessage } from "../applications/messages.ts";
-
-/**
- * From the arrival of changes until they are carried out and in the journal. Six threads hand them on to each other, and the journal is written twice, for the
- * log and for what it says; this is what is left of the published median of a transaction that writes.
- */
-const WRITE: Distribution = { kind: "lognormal", median: 700 * MICROSECOND, sigma: 0.3 };
+import { TIMINGS } from "./timings.ts";
 
 type Copied = Extract<ApplicationMessage, { kind: "storeRequest" }>;
 
@@ -45,5 +38,5 @@ export const mongodbSecondary: Machine<undefined, SecondaryState, ApplicationMes
 function write(state: SecondaryState, out: Effects<ApplicationMessage, typeof WRITTEN>): void {
   state.writing = state.waiting;
   state.waiting = undefined;
-  out.setTimer(WRITTEN, Math.round(out.sample(WRITE)));
+  out.setTimer(WRITTEN, Math.round(out.sample(TIMINGS.secondaryWrite)));
 }

@@ -6,20 +6,9 @@
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
-import type { Distribution } from "../../sim/random/distribution.ts";
-import { MICROSECOND, MILLISECOND, type Nanos } from "../../sim/units.ts";
+import type { Nanos } from "../../sim/units.ts";
 import type { ApplicationMessage } from "../applications/messages.ts";
-
-const GROUP_NANOS: Nanos = MILLISECOND;
-/** The journal grows with each group, so the file system writes its own journal, too: several writes to a local disk, one after the other. */
-const SYNC: Distribution = { kind: "lognormal", median: 650 * MICROSECOND, sigma: 0.35 };
-
-/**
- * Java collects garbage every so many entries, and the process does nothing meanwhile. Pulsar's options ask for pauses of 10 ms, so the young generation
- * stays small: with 100 MB of it and 9 KB of objects an entry it is full so soon.
- */
-const COLLECTION_ENTRIES = 11_000;
-const COLLECTION: Distribution = { kind: "lognormal", median: 11 * MILLISECOND, sigma: 0.3 };
+import { TIMINGS } from "./timings.ts";
 
 type Asked = Extract<ApplicationMessage, { kind: "storeRequest" }>;
 
@@ -49,18 +38,18 @@ export const bookie: Machine<undefined, BookieState, ApplicationMessage, BookieT
     ready: [],
     syncing: [],
     pauseNanos: 0,
-    entries: out.choose(COLLECTION_ENTRIES),
+    entries: out.choose(TIMINGS.bookieCollectionEntries),
   }),
 
   receive(state, from, message, out) {
     if (message.kind !== "storeRequest") throw new Error(`a bookie does not take ${message.kind}`);
     state.entries++;
-    if (state.entries >= COLLECTION_ENTRIES) {
+    if (state.entries >= TIMINGS.bookieCollectionEntries) {
       state.entries = 0;
-      state.pauseNanos += out.sample(COLLECTION);
+      state.pauseNanos += out.sample(TIMINGS.bookieCollection);
     }
     state.group.push({ from, asked: message });
-    if (state.group.length === 1) out.setTimer("group", GROUP_NANOS);
+    if (state.group.length === 1) out.setTimer("group", TIMINGS.bookieGroupWait);
   },
 
   timeout(state, timer, out) {
@@ -82,6 +71,6 @@ export const bookie: Machine<undefined, BookieState, ApplicationMessage, BookieT
 function sync(state: BookieState, out: BookieEffects): void {
   state.syncing = state.ready;
   state.ready = [];
-  out.setTimer("synced", Math.round(out.sample(SYNC) + state.pauseNanos));
+  out.setTimer("synced", Math.round(out.sample(TIMINGS.bookieSync) + state.pauseNanos));
   state.pauseNanos = 0;
 }

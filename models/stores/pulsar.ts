@@ -14,9 +14,10 @@
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
-import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import type { Nanos } from "../../sim/units.ts";
 import { emptyFifo, type Fifo, fifoLength, push, putBack, take } from "../applications/fifo.ts";
 import { type ApplicationMessage, RECONNECT_NANOS } from "../applications/messages.ts";
+import { TIMINGS } from "./timings.ts";
 
 /** What is asked of the broker that owns a partition. */
 export interface PulsarQuestions {
@@ -41,8 +42,6 @@ export interface PulsarMessage {
 export interface BrokerConfig {
   readonly bookies: readonly Address[];
 }
-
-const CHECK_NANOS: Nanos = 10 * MILLISECOND;
 
 type Asked = Extract<ApplicationMessage, { kind: "storeRequest" }>;
 
@@ -217,7 +216,7 @@ function read(state: BrokerState, name: string, at: number, out: BrokerEffects):
   for (let next = take(partition.unread); next !== undefined; next = take(partition.unread))
     push(topic.ready, next);
   partition.rests = true;
-  out.setTimer(`check ${at} ${name}`, CHECK_NANOS);
+  out.setTimer(`check ${at} ${name}`, TIMINGS.brokerCheck);
   deliver(state, name, topic, out);
 }
 

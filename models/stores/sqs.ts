@@ -13,10 +13,10 @@
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
-import type { Distribution } from "../../sim/random/distribution.ts";
-import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
+import { type Nanos, SECOND } from "../../sim/units.ts";
 import { emptyFifo, type Fifo, keepOnly, push, take } from "../applications/fifo.ts";
 import type { ApplicationMessage } from "../applications/messages.ts";
+import { TIMINGS } from "./timings.ts";
 
 /** What is asked of a queue, by its name; there is no need to make one. */
 export interface SqsQuestions {
@@ -45,21 +45,6 @@ export interface SqsMessage {
 /** Deletes of one request, at most. */
 export const DELETES_MAX = 10;
 
-/** Until a request takes effect. One of fourteen takes several times as long. */
-const TAKES_EFFECT: Distribution = {
-  kind: "mixture",
-  weights: [0.93, 0.07],
-  parts: [
-    { kind: "lognormal", median: 4.45 * MILLISECOND, sigma: 0.1 },
-    { kind: "lognormal", median: 25 * MILLISECOND, sigma: 0.6 },
-  ],
-};
-/** From then on to its answer. */
-const ANSWERS: Distribution = { kind: "lognormal", median: 0.5 * MILLISECOND, sigma: 0.2 };
-/** To a receive that waits, in addition: its client is connected to another server than the message came to. */
-const HANDS_OVER: Distribution = { kind: "lognormal", median: 0.7 * MILLISECOND, sigma: 0.2 };
-/** A new connection: look up the name, three round trips for TCP and TLS to a place that may be in another zone, and its cryptography. */
-const CONNECTS: Distribution = { kind: "lognormal", median: 3.5 * MILLISECOND, sigma: 0.2 };
 const IDLE_CONNECTIONS = 2;
 
 const SERVERS = 8;
@@ -110,8 +95,8 @@ export const sqs: Machine<undefined, SqsState, ApplicationMessage, number> = {
     state.requests.set(number, { from, asked: message, phase: "begun", answer: undefined });
     const idle = state.idle.get(from) ?? 0;
     state.idle.set(from, Math.max(0, idle - 1));
-    const connectNanos = idle > 0 ? 0 : out.sample(CONNECTS);
-    out.setTimer(number, Math.round(connectNanos + out.sample(TAKES_EFFECT)));
+    const connectNanos = idle > 0 ? 0 : out.sample(TIMINGS.sqsConnect);
+    out.setTimer(number, Math.round(connectNanos + out.sample(TIMINGS.sqsRequest)));
   },
 
   timeout(state, number, out) {
@@ -180,7 +165,7 @@ function store(state: SqsState, name: string, stored: Stored, out: SqsEffects): 
   if (receiver === undefined) push(servers[out.choose(SERVERS)]!, stored);
   else {
     out.cancelTimer(receiver);
-    deliver(state, receiver, stored, out, out.sample(HANDS_OVER));
+    deliver(state, receiver, stored, out, out.sample(TIMINGS.sqsHandOver));
   }
 }
 
@@ -226,7 +211,7 @@ function answer(
 ): void {
   request.phase = "answered";
   request.answer = value;
-  out.setTimer(number, Math.round(laterNanos + out.sample(ANSWERS)));
+  out.setTimer(number, Math.round(laterNanos + out.sample(TIMINGS.sqsResponse)));
 }
 
 function end(

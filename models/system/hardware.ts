@@ -1,12 +1,14 @@
 /**
- * What the machines of the published experiments are like, and their kernel: one set of numbers for all systems, so that these differ by
- * what they do (docs/results/calibration.md has the reason of each).
+ * The machines of the published experiments (AWS c5 and c5d, 3.6 GHz) and their kernel. All systems share these
+ * constants, so that a comparison shows the differences between the systems.
  */
 
 import { MICROSECOND } from "../../sim/units.ts";
+import { assumed, fitted, fromSource, measured } from "./provenance.ts";
 import {
   bitRate,
   byteRate,
+  cost,
   defaultsOf,
   factor,
   factors,
@@ -16,55 +18,92 @@ import {
   type ValuesOf,
 } from "./settings.ts";
 
-const SOURCE = "docs/results/calibration.md";
-
 /** CPU times in nanoseconds. */
-export const MACHINE_COSTS = {
-  /** Take one message off a TCP connection: softirq, the overlay network's decapsulation, epoll or a completion, a read. */
-  tcpReceive: 7_500,
-  /** Put one message on it: a write, the transmit path, encapsulation. */
-  tcpSend: 7_500,
-  /** Each byte over TCP: three copies at about 5 GB/s each. */
-  perByte: 0.6,
-  /** Go's scheduler, or the event loop of Node.js or Python: what it does when work wakes it, */
-  wakeRuntime: 15_000,
-  /** and when it looks for more in vain, before its thread leaves the processor. */
-  leaveRuntime: 10_000,
-} as const;
+export const MACHINE_COST_SETTINGS = {
+  tcpReceive: cost(
+    7_500,
+    "Receive one message over TCP, through the containers' overlay network.",
+    fitted("Raised from an estimate of 5 us to match Nightcore's applications."),
+  ),
+  tcpSend: cost(
+    7_500,
+    "Send one message over TCP, through the containers' overlay network.",
+    fitted("Raised together with `tcpReceive`."),
+  ),
+  perByte: cost(0.6, "Each byte sent or received over TCP.", assumed("Three copies at about 5 GB/s each.")),
+  wakeRuntime: cost(
+    15_000,
+    "The scheduler of Go, Node.js or Python, when work wakes a sleeping thread.",
+    fitted(
+      "Nightcore's applications and BokiStore. A no-op Go worker was measured at 74 to 98 us of CPU time per call when half idle, and 14 to 25 us when busy.",
+    ),
+  ),
+  leaveRuntime: cost(
+    10_000,
+    "The same scheduler, when it looks for more work and then sleeps.",
+    fitted("Chosen together with `wakeRuntime`."),
+  ),
+};
+
+export const MACHINE_COSTS = defaultsOf(MACHINE_COST_SETTINGS);
 
 /** CPU times, in nanoseconds, of work that every log does. Sharing them makes logs differ by protocol only. */
-export const LOG_WORK_COSTS = {
-  /** Look up a request and create its bookkeeping entry. */
-  operation: 1_000,
-  /** Insert a record into an in-memory store. */
-  storeRecord: 1_500,
-  /** Look up a record in memory. */
-  readRecord: 1_000,
-} as const;
+export const LOG_WORK_SETTINGS = {
+  operation: cost(
+    1_000,
+    "Look up a request and create its bookkeeping entry.",
+    assumed("Hash lookups under an uncontended lock."),
+  ),
+  storeRecord: cost(
+    1_500,
+    "Storage: insert a record into the in-memory store.",
+    assumed("One or two map operations under a mutex."),
+  ),
+  readRecord: cost(1_000, "Storage: look up a record in memory.", assumed("A map lookup under a mutex.")),
+};
 
-/** A byte of JSON in Go, by reflection. */
-export const JSON_GO_NANOS = 12;
+export const LOG_WORK_COSTS = defaultsOf(LOG_WORK_SETTINGS);
+
+export const JSON_GO = cost(
+  12,
+  "Each byte of JSON in Go.",
+  measured("7 to 17 ns with reflection; more for short values."),
+);
 
 /** How the processors of a machine are shared (docs/guides/kernel.md, "Hosts"). */
 export const PROCESSORS = {
   siblingSlowdown: factor(
     1.6,
-    "A step takes so many times as long while both hyperthreads of a core are busy.",
-    { least: 1 },
+    "Factor on the duration of a step that starts while the other hyperthread of its core is busy.",
+    {
+      least: 1,
+      ...fitted(
+        "Latencies at low load, and the load at which Nightcore's machines saturate. Two hyperthreads then do 1.25 times the work of one.",
+      ),
+    },
   ),
   coldCachesNanos: time(
     20 * MICROSECOND,
-    "CPU time that a thread takes more on another core than before, and at most on the same, where others have used the caches meanwhile.",
-    { source: SOURCE },
+    "Extra CPU time of a thread that resumes on another core. On the same core it pays an eighth of the time that other threads ran there, up to this value.",
+    fitted(
+      "Nightcore's applications and BokiStore; the eighth is fitted too. Moving a thread was measured at 7 to 19 us.",
+    ),
   ),
   neighbourNoise: factor(
     0.12,
-    "Other virtual machines make all steps of a machine slower or faster, for 20 ms at a time: the sigma of a log-normal factor on CPU time. 0: they do not.",
-    { least: 0, most: 2, source: SOURCE },
+    "Interference from other virtual machines: the sigma of a log-normal factor on all CPU time of a host, redrawn every 20 ms on average. 0 disables it.",
+    {
+      least: 0,
+      most: 2,
+      ...fitted(
+        "The spread of published latencies. A virtual machine with shared cores was measured at 0.14 to 0.25.",
+      ),
+    },
   ),
   runQueues: onOff(
     true,
-    "Each processor has a queue of its own, as in Linux: a thread that finds none idle waits for the one it last ran on.",
+    "Each CPU has its own run queue, as in Linux. A thread that finds no idle CPU waits for the one it last ran on.",
+    fitted("How medians rise with load. With one shared queue they rise too little."),
   ),
 };
 
@@ -88,9 +127,15 @@ export const MACHINES = {
       ],
     },
     "Delay from one host to another, one way, without the CPU time of either.",
-    { source: SOURCE },
+    fitted(
+      "The median matches the no-op calls, and the slow part the applications' tails. Round trips of 60 to 100 us are reported within a placement group.",
+    ),
   ),
-  bitsPerSecond: bitRate(10_000_000_000, "Line rate of the network interface of each host, or `unlimited`."),
+  bitsPerSecond: bitRate(
+    10_000_000_000,
+    "Line rate of the network interface of each host, or `unlimited`.",
+    fromSource("The specification of a c5d.2xlarge."),
+  ),
   wakeLatency: times(
     {
       kind: "mixture",
@@ -101,20 +146,19 @@ export const MACHINES = {
       ],
     },
     "From work reaching an idle thread until the thread runs.",
-    { source: SOURCE },
+    fitted(
+      "The no-op calls. The rare slow part, a wait for another thread's time slice, matches the applications' p99.9.",
+    ),
   ),
   cpuJitter: factors(
     { kind: "lognormal", median: 0.97, sigma: 0.25 },
     "Factor on the CPU time of each step; its mean should be 1.",
-    { source: SOURCE },
+    assumed("Caches, interrupts and clock changes. Long steps were measured to vary by about this sigma."),
   ),
 };
 
 /** The `network` settings of a system that has no links besides those between hosts. */
-export const HOST_NETWORK_SETTINGS = {
-  ...MACHINES,
-  bitsPerSecond: { ...MACHINES.bitsPerSecond, source: "c5d.2xlarge" },
-};
+export const HOST_NETWORK_SETTINGS = { ...MACHINES };
 
 export type HostNetworkConfig = ValuesOf<typeof HOST_NETWORK_SETTINGS>;
 
@@ -128,15 +172,15 @@ export const DISK_SETTINGS = {
   readLatency: times(
     { kind: "lognormal", median: 90 * MICROSECOND, sigma: 0.3 },
     "Latency of a read that misses every cache.",
-    { source: "local NVMe" },
+    assumed("A small local NVMe device."),
   ),
   syncLatency: times(
     { kind: "lognormal", median: 100 * MICROSECOND, sigma: 0.5 },
     "Latency of making writes durable.",
-    { source: "local NVMe" },
+    assumed("A small local NVMe device."),
   ),
   bytesPerSecond: byteRate(1_000_000_000, "Bytes that the device reads or writes in a second.", {
-    source: "local NVMe",
+    ...assumed("A small local NVMe device."),
     least: 1,
   }),
 };

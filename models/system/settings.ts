@@ -5,11 +5,14 @@
 
 import type { Distribution } from "../../sim/random/distribution.ts";
 import type { Bytes, Nanos } from "../../sim/units.ts";
+import type { Provenance } from "./provenance.ts";
 
 /** What may be said of a setting beside its default and its meaning. */
 export interface SettingDetails<Value> {
   /** Where the default comes from, such as a flag of a released program. */
   readonly source?: string;
+  /** For a constant of the performance model: whether it was measured, read from source, assumed or fitted. */
+  readonly provenance?: Provenance;
   /** What a campaign (`bokisim fuzz`) tries; default: only the setting's own. */
   readonly drawn?: readonly Value[];
 }

@@ -7,6 +7,8 @@
 import type { Effects } from "../../sim/machine.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
+import { fitted } from "./provenance.ts";
+import { times } from "./settings.ts";
 
 /** A connection that has fallen behind goes through its timetable so many times as fast until it is on time again. */
 const CATCH_UP = 1.2;
@@ -14,11 +16,12 @@ const CATCH_UP = 1.2;
 export const TIMETABLE_THREADS = 4;
 /** Connections of one thread start this far apart. */
 const CONNECTION_STAGGER_NANOS: Nanos = 5 * MILLISECOND;
-/**
- * The generator's event loop takes up a due timer this much later still, as its poll counts whole milliseconds too: with the half
- * millisecond of the timer requests leave 0.78 ms late on average, where its logs have 0.67 to 0.88.
- */
-const POLL: Distribution = { kind: "uniform", low: 0, high: 560 * MICROSECOND };
+export const POLL_DELAY = times(
+  { kind: "uniform", low: 0, high: 560 * MICROSECOND },
+  "wrk2: how late its event loop notices a due timer, because it polls in whole milliseconds.",
+  fitted("Requests then leave 0.78 ms late on average; the authors' logs show 0.67 to 0.88 ms."),
+);
+const POLL: Distribution = POLL_DELAY.byDefault;
 
 /** Where a connection is on its timetable. */
 export interface Progress {

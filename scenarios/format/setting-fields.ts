@@ -74,7 +74,7 @@ export const amountsOf = (settings: Settings): { readonly name: string; readonly
     .map(([name, { kind }]) => ({ name: nameInFile(name), kind }));
 
 /** Values in files have their units with them. */
-const nameInFile = (name: string): string =>
+export const nameInFile = (name: string): string =>
   name
     .replace(/Nanos$/, "")
     .replace(/BytesMax$/, "SizeLimit")

@@ -1,13 +1,12 @@
 /**
- * What Boki's work costs, beside the model and never in it (docs/results/calibration.md gives the reason of each number).
- *
- * The costs are micro-costs of one machine type, c5d.2xlarge: what it takes to receive one message, to send one, to insert
- * one tuple. None is fitted to a data point of its own. A scenario may override any of them by name.
+ * The CPU time of Boki's work on a c5d.2xlarge, and the sizes of its messages. Protocol files never mention these.
+ * A scenario may override any cost by name. docs/reference/costs.md is generated from the table below.
  */
 
 import type { CostModel, TimerName } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
-import { JSON_GO_NANOS, LOG_WORK_COSTS, MACHINE_COSTS } from "../../system/hardware.ts";
+import { JSON_GO, LOG_WORK_SETTINGS, MACHINE_COST_SETTINGS } from "../../system/hardware.ts";
+import { assumed, fitted } from "../../system/provenance.ts";
 import { cost, defaultsOf, type ValuesOf } from "../../system/settings.ts";
 import { entryBytes } from "../metalog/entry.ts";
 import type { BokiMessage } from "../protocol/messages.ts";
@@ -17,52 +16,108 @@ import { COLLECT, FLUSH } from "../storage/state.ts";
 
 /** CPU times in nanoseconds. */
 export const COST_SETTINGS = {
-  // Completion, parse, dispatch under the node's view lock.
-  tcpReceive: cost(MACHINE_COSTS.tcpReceive, "Take one message off a TCP connection."),
-  // Copy into the egress buffer, submit, kernel transmit path with the overlay's encapsulation.
-  tcpSend: cost(MACHINE_COSTS.tcpSend, "Put one message on a TCP connection."),
-  // Two user copies and one kernel copy at about 5 GB/s each.
-  perByte: cost(MACHINE_COSTS.perByte, "Each byte received or sent."),
-  // A pipe message has 2,560 bytes.
-  pipeWrite: cost(2_500, "Write one message to a pipe."),
-  pipeRead: cost(2_500, "Read one message from a pipe."),
-  // Queue, eventfd, its wake-up's system call.
-  handOff: cost(1_500, "Give a message to another I/O thread."),
-  // Build and submit the request, queue it, interrupt an idle processor, and take the completion.
-  kernelWorker: cost(2_000, "Leave a read, or a write to a pipe, to a worker of the kernel."),
-  operation: cost(LOG_WORK_COSTS.operation, "Look up a call and create an operation."),
-  append: cost(1_500, "Engine: number an append and build its message."),
-  // Context update, encode into the cache.
-  complete: cost(2_000, "Engine: complete an append or a read."),
-  storeRecord: cost(LOG_WORK_COSTS.storeRecord, "Storage: take in a record."),
-  orderRecord: cost(1_000, "Storage: give a record its place in the order and build its index data."),
-  storeAux: cost(2_500, "Storage: take in auxiliary data."),
-  readRecord: cost(LOG_WORK_COSTS.readRecord, "Storage: look a record up in memory."),
-  // With its write-ahead log.
-  flushRecord: cost(6_000, "Storage: write a record to the database, on the flush thread."),
-  databaseRead: cost(10_000, "Storage: get a record from the database when its block is cached."),
-  // A system call, a copy of 4 KiB and its checksum, and an insertion into the block cache.
-  pageCacheRead: cost(4_000, "Storage: get a block of the database that the system has in memory."),
-  progressCount: cost(200, "Primary: take in one count of a progress report."),
-  cutPerShard: cost(300, "Primary: build a cut, for each shard."),
-  applyPerShard: cost(100, "Apply a metalog entry, for each shard."),
-  indexTuple: cost(350, "Index: parse one record of one storage node's index data."),
-  // Counted on the first replica's copy.
-  indexInsert: cost(600, "Index: insert a record."),
-  indexSearch: cost(1_500, "Index: search for a record."),
-  cacheLookup: cost(1_000, "Engine: look into the record cache."),
-  blockedReadCheck: cost(300, "Index: look at one blocked read again, at every message for the index."),
-  // Worker library and Go runtime.
-  workerRequest: cost(2_500, "Function: encode a request."),
-  workerSerialisePerByte: cost(4, "Function: encode each byte of a record."),
-  workerResult: cost(2_500, "Function: decode a result."),
-  jsonGo: cost(JSON_GO_NANOS, "Function: each byte of JSON that a library decodes, in Go."),
-  wakeRuntime: cost(MACHINE_COSTS.wakeRuntime, "Function: what Go's scheduler does when a message wakes it."),
-  leaveRuntime: cost(MACHINE_COSTS.leaveRuntime, "Function: Go's scheduler looks for more work in vain."),
-  // HTTP on the client's side.
-  gatewayRequest: cost(15_000, "Gateway: take in a call."),
-  gatewayReply: cost(12_000, "Gateway: return a result."),
-  zooKeeperEvent: cost(20_000, "Take in a change from ZooKeeper."),
+  tcpReceive: MACHINE_COST_SETTINGS.tcpReceive,
+  tcpSend: MACHINE_COST_SETTINGS.tcpSend,
+  perByte: MACHINE_COST_SETTINGS.perByte,
+  pipeWrite: cost(2_500, "Write one message to a pipe.", assumed("A system call and copies of 2,560 bytes.")),
+  pipeRead: cost(2_500, "Read one message from a pipe.", assumed("A system call and copies of 2,560 bytes.")),
+  handOff: cost(
+    1_500,
+    "Give a message to another I/O thread.",
+    assumed("A queue and an eventfd, both sides."),
+  ),
+  kernelWorker: cost(
+    2_000,
+    "Hand a read, or a write to a pipe, to a kernel worker (io_uring).",
+    fitted("BokiQueue's latencies."),
+  ),
+  operation: LOG_WORK_SETTINGS.operation,
+  append: cost(
+    1_500,
+    "Engine: number an append and build its message.",
+    assumed("Hash lookups, a lock and a copy of 1 KiB."),
+  ),
+  complete: cost(
+    2_000,
+    "Engine: complete an append or a read.",
+    assumed("A context update and a copy into the cache."),
+  ),
+  storeRecord: LOG_WORK_SETTINGS.storeRecord,
+  orderRecord: cost(
+    1_000,
+    "Storage: give a record its place in the order and build its index data.",
+    assumed("One or two map operations under a mutex."),
+  ),
+  storeAux: cost(
+    2_500,
+    "Storage: store auxiliary data.",
+    assumed("An LRU insertion under a mutex, with a copy."),
+  ),
+  readRecord: LOG_WORK_SETTINGS.readRecord,
+  flushRecord: cost(
+    6_000,
+    "Storage: write a record to the database, on the flush thread.",
+    assumed("A RocksDB put of 1 KiB with its write-ahead log, without a sync."),
+  ),
+  databaseRead: cost(
+    10_000,
+    "Storage: get a record from the database when its block is cached.",
+    assumed("A RocksDB point lookup."),
+  ),
+  pageCacheRead: cost(
+    4_000,
+    "Storage: get a database block from the page cache.",
+    assumed("A system call, a copy of 4 KiB, its checksum and an insertion into the block cache."),
+  ),
+  progressCount: cost(
+    200,
+    "Primary: process one count of a progress report.",
+    assumed("Arithmetic and a map access."),
+  ),
+  cutPerShard: cost(300, "Primary: build a cut, for each shard.", assumed("Arithmetic and map accesses.")),
+  applyPerShard: cost(100, "Apply a metalog entry, for each shard.", assumed("Arithmetic.")),
+  indexTuple: cost(
+    350,
+    "Index: parse one record of one storage node's index data.",
+    assumed("Parsing and a lookup."),
+  ),
+  indexInsert: cost(
+    600,
+    "Index: insert a record, once for all its replicas.",
+    assumed("Appends to two or three vectors."),
+  ),
+  indexSearch: cost(
+    1_500,
+    "Index: search for a record.",
+    assumed("A binary search under the index's mutex."),
+  ),
+  cacheLookup: cost(1_000, "Engine: look up a record in the cache.", assumed("An LRU lookup.")),
+  blockedReadCheck: cost(
+    300,
+    "Index: re-evaluate one blocked read, at every message for the index.",
+    assumed("A search in a vector."),
+  ),
+  workerRequest: cost(
+    2_500,
+    "Function: encode a request.",
+    fitted("Lowered from an estimate of 6 us when `wakeRuntime` was fitted."),
+  ),
+  workerSerialisePerByte: cost(
+    4,
+    "Function: encode each byte of a record.",
+    assumed("JSON with escaping at 250 MB/s."),
+  ),
+  workerResult: cost(2_500, "Function: decode a result.", fitted("Lowered together with `workerRequest`.")),
+  jsonGo: JSON_GO,
+  wakeRuntime: MACHINE_COST_SETTINGS.wakeRuntime,
+  leaveRuntime: MACHINE_COST_SETTINGS.leaveRuntime,
+  gatewayRequest: cost(15_000, "Gateway: receive a call.", assumed("HTTP parsing and a global mutex.")),
+  gatewayReply: cost(12_000, "Gateway: return a result.", assumed("HTTP formatting and a global mutex.")),
+  zooKeeperEvent: cost(
+    20_000,
+    "Process a change from ZooKeeper.",
+    assumed("A client callback that parses a node."),
+  ),
 };
 
 export type Costs = ValuesOf<typeof COST_SETTINGS>;

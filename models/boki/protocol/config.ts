@@ -5,6 +5,7 @@
 
 import { type Bytes, MEBIBYTE, MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { CORES_PER_HOST, HOST_NETWORK_SETTINGS, MACHINES, PROCESSORS } from "../../system/hardware.ts";
+import { assumed, fitted } from "../../system/provenance.ts";
 import { flag, ioThreads } from "../../system/released.ts";
 import {
   count,
@@ -206,21 +207,21 @@ export type BokiConfig = ValuesOf<typeof BOKI_SETTINGS>;
 /** The defaults of the released flags. */
 export const BOKI_DEFAULTS: BokiConfig = defaultsOf(BOKI_SETTINGS);
 
-const CALIBRATED = "docs/results/calibration.md";
-/** Delays between hosts, inside an engine's host and of ZooKeeper, and the scheduling of the machines; docs/results/calibration.md has the reasons. */
+/** Delays between hosts, inside an engine's host and of ZooKeeper, and the scheduling of the machines. */
 export const NETWORK_SETTINGS = {
   latency: MACHINES.latency,
   bitsPerSecond: HOST_NETWORK_SETTINGS.bitsPerSecond,
   pipeLatency: times(
     { kind: "constant", value: MICROSECOND },
     "A crossing of the pipe between a function worker and its engine.",
-    { source: CALIBRATED },
+    assumed("With the CPU time of both ends, this is near the 3.4 us reported for 1 KiB through a pipe."),
   ),
   zookeeperDelay: times(
-    // Six messages have the median of 6.6 ms that a view takes from its publication to its installation.
     { kind: "lognormal", median: 900 * MICROSECOND, sigma: 0.6 },
     "A message to or from ZooKeeper. A node is notified of a change, lists what there is and reads what is new: five messages.",
-    { source: CALIBRATED },
+    fitted(
+      "In the authors' logs, a view takes 6.6 ms at the median from its publication to its installation.",
+    ),
   ),
   wakeLatency: MACHINES.wakeLatency,
   cpuJitter: MACHINES.cpuJitter,

@@ -16,6 +16,7 @@ import { MESSAGE_COSTS } from "../../system/costs.ts";
 import { defineSystem } from "../../system/definition.ts";
 import { LOG_WORK_COSTS } from "../../system/hardware.ts";
 import type { PhaseTable } from "../../system/phases.ts";
+import { fitted } from "../../system/provenance.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
 import { latestInput, readInput, trimInput } from "../log-clients.ts";
@@ -67,10 +68,12 @@ const settings = {
     source: `${PAPER}: an appender's time-out`,
     drawn: [10 * MILLISECOND, 100 * MILLISECOND],
   }),
-  agreement: time(25 * MILLISECOND, "What it takes to agree on a new projection.", { source: PAPER }),
-  tokenCost: time(1_800, "CPU time of the sequencer for a position or a tail, messages included.", {
-    source: "Tango, SOSP'13: 570,000 positions a second",
-  }),
+  agreement: time(25 * MILLISECOND, "What it takes to agree on a new projection.", fitted(PAPER)),
+  tokenCost: time(
+    1_800,
+    "CPU time of the sequencer for a position or a tail, messages included.",
+    fitted("Tango, SOSP'13: 570,000 positions per second"),
+  ),
 };
 
 /** Taking the request in is all that a position costs: what was measured is positions a second. */

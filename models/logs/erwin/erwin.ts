@@ -14,6 +14,7 @@ import { MESSAGE_COSTS } from "../../system/costs.ts";
 import { defineSystem } from "../../system/definition.ts";
 import { LOG_WORK_COSTS, MACHINE_COSTS } from "../../system/hardware.ts";
 import type { PhaseTable } from "../../system/phases.ts";
+import { fitted } from "../../system/provenance.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
 import { latestInput, readInput, trimInput } from "../log-clients.ts";
@@ -70,15 +71,15 @@ const settings = {
     source: "as in the other logs",
     drawn: [50 * MILLISECOND, 200 * MILLISECOND],
   }),
-  agreement: time(14 * MILLISECOND, "What it takes to agree on a new view.", {
-    source: `${PAPER}: 15 ms until appends go on, of which 0.6 are the protocol's`,
-  }),
+  agreement: time(
+    14 * MILLISECOND,
+    "What it takes to agree on a new view.",
+    fitted(`${PAPER}: appends resume after 15 ms, of which the protocol takes 0.6 ms`),
+  ),
   appendCost: time(
     1_000,
     "CPU time of a sequencing replica for an append, messages included; its bytes come on top.",
-    {
-      source: `${PAPER}: a million appends of 100 B a second`,
-    },
+    fitted(`${PAPER}: a million appends of 100 B per second`),
   ),
 };
 

@@ -1,16 +1,16 @@
 /**
- * What the runtime's work costs, beside the machines and never in them (docs/models/nightcore.md, "Costs").
- *
- * All are micro-costs of one machine type (c5.xlarge and c5.2xlarge, 3.6 GHz): what it takes to read one message, to find a
- * worker, to make a file. A scenario may override any of them by name. What application code costs is
- * models/applications/costs.ts.
+ * The CPU time of Nightcore's work on a c5 instance, and the sizes of its messages. Protocol files never mention these.
+ * A scenario may override any cost by name. docs/reference/costs.md is generated from the table below. The costs of
+ * application code are in models/applications/cost-table.ts.
  */
 
 import type { CostModel } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { Language } from "../../applications/application.ts";
 import { sizeBytes as applicationBytes, idleOf } from "../../applications/costs.ts";
-import { MACHINE_COSTS } from "../../system/hardware.ts";
+import { MACHINE_COST_SETTINGS } from "../../system/hardware.ts";
+import { assumed, fitted, measured } from "../../system/provenance.ts";
+import { cost, defaultsOf } from "../../system/settings.ts";
 import type { ENGINE_WORK } from "../engine/state.ts";
 import type { NightcoreConfig } from "../protocol/config.ts";
 import {
@@ -22,59 +22,105 @@ import {
 import { WORKER_WORK } from "../worker/state.ts";
 
 /** CPU times in nanoseconds. */
-export const COSTS = {
-  /** Read one message of 1,024 bytes from a pipe: the system call and a copy; its share of waiting for events is in `eventLoop`. */
-  pipeRead: 700,
-  /** Write one: the system call and a copy, */
-  pipeWrite: 800,
-  /** and the part of waking the reader that the writer pays: taking its run queue's lock, an interrupt to its processor. */
-  wakeReader: 700,
-  /** Each message at an event loop: a share of epoll_wait, the callback, a copy into the parse buffer. */
-  eventLoop: 500,
-  /** What a message costs beyond this on a socket instead of a pipe, each end: a gRPC message of 1 KiB takes 13 us one way, a pipe's 3.4. */
-  socketExtra: 4_800,
-  /** Engine, a call arrives: find its function, record it, rate and limit, find a worker, build the message: 14 locks, 3 copies. */
-  dispatch: 1_300,
-  /** Engine, a call ends: averages, free the worker, look at the queue, find the caller: 12 locks, 1 copy. */
-  finish: 1_100,
-  /** Give a message to another I/O thread: queue and eventfd, the giver's side. What the taker does is the send. */
-  handOff: 800,
-  ...MACHINE_COSTS,
-  /** Gateway, a request: parse HTTP, find the function, the books under the global lock. With receive and send 20 us. */
-  gatewayRequest: 5_000,
-  /** Gateway, a reply: the books, format a date and headers. With receive and send 17 us. */
-  gatewayReply: 2_000,
-  /** A payload's file on tmpfs, created and filled: open, truncate, map, page faults, zero, copy, unmap, */
-  fileCreate: 12_000,
-  filePerByteWritten: 2,
-  /** opened and mapped by who reads it: open, stat, map, page faults, unmap, */
-  fileRead: 12_000,
-  filePerByteRead: 0.4,
-  /** and removed, with its pages. */
-  fileRemove: 7_000,
-  /** Create the two pipes of a worker and open them. */
-  channelCreate: 20_000,
-  /** The first call of a worker, C++: lazy binding, page faults, a connection to each store and what is said before the first request; */
-  firstCallCpp: 3_000_000,
-  /** in a process that has run others already: less of it. */
-  firstCallShared: 300_000,
-  /** A pipe for one nested call: create, open, close and remove it, paid by the caller. */
-  nestedPipe: 10_000,
-  /** A worker's library around a message, in or out. C++: fill or read a header. */
-  libraryCpp: 300,
-  /** Go: a goroutine parks or is made ready, a channel in between. */
-  libraryGo: 1_200,
-  /** Node.js: one turn of its event loop, and from C++ to JavaScript or back. */
-  libraryNode: 8_000,
-  /** Python: one turn of asyncio, and objects made of the message. */
-  libraryPython: 20_000,
-  /** Fork a C++ worker and link its libraries: the processor's part of it, the time is `launchDelay`. */
-  launchCpp: 2_000_000,
-  /** One more worker in a process that is there: its pipes, a goroutine or a handler. */
-  launchShared: 100_000,
-  /** Handshakes and notices of an end: rare, of no weight. */
-  control: 2_000,
-} as const;
+export const COST_SETTINGS = {
+  pipeRead: cost(700, "Read one message of 1,024 bytes from a pipe.", assumed("A system call and a copy.")),
+  pipeWrite: cost(800, "Write one message to a pipe.", assumed("A system call and a copy.")),
+  wakeReader: cost(
+    700,
+    "The writer's part of waking the reader of a pipe.",
+    assumed("The run queue's lock and an interrupt."),
+  ),
+  eventLoop: cost(
+    500,
+    "Each message at an event loop.",
+    assumed("A part of `epoll_wait`, the callback and a copy."),
+  ),
+  socketExtra: cost(
+    4_800,
+    "Extra time at each end if a channel is a socket instead of a pipe.",
+    assumed("Half the difference between 13 us for a gRPC message of 1 KiB and 3.4 us for a pipe."),
+  ),
+  dispatch: cost(
+    1_300,
+    "Engine: accept a call and find a worker for it.",
+    assumed("The released code takes 14 locks and makes 3 copies."),
+  ),
+  finish: cost(
+    1_100,
+    "Engine: complete a call and free its worker.",
+    assumed("The released code takes 12 locks and makes 1 copy."),
+  ),
+  handOff: cost(
+    800,
+    "Give a message to another I/O thread.",
+    assumed("A queue and an eventfd, the sender's side."),
+  ),
+  ...MACHINE_COST_SETTINGS,
+  gatewayRequest: cost(
+    5_000,
+    "Gateway: process a request.",
+    assumed("HTTP parsing and bookkeeping under a global lock."),
+  ),
+  gatewayReply: cost(2_000, "Gateway: process a reply.", assumed("Bookkeeping and formatting the headers.")),
+  fileCreate: cost(
+    12_000,
+    "Create and map the tmpfs file of a payload above 960 bytes.",
+    measured("In a loop on a virtual machine, with files of 1,700 and 4,700 bytes."),
+  ),
+  filePerByteWritten: cost(2, "Each byte written to that file.", measured("As `fileCreate`.")),
+  fileRead: cost(12_000, "Open and map that file for reading.", measured("As `fileCreate`.")),
+  filePerByteRead: cost(0.4, "Each byte read from that file.", measured("As `fileCreate`.")),
+  fileRemove: cost(7_000, "Remove that file.", measured("As `fileCreate`.")),
+  channelCreate: cost(
+    20_000,
+    "Create and open the two pipes of a worker.",
+    assumed("A few file system calls."),
+  ),
+  firstCallCpp: cost(
+    3_000_000,
+    "The first call of a C++ worker: lazy binding, page faults and connections to stores.",
+    fitted("How worker pools grow at the start of the published runs."),
+  ),
+  firstCallShared: cost(
+    300_000,
+    "The first call of a worker in a process that has already run others.",
+    fitted("Chosen together with `firstCallCpp`."),
+  ),
+  nestedPipe: cost(
+    10_000,
+    "Create, open, close and remove the pipe of one nested call.",
+    assumed("Four file system calls."),
+  ),
+  libraryCpp: cost(300, "Worker library in C++, each message.", assumed("Filling or reading a header.")),
+  libraryGo: cost(1_200, "Worker library in Go, each message.", assumed("A channel and a goroutine switch.")),
+  libraryNode: cost(
+    8_000,
+    "Worker library in Node.js, each message.",
+    assumed("A turn of the event loop, and a call between C++ and JavaScript."),
+  ),
+  libraryPython: cost(
+    20_000,
+    "Worker library in Python, each message.",
+    assumed("A turn of asyncio, and building objects."),
+  ),
+  launchCpp: cost(
+    2_000_000,
+    "Start a C++ worker. Its elapsed time is `launchDelay`.",
+    assumed("A fork and dynamic linking."),
+  ),
+  launchShared: cost(
+    100_000,
+    "Start one more worker in an existing process.",
+    assumed("Its pipes, and a goroutine or handler."),
+  ),
+  control: cost(
+    2_000,
+    "A handshake, a timer or an exit notification.",
+    assumed("These are rare, so the value hardly matters."),
+  ),
+};
+
+export const COSTS = defaultsOf(COST_SETTINGS);
 
 export type CostName = keyof typeof COSTS;
 export type Costs = { readonly [Name in CostName]: number };

@@ -6,8 +6,19 @@
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
 import type { Language } from "../../applications/application.ts";
+import { measured } from "../../system/provenance.ts";
 import { flag, ioThreads } from "../../system/released.ts";
-import { count, defaultsOf, number, onOff, share, time, type ValuesOf, word } from "../../system/settings.ts";
+import {
+  count,
+  defaultsOf,
+  number,
+  onOff,
+  share,
+  time,
+  times,
+  type ValuesOf,
+  word,
+} from "../../system/settings.ts";
 
 const COUNT_MAX = 1_000_000;
 
@@ -138,9 +149,20 @@ export interface NightcoreConfig extends ValuesOf<typeof NIGHTCORE_SETTINGS> {
 /** So many calls a client connection carries at a time; over HTTP/2 the release allows that many streams. */
 export const CALLS_PER_CONNECTION: Readonly<Record<NightcoreConfig["front"], number>> = { http: 1, grpc: 32 };
 
-/** Times from a request for a further worker to its handshake, over all logs of the published runs: 887 for C++, 1,694 others. */
-const LAUNCH_FORKED: Distribution = { kind: "lognormal", median: 21 * MILLISECOND, sigma: 0.68 };
-const LAUNCH_SHARED: Distribution = { kind: "lognormal", median: 2_400 * MICROSECOND, sigma: 1.3 };
+export const LAUNCH_DELAYS = {
+  launchDelayCpp: times(
+    { kind: "lognormal", median: 21 * MILLISECOND, sigma: 0.68 },
+    "From the request for another C++ worker to its handshake.",
+    measured("887 launches in the authors' logs."),
+  ),
+  launchDelayShared: times(
+    { kind: "lognormal", median: 2_400 * MICROSECOND, sigma: 1.3 },
+    "The same in the other languages.",
+    measured("1,694 launches in the authors' logs."),
+  ),
+};
+
+const { launchDelayCpp: LAUNCH_FORKED, launchDelayShared: LAUNCH_SHARED } = defaultsOf(LAUNCH_DELAYS);
 
 /** The flags as released, and the design where the release departs from it. */
 export const NIGHTCORE_DEFAULTS: NightcoreConfig = {
