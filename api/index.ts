@@ -13,15 +13,14 @@ export {
   capacity,
   compare,
   explain,
-  load,
   type ScenarioSource,
-  simulate,
   spaceTime,
   states,
   sweep,
 } from "../experiments/run/programs.ts";
 export type { ScenarioResult } from "../experiments/run/result.ts";
 export { SweepError } from "../experiments/sweep/sweep-error.ts";
+export type { CaseCall, LogOperation, Operation, Place } from "../models/boki/fuzz/case.ts";
 export { Mutation } from "../models/boki/protocol/mutations.ts";
 export { describeFailure } from "../models/system/fuzz/verdict.ts";
 export { type Reported, type ReportOptions, report } from "../reports/documents/report.ts";
@@ -39,8 +38,7 @@ export {
   latencies,
   type WorkloadOptions,
   workloads,
-} from "../scenarios/systems/boki/campaign/arbitraries.ts";
-export type { CaseCall, LogOperation, Operation, Place } from "../scenarios/systems/boki/campaign/case.ts";
+} from "../scenarios/systems/boki/arbitraries.ts";
 export {
   type Campaign,
   type Case,
@@ -55,10 +53,11 @@ export {
   shrink,
   sizeOf,
   type Verdict,
-} from "../scenarios/systems/boki/campaign/released.ts";
+} from "../scenarios/systems/boki/released-cases.ts";
 export { loadSystems } from "../scenarios/systems/load-systems.ts";
 export { type Explanation, ExplanationError } from "../scenarios/tracing/explanation.ts";
 export type { SpaceTime } from "../scenarios/tracing/space-time.ts";
+export { load, simulate } from "./released.ts";
 
 /** What the log promises, by the names that failures have: a sentence each (docs/models/boki.md, "Invariants"). */
 export const INVARIANTS: typeof ofTheLog = ofTheLog;

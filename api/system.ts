@@ -14,7 +14,7 @@ export {
   type InputDraw,
   type Operation,
   type Part,
-  type System,
+  type SystemDefinition as System,
   type WatchedRun,
 } from "../models/system/definition.ts";
 export {

@@ -10,11 +10,11 @@ import {
 } from "../models/boki/deployment/cluster.ts";
 import { createInvariants } from "../models/boki/invariants/invariants.ts";
 import { createSessionChecks } from "../models/boki/invariants/session-checks.ts";
-import { createViolations } from "../models/boki/invariants/violations.ts";
 import { BOKI_DEFAULTS, CLUSTER_DEFAULTS, NETWORK_DEFAULTS } from "../models/boki/protocol/config.ts";
 import type { Observation } from "../models/boki/protocol/observations.ts";
 import { DISK_DEFAULTS } from "../models/system/hardware.ts";
 import type { WorkloadConfig } from "../models/workloads/config.ts";
+import { createViolations } from "../sim/metrics/violations.ts";
 import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../sim/units.ts";
 import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
 

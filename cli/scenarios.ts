@@ -9,14 +9,16 @@ export const scenarioServices: Services = {
   },
 
   async load(text, file, options) {
-    const [{ applicationFiles, loadAny }, { variantsOf }] = await Promise.all([
+    const [{ applicationFiles, loadAny }, { variantsOf }, { systemOf }] = await Promise.all([
       import("../scenarios/systems/load.ts"),
       import("../scenarios/format/variants.ts"),
+      import("../models/registry.ts"),
     ]);
     const scenario = loadAny(text, file, options);
     return {
       name: scenario.name,
-      hasHistory: scenario.kind === "log" || scenario.system === "nightcore-boki",
+      // The history is that of the first variant.
+      hasHistory: systemOf(variantsOf(scenario)[0]!.scenario).historyLines !== undefined,
       lengthNanos: scenario.detectWarmup ? undefined : scenario.warmupNanos + scenario.durationNanos,
       reads: applicationFiles(scenario, file),
       remarks: variantsOf(scenario).flatMap(({ scenario: { remarks = [] } }) => remarks),
@@ -29,7 +31,7 @@ export const scenarioServices: Services = {
   },
 
   async checkApplication(text, file) {
-    const { checkApplication } = await import("../scenarios/systems/runtime/applications/load.ts");
+    const { checkApplication } = await import("../scenarios/systems/formats.ts");
     checkApplication(text, file);
   },
 

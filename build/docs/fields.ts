@@ -1,10 +1,12 @@
 /** The reference pages that list the fields of scenarios and applications, and the settings of each system. */
 
 import { COMMANDS, WORKS } from "../../models/applications/costs.ts";
+import { allSystems } from "../../models/registry.ts";
 import { commonFields } from "../../scenarios/format/schema-common.ts";
-import { definedForm } from "../../scenarios/systems/defined/form.ts";
-import { definedNames, definedSystem } from "../../scenarios/systems/defined/known.ts";
-import { applicationFormat, runtimeFormat, scenarioFormat } from "../../scenarios/systems/formats.ts";
+import { scenarioFormat } from "../../scenarios/systems/boki/schema.ts";
+import { applicationFormat } from "../../scenarios/systems/runtime/applications/schema.ts";
+import { runtimeFormat } from "../../scenarios/systems/runtime/schema-runtime.ts";
+import { hasStandardSyntax, scenarioSyntaxOf } from "../../scenarios/systems/syntax.ts";
 import { definitionTable, tablesOf } from "./field-tables.ts";
 import { code, codeList, contents, type GeneratedFile, page, table } from "./markdown.ts";
 
@@ -79,18 +81,18 @@ how to write one.`,
 }
 
 function systemSettings(): string {
-  const names = definedNames();
+  const systems = allSystems().filter(hasStandardSyntax);
   return page(
     "System settings",
     "the settings that each system in models/ declares",
     `A scenario selects one of these systems with \`system: NAME\` and configures it under \`settings\`. On the command
 line, use \`--set settings.FIELD=VALUE\`. Boki and Nightcore are configured with
 [scenario fields](scenario-fields.md) instead.`,
-    contents(names),
-    ...names.map((name) => {
-      const { format } = definedForm(definedSystem(name)!);
+    contents(systems.map(({ name }) => name)),
+    ...systems.map((system) => {
+      const { format } = scenarioSyntaxOf(system);
       const leaveOut = Object.keys(format.described().properties!).filter((field) => field !== "settings");
-      const [, settings] = tablesOf(format, { title: "", leaveOut, sectionOf: () => name });
+      const [, settings] = tablesOf(format, { title: "", leaveOut, sectionOf: () => system.name });
       return settings!;
     }),
   );

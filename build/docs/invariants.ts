@@ -1,6 +1,7 @@
 /** The page that lists the invariants of every system. */
 
-import { caseSystems, systemOf } from "../../scenarios/systems/targets.ts";
+import { fuzzTargetNames, fuzzTargetOf } from "../../models/registry.ts";
+import { rulesOf } from "../../models/system/fuzz/verdict.ts";
 import { code, contents, type GeneratedFile, page, plain, table } from "./markdown.ts";
 
 export const INVARIANTS_PAGE: GeneratedFile = {
@@ -14,12 +15,12 @@ export const INVARIANTS_PAGE: GeneratedFile = {
 Nightcore's I1 are unrelated. The model pages say under which faults the invariants of
 [Boki](../models/boki.md#invariants) and [Nightcore](../models/nightcore.md#invariants) hold, and
 [Mutation results](mutations.md) shows which injected bugs they catch.`,
-      contents(caseSystems.names),
-      ...caseSystems.names.flatMap((system) => [
+      contents(fuzzTargetNames()),
+      ...fuzzTargetNames().flatMap((system) => [
         `## ${system}`,
         table(
           ["name", "invariant"],
-          Object.entries(systemOf({ system }).promises).map(([name, text]) => [code(name), plain(text)]),
+          Object.entries(rulesOf(fuzzTargetOf({ system }))).map(([name, text]) => [code(name), plain(text)]),
         ),
       ]),
     ),

@@ -3,8 +3,8 @@
  * results, and this file joins them with the descriptions in the code.
  */
 
+import { fuzzTargetNames, fuzzTargetOf } from "../../models/registry.ts";
 import type { Bug } from "../../models/system/bugs.ts";
-import { caseSystems, systemOf } from "../../scenarios/systems/targets.ts";
 import { code, contents, type GeneratedFile, page, plain, read, table } from "./markdown.ts";
 
 export const RESULTS_FILE = "build/docs/mutation-results.json";
@@ -38,9 +38,9 @@ export const storedResults = (): Record<string, SystemResults> => JSON.parse(rea
 
 /** Returns a system's mutations, followed by its defects. */
 export function bugsOf(system: string): ListedBug[] {
-  const { bugs, defects = {} } = systemOf({ system });
+  const { mutations, defects = {} } = fuzzTargetOf({ system });
   return [
-    ...Object.entries(bugs).map(([name, bug], i) => ({
+    ...Object.entries(mutations).map(([name, bug], i) => ({
       ...bug,
       id: `B${bug.number ?? i + 1}`,
       name,
@@ -69,8 +69,8 @@ Finding them all shows that the checks can fail. It does not show that they woul
 [defect](defects.md). A scenario for Boki or Nightcore injects one with \`mutation: ID\`. *Expected* lists the
 invariants that the bug should violate, by reasoning. *Violated* lists those that the failing run did violate, the
 earliest first. *Runs* counts the runs up to the first failure.`,
-      contents(caseSystems.names),
-      ...caseSystems.names.flatMap(sectionOf),
+      contents(fuzzTargetNames()),
+      ...fuzzTargetNames().flatMap(sectionOf),
     ),
 };
 

@@ -16,8 +16,8 @@ import { CAMPAIGN } from "../../experiments/fuzz/campaign-work.ts";
 import type { Quarry } from "../../experiments/fuzz/hunt.ts";
 import { eachOf } from "../../experiments/runner/each-of.ts";
 import { threads } from "../../experiments/runner/threads.ts";
+import { fuzzTargetNames } from "../../models/registry.ts";
 import { describeSize } from "../../scenarios/cases/size.ts";
-import { caseSystems } from "../../scenarios/systems/targets.ts";
 import { ROOT } from "./markdown.ts";
 import {
   bugsOf,
@@ -46,7 +46,7 @@ const seed = Number(values.seed);
 
 const stored = storedResults();
 const unexpected: string[] = [];
-for (const system of caseSystems.names) {
+for (const system of fuzzTargetNames()) {
   if (values.system !== "" && values.system !== system) continue;
   const runs = Number(values.runs) * (RUNS_FACTOR[system] ?? RUNS_FACTOR_OTHERS);
   const bugs = bugsOf(system).filter(

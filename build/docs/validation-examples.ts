@@ -1,14 +1,14 @@
 /** Fills in the validation errors that two guides show below their invalid example, `name: broken`. */
 
 import { ScenarioError } from "../../scenarios/format/problems.ts";
-import { loadScenario } from "../../scenarios/systems/load.ts";
+import { loadAny } from "../../scenarios/systems/load.ts";
 import { loadApplication } from "../../scenarios/systems/runtime/applications/load.ts";
 import { type GeneratedFile, read } from "./markdown.ts";
 
 const EXAMPLE = /(```yaml\n(name: broken\n[\s\S]*?)```[\s\S]*?```text\n)[\s\S]*?```/;
 
 export const VALIDATION_EXAMPLES: readonly GeneratedFile[] = [
-  withErrors("docs/guides/scenarios.md", loadScenario),
+  withErrors("docs/guides/scenarios.md", loadAny),
   withErrors("docs/guides/applications.md", loadApplication),
 ];
 

@@ -1,7 +1,7 @@
 /** `bokisim run` of a case that a campaign found: runs it again and says whether it does what it did. */
 
 import { parse } from "node:path";
-import { describeFailure, type Verdict } from "../../models/system/fuzz/verdict.ts";
+import { describeFailure, rulesOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
 import { formatDuration } from "../../reports/render/format.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import type { TraceRequest } from "../../scenarios/tracing/trace.ts";
@@ -30,13 +30,13 @@ export async function replay(text: string, file: string, options: ReplayOptions)
   const { json } = options;
   const request = options.trace?.request;
   const [{ openCase }, { tellCase }, { traceCase }, { renderTimeline }] = await Promise.all([
-    import("../../scenarios/systems/targets.ts"),
+    import("../../scenarios/systems/open-case.ts"),
     import("../../scenarios/cases/timeline.ts"),
     import("../../scenarios/cases/trace.ts"),
     import("../../reports/documents/timeline.ts"),
   ]);
   const { system, case: subject, expected } = openCase(text, file);
-  if (expected?.program !== undefined && expected.program !== system.program?.())
+  if (expected?.program !== undefined && expected.program !== system.programHash?.())
     printAside(`The program that describes ${subject.system} has changed since ${file} was written.\n`);
   const tracing = request && traceCase(system, subject, nameOf(file), request);
   const { verdict, timeline } = tellCase(system, subject, tracing ?? {});
@@ -53,7 +53,7 @@ export async function replay(text: string, file: string, options: ReplayOptions)
     );
   } else {
     const lines = [
-      ...failuresText(verdict, system.promises),
+      ...failuresText(verdict, rulesOf(system)),
       "",
       renderTimeline(timeline),
       "",

@@ -2,9 +2,9 @@
 
 import type { Command } from "@commander-js/extra-typings";
 import { isCaseText } from "../../scenarios/cases/case-text.ts";
+import { isApplicationText } from "../../scenarios/format/application-text.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import type { Problem } from "../../scenarios/format/problems.ts";
-import { isApplicationText } from "../../scenarios/systems/runtime/applications/application-text.ts";
 import { EXIT_HELD, EXIT_INPUT_WRONG } from "../exit-codes.ts";
 import { print, printAside, printJson } from "../output.ts";
 import { scenarioFile } from "../scenario-file.ts";
@@ -43,7 +43,7 @@ async function readOne(services: Services, name: string): Promise<readonly Probl
   const file = await scenarioFile(services, name);
   const text = await readInput(file);
   if (isCaseText(text)) {
-    const { openCase } = await import("../../scenarios/systems/targets.ts");
+    const { openCase } = await import("../../scenarios/systems/open-case.ts");
     openCase(text, file);
   } else if (isApplicationText(text)) {
     await services.checkApplication(text, file);

@@ -1,10 +1,8 @@
 /** When clients are at work and how much they ask for, operation by operation: what was measured is held against it. */
 
-import type { Load } from "../../models/applications/load.ts";
-import type { Arrival } from "../../models/system/arrivals.ts";
+import { systemOf } from "../../models/registry.ts";
+import type { OfferedLoad } from "../../models/system/offered-load.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
-import { countedIn, loadsOf } from "../../scenarios/systems/about.ts";
-import type { AnyLoad } from "../../scenarios/systems/answers.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 
 /** A stretch in which a load is the same; times count from the start of the warm-up. */
@@ -17,34 +15,19 @@ export interface Demand {
 
 /** What is asked of an operation, by all workloads that have it, as long as the run lasts. */
 export const demandFor = (scenario: AnyScenario, operation: string): Demand[] =>
-  demandOf(scenario, loadsOf(scenario, operation));
+  demandOf(scenario, systemOf(scenario).offeredLoad(scenario, operation));
 
-export function demandOf(scenario: AnyScenario, loads: readonly AnyLoad[]): Demand[] {
+export function demandOf(scenario: AnyScenario, loads: readonly OfferedLoad[]): Demand[] {
   const endNanos = scenario.warmupNanos + scenario.durationNanos;
-  return loads.flatMap((each) => {
-    const { stopNanos = endNanos } = each;
-    const stretches = "load" in each ? stretchesOf(each.load, 0) : stretchesOf(each.arrival, each.startNanos);
-    return stretches
-      .map((stretch) => ({ ...stretch, untilNanos: Math.min(stretch.untilNanos, stopNanos, endNanos) }))
-      .filter(({ fromNanos, untilNanos }) => fromNanos < untilNanos);
-  });
-}
-
-function stretchesOf(load: Arrival | Load, startNanos: Nanos): Demand[] {
-  const all = (perSecond: number | undefined): Demand[] => [
-    { fromNanos: startNanos, untilNanos: Number.POSITIVE_INFINITY, perSecond },
-  ];
-  if ("perSecond" in load) return all(load.perSecond);
-  if (!("rate" in load)) return all(undefined);
-  const { rate } = load;
-  if (typeof rate === "number") return all(rate);
-  return rate
-    .map(({ fromNanos, perSecond }, i) => ({
-      fromNanos: startNanos + fromNanos,
-      untilNanos: startNanos + (rate[i + 1]?.fromNanos ?? Number.POSITIVE_INFINITY),
-      perSecond,
-    }))
-    .filter(({ perSecond }) => perSecond > 0);
+  return loads.flatMap(({ steps, stopNanos = endNanos }) =>
+    steps
+      .map(({ fromNanos, perSecond }, i) => ({
+        fromNanos,
+        untilNanos: Math.min(steps[i + 1]?.fromNanos ?? endNanos, stopNanos, endNanos),
+        perSecond,
+      }))
+      .filter(({ fromNanos, untilNanos, perSecond }) => perSecond !== 0 && fromNanos < untilNanos),
+  );
 }
 
 /** The stretches in which anything is asked at all, within two moments; those that touch are one. */
@@ -104,7 +87,7 @@ export function shortfall(
   replications: number,
 ): Service | undefined {
   const { warmupNanos, durationNanos } = scenario;
-  const named = countedIn(scenario);
+  const named = systemOf(scenario).countedOperations(scenario);
   let offered = 0;
   let served = 0;
   for (const name of named) {

@@ -3,8 +3,8 @@
  * on after its load has stopped, and one that lasts as long as the run may find nothing left to do.
  */
 
+import { systemOf } from "../../models/registry.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
-import { countedIn, loadsOf, requestsOf } from "../../scenarios/systems/about.ts";
 import type { Recorder } from "../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Completions } from "../faults/impact.ts";
@@ -22,13 +22,13 @@ export function demandSeen(
   const endNanos = scenario.warmupNanos + scenario.durationNanos;
   const lastOf = (operation: string): Nanos =>
     completions.find((each) => each.operation === operation)?.atNanos.at(-1) ?? 0;
-  const loads = [...new Set(countedIn(scenario).flatMap((operation) => loadsOf(scenario, operation)))].map(
-    (load) => {
-      // The first is that of all loads.
-      const [all, ...kinds] = requestsOf(scenario, load);
-      return { load, names: kinds.length > 0 || all === undefined ? kinds : [all] };
-    },
-  );
+  const system = systemOf(scenario);
+  const counted = system.countedOperations(scenario).flatMap((each) => system.offeredLoad(scenario, each));
+  const loads = [...new Map(counted.map((load) => [load.name, load])).values()].map((load) => {
+    // The first operation covers the requests of all loads.
+    const [all, ...kinds] = load.requests ?? [];
+    return { load, names: kinds.length > 0 || all === undefined ? kinds : [all] };
+  });
   const answered = loads.filter(({ names }) => names.some((name) => lastOf(name) > 0));
   if (answered.length === 0 || answered.length === loads.length)
     return (operation) => demandFor(scenario, operation);
@@ -39,11 +39,11 @@ export function demandSeen(
   );
   const endedNanos = Math.max(...answered.flatMap(({ names }) => names.map(lastOf)));
   return (operation) => {
-    const asking = loadsOf(scenario, operation);
-    if (asking.some((load) => requestsOf(scenario, load).includes(operation)))
+    const asking = system.offeredLoad(scenario, operation);
+    if (asking.some((load) => load.requests?.includes(operation)))
       return demandOf(
         scenario,
-        asking.filter((load) => answered.some((each) => each.load === load)),
+        asking.filter((load) => answered.some((each) => each.load.name === load.name)),
       );
     const untilNanos = haveEnded ? Math.max(endedNanos, lastOf(operation)) : endNanos;
     return demandOf(scenario, asking)

@@ -32,10 +32,10 @@ export function stationRows({ simulation, poolOf }: Running, windowNanos: Nanos)
       max: number;
     }
   >();
-  const isPooled = (station: string, role: string) => poolOf(station, role) !== undefined;
+  const isPooled = (station: string, role: string) => poolOf?.(station, role) !== undefined;
   for (const [row, alike] of simulation.stationReport.rows(simulation.nowNanos, isPooled)) {
     const { station, role, kind, servers, capacityNanos, counts } = row;
-    const name = poolOf(station, role);
+    const name = poolOf?.(station, role);
     if (name === undefined) {
       rows.push({
         station,

@@ -12,12 +12,12 @@ import { shownMetric, withPlainMetric } from "../../scenarios/format/metric-name
 import { suggestion } from "../../scenarios/format/problems.ts";
 import { type AnyScenario, COMPARED_METRICS } from "../../scenarios/format/scenario.ts";
 import { settingsAlone } from "../../scenarios/format/variants.ts";
-import { operationMissing } from "../../scenarios/systems/about.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
 import { type Estimate, estimate, relativeDifference } from "../../sim/metrics/statistics.ts";
 import type { OperationResult, VariantResult } from "../run/result.ts";
 import { runScenario } from "../run/run.ts";
 import { expectSeeds } from "../run/seeds.ts";
+import { operationMissing } from "../run/system-queries.ts";
 import { type Violated, violatedIn } from "../run/violated.ts";
 import { type FoundWarmup, findWarmup, warmupSetting } from "../run/warmup.ts";
 import { eachOf } from "../runner/each-of.ts";

@@ -1,6 +1,5 @@
 /** Explains a percentile: runs one replication with a tracer, and compares the operations around it with those around the median. */
 
-import type { Running } from "../../models/system/running.ts";
 import { suggestion } from "../../scenarios/format/problems.ts";
 import {
   type ExplainedPiece,
@@ -10,6 +9,7 @@ import {
 } from "../../scenarios/tracing/explanation.ts";
 import { type KeptPath, PathCollector } from "../../scenarios/tracing/paths.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
+import type { Traceable } from "../run/replication.ts";
 import { type ReplicationProgress, type ReplicationSpec, runReplication } from "../run/replication.ts";
 
 export interface ExplainSpec extends Omit<ReplicationSpec, "history" | "mode"> {
@@ -35,7 +35,7 @@ export function explain(
 ): Explanation {
   const { scenario, seed, replication, variant, operation, percentile, usualPercentile } = spec;
   let collector: PathCollector | undefined;
-  const attach = (running: Running): void => {
+  const attach = (running: Traceable): void => {
     const { simulation, startUpNanos, phases } = running;
     const paths = new PathCollector(running, operation, startUpNanos + scenario.warmupNanos);
     collector = paths;

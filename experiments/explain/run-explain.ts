@@ -3,12 +3,12 @@
 import { suggestion } from "../../scenarios/format/problems.ts";
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
 import { findNamed, noVariant, whichVariant } from "../../scenarios/format/variants.ts";
-import { operationMissing } from "../../scenarios/systems/about.ts";
 import { type Explanation, ExplanationError } from "../../scenarios/tracing/explanation.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import type { ReplicationProgress } from "../run/replication.ts";
 import { type Progress, runAll } from "../run/replications.ts";
 import type { RunsBefore } from "../run/stored-result.ts";
+import { operationMissing } from "../run/system-queries.ts";
 import { settleWarmup } from "../run/warmup.ts";
 import { threads } from "../runner/threads.ts";
 import type { Work } from "../runner/workers.ts";

@@ -1,9 +1,8 @@
 /** What a replication with faults leaves behind: each fault and what it did, the ends of views, and close-ups. */
 
-import type { Reconfiguration } from "../../models/boki/control/operator.ts";
 import type { ViewChange } from "../../models/system/result-sections.ts";
 import { formatQuantity, TIME } from "../../scenarios/format/quantity.ts";
-import { type AnyScenario, ordersOf } from "../../scenarios/format/scenario.ts";
+import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { OperationId } from "../../sim/machine.ts";
 import type { Recorder } from "../../sim/metrics/recorder.ts";
@@ -16,6 +15,7 @@ import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { activeWithin } from "../bottlenecks/demand.ts";
 import { demandSeen } from "../bottlenecks/observed-demand.ts";
 import type { CloseUpResult, FaultPeriodResult, ViewChangeResult } from "../run/result.ts";
+import { reconfigurationsOf } from "../run/system-queries.ts";
 import { attribute, type Period } from "./attribution.ts";
 import { type Completions, firstAtOrAfter, longestOutage, percentile } from "./impact.ts";
 import { missesOf } from "./unserved.ts";
@@ -55,7 +55,7 @@ export function faultsOf(scenario: AnyScenario, replication: number, seen: Fault
   const demandFor = demandSeen(scenario, completions, seen.recorder);
   const periods = [
     ...seen.periods.map((period) => spanOf(scenario, period, seen.startNanos)),
-    ...ordersOf(scenario).map(orderOf),
+    ...reconfigurationsOf(scenario).map(orderOf),
   ].sort((a, b) => a.fromNanos - b.fromNanos);
   const pending = groupBy(seen.recorder.pending(), ({ name }) => name);
   const observed = seen.recorder.results().map(({ name, failures }, i) => ({
@@ -166,7 +166,7 @@ function spanOf(
 }
 
 /** An order of the operator is no fault, but does the same to the clients. */
-function orderOf({ atNanos }: Reconfiguration): Period {
+function orderOf({ atNanos }: { readonly atNanos: Nanos }): Period {
   return {
     fault: "reconfiguration",
     kind: "reconfigure",

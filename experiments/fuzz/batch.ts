@@ -1,10 +1,10 @@
 /** A stretch of a campaign's runs, one after the other on one thread, and what came of them as plain data. */
 
+import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import type { Failure } from "../../models/system/fuzz/verdict.ts";
 import { drawCase } from "../../scenarios/cases/draw-case.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
-import { systemOf } from "../../scenarios/systems/targets.ts";
 
 /** One run in so many is executed twice: what it does must not depend on anything but the case. */
 const REPEAT_EVERY = 10;
@@ -30,7 +30,7 @@ export interface BatchResult {
 
 /** Runs `count` cases from run `from` on; with `untilFailure` no further than the first that fails. */
 export function runBatch(campaign: Campaign, from: number, count: number, untilFailure = false): BatchResult {
-  const system = systemOf(campaign);
+  const system = fuzzTargetOf(campaign);
   const marks: Partial<Record<string, number>> = {};
   const failed: FailedRun[] = [];
   let [runs, events, simulatedNanos, settledNanosMax] = [0, 0, 0, 0];

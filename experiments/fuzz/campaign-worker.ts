@@ -1,8 +1,8 @@
 /** A thread of a campaign: runs batches, makes failing cases small, hunts for single bugs. */
 
+import { fuzzTargetOf } from "../../models/registry.ts";
 import { drawCase } from "../../scenarios/cases/draw-case.ts";
 import { shrinkCase } from "../../scenarios/cases/shrink.ts";
-import { systemOf } from "../../scenarios/systems/targets.ts";
 import { onThread } from "../runner/on-thread.ts";
 import { runBatch } from "./batch.ts";
 import type { CampaignTask } from "./campaign-work.ts";
@@ -14,7 +14,7 @@ export default onThread<CampaignTask, unknown>((task) => {
       return runBatch(task.campaign, task.from, task.count);
     case "shrink": {
       const { campaign, run, failure } = task;
-      const system = systemOf(campaign);
+      const system = fuzzTargetOf(campaign);
       return shrinkCase(system, drawCase(system, campaign, run), failure, task);
     }
     case "hunt":

@@ -3,12 +3,12 @@
  * What it finds does not depend on the number of threads, nor on how fast they are, as long as it is not stopped early.
  */
 
+import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign, Case } from "../../models/system/fuzz/case.ts";
 import { kindOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
 import { drawCase } from "../../scenarios/cases/draw-case.ts";
 import type { SmallerCase } from "../../scenarios/cases/make-small.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
-import { systemOf } from "../../scenarios/systems/targets.ts";
 import { eachOf } from "../runner/each-of.ts";
 import { threads } from "../runner/threads.ts";
 import { type Workers, WorkLost } from "../runner/workers.ts";
@@ -80,13 +80,13 @@ const PATIENCE_MILLIS = 2_000;
 const FINDINGS_MAX = 8;
 
 export async function runCampaign(campaign: Campaign, options: CampaignOptions): Promise<CampaignResult> {
-  const system = systemOf(campaign);
+  const system = fuzzTargetOf(campaign);
   const { runs, jobs, workers = threads, timeMillis = Number.POSITIVE_INFINITY, signal } = options;
   // The clock of the wall decides when a campaign ends, never what a run does.
   const startedMillis = performance.now();
   const failed: FailedRun[] = [];
   // Every mark is there, also if no run reached it.
-  const marks = Object.fromEntries(Object.keys(system.marks).map((name) => [name, 0]));
+  const marks = Object.fromEntries(Object.keys(system.fuzz.marks).map((name) => [name, 0]));
   let [runsDone, events, simulatedNanos, settledNanosMax] = [0, 0, 0, 0];
   const add = (batch: BatchResult): void => {
     runsDone += batch.runs;
@@ -179,7 +179,8 @@ async function* batchesOf(
     return;
   } catch (error) {
     if (!(error instanceof WorkLost)) throw error;
-    if (count === 1) throw new CaseLost(from, drawCase(systemOf(campaign), campaign, from), error.message);
+    if (count === 1)
+      throw new CaseLost(from, drawCase(fuzzTargetOf(campaign), campaign, from), error.message);
   }
   for (let run = from; run < from + count; run++)
     yield* batchesOf({ ...task, from: run, count: 1 }, workers, signal);

@@ -1,9 +1,9 @@
 /** What stands above a case in its file, for people. */
 
+import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
-import { describeFailure } from "../../models/system/fuzz/verdict.ts";
+import { describeFailure, rulesOf } from "../../models/system/fuzz/verdict.ts";
 import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
-import { systemOf } from "../../scenarios/systems/targets.ts";
 import type { Finding } from "./campaign.ts";
 
 /** The lines of prose above a case in its file. `command`: what found it. */
@@ -12,12 +12,12 @@ export function headingOf(
   { name, original, run, verdict, ...finding }: Finding,
   command: string,
 ): string[] {
-  const system = systemOf(campaign);
+  const system = fuzzTargetOf(campaign);
   const sizeIn = (subject: typeof original) => describeSize(sizeOf(system, subject));
   const shown = verdict.failures.filter((failure) => failure.name === name).slice(0, 3);
   const others = Object.keys(verdict.counts).filter((each) => each !== name);
   return [
-    `${name}: ${system.promises[name]}.`,
+    `${name}: ${rulesOf(system)[name]}.`,
     "",
     ...shown.map(describeFailure),
     ...(others.length === 0 ? [] : [`It breaks ${others.join(", ")} as well.`]),

@@ -1,11 +1,11 @@
 /** Looks for one bug with the generator of all campaigns, until a run shows it, and makes that run small. */
 
+import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { kindOf } from "../../models/system/fuzz/verdict.ts";
 import { drawCase } from "../../scenarios/cases/draw-case.ts";
 import { shrinkCase } from "../../scenarios/cases/shrink.ts";
 import { sizeOf } from "../../scenarios/cases/size.ts";
-import { systemOf } from "../../scenarios/systems/targets.ts";
 import { runBatch } from "./batch.ts";
 
 export interface Hunt {
@@ -30,7 +30,7 @@ export interface Quarry {
 }
 
 export function hunt({ campaign, runs, shrinkAttempts }: Hunt): Quarry {
-  const system = systemOf(campaign);
+  const system = fuzzTargetOf(campaign);
   const startedMillis = performance.now();
   const { failed, runs: made } = runBatch(campaign, 0, runs, true);
   const [first] = failed;

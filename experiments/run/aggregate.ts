@@ -1,6 +1,7 @@
 /** From replications to what a result says of a variant: estimates with intervals, distributions, verdicts, warnings. */
 
-import { CRASH_CAUSES, type CrashCause, crashCounter } from "../../models/nightcore/protocol/observations.ts";
+import { systemOf } from "../../models/registry.ts";
+import type { Scenario } from "../../models/system/scenario.ts";
 import { readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
 import { estimate } from "../../sim/metrics/statistics.ts";
 import { inOrder, inOrderOf } from "./operation-order.ts";
@@ -227,7 +228,8 @@ const DRIFT_COMPLETIONS_MIN = 100;
 const ALL_REQUESTS = "request";
 
 /** What a reader must know before believing the figures. */
-export function warningsOf(replications: readonly ReplicationResult[], warmupNanos: number): string[] {
+export function warningsOf(scenario: Scenario, replications: readonly ReplicationResult[]): string[] {
+  const { warmupNanos } = scenario;
   // What another replication has done right is seldom, and no slip.
   const [first, ...others] = replications.map(({ slips = [] }) => slips);
   return [
@@ -235,7 +237,7 @@ export function warningsOf(replications: readonly ReplicationResult[], warmupNan
     // With faults nobody expects a steady state.
     ...(replications[0]!.faults === undefined ? driftOf(replications[0]!.series, warmupNanos) : []),
     ...undeliveredOf(replications),
-    ...crashesOf(replications),
+    ...(systemOf(scenario).warnings?.(counterSums(replications)) ?? []),
     ...unfinishedOf(replications),
   ];
 }
@@ -279,16 +281,6 @@ function undeliveredOf(replications: readonly ReplicationResult[]): string[] {
   return [
     `Consumers fell behind: ${readableCount(pushed)} messages were pushed and ${readableCount(delivered)} delivered. The latency of delivery is of these only.`,
   ];
-}
-
-/** Engines that no fault has ended: their release does that itself, and whatever they had is lost. */
-function crashesOf(replications: readonly ReplicationResult[]): string[] {
-  const counters = counterSums(replications);
-  return Object.entries(CRASH_CAUSES).flatMap(([cause, text]) => {
-    const count = counters.get(crashCounter(cause as CrashCause)) ?? 0;
-    if (count === 0) return [];
-    return [`An engine stopped itself ${count === 1 ? "once" : `${count} times`}, because ${text}.`];
-  });
 }
 
 function unfinishedOf(replications: readonly ReplicationResult[]): string[] {

@@ -12,7 +12,6 @@ import { PRECISION, REPLICATIONS, SEEDS, SENSITIVITY } from "../../scenarios/for
 import { readTextFileSync } from "../../scenarios/format/files/text-file.ts";
 import { suggestion } from "../../scenarios/format/problems.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
-import { type Case, simulateCase, type Verdict } from "../../scenarios/systems/boki/campaign/released.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import type { Explanation } from "../../scenarios/tracing/explanation.ts";
 import type { SpaceTime } from "../../scenarios/tracing/space-time.ts";
@@ -45,7 +44,7 @@ import { type RunOptions, runScenario } from "./run.ts";
 export type ScenarioSource = string | ScenarioText;
 
 /** As `--set` and `--seed`. */
-interface Changes {
+export interface Changes {
   readonly set?: readonly string[];
   readonly seed?: number | undefined;
 }
@@ -63,21 +62,16 @@ type Given<Options, Required extends keyof Options = never> = Partial<
   Changes &
   Elsewhere;
 
-/** A case of a campaign, under every checker: its verdict (docs/guides/property-tests.md). */
-export function simulate(subject: Case): Verdict;
-/** A scenario: every variant and replication of it. */
-export function simulate(source: ScenarioSource, options?: Given<RunOptions>): Promise<ScenarioResult>;
-export function simulate(
-  subject: Case | ScenarioSource,
-  options: Given<RunOptions> = {},
-): Verdict | Promise<ScenarioResult> {
-  if (typeof subject === "object" && "calls" in subject) return simulateCase(subject);
-  const run = async () => {
-    const { set = [], seed, on, ...others } = given(options);
-    const scenario = load(subject, { set, seed });
-    return by({ on, ...others }, (hands) => runScenario(scenario, { checked: false, ...others, ...hands }));
-  };
-  return run();
+export type SimulateOptions = Given<RunOptions>;
+
+/** Runs every variant and replication of a scenario. */
+export async function simulate(
+  source: ScenarioSource,
+  options: SimulateOptions = {},
+): Promise<ScenarioResult> {
+  const { set = [], seed, on, ...others } = given(options);
+  const scenario = load(source, { set, seed });
+  return by({ on, ...others }, (hands) => runScenario(scenario, { checked: false, ...others, ...hands }));
 }
 
 /** Variants of a scenario, or several scenarios, by pairs of replications. */

@@ -2,13 +2,13 @@
  * One replication: a scenario run once with one seed, and what it leaves behind as plain data that crosses threads.
  */
 
-import { historyLines } from "../../models/boki/client/history-lines.ts";
+import { systemOf } from "../../models/registry.ts";
+import { wasStruck } from "../../models/system/fuzz/settling.ts";
 import type { PlaceTraits } from "../../models/system/resource-pools.ts";
 import type { Running } from "../../models/system/running.ts";
-import { wasStruck } from "../../scenarios/cases/settling.ts";
+import type { System } from "../../models/system/system.ts";
 import { installZones } from "../../scenarios/format/faults/zones.ts";
-import { type AnyScenario, hasFaults } from "../../scenarios/format/scenario.ts";
-import { startSystem } from "../../scenarios/systems/start.ts";
+import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { type Trace, type TraceRequest, traceRecorder } from "../../scenarios/tracing/trace.ts";
 import type { FaultPeriod, FaultPlan } from "../../sim/faults/fault.ts";
 import { installFaults } from "../../sim/faults/injector.ts";
@@ -19,6 +19,7 @@ import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
 import type { PoolSeries, ViolationResult } from "./result.ts";
+import { hasFaults } from "./system-queries.ts";
 
 /** @internal */
 export interface ReplicationSpec {
@@ -130,9 +131,12 @@ const POINTS_WANTED = 80;
 const POINTS_WANTED_WITH_FAULTS = 300;
 const STUCK_NANOS: Nanos = SECOND;
 
+/** A deployment with the names of its phases, as a tracer needs it. @internal */
+export type Traceable = Running & Pick<System, "phases">;
+
 /** A replication that is built and has not begun: its simulation is to be started, and run from `startUpNanos` on. @internal */
 export interface Replication {
-  readonly running: Running;
+  readonly running: Traceable;
   readonly periods: readonly FaultPeriod[];
   readonly intervalNanos: Nanos;
 }
@@ -144,7 +148,8 @@ export function buildReplication(spec: ReplicationSpec): Replication {
   const withFaults = hasFaults(scenario);
   const { points = withFaults ? POINTS_WANTED_WITH_FAULTS : POINTS_WANTED } = spec;
   const intervalNanos = intervalFor(scenario.warmupNanos + scenario.durationNanos, points);
-  const running = startSystem(scenario, {
+  const system = systemOf(scenario);
+  const deployed = system.start(scenario, {
     seed,
     mode,
     completions: withFaults,
@@ -152,6 +157,7 @@ export function buildReplication(spec: ReplicationSpec): Replication {
     seriesIntervalNanos: Math.min(intervalNanos, STEP_NANOS_MAX),
     calmFromNanos: calmFrom(scenario),
   });
+  const running = { ...deployed, phases: system.phases };
   running.simulation.seriesSteps = Math.max(1, intervalNanos / STEP_NANOS_MAX);
   const plan = installZones(running.simulation, scenario.zones, scenario.faults.plan);
   const { periods } = installFaults(running.simulation, later(plan, running.startUpNanos), {
@@ -164,14 +170,16 @@ export function buildReplication(spec: ReplicationSpec): Replication {
 export function runReplication(
   spec: ReplicationSpec,
   report: (progress: ReplicationProgress) => void = () => {},
-  prepare: (running: Running, periods: readonly FaultPeriod[]) => void = () => {},
+  prepare: (running: Traceable, periods: readonly FaultPeriod[]) => void = () => {},
 ): ReplicationResult {
   const { scenario, seed, replication, history = false } = spec;
   const { warmupNanos, durationNanos } = scenario;
   const totalNanos = warmupNanos + durationNanos;
   const withFaults = hasFaults(scenario);
   const { running, periods, intervalNanos } = buildReplication(spec);
-  const { simulation, startUpNanos, invariants, viewChanges, anatomy } = running;
+  const { simulation, startUpNanos, invariants, sections = {} } = running;
+  const { viewChanges = [], anatomy } = sections;
+  const system = systemOf(scenario);
   prepare(running, periods);
   simulation.start();
   simulation.run(startUpNanos);
@@ -199,7 +207,7 @@ export function runReplication(
     anatomy,
     violations: (invariants?.violations ?? []).map(({ invariant, atNanos, message }) => ({
       invariant,
-      rule: invariants!.rules[invariant]!,
+      rule: system.invariants![invariant]!,
       replication,
       atNanos: atNanos - startUpNanos,
       message,
@@ -216,8 +224,8 @@ export function runReplication(
         })
       : undefined,
     ...unfinished(running, killed),
-    slips: running.slips?.() ?? [],
-    history: history ? linesOf(running) : undefined,
+    slips: running.userCodeWarnings?.() ?? [],
+    history: history ? linesOf(system, running) : undefined,
   };
 }
 
@@ -234,12 +242,13 @@ export function runTraced(
   return { ...result, trace: recorder.trace() };
 }
 
-function linesOf({ simulation: { recorder, processes }, startUpNanos }: Running): string[] {
-  return [...historyLines(recorder.history, startUpNanos, (process) => processes[process]!.name)];
+function linesOf(system: System, { simulation: { recorder, processes }, startUpNanos }: Running): string[] {
+  const nameOf = (process: number): string => processes[process]!.name;
+  return [...(system.historyLines?.(recorder.history, startUpNanos, nameOf) ?? [])];
 }
 
 /** Pools of workers from now on, as often as one looks at them; undefined where there are none. */
-function watchPools({ pools }: Running, intervalNanos: Nanos) {
+function watchPools({ sections: { pools } = {} }: Running, intervalNanos: Nanos) {
   if (pools === undefined) return undefined;
   const functions = pools.functions.map((name) => ({
     name,
@@ -264,7 +273,7 @@ function watchPlaces({ places }: Running, intervalNanos: Nanos) {
   const seen = new Map<string, PlacesSeries["places"][number]>();
   const series: PlacesSeries = { intervalNanos, places: [] };
   const look = (): void => {
-    for (const place of places()) {
+    for (const place of places?.() ?? []) {
       const { name, count, busy, waiting } = place;
       let one = seen.get(name);
       if (one === undefined) {
@@ -346,11 +355,11 @@ function seriesOf(
   // The start-up is an interval of its own.
   const startUp = startUpNanos > 0 ? 1 : 0;
   const pools = new Map<string, { role: string; members: number; busy: number[]; queued: number[] }>();
-  const isPooled = (station: string, role: string) => poolOf(station, role) !== undefined;
+  const isPooled = (station: string, role: string) => poolOf?.(station, role) !== undefined;
   for (const [{ station, role, busyShare, queueAreaNanos }, alike] of simulation.stationReport.series(
     isPooled,
   )) {
-    const name = poolOf(station, role) ?? station;
+    const name = poolOf?.(station, role) ?? station;
     const pool = pools.get(name);
     if (pool === undefined) {
       const [busy, queued] = [busyShare.slice(startUp), queueAreaNanos.slice(startUp)];

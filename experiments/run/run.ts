@@ -3,7 +3,6 @@
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
 import { variantsOf } from "../../scenarios/format/variants.ts";
 import { programsHash } from "../../scenarios/programs/programs.ts";
-import { hasInvariants } from "../../scenarios/systems/about.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import { limitSentence } from "../bottlenecks/bottleneck.ts";
@@ -27,6 +26,7 @@ import { measurementResults } from "./measurements.ts";
 import type { PlacesSeries, ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
+import { hasInvariants, runsUserCode } from "./system-queries.ts";
 import { settleWarmup, unsettled } from "./warmup.ts";
 
 export interface RunOptions extends ThreadOptions {
@@ -45,12 +45,6 @@ export interface LookingOptions extends RunOptions {
   readonly onPlaces?: ((places: PlacesSeries) => void) | undefined;
 }
 
-/** Whether what it does may depend on programs that were loaded. */
-const runsPrograms = (scenario: AnyScenario): boolean =>
-  scenario.kind === "defined" ||
-  (scenario.kind === "runtime" &&
-    scenario.application.methods.some(({ code }) => code.some(({ op }) => op === "program")));
-
 /**
  * Variants see the same seeds, so that their arrivals and link delays are the same and differences are paired. Where the signal comes in
  * between, the result is made of the runs that are over; without any it throws.
@@ -58,11 +52,11 @@ const runsPrograms = (scenario: AnyScenario): boolean =>
  */
 export async function runScenario(given: AnyScenario, options: LookingOptions): Promise<ScenarioResult> {
   // Whoever waits for a run may change them meanwhile.
-  const programs = runsPrograms(given) ? programsHash() : undefined;
+  const programs = runsUserCode(given) ? programsHash() : undefined;
   const code = builtVersion();
   const { scenario, found } = await settleWarmup(given, options);
   const variants = variantsOf(scenario);
-  const isCheckable = hasInvariants(scenario);
+  const isCheckable = variants.some((variant) => hasInvariants(variant.scenario));
   const mode = options.checked ? "checked" : "fast";
   const runs: Run[] = variants.flatMap((variant, i) =>
     Array.from({ length: variant.scenario.replications }, (_, replication) => {
@@ -160,7 +154,7 @@ function variantResult(
       ...ignored.map((given) => `${given} has no effect here: the variant sets this field itself.`),
       ...unsettled(variant, scenario, found ?? []),
       ...missedFaults(scenario, replications),
-      ...warningsOf(replications, scenario.warmupNanos),
+      ...warningsOf(scenario, replications),
     ],
   };
 }

@@ -5,10 +5,9 @@
 
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { formatQuantity, formatShare, TIME } from "../../scenarios/format/quantity.ts";
-import { hasFaults } from "../../scenarios/format/scenario.ts";
 import { variantsOf, whichVariant } from "../../scenarios/format/variants.ts";
-import { constantsOf } from "../../scenarios/systems/about.ts";
-import { timesAsMuch } from "../../scenarios/systems/constants.ts";
+import { constantsOf, timesAsMuch } from "../../scenarios/systems/constants.ts";
+import { hasFaults } from "../run/system-queries.ts";
 import { loadPoints } from "./load-points.ts";
 import { loadPoint, type Plan, type Point } from "./plan.ts";
 import { applicationsHash, type Subject } from "./subject.ts";

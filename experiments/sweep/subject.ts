@@ -8,6 +8,7 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { programsHash } from "../../scenarios/programs/programs.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
 import { runScenario } from "../run/run.ts";
+import { runsUserCode } from "../run/system-queries.ts";
 import { violatedIn } from "../run/violated.ts";
 import { measuredHandlers, whatRuns } from "../run/what-runs.ts";
 import type { FinishedRun, JournalHead, RunOf } from "./journal-lines.ts";
@@ -41,10 +42,10 @@ export function isJournalOf({ text, set }: JournalHead, subject: Subject): boole
  * Of what the applications say that a scenario names, whatever their comments, or of the program that describes its system; undefined: there is
  * none.
  */
-export function applicationsHash({ kind, source }: AnyScenario): string | undefined {
+export function applicationsHash(scenario: AnyScenario): string | undefined {
+  const { source } = scenario;
   const ofPrograms = programsHash();
-  if (kind === "defined") return ofPrograms;
-  if (source?.applications === undefined) return undefined;
+  if (source?.applications === undefined) return runsUserCode(scenario) ? ofPrograms : undefined;
   const hash = createHash("sha256").update(ofPrograms ?? "");
   for (const text of Object.values(source.applications))
     hash.update(JSON.stringify(readSource(text, "").source.value));

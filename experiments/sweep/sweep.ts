@@ -10,10 +10,10 @@ import { shownMetric, withPlainMetric } from "../../scenarios/format/metric-name
 import { ScenarioError, suggestion } from "../../scenarios/format/problems.ts";
 import { settingsAlone, whichVariant } from "../../scenarios/format/variants.ts";
 import { hasPrograms } from "../../scenarios/programs/programs.ts";
-import { knownOperations, operationMissing } from "../../scenarios/systems/about.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { type Estimate, estimate } from "../../sim/metrics/statistics.ts";
 import { expectSeeds } from "../run/seeds.ts";
+import { knownOperations, operationMissing } from "../run/system-queries.ts";
 import type { Violated } from "../run/violated.ts";
 import { eachOf } from "../runner/each-of.ts";
 import type { Workers } from "../runner/workers.ts";

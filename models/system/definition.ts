@@ -1,8 +1,8 @@
 /**
- * A system: everything that is particular to it, in one value (docs/guides/custom-protocol.md). All that the product does with systems follows from
- * it: scenarios, runs, comparisons, sweeps, searches for capacity, explanations, campaigns.
+ * The convenient way to write a system: its processes, client operations and checks in one value
+ * (docs/guides/custom-protocol.md). `fromDefinition` (defined/system.ts) turns that value into a `System`.
  *
- * Only `name`, `summary`, `settings`, `build` and `operations` are needed; each of the others switches on what it is for.
+ * Only `name`, `summary`, `settings`, `build` and `operations` are required.
  */
 
 import type { Address, CostModel, Machine, Observed, Tagged } from "../../sim/machine.ts";
@@ -14,8 +14,8 @@ import type { PhaseTable } from "./phases.ts";
 import type { Ended, Step } from "./requests.ts";
 import type { Settings, ValuesOf } from "./settings.ts";
 
-/** What `defineSystem` is given. */
-export interface System<S extends Settings = Settings, Places = unknown> {
+/** The argument of `defineSystem`. `bokisim/system` exports this type under the name `System`. */
+export interface SystemDefinition<S extends Settings = Settings, Places = unknown> {
   /** As scenarios say it in `system:`; lower case, digits and hyphens. */
   readonly name: string;
   /** What it is, in a line. */
@@ -53,6 +53,9 @@ export interface Conflict<S extends Settings = Settings> {
   readonly related?: readonly (keyof S & string)[];
   readonly message: string;
 }
+
+// biome-ignore lint/suspicious/noExplicitAny: lists hold definitions with different settings.
+export type AnyDefinition = SystemDefinition<any, any>;
 
 /** Something that clients can do, and how they do it. */
 export interface Operation<Places> {
@@ -130,5 +133,6 @@ export interface Checks {
 }
 
 /** A system as it is, with the types of its settings. */
-export const defineSystem = <S extends Settings, Places>(system: System<S, Places>): System<S, Places> =>
-  system;
+export const defineSystem = <S extends Settings, Places>(
+  system: SystemDefinition<S, Places>,
+): SystemDefinition<S, Places> => system;

@@ -1,22 +1,19 @@
 /** Builds a system on the kernel: its processes, a machine for each, the links between them, and its clients. */
 
 import type { Address, Observed } from "../../sim/machine.ts";
-import { createViolations, type Violation } from "../../sim/metrics/violations.ts";
 import type { LinkProfile } from "../../sim/network/network.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import type { SimulationOptions } from "../../sim/simulation-options.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { type ClientConfig, createClient } from "./client.ts";
 import { CLIENT_COSTS, MESSAGE_COSTS } from "./costs.ts";
-import type { Checks, Deployment, System } from "./definition.ts";
-import type { DiskConfig, HostNetworkConfig } from "./hardware.ts";
+import type { Deployment, SystemDefinition } from "./definition.ts";
+import type { DiskConfig } from "./hardware.ts";
+import { type InvariantMonitor, monitorInvariants } from "./invariants.ts";
 import type { LowLevelDeployment, RoleRouting } from "./low-level.ts";
+import type { SystemNetwork } from "./scenario.ts";
 import type { Settings, ValuesOf } from "./settings.ts";
-import { oneLine, onOneLine, slip } from "./user-code-error.ts";
-
-export interface SystemNetwork extends HostNetworkConfig {
-  readonly coresPerHost: number;
-}
+import { slip } from "./user-code-error.ts";
 
 export interface SystemConfig<S extends Settings = Settings>
   extends Omit<SimulationOptions, "routing" | "observer" | "history"> {
@@ -42,14 +39,7 @@ export interface SystemDeployment<Places = unknown> {
   /** Whether what goes on without them has come to its end. */
   hasSettled(): boolean;
   /** Undefined where nothing is checked. To be finished once, at the end of the run. */
-  readonly promises:
-    | {
-        readonly rules: Readonly<Record<string, string>>;
-        readonly violations: readonly Violation[];
-        readonly counts: ReadonlyMap<string, number>;
-        finish(nowNanos: number): void;
-      }
-    | undefined;
+  readonly invariants: InvariantMonitor | undefined;
 }
 
 const NAME = /^[A-Za-z][\w.-]*$/;
@@ -66,7 +56,7 @@ const BESIDE: LinkProfile = {
 };
 
 export function createSystem<S extends Settings, Places>(
-  system: System<S, Places>,
+  system: SystemDefinition<S, Places>,
   config: SystemConfig<S>,
 ): SystemDeployment<Places> {
   const {
@@ -89,7 +79,7 @@ export function createSystem<S extends Settings, Places>(
   const inOrderLink: LinkProfile = { ...between, connections: 1 };
   const rolesInOrder = new Set<string>();
   let ownRouting: RoleRouting | undefined;
-  let observed: Checks | undefined;
+  let invariants: InvariantMonitor | undefined;
   const startUpNanos = system.startUpNanos?.(settings) ?? 0;
   const simulation: Simulation = new Simulation({
     ...options,
@@ -107,7 +97,7 @@ export function createSystem<S extends Settings, Places>(
     },
     ...(check && {
       observer: (at: Address, observation: Observed, nowNanos: number) =>
-        observed?.observe?.(at, observation, nowNanos),
+        invariants?.observe(at, observation, nowNanos),
     }),
   });
   const { wakeLatency, cpuJitter, bitsPerSecond, coresPerHost } = network;
@@ -195,18 +185,19 @@ export function createSystem<S extends Settings, Places>(
       ...(!free && { costs: CLIENT_COSTS }),
     }),
   );
-  const violations = createViolations();
   const run = { settings, places, stateOf: (address: Address) => simulation.stateOf(address) };
-  observed = check
-    ? system.check?.({
+  if (check) {
+    invariants = monitorInvariants(system.promises ?? {}, ({ report }) => {
+      const checks = system.check?.({
         ...run,
-        broken(promise, message) {
-          if (system.promises?.[promise] === undefined)
-            throw slip(`its check says that "${promise}" is broken, which is none of its promises`);
-          violations.report(promise, simulation.nowNanos, oneLine(message));
-        },
-      })
-    : undefined;
+        broken: (name, message) => report(name, simulation.nowNanos, message),
+      });
+      return {
+        observe: (at, observation, nowNanos) => checks?.observe?.(at, observation, nowNanos),
+        finish: (nowNanos) => checks?.finish?.(simulation.recorder.history, nowNanos),
+      };
+    });
+  }
   return {
     simulation,
     places,
@@ -214,14 +205,7 @@ export function createSystem<S extends Settings, Places>(
     nodes,
     clients: clientAddresses,
     hasSettled: () => system.hasSettled?.(run) ?? true,
-    promises: check
-      ? {
-          rules: onOneLine(system.promises),
-          violations: violations.list,
-          counts: violations.counts,
-          finish: (nowNanos) => observed?.finish?.(simulation.recorder.history, nowNanos),
-        }
-      : undefined,
+    invariants,
   };
 }
 

@@ -2,10 +2,10 @@
 
 import pc from "picocolors";
 import type { CampaignResult, Finding } from "../../experiments/fuzz/campaign.ts";
+import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
-import { describeFailure } from "../../models/system/fuzz/verdict.ts";
+import { describeFailure, rulesOf } from "../../models/system/fuzz/verdict.ts";
 import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
-import { systemOf } from "../../scenarios/systems/targets.ts";
 import { formatCount, formatNanos, formatShare } from "../render/format.ts";
 import { type Colours, left, paragraph, right, textTable } from "../render/text-table.ts";
 
@@ -43,7 +43,7 @@ function marksTable(
   { marks, runs, campaign }: Tried & { readonly campaign: Campaign },
   colours: Colours,
 ): string {
-  const meanings = systemOf(campaign).marks;
+  const meanings = fuzzTargetOf(campaign).fuzz.marks;
   const rows = Object.entries(marks).map(([name, count]) => [
     name,
     count === 0 ? colours.yellow("never") : formatShare(count / Math.max(1, runs)),
@@ -59,10 +59,10 @@ function findingText(
   colours: Colours,
 ): string {
   const { name, run, runs } = finding;
-  const system = systemOf(campaign);
+  const system = fuzzTargetOf(campaign);
   const first = finding.verdict.failures.find((failure) => failure.name === name);
   return [
-    `${colours.red(name)} ${system.promises[name]}`,
+    `${colours.red(name)} ${rulesOf(system)[name]}`,
     ...(first === undefined ? [] : [paragraph(describeFailure(first))]),
     paragraph(
       `First seen in run ${run}; ${formatCount(runs)} run${runs === 1 ? " fails" : "s fail"} this way first. Smallest case: ${describeSize(sizeOf(system, finding.case))}.`,

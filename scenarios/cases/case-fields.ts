@@ -2,7 +2,18 @@
 
 import { z } from "zod";
 import type { Setting, Settings } from "../../models/system/settings.ts";
-import type { CaseSystem } from "./case-system.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
+import type { Layout } from "./layout.ts";
+
+/** The syntax of one system's case files. */
+export interface CaseSyntax {
+  /** `population`, `settings`, `network`, `requests`, and any fields that only this system's cases have. */
+  readonly fields: Readonly<Record<string, z.ZodType>>;
+  /** The layout of case files that have no `format` field. */
+  readonly firstLayout: Layout;
+  /** Whether the names of saved cases omit the system's name. */
+  readonly omitsSystemInFileName?: boolean;
+}
 
 export const nanos = z.int().min(0);
 export const count = z.int().min(0);
@@ -135,12 +146,12 @@ const faultPlan = z.strictObject({
 });
 
 /** A case of a system: what is left out is as in a case of nothing. */
-export const caseFields = ({ fields, bugs }: CaseSystem) =>
+export const caseFields = ({ mutations }: FuzzTarget, { fields }: CaseSyntax) =>
   z
     .strictObject({
       system: z.string(),
       seed: count,
-      mutation: z.enum(["none", ...Object.keys(bugs)]),
+      mutation: z.enum(["none", ...Object.keys(mutations)]),
       shuffleTies: z.boolean(),
       costs: z.boolean(),
       faults: faultPlan,

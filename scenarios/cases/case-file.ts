@@ -6,14 +6,17 @@
 import { z } from "zod";
 import type { Case } from "../../models/system/fuzz/case.ts";
 import { namesOf } from "../../models/system/fuzz/faults.ts";
+import type { Mistake } from "../../models/system/fuzz/fuzzing.ts";
 import type { Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
+import { DEFAULT_SYSTEM } from "../format/defaults.ts";
 import { keyOf, type Path, problemAt, readSource } from "../format/files/source.ts";
 import { yamlText } from "../format/files/yaml-text.ts";
 import { type Problem, ScenarioError, shown, suggestion } from "../format/problems.ts";
 import { BOKISIM_VERSION } from "../version.ts";
+import type { CaseSyntax } from "./case-fields.ts";
 import { caseFields, expectedFields } from "./case-fields.ts";
-import type { CaseSystem, Mistake } from "./case-system.ts";
-import { placeBefore, upgraded } from "./layouts/layout.ts";
+import { placeBefore, upgraded } from "./layout.ts";
 
 const FORMAT = "bokisim-case-2";
 
@@ -28,12 +31,12 @@ export interface Expected {
 
 /** The text of a case file. Without a verdict nobody knows what it comes to. `heading`: lines of prose for its top. @internal */
 export function formatCase<Subject extends Case>(
-  { empty, program }: CaseSystem<Subject>,
+  { fuzz: { empty }, programHash }: FuzzTarget<Subject>,
   { system, ...subject }: Subject,
   verdict: Pick<Verdict, "digest" | "counts"> | undefined,
   heading: readonly string[],
 ): string {
-  const hash = program?.();
+  const hash = programHash?.();
   const expected: Expected | undefined = verdict && {
     version: BOKISIM_VERSION,
     digest: verdict.digest,
@@ -52,14 +55,15 @@ export function formatCase<Subject extends Case>(
 
 /** @internal */
 export interface CaseFile {
-  readonly system: CaseSystem;
+  readonly system: FuzzTarget;
   readonly case: Case;
   readonly expected: Expected | undefined;
 }
 
 /** What cases are of: a system by its name, and the names of all that there are. @internal */
 export interface Systems {
-  find(name: string): CaseSystem | undefined;
+  find(name: string): FuzzTarget | undefined;
+  syntaxOf(system: FuzzTarget): CaseSyntax;
   readonly names: readonly string[];
 }
 
@@ -69,10 +73,11 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
   if (problems.length > 0) throw new ScenarioError(problems);
   const { format, case: written, ...rest } = (source.value ?? {}) as Readonly<Record<string, unknown>>;
   const found = typeof written === "object" && written !== null ? (written as { system?: unknown }) : {};
-  // Those of the log did not name it.
-  const name = format === undefined && found.system === undefined ? "boki" : String(found.system);
+  // The first releases had one system, which their cases did not name.
+  const name = format === undefined && found.system === undefined ? DEFAULT_SYSTEM : String(found.system);
   const system = systems.find(name);
-  const layout = format === undefined ? system?.firstLayout : undefined;
+  const layout =
+    format === undefined && system !== undefined ? systems.syntaxOf(system).firstLayout : undefined;
   const problemOf = (path: Path, message: string): Problem => {
     const place =
       layout === undefined || path[0] !== "case" ? path : ["case", ...placeBefore(path.slice(1), layout)];
@@ -97,15 +102,15 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
       : { system: name, ...upgraded(found as object as Readonly<Record<string, unknown>>, layout) };
   const whole = { ...rest, case: given };
   const parsed = z
-    .strictObject({ case: caseFields(system), expected: expectedFields.optional() })
+    .strictObject({ case: caseFields(system, systems.syntaxOf(system)), expected: expectedFields.optional() })
     .safeParse(whole);
   if (!parsed.success) {
     throw new ScenarioError(
       parsed.error.issues.map((issue) => problemOf(issue.path as Path, messageOf(issue, whole))),
     );
   }
-  const subject = { ...system.empty, ...parsed.data.case } as Case;
-  const wrong = system.mistakeIn(subject) ?? strangerIn(subject, system.namesIn(subject));
+  const subject = { ...system.fuzz.empty, ...parsed.data.case } as Case;
+  const wrong = system.fuzz.validate(subject) ?? strangerIn(subject, system.fuzz.namesIn(subject));
   if (wrong !== undefined) throw mistake(["case", ...wrong.path], wrong.message);
   return { system, case: subject, expected: parsed.data.expected };
 

@@ -4,6 +4,7 @@ import { basename } from "node:path";
 import type { Case } from "../../models/system/fuzz/case.ts";
 import type { Happening } from "../../models/system/fuzz/happening.ts";
 import type { Failure } from "../../models/system/fuzz/verdict.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
 import type { OperationId } from "../../sim/machine.ts";
 import type { TracedOperation } from "../../sim/trace/records.ts";
 import type { Tracer } from "../../sim/trace/tracer.ts";
@@ -11,7 +12,6 @@ import { MICROSECOND, type Nanos } from "../../sim/units.ts";
 import { diagramOf, type SpaceTime } from "../tracing/space-time.ts";
 import { processesOf, stepsOf, type TraceStep } from "../tracing/trace.ts";
 import { BOKISIM_VERSION } from "../version.ts";
-import type { CaseSystem } from "./case-system.ts";
 import { wholeAt } from "./run-case.ts";
 import { tellCase } from "./timeline.ts";
 
@@ -26,11 +26,11 @@ const RECORD = /\b[0-9a-f]{16}\b/g;
 
 /** Undefined where no message was sent. `file`: the case's, which the diagram names. */
 export function caseDiagram<Subject extends Case>(
-  system: CaseSystem<Subject>,
+  system: FuzzTarget<Subject>,
   subject: Subject,
   file: string,
 ): SpaceTime | undefined {
-  const startUpNanos = system.startUpOf(subject);
+  const startUpNanos = system.fuzz.startUpOf(subject);
   const operations: TracedOperation[] = [];
   let tracer: Tracer | undefined;
   const { verdict, timeline, simulation, periods } = tellCase(system, subject, {

@@ -9,10 +9,11 @@
 import { type Campaign, type Case, EMPTY, hasFaults } from "../../models/system/fuzz/case.ts";
 import { type Draw, drawFrom } from "../../models/system/fuzz/draw.ts";
 import { drawFaults } from "../../models/system/fuzz/draw-faults.ts";
+import type { Drawing } from "../../models/system/fuzz/fuzzing.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
 import { numbered } from "../../sim/faults/injector.ts";
 import { streamFor } from "../../sim/random/streams.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
-import type { CaseSystem, Drawing } from "./case-system.ts";
 import { askedUntil } from "./run-case.ts";
 
 /** Share of the runs in which something goes wrong: what breaks in the others needs no fault. */
@@ -23,7 +24,7 @@ const LONGEST_FAULT_NANOS: Nanos = 100 * MILLISECOND;
 
 /** Run `index` of a campaign, from 0 on. @internal */
 export function drawCase<Subject extends Case>(
-  system: CaseSystem<Subject>,
+  system: FuzzTarget<Subject>,
   { system: name, seed, mutation, calm, given }: Campaign,
   index: number,
 ): Subject {
@@ -41,12 +42,12 @@ export function drawCase<Subject extends Case>(
   const isFaulty = general.chance(FAULTY) && !calm;
   const { costs } = common;
   const drawing: Drawing = { streamOf, spanNanos: drawnNanos, isFaulty, calm, costs, given };
-  const subject = { ...system.empty, ...common, ...system.draw(drawing) } as Subject;
+  const subject = { ...system.fuzz.empty, ...common, ...system.fuzz.draw(drawing) } as Subject;
   if (!isFaulty) return subject;
-  const spanNanos = system.fillsSpan ? drawnNanos : Math.max(MILLISECOND, askedUntil(system, subject));
+  const spanNanos = system.fuzz.fillsSpan ? drawnNanos : Math.max(MILLISECOND, askedUntil(system, subject));
   const draw = streamOf("faults");
-  const { leastNanos, ...faults } = drawFaults(draw, system.risks(draw, subject), spanNanos);
-  const staysDown = system.lose?.(streamOf("lost"), subject, faults) ?? [];
+  const { leastNanos, ...faults } = drawFaults(draw, system.fuzz.risks(draw, subject), spanNanos);
+  const staysDown = system.fuzz.lose?.(streamOf("lost"), subject, faults) ?? [];
   // What was to last longer is cut short: liveness begins here.
   const healNanos = spanNanos + streamOf("heal").spread(MILLISECOND, LONGEST_FAULT_NANOS);
   return {

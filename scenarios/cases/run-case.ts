@@ -4,24 +4,25 @@
  */
 
 import type { Case } from "../../models/system/fuzz/case.ts";
+import type { Deployed } from "../../models/system/fuzz/fuzzing.ts";
 import type { CaseWatcher } from "../../models/system/fuzz/happening.ts";
+import { pendingIn, settle } from "../../models/system/fuzz/settling.ts";
 import type { Ended, Failure, Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
 import type { Fault, FaultPeriod, FaultPlan, TimedFault } from "../../sim/faults/fault.ts";
 import { installFaults } from "../../sim/faults/injector.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
-import type { CaseSystem, Deployed } from "./case-system.ts";
 import { describeError } from "./describe-error.ts";
-import { pendingIn, settle } from "./settling.ts";
 
 export function runCase<Subject extends Case>(
-  system: CaseSystem<Subject>,
+  system: FuzzTarget<Subject>,
   subject: Subject,
   { onBuilt, onEnd }: CaseWatcher = {},
 ): Verdict {
-  const { clearLoss, endless } = system;
-  const startUpNanos = system.startUpOf(subject);
-  const withinBudget = system.survives?.(subject) ?? true;
+  const { clearLoss, endless } = system.fuzz;
+  const startUpNanos = system.fuzz.startUpOf(subject);
+  const withinBudget = system.fuzz.survives?.(subject) ?? true;
   const isFailure = (name: string): boolean => withinBudget || clearLoss?.has(name) !== true;
   const failures: Failure[] = [];
   const counts: Record<string, number> = {};
@@ -32,13 +33,13 @@ export function runCase<Subject extends Case>(
   };
   const wholeNanos = startUpNanos + wholeAt(system, subject);
   let periods: readonly FaultPeriod[] = [];
-  const deployed = system.deploy(subject, {
+  const deployed = system.fuzz.deploy(subject, {
     fail,
     wholeNanos,
     history: onEnd !== undefined,
     periods: () => periods,
   });
-  const { simulation, checks } = deployed;
+  const { simulation, invariants } = deployed;
   ({ periods } = installFaults(simulation, planOf(subject, startUpNanos), {
     resolve: (part) => deployed.resolve(part),
   }));
@@ -52,13 +53,14 @@ export function runCase<Subject extends Case>(
     if (settledNanos === undefined && endless !== undefined)
       stuck = [endless.name, simulation.nowNanos, describeOpen(simulation, periods, deployed)];
     simulation.run(deployed.lastNanos?.(simulation.nowNanos) ?? simulation.nowNanos);
-    checks.finish(simulation.nowNanos);
+    invariants.finish(simulation.nowNanos);
   } catch (error) {
     fail("exception", simulation.nowNanos, describeError(error));
   }
-  for (const { invariant, atNanos, message } of checks.violations)
+  for (const { invariant, atNanos, message } of invariants.violations)
     if (isFailure(invariant)) failures.push({ name: invariant, atNanos: atNanos - startUpNanos, message });
-  for (const [name, count] of checks.counts) if (isFailure(name)) counts[name] = (counts[name] ?? 0) + count;
+  for (const [name, count] of invariants.counts)
+    if (isFailure(name)) counts[name] = (counts[name] ?? 0) + count;
   if (stuck !== undefined && (endless?.alone === false || failures.length === 0)) fail(...stuck);
   const requests = requestsOf(simulation);
   onEnd?.(periods);
@@ -77,16 +79,16 @@ export function runCase<Subject extends Case>(
 }
 
 /** From the moment the deployment is up: when faults are over and everything has been asked for. @internal */
-export const wholeAt = <Subject extends Case>(system: CaseSystem<Subject>, subject: Subject): Nanos =>
+export const wholeAt = <Subject extends Case>(system: FuzzTarget<Subject>, subject: Subject): Nanos =>
   Math.max(
     subject.healNanos,
     askedUntil(system, subject),
-    ...(system.ordersIn?.(subject) ?? []).map(({ fromNanos }) => fromNanos),
+    ...(system.fuzz.ordersIn?.(subject) ?? []).map(({ fromNanos }) => fromNanos),
   );
 
 /** @internal */
 export const askedUntil = <Subject extends Case>(
-  { lengthOf }: CaseSystem<Subject>,
+  { fuzz: { lengthOf } }: FuzzTarget<Subject>,
   { requests }: Subject,
 ): Nanos => Math.max(0, ...requests.map((each) => each.atNanos + (lengthOf?.(each) ?? 0)));
 

@@ -5,12 +5,13 @@
 
 import { type Case, hasFaults } from "../../models/system/fuzz/case.ts";
 import { aimedAt, planWith } from "../../models/system/fuzz/faults.ts";
+import type { Simpler } from "../../models/system/fuzz/fuzzing.ts";
 import { kindOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
 import type { TimedFault } from "../../sim/faults/fault.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { MICROSECOND, type Nanos } from "../../sim/units.ts";
 import { valueAt } from "../format/findings.ts";
-import type { CaseSystem, Simpler } from "./case-system.ts";
 import { makeSmall, type SmallerCase } from "./make-small.ts";
 import { oneByOne, type Pass, shorter } from "./pass.ts";
 import { runCase } from "./run-case.ts";
@@ -22,21 +23,21 @@ export interface ShrinkOptions {
 
 /** `kind`: what has to stay among the failures (`kindOf`). @internal */
 export function shrinkCase<Subject extends Case>(
-  system: CaseSystem<Subject>,
+  system: FuzzTarget<Subject>,
   subject: Subject,
   kind: string,
   { attempts }: ShrinkOptions,
 ): SmallerCase<Subject, Verdict> {
-  const survives = (of: Subject): boolean => system.survives?.(of) ?? true;
+  const survives = (of: Subject): boolean => system.fuzz.survives?.(of) ?? true;
   const withinBudget = survives(subject);
   return makeSmall({
     subject,
     run: (candidate) => runCase(system, candidate),
     hasFailed: ({ failures }) => failures.some((failure) => kindOf(failure) === kind),
-    passes: passesFor(system),
+    passes: passesFor(system.fuzz),
     attempts,
     // Fewer processes may survive less: what is impossible to survive proves nothing.
-    isMeaningful: (of) => system.mistakeIn(of) === undefined && (!withinBudget || survives(of)),
+    isMeaningful: (of) => system.fuzz.validate(of) === undefined && (!withinBudget || survives(of)),
   });
 }
 

@@ -1,9 +1,9 @@
 import type { Case } from "../../models/system/fuzz/case.ts";
-import type { CaseSystem } from "./case-system.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
 
 /** What people compare cases by: faults and orders, and what its system counts. */
 export const sizeOf = <Subject extends Case>(
-  { sizeOf: countedIn, ordersIn }: CaseSystem<Subject>,
+  { fuzz: { sizeOf: countedIn, ordersIn } }: FuzzTarget<Subject>,
   subject: Subject,
 ): Readonly<Record<string, number>> => ({
   faults:

@@ -2,13 +2,14 @@
 
 import type { Case } from "../../models/system/fuzz/case.ts";
 import type { CaseWatcher, Happening } from "../../models/system/fuzz/happening.ts";
+import { inWords } from "../../models/system/fuzz/happening.ts";
 import type { Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { OperationId } from "../../sim/machine.ts";
 import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
-import type { CaseSystem } from "./case-system.ts";
 import { runCase } from "./run-case.ts";
 
 /** A run with all that happened in it. */
@@ -20,7 +21,7 @@ export interface ToldRun {
 }
 
 export function tellCase<Subject extends Case>(
-  system: CaseSystem<Subject>,
+  system: FuzzTarget<Subject>,
   subject: Subject,
   { onBuilt, onEnd }: CaseWatcher = {},
 ): ToldRun {
@@ -41,13 +42,13 @@ export function tellCase<Subject extends Case>(
 }
 
 function timelineOf<Subject extends Case>(
-  system: CaseSystem<Subject>,
+  system: FuzzTarget<Subject>,
   subject: Subject,
   { recorder: { history }, processes }: Simulation,
   periods: readonly FaultPeriod[],
 ): Happening[] {
-  const { told = inWords } = system;
-  const startUpNanos = system.startUpOf(subject);
+  const { describe = inWords } = system.fuzz;
+  const startUpNanos = system.fuzz.startUpOf(subject);
   const since = (nanos: Nanos | undefined): Nanos | undefined => nanos && nanos - startUpNanos;
   const endings = new Map<OperationId, HistoryEvent>();
   for (const event of history) if (event.type !== "invoke") endings.set(event.operation, event);
@@ -55,7 +56,7 @@ function timelineOf<Subject extends Case>(
     if (event.type !== "invoke") return [];
     const { operation, process, timeNanos } = event;
     const ending = endings.get(operation);
-    const words = told(event, ending);
+    const words = describe(event, ending);
     if (words === undefined) return [];
     const span = { fromNanos: timeNanos - startUpNanos, untilNanos: since(ending?.timeNanos) };
     return [{ ...span, who: processes[process]!.name, ...words, operation }];
@@ -69,25 +70,6 @@ function timelineOf<Subject extends Case>(
       result: "",
     }),
   );
-  const orders = system.ordersIn?.(subject) ?? [];
+  const orders = system.fuzz.ordersIn?.(subject) ?? [];
   return [...operations, ...faults, ...orders].sort((a, b) => a.fromNanos - b.fromNanos);
-}
-
-export function inWords({ name, value }: HistoryEvent, ended: HistoryEvent | undefined) {
-  const result = wordsOf(ended?.value);
-  return {
-    what: [name, ...wordsOf(value)].join(" "),
-    result:
-      ended === undefined
-        ? "has not ended"
-        : [...(ended.type === "ok" && result.length > 0 ? [] : [ended.type]), ...result].join(" "),
-  };
-}
-
-/** `{ id: 3 }` as `id 3`. */
-function wordsOf(value: unknown): string[] {
-  if (value === undefined) return [];
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return [JSON.stringify(value)];
-  const fields = Object.entries(value).filter(([, each]) => each !== undefined);
-  return [fields.map(([name, each]) => `${name} ${JSON.stringify(each)}`).join(", ")];
 }

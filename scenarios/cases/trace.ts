@@ -1,15 +1,15 @@
 /** A trace of a case's run, as of a scenario's; times count from the moment that the deployment is up. */
 
 import type { Case } from "../../models/system/fuzz/case.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { FOREVER } from "../../sim/units.ts";
 import { type TraceRequest, traceRecorder } from "../tracing/trace.ts";
-import type { CaseSystem } from "./case-system.ts";
 
 /** `onBuilt` is for before the run, `onEnd` for after it, and then there is a trace. */
 export function traceCase(
-  { startUpOf, phases }: Pick<CaseSystem, "startUpOf" | "phases">,
+  { fuzz: { startUpOf }, phases }: FuzzTarget,
   subject: Case,
   name: string,
   request: TraceRequest,

@@ -5,12 +5,12 @@ import type { Arrival } from "../../models/system/arrivals.ts";
 import { TIMETABLE_THREADS } from "../../models/system/timetable.ts";
 import type { arrivalFields } from "./arrival-fields.ts";
 import { parseExpectation } from "./expectation-text.ts";
-import type { Expectation, Scenario } from "./scenario.ts";
+import type { AnyScenario, Expectation } from "./scenario.ts";
 import { type CommonFields, WARMUP_AUTO } from "./schema-common.ts";
 
 export function resolveWarmup({
   warmup,
-}: Pick<CommonFields, "warmup">): Pick<Scenario, "warmupNanos" | "detectWarmup"> {
+}: Pick<CommonFields, "warmup">): Pick<AnyScenario, "warmupNanos" | "detectWarmup"> {
   return warmup === WARMUP_AUTO
     ? { warmupNanos: 0, detectWarmup: true }
     : { warmupNanos: warmup, detectWarmup: false };

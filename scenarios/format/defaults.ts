@@ -11,3 +11,6 @@ export const SENSITIVITY = { share: 0.2, seeds: 2 } as const;
 
 /** Runs that are in a queue at a time. More wait with who asks for them, and take memory there once they are handed over. */
 export const QUEUED = 400;
+
+/** The system of a scenario, case or campaign that names none. */
+export const DEFAULT_SYSTEM = "boki";

@@ -4,18 +4,14 @@ import { isDeepStrictEqual } from "node:util";
 import type { Path } from "../format/files/source.ts";
 import { type Finding, findingsOf, misspeltOf, overlap, valueAt } from "../format/findings.ts";
 import type { AnyScenario } from "../format/scenario.ts";
-import type { From, SystemForm } from "./forms.ts";
+import type { From, ScenarioSyntax } from "./form.ts";
 
-export type Checked<S> =
-  | { readonly ok: true; readonly scenario: S; readonly remarks: readonly Finding[] }
+export type Checked =
+  | { readonly ok: true; readonly scenario: AnyScenario; readonly remarks: readonly Finding[] }
   | { readonly ok: false; readonly findings: readonly Finding[] };
 
 /** Either the scenario that the content stands for, or everything that is wrong with it. Variants are not looked into. */
-export function check<Fields, S extends AnyScenario>(
-  form: SystemForm<Fields, S>,
-  content: Readonly<Record<string, unknown>>,
-  from: From,
-): Checked<S> {
+export function check(form: ScenarioSyntax, content: Readonly<Record<string, unknown>>, from: From): Checked {
   const parsed = form.fields.safeParse(content);
   if (parsed.success) {
     const written = form.format.withDefaults(content) as Record<string, unknown>;
@@ -29,8 +25,8 @@ export function check<Fields, S extends AnyScenario>(
 }
 
 /** Whether somebody has given a field another value than it would have had. */
-function isChosen<Fields, S extends AnyScenario>(
-  { format }: SystemForm<Fields, S>,
+function isChosen(
+  { format }: ScenarioSyntax,
   content: Readonly<Record<string, unknown>>,
   written: Readonly<Record<string, unknown>>,
   path: Path,
@@ -45,8 +41,8 @@ function isChosen<Fields, S extends AnyScenario>(
  * Rules between fields that are right by themselves: those that are wrong or missing are taken to have their defaults, or
  * any value where they have none. Nothing is said of them again, nor of what hangs on a field that is misspelt.
  */
-function rulesBrokenElsewhere<Fields, S extends AnyScenario>(
-  { fields, format, settle }: SystemForm<Fields, S>,
+function rulesBrokenElsewhere(
+  { fields, format, settle }: ScenarioSyntax,
   content: Readonly<Record<string, unknown>>,
   from: From,
   findings: readonly Finding[],

@@ -3,8 +3,10 @@
  * them, so results are as good as they are. How many machines there are is no such constant: whoever writes a scenario knows it.
  */
 
+import { systemOf } from "../../models/registry.ts";
 import type { Setting, Settings } from "../../models/system/settings.ts";
 import { BIT_RATE, FINE_TIME, formatQuantity, parseQuantity } from "../format/quantity.ts";
+import type { AnyScenario } from "../format/scenario.ts";
 import { amountsOf } from "../format/setting-fields.ts";
 
 export interface Constant {
@@ -15,12 +17,16 @@ export interface Constant {
   readonly written: unknown;
 }
 
-/** The constants in a section of a scenario. */
-export function constantsIn(
-  section: "network" | "cluster",
-  settings: Settings,
-  scenario: { readonly written: Readonly<Record<string, unknown>> },
-): Constant[] {
+/** Returns the constants that may affect a scenario's results. */
+export function constantsOf(scenario: AnyScenario): Constant[] {
+  const { costs, sections } = systemOf(scenario).constants(scenario);
+  return [
+    ...costConstants(costs, scenario.costs),
+    ...Object.entries(sections).flatMap(([section, settings]) => constantsIn(section, settings, scenario)),
+  ];
+}
+
+function constantsIn(section: string, settings: Settings, scenario: AnyScenario): Constant[] {
   const values = scenario.written[section] as Readonly<Record<string, unknown>>;
   return amountsOf(settings).flatMap(({ name, kind }) =>
     values[name] === undefined ? [] : [{ path: `${section}.${name}`, kind, written: values[name] }],
@@ -28,7 +34,7 @@ export function constantsIn(
 }
 
 /** Those of `costs`, in nanoseconds or as factors by their names; `own` are those that the scenario sets itself. */
-export function costConstants(
+function costConstants(
   costs: Readonly<Record<string, number>>,
   own: Readonly<Record<string, number>>,
 ): Constant[] {

@@ -1,37 +1,26 @@
 /** The formats of all files that people write, and their JSON Schemas for editors. */
 
 import { isDeepStrictEqual } from "node:util";
-import { z } from "zod";
-import { createFormat, editorSchema, type Format, type JsonSchema } from "../format/json-schema.ts";
-import { RUNTIMES } from "../format/scenario.ts";
-import { scenarioFields } from "./boki/schema.ts";
-import { definedFields } from "./defined/fields.ts";
-import { definedNames, definedSystem } from "./defined/known.ts";
-import { applicationFields } from "./runtime/applications/schema.ts";
-import { runtimeFields } from "./runtime/schema-runtime.ts";
+import { allSystems, systemOf } from "../../models/registry.ts";
+import { DEFAULT_SYSTEM } from "../format/defaults.ts";
+import { editorSchema, type Format, type JsonSchema } from "../format/json-schema.ts";
+import { applicationFormat } from "./runtime/applications/schema.ts";
+import { scenarioSyntaxOf } from "./syntax.ts";
 
-const formatOf = (fields: z.ZodType): Format => createFormat(() => z.toJSONSchema(fields, { io: "input" }));
-
-/** Scenarios of the log, scenarios of applications, and applications. */
-export const scenarioFormat: Format = formatOf(scenarioFields);
-
-export const runtimeFormat: Format = formatOf(runtimeFields);
-
-export const applicationFormat: Format = formatOf(applicationFields);
+export { checkApplication } from "./runtime/applications/load.ts";
 
 /** The JSON Schema of scenario files that editors get, of whatever system: standard keywords only, and no hidden fields. */
 export function scenarioJsonSchema(): JsonSchema {
-  const { $schema, title, description, $defs, ...log } = editorSchema(scenarioFormat);
-  const others = [
-    { names: [...RUNTIMES], format: runtimeFormat },
-    ...definedNames().map((name) => ({
-      names: [name],
-      format: formatOf(definedFields(definedSystem(name)!)),
-    })),
-  ];
+  const byDefault = scenarioSyntaxOf(systemOf({ system: DEFAULT_SYSTEM }));
+  const { $schema, title, description, $defs, ...defaultFields } = editorSchema(byDefault.format);
+  const others = new Map<Format, string[]>();
+  for (const system of allSystems()) {
+    const { format } = scenarioSyntaxOf(system);
+    if (format !== byDefault.format) others.set(format, [...(others.get(format) ?? []), system.name]);
+  }
   let definitions = ($defs ?? {}) as JsonSchema;
-  let known: JsonSchema = log;
-  for (const { names, format } of others) {
+  let known: JsonSchema = defaultFields;
+  for (const [format, names] of others) {
     const { $schema: _, title: __, description: ___, $defs: own = {}, ...fields } = editorSchema(format);
     definitions = merged(definitions, own as JsonSchema);
     known = {

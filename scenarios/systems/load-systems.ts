@@ -1,8 +1,9 @@
 /** Registers the systems and function code that users' programs export. */
 
-import { type Definition, loadPrograms } from "../programs/programs.ts";
-import { type AnySystem, useSystem } from "./defined/known.ts";
-import { useFunctions } from "./runtime/functions.ts";
+import { useFunctions } from "../../models/functions/registry.ts";
+import { useSystem } from "../../models/registry.ts";
+import type { AnyDefinition } from "../../models/system/definition.ts";
+import { type Definition, loadPrograms, programHash } from "../programs/programs.ts";
 
 /**
  * Loads programs that define systems or function code, as `--load` does. A program's default export is
@@ -31,6 +32,9 @@ function definitionOf(exported: unknown): Definition {
       register: () => useFunctions(functions),
     };
   }
-  const system = exported as AnySystem;
-  return { names: [`system ${system?.name}`], register: () => useSystem(system) };
+  const system = exported as AnyDefinition;
+  return {
+    names: [`system ${system?.name}`],
+    register: () => useSystem(system, () => programHash(system.name)),
+  };
 }

@@ -1,12 +1,17 @@
 /** Reads a scenario file: everything that is wrong with it, each at its place, or a scenario that is ready to run. */
 
 import { basename } from "node:path";
+import { allSystems, findSystem } from "../../models/registry.ts";
 import { isCaseText } from "../cases/case-text.ts";
+import { isApplicationText } from "../format/application-text.ts";
+import { DEFAULT_SYSTEM } from "../format/defaults.ts";
+import type { NamedTexts } from "../format/files/named-files.ts";
+import { fileNamed, NamedFiles } from "../format/files/named-files.ts";
 import { keyOf, type Path, problemAt, readSource, type Source, spanAt } from "../format/files/source.ts";
 import { type Finding, overlap, unknownAmong, valueAt } from "../format/findings.ts";
 import { idleClockError } from "../format/measured.ts";
 import { type Problem, ScenarioError, shown, suggestion } from "../format/problems.ts";
-import { type AnyScenario, RUNTIMES, type Scenario, type VariantOf } from "../format/scenario.ts";
+import type { AnyScenario, VariantOf } from "../format/scenario.ts";
 import { applySetting, readSetting } from "../format/settings.ts";
 import {
   countVariants,
@@ -16,14 +21,9 @@ import {
   VARIANTS_MAX,
   type VariantPlan,
 } from "../format/variants.ts";
-import { logForm } from "./boki/form.ts";
 import { type Checked, check } from "./check.ts";
-import { definedForm } from "./defined/form.ts";
-import { definedSystem, systemNames } from "./defined/known.ts";
-import type { SystemForm } from "./forms.ts";
-import { isApplicationText } from "./runtime/applications/application-text.ts";
-import { type ApplicationTexts, fileNamed, NamedApplications } from "./runtime/applications/named.ts";
-import { runtimeForm } from "./runtime/form.ts";
+import type { ScenarioSyntax } from "./form.ts";
+import { scenarioSyntaxOf } from "./syntax.ts";
 
 export interface Overrides {
   /** `path=value`, as on the command line; the last one counts. */
@@ -32,7 +32,7 @@ export interface Overrides {
   /** Only this variant, where the scenario has several. */
   readonly variant?: string;
   /** What the applications said that the scenario names, where their files may have changed since. */
-  readonly applications?: ApplicationTexts;
+  readonly applications?: NamedTexts;
 }
 
 /** A field that was set after the file was read. */
@@ -49,38 +49,25 @@ interface Given extends Override {
   readonly value: unknown;
 }
 
-/** A scenario of the log. Throws a `ScenarioError` with every mistake that was found, and nothing else. */
-export function loadScenario(text: string, file: string, overrides: Overrides = { set: [] }): Scenario {
-  return load(text, file, overrides, () => logForm);
-}
-
-/** A scenario of whatever system the file names. Throws as `loadScenario` does. */
-export function loadAny(text: string, file: string, overrides: Overrides = { set: [] }): AnyScenario {
-  return load<AnyScenario>(text, file, overrides, formOf);
-}
-
 /** What a scenario's applications said: runs that are held against each other have to be of the same, whoever changes the files meanwhile. */
 export function applicationsOf({ source }: AnyScenario): Pick<Overrides, "applications"> {
   return source?.applications === undefined ? {} : { applications: source.applications };
 }
 
-/** The form that a file has to have, by its `system`; undefined: there is no such system. */
-function formOf({ system = "boki" }: Readonly<Record<string, unknown>>): AnyForm<AnyScenario> | undefined {
-  if (system === "boki") return logForm;
-  if ((RUNTIMES as readonly unknown[]).includes(system)) return runtimeForm;
-  const defined = definedSystem(system);
-  return defined && definedForm(defined);
+/** Returns the syntax of the system that a file names, or undefined if there is no such system. */
+function syntaxFor({
+  system = DEFAULT_SYSTEM,
+}: Readonly<Record<string, unknown>>): ScenarioSyntax | undefined {
+  const found = findSystem(system);
+  return found && scenarioSyntaxOf(found);
 }
 
 /** Those that a scenario names, which was read from the file. */
 export const applicationFiles = ({ source }: AnyScenario, file: string): string[] =>
   Object.keys(source?.applications ?? {}).map((name) => fileNamed(name, file));
 
-// biome-ignore lint/suspicious/noExplicitAny: what a form reads is its own business.
-type AnyForm<S extends AnyScenario> = SystemForm<any, S>;
-type FormOf<S extends AnyScenario> = (content: Readonly<Record<string, unknown>>) => AnyForm<S> | undefined;
-
-function load<S extends AnyScenario>(text: string, file: string, overrides: Overrides, form: FormOf<S>): S {
+/** Loads a scenario of any system. Throws only `ScenarioError`, which lists every error found. */
+export function loadAny(text: string, file: string, overrides: Overrides = { set: [] }): AnyScenario {
   const { source, problems } = readSource(text, file);
   if (problems.length > 0) throw new ScenarioError(problems);
   if (isApplicationText(text)) {
@@ -95,8 +82,8 @@ function load<S extends AnyScenario>(text: string, file: string, overrides: Over
     const message = "this is a case that `bokisim fuzz` wrote, not a scenario; `bokisim run` replays it";
     throw new ScenarioError([problemAt(source, spanAt(source, ["case"], "key"), "case", message)]);
   }
-  const applications = new NamedApplications(file, overrides.applications);
-  const loader = new Loader(source, form, applications);
+  const applications = new NamedFiles(file, overrides.applications);
+  const loader = new Loader(source, applications);
   const content = loader.applyCommandLine(overrides);
   const scenario = loader.checkBase(content);
   const checked = loader.withRemarks(loader.checkVariants(content, overrides.variant));
@@ -123,11 +110,10 @@ interface Clock {
 }
 
 /** The mistakes found so far, and what is needed to place the next. */
-class Loader<S extends AnyScenario> {
+class Loader {
   readonly problems: Problem[] = [];
   private readonly source: Source;
-  private readonly form: FormOf<S>;
-  private readonly applications: NamedApplications;
+  private readonly applications: NamedFiles;
   private readonly commandLine: Given[] = [];
   /** Fields without a value, in the file and on the command line. */
   private readonly empty: Path[];
@@ -137,24 +123,25 @@ class Loader<S extends AnyScenario> {
   private readonly remarks = new Map<string, readonly Remark[]>();
   private readonly clocks: Clock[] = [];
 
-  constructor(source: Source, form: FormOf<S>, applications: NamedApplications) {
+  constructor(source: Source, applications: NamedFiles) {
     this.source = source;
-    this.form = form;
     this.applications = applications;
     this.empty = [...source.empty];
   }
 
-  private check(content: Readonly<Record<string, unknown>>): Checked<S> {
-    // Everything else in the file would be wrong as well for a scenario of the log, which it is not meant to be.
+  private check(content: Readonly<Record<string, unknown>>): Checked {
+    // Everything else in the file would be wrong as well for the default system, which the file is not meant for.
     if (content.application !== undefined && content.system === undefined) {
-      const message = `only some systems run applications; say which, as "system: nightcore": ${RUNTIMES.join(", ")}`;
+      const hosts = allSystems()
+        .filter((system) => scenarioSyntaxOf(system).format.fieldNamesAt([]).includes("application"))
+        .map(({ name }) => name);
+      const message = `only some systems run applications; say which, as "system: ${hosts[0]}": ${hosts.join(", ")}`;
       return { ok: false, findings: [{ path: ["application"], at: "key", message }] };
     }
-    const form = this.form(content);
-    if (form !== undefined)
-      return check(form, content, { file: this.source.file, applications: this.applications });
+    const form = syntaxFor(content);
+    if (form !== undefined) return check(form, content, { file: this.source.file, named: this.applications });
     const found = content.system;
-    const systems = systemNames();
+    const systems = allSystems().map(({ name }) => name);
     const near =
       typeof found === "string"
         ? suggestion(found, systems, "there are")
@@ -197,8 +184,8 @@ class Loader<S extends AnyScenario> {
     return content;
   }
 
-  checkBase(content: Record<string, unknown>): S | undefined {
-    const names = (path: Path) => this.form(content)?.format.fieldNamesAt(path) ?? [];
+  checkBase(content: Record<string, unknown>): AnyScenario | undefined {
+    const names = (path: Path) => syntaxFor(content)?.format.fieldNamesAt(path) ?? [];
     for (const finding of unknownAmong(this.empty, names))
       this.problems.push(this.place(finding, content, this.commandLine));
     const checked = this.check(content);
@@ -216,7 +203,7 @@ class Loader<S extends AnyScenario> {
   }
 
   /** `wanted`: the only one that will be run. */
-  checkVariants(content: Record<string, unknown>, wanted: string | undefined): VariantOf<S>[] {
+  checkVariants(content: Record<string, unknown>, wanted: string | undefined): VariantOf<AnyScenario>[] {
     // What is wrong with the lists themselves has been said.
     if ([...this.known].some((each) => /^\["(variants|sweep)"/.test(each))) return [];
     const count = countVariants(content);
@@ -234,7 +221,7 @@ class Loader<S extends AnyScenario> {
   }
 
   /** What a variant sets is remarked on there; what is the same in all of them, once. */
-  withRemarks(variants: readonly VariantOf<S>[]): VariantOf<S>[] {
+  withRemarks(variants: readonly VariantOf<AnyScenario>[]): VariantOf<AnyScenario>[] {
     const of = (name: string): readonly Remark[] => this.remarks.get(name) ?? [];
     const isEverywhere = ({ problem }: Remark): boolean =>
       variants.every(({ name }) => of(name).some((other) => other.problem.message === problem.message));
@@ -249,7 +236,7 @@ class Loader<S extends AnyScenario> {
   }
 
   /** One `clockError` may serve the measurements of only some variants, so it is held against `all`, also those that are not run. */
-  withIdleClocks(scenario: S, all: readonly VariantOf<S>[]): S {
+  withIdleClocks(scenario: AnyScenario, all: readonly VariantOf<AnyScenario>[]): AnyScenario {
     const scenarios = all.length === 0 ? [scenario] : all.map((each) => each.scenario);
     const measurements = scenarios.flatMap((each) => each.measurements);
     const measured = [...new Set(measurements.map(({ operation }) => operation))];
@@ -270,7 +257,7 @@ class Loader<S extends AnyScenario> {
   }
 
   /** The one that the command line names, if it names any. */
-  onlyWanted(variants: VariantOf<S>[], wanted: string | undefined): VariantOf<S>[] {
+  onlyWanted(variants: VariantOf<AnyScenario>[], wanted: string | undefined): VariantOf<AnyScenario>[] {
     if (wanted === undefined || this.problems.length > 0) return variants;
     const found = findNamed(variants, ({ name }) => name, wanted);
     if (found !== undefined) return [found];
@@ -286,7 +273,7 @@ class Loader<S extends AnyScenario> {
     base: Readonly<Record<string, unknown>>,
     plan: VariantPlan,
     isAlone: boolean,
-  ): VariantOf<S>[] {
+  ): VariantOf<AnyScenario>[] {
     const content = structuredClone(base);
     const overrides: Override[] = [...this.commandLine];
     const before = this.problems.length;

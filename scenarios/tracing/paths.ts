@@ -18,7 +18,7 @@ export interface PhasedRun {
 /** One that has names for its pools as well. */
 interface PooledRun extends PhasedRun {
   /** The pool that a station is one of many of; undefined: it stands for itself. */
-  poolOf(station: string, role: string): string | undefined;
+  poolOf?(station: string, role: string): string | undefined;
 }
 
 /** What a piece is for people. */
@@ -158,5 +158,5 @@ export function nameOf(
   process: number,
 ): string {
   const { name, role, pools } = simulation.processes[process]! satisfies Simulation["processes"][number];
-  return poolOf(`${name}/${pools[0]!.name}`, role) ?? name;
+  return poolOf?.(`${name}/${pools[0]!.name}`, role) ?? name;
 }

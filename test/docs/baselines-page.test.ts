@@ -3,8 +3,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { COSTS } from "../../models/baselines/costs.ts";
-import type { RuntimeScenario } from "../../scenarios/format/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
+import type { RuntimeScenario } from "../../scenarios/systems/runtime/scenario.ts";
 
 const page = readFileSync("docs/models/baselines.md", "utf8");
 

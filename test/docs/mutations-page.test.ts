@@ -3,11 +3,12 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { bugsOf, isAsExpected, storedResults } from "../../build/docs/mutations.ts";
-import { caseSystems, systemOf } from "../../scenarios/systems/targets.ts";
+import { fuzzTargetNames, fuzzTargetOf } from "../../models/registry.ts";
+import { rulesOf } from "../../models/system/fuzz/verdict.ts";
 
 const stored = storedResults();
 
-describe.each(caseSystems.names)("the results of %s", (system) => {
+describe.each(fuzzTargetNames())("the results of %s", (system) => {
   const bugs = bugsOf(system);
   const results = stored[system]?.results ?? {};
 
@@ -20,7 +21,7 @@ describe.each(caseSystems.names)("the results of %s", (system) => {
   });
 
   test("name only invariants that the system has", () => {
-    const known = Object.keys(systemOf({ system }).promises);
+    const known = Object.keys(rulesOf(fuzzTargetOf({ system })));
     const named = Object.values(results).flatMap(({ violated }) => violated);
     expect(named.filter((name) => !known.includes(name))).toEqual([]);
   });
@@ -32,7 +33,7 @@ test("a bug that was missed and a false alarm are both unexpected", () => {
 });
 
 test("the README gives the number of bugs that can be injected", () => {
-  const bugs = caseSystems.names
+  const bugs = fuzzTargetNames()
     .flatMap(bugsOf)
     .filter(({ isDefect, breaks }) => !isDefect && breaks.length > 0);
   expect(readFileSync("README.md", "utf8")).toContain(`${bugs.length} bugs`);

@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runBatch } from "../../experiments/fuzz/batch.ts";
 import { runReplication } from "../../experiments/run/replication.ts";
-import { useSystem } from "../../scenarios/systems/defined/known.ts";
+import { useSystem } from "../../models/registry.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
 const page = readFileSync("docs/guides/state-machines.md", "utf8");

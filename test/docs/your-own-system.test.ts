@@ -6,14 +6,13 @@ import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runBatch } from "../../experiments/fuzz/batch.ts";
 import { runReplication } from "../../experiments/run/replication.ts";
+import { fuzzTargetOf, useSystem } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { renderTimeline } from "../../reports/documents/timeline.ts";
 import { drawCase } from "../../scenarios/cases/draw-case.ts";
 import { shrinkCase } from "../../scenarios/cases/shrink.ts";
 import { tellCase } from "../../scenarios/cases/timeline.ts";
-import { useSystem } from "../../scenarios/systems/defined/known.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import { systemOf } from "../../scenarios/systems/targets.ts";
 
 const page = readFileSync("docs/guides/custom-protocol.md", "utf8");
 const block = (before: string): string =>
@@ -42,7 +41,7 @@ describe("a system of one's own", () => {
     await use("copies.mts", program);
     const [failed] = runBatch(campaign, 0, 2_000, true).failed;
     expect(failed!.first.name).toBe("atomic");
-    const system = systemOf(campaign);
+    const system = fuzzTargetOf(campaign);
     const drawn = drawCase(system, campaign, failed!.run);
     const { case: smallest } = shrinkCase(system, drawn, "atomic", { attempts: 2_000 });
     const { timeline } = tellCase(system, smallest);

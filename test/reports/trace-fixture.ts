@@ -1,7 +1,7 @@
 /** Traces of a short run in which things fail, recorded once for all tests of what is made of them. */
 
 import { runTraced } from "../../experiments/run/replication.ts";
-import { loadScenario } from "../../scenarios/systems/load.ts";
+import { loadAny } from "../../scenarios/systems/load.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 
 const SCENARIO = `
@@ -36,13 +36,13 @@ export function traced(
   sample: TraceRequest["sample"] = { operations: 50 },
   window?: TraceRequest["window"],
 ): Traced {
-  const scenario = loadScenario(SCENARIO, "traced.yaml");
+  const scenario = loadAny(SCENARIO, "traced.yaml");
   const request = { of, sample, window };
   const { trace, digest } = runTraced({ scenario, seed: 3, replication: 0, mode: "fast", trace: request });
   return { trace: trace!, digest };
 }
 
 export function untracedDigest(): string {
-  const scenario = loadScenario(SCENARIO, "traced.yaml");
+  const scenario = loadAny(SCENARIO, "traced.yaml");
   return runTraced({ scenario, seed: 3, replication: 0, mode: "fast" }).digest;
 }

@@ -3,10 +3,10 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { runReplication } from "../../experiments/run/replication.ts";
+import { runtimePool } from "../../models/applications/hosting/start.ts";
 import { BASELINES } from "../../models/baselines/parts.ts";
-import type { RuntimeScenario } from "../../scenarios/format/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import { runtimePool } from "../../scenarios/systems/runtime/application.ts";
+import type { RuntimeScenario } from "../../scenarios/systems/runtime/scenario.ts";
 
 const QUICKSTART = "scenarios/nightcore-quickstart.yaml";
 const NOOP = "scenarios/noop.yaml";

@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { constantsOf } from "../../scenarios/systems/about.ts";
-import { timesAsMuch } from "../../scenarios/systems/constants.ts";
+import { constantsOf, timesAsMuch } from "../../scenarios/systems/constants.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
 const TEXT = `

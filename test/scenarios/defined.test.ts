@@ -1,11 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { runReplication } from "../../experiments/run/replication.ts";
-import type { System } from "../../models/system/definition.ts";
+import { hasInvariants } from "../../experiments/run/system-queries.ts";
+import { fuzzTargetOf, useSystem } from "../../models/registry.ts";
+import type { SystemDefinition } from "../../models/system/definition.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
-import { hasInvariants } from "../../scenarios/systems/about.ts";
-import { useSystem } from "../../scenarios/systems/defined/known.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import { systemOf } from "../../scenarios/systems/targets.ts";
 import { register } from "../models/system/kit.ts";
 
 useSystem(register);
@@ -35,8 +34,8 @@ function mistakes(more: string, set: readonly string[] = []): string[] {
 
 test("a promise that a program breaks into lines stays one comment of the case that breaks it", () => {
   const text = "a read returns\nwhat was written last";
-  useSystem({ ...register, name: "long", promises: { latest: text } } as unknown as System);
-  expect(systemOf({ system: "long" }).promises.latest).toBe(text.replace("\n", " "));
+  useSystem({ ...register, name: "long", promises: { latest: text } } as unknown as SystemDefinition);
+  expect(fuzzTargetOf({ system: "long" }).invariants.latest).toBe(text.replace("\n", " "));
 });
 
 describe("a scenario of a system that is described in one value", () => {
@@ -64,7 +63,7 @@ describe("a scenario of a system that is described in one value", () => {
       "[server-1, server-3]",
     ])
       expect([who, struck(who)]).toEqual([who, []]);
-    const other = { ...register, name: "copies", build: withCopies } as unknown as System;
+    const other = { ...register, name: "copies", build: withCopies } as unknown as SystemDefinition;
     useSystem(other);
     const ofCopies = `faults:\n  - { at: 100ms, for: 10ms, pause: any 2 copies }\n`;
     expect(mistakes(ofCopies, ["system=copies"])).toEqual([]);
@@ -97,7 +96,7 @@ describe("a scenario of a system that is described in one value", () => {
     const build = (): never => {
       throw new Error("a quorum needs two servers");
     };
-    useSystem({ ...register, name: "picky", build } as unknown as System);
+    useSystem({ ...register, name: "picky", build } as unknown as SystemDefinition);
     expect(mistakes("", ["system=picky"])).toEqual([
       "settings: picky cannot be built with these settings: a quorum needs two servers",
     ]);
@@ -107,7 +106,7 @@ describe("a scenario of a system that is described in one value", () => {
 test("what is no system is told why", () => {
   const told = (system: object): string => {
     try {
-      useSystem(system as System);
+      useSystem(system as SystemDefinition);
       return "";
     } catch (error) {
       return (error as Error).message;

@@ -1,7 +1,8 @@
 /** A small scenario that is right, for tests that spoil it. */
 
 import { ScenarioError } from "../../scenarios/format/problems.ts";
-import { loadScenario, type Overrides } from "../../scenarios/systems/load.ts";
+import type { Overrides } from "../../scenarios/systems/load.ts";
+import { loadAny } from "../../scenarios/systems/load.ts";
 
 export const EXAMPLE = `name: example
 summary: Appends and reads
@@ -43,7 +44,7 @@ export function edited(from: string, to: string): string {
 /** What is wrong with a scenario, as printed without the lines of the file; empty when nothing is. */
 export function mistakes(text: string, overrides?: Overrides): string[] {
   try {
-    loadScenario(text, "x.yaml", overrides);
+    loadAny(text, "x.yaml", overrides);
     return [];
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;

@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { type ReplicationResult, runReplication } from "../../experiments/run/replication.ts";
-import type { Scenario } from "../../scenarios/format/scenario.ts";
-import { loadScenario } from "../../scenarios/systems/load.ts";
+import type { BokiScenario } from "../../models/boki/scenario.ts";
+import { loadAny } from "../../scenarios/systems/load.ts";
 
 const MILLISECOND = 1_000_000;
 
@@ -21,12 +21,12 @@ const SHORT = [
   "workload.readers.arrival.paced.clients=8",
 ];
 
-function shortened(name: string, set: readonly string[]): Scenario {
+function shortened(name: string, set: readonly string[]): BokiScenario {
   const text = readFileSync(join(import.meta.dirname, `../../scenarios/${name}.yaml`), "utf8");
-  return loadScenario(text, name, { set: [...SHORT, ...set] });
+  return loadAny(text, name, { set: [...SHORT, ...set] });
 }
 
-const run = (scenario: Scenario): ReplicationResult =>
+const run = (scenario: BokiScenario): ReplicationResult =>
   runReplication({ scenario, seed: 1, replication: 0, mode: "fast" });
 
 const outageOf = ({ faults }: ReplicationResult, operation: string): number =>

@@ -5,11 +5,11 @@ import { createDeployment } from "../../models/boki/deployment/cluster.ts";
 import { isWorkerName, processNames } from "../../models/boki/deployment/role-selectors.ts";
 import { DEFECT_IDS, PUBLISHED_DEFECTS } from "../../models/boki/protocol/defects.ts";
 import { parseSelector } from "../../scenarios/format/faults/selector-field.ts";
-import { loadScenario } from "../../scenarios/systems/load.ts";
+import { loadAny } from "../../scenarios/systems/load.ts";
 import { EXAMPLE, mistakes } from "./example.ts";
 
 /** The example has 30 lines with its last line break: what is added begins on line 30. */
-const load = (more: string) => loadScenario(`${EXAMPLE}${more}\n`, "x.yaml");
+const load = (more: string) => loadAny(`${EXAMPLE}${more}\n`, "x.yaml");
 const planOf = (fault: string) => load(`faults: [${fault}]`).faults;
 const at = (fault: string) => planOf(`{ at: 1s, for: 200ms, ${fault} }`).plan.timed[0]!.fault;
 
@@ -350,7 +350,7 @@ describe("a mistake in", () => {
 test("expectations of faults are of one operation or of all", () => {
   const text = EXAMPLE.replace("append.p50 < 2ms", "append.outage < 3s\n  - recovery <= 5s");
   const faults = "faults: [{ at: 1s, for: 1ms, pause: primary }]\n";
-  expect(loadScenario(text + faults, "x.yaml").expectations).toMatchObject([
+  expect(loadAny(text + faults, "x.yaml").expectations).toMatchObject([
     { operation: "append", metric: "outage", comparison: "<", value: 3_000 * MILLISECOND },
     { operation: undefined, metric: "recovery", comparison: "<=", value: 5_000 * MILLISECOND },
     { operation: "call calls" },

@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
-import { loadScenario } from "../../scenarios/systems/load.ts";
+import { loadAny } from "../../scenarios/systems/load.ts";
 import { EXAMPLE } from "./example.ts";
 
 const BASE = `${EXAMPLE}variants:
@@ -56,7 +56,7 @@ const TOKENS = [
 
 function mustNotCrash(text: string, set: string[] = []): void {
   try {
-    const scenario = loadScenario(text, "x.yaml", { set });
+    const scenario = loadAny(text, "x.yaml", { set });
     expect(scenario.workloads.length).toBeGreaterThan(0);
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;

@@ -8,10 +8,10 @@ import { afterAll, expect, test } from "vitest";
 import { runReplication } from "../../experiments/run/replication.ts";
 import { choose, measured, now } from "../../models/boki/client/log-api.ts";
 import { defineFunctions } from "../../models/functions/functions.ts";
+import { useFunctions } from "../../models/functions/registry.ts";
 import { openObjects } from "../../models/libraries/objects/objects.ts";
 import type { ObjectsOptions } from "../../models/libraries/objects/replay.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import { useFunctions } from "../../scenarios/systems/runtime/functions.ts";
 
 const ACCOUNTS = 8;
 const optionsOf = (slips: number): ObjectsOptions => (slips > 0 ? { mutation: "secondUnchecked" } : {});

@@ -4,9 +4,9 @@ import { readFileSync } from "node:fs";
 import { beforeAll, expect, test } from "vitest";
 import { type FunctionSteps, measured, now, readNext } from "../../api/functions.ts";
 import { runReplication } from "../../experiments/run/replication.ts";
+import { useFunctions } from "../../models/functions/registry.ts";
 import { vacuumedTags } from "../../models/workloads/queues.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import { useFunctions } from "../../scenarios/systems/runtime/functions.ts";
 
 const SHARDS = 4;
 

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { showable } from "../../scenarios/format/characters.ts";
 import { readSource } from "../../scenarios/format/files/source.ts";
 import { readSetting } from "../../scenarios/format/settings.ts";
-import { loadAny, loadScenario } from "../../scenarios/systems/load.ts";
+import { loadAny } from "../../scenarios/systems/load.ts";
 import { EXAMPLE, edited, mistakes } from "./example.ts";
 
 test("mappings that take each other over, twice each time, are not followed to their end", () => {
@@ -29,7 +29,7 @@ test("of thousands of mistakes the first are shown", () => {
   const unknown = Array.from({ length: 5_000 }, (_, i) => `unknown${i}: 1`).join("\n");
   let message = "";
   try {
-    loadScenario(`${EXAMPLE}\n${unknown}\n`, "example.yaml");
+    loadAny(`${EXAMPLE}\n${unknown}\n`, "example.yaml");
   } catch (error) {
     message = (error as Error).message;
   }
@@ -53,7 +53,7 @@ test("a load that no run would end with", () => {
 
 test("characters that a terminal obeys, or that no SVG may have, are shown as pictures of them", () => {
   const text = `${EXAMPLE}\nvariants:\n  - { name: "a" }\n  - { name: "b\\e[31m" }\n`;
-  expect(loadScenario(text, "x.yaml").variants.map(({ name }) => name)).toEqual(["a", "b␛[31m"]);
+  expect(loadAny(text, "x.yaml").variants.map(({ name }) => name)).toEqual(["a", "b␛[31m"]);
   expect(showable("\u0007 \u009b31m \u202e \ufffe \ud800")).toBe("␇ �31m � � �");
   const plain = "two lines,\n日本, 😀 and a\ttab";
   expect(showable(plain)).toBe(plain);

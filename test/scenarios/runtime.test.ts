@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { missedFaults } from "../../experiments/faults/results.ts";
 import { type ReplicationResult, runReplication } from "../../experiments/run/replication.ts";
+import { runtimePool } from "../../models/applications/hosting/start.ts";
 import { NIGHTCORE_DEFAULTS, RELEASED } from "../../models/nightcore/protocol/config.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
-import type { RuntimeScenario } from "../../scenarios/format/scenario.ts";
-import { loadAny, loadScenario } from "../../scenarios/systems/load.ts";
-import { runtimePool } from "../../scenarios/systems/runtime/application.ts";
+import { loadAny } from "../../scenarios/systems/load.ts";
+import type { RuntimeScenario } from "../../scenarios/systems/runtime/scenario.ts";
 
 const MILLISECOND = 1_000_000;
 const FILE = join(import.meta.dirname, "../../scenarios/guests.yaml");
@@ -35,9 +35,7 @@ function edited(from: string, to: string): string {
 }
 
 function load(text: string, set: readonly string[] = []): RuntimeScenario {
-  const scenario = loadAny(text, FILE, { set });
-  if (scenario.kind !== "runtime") throw new Error("a scenario of the log");
-  return scenario;
+  return loadAny(text, FILE, { set });
 }
 
 function mistakes(text: string, set: readonly string[] = []): string[] {
@@ -105,7 +103,7 @@ describe("a scenario of an application", () => {
   });
 
   test("is none of the log", () => {
-    expect(() => loadScenario(GUESTS, FILE)).toThrow('found "nightcore", which is not "boki"');
+    expect(() => loadAny(GUESTS, FILE)).toThrow('found "nightcore", which is not "boki"');
   });
 });
 

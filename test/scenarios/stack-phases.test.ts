@@ -2,9 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import type { RuntimeScenario } from "../../scenarios/format/scenario.ts";
+import { nightcoreBoki } from "../../models/nightcore-boki/system.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import { startStack } from "../../scenarios/systems/runtime/stack.ts";
+import type { RuntimeScenario } from "../../scenarios/systems/runtime/scenario.ts";
 import { followPath } from "../../sim/trace/critical-path.ts";
 import { SECOND } from "../../sim/units.ts";
 
@@ -19,7 +19,8 @@ interface Followed {
 function follow(name: string): Followed[] {
   const set = ["check=off", "expect=[]"];
   const scenario = loadAny(readFileSync(FILE, "utf8"), FILE, { set }) as RuntimeScenario;
-  const { simulation, phases } = startStack(scenario, {
+  const { phases } = nightcoreBoki;
+  const { simulation } = nightcoreBoki.start(scenario, {
     seed: 1,
     mode: "fast",
     completions: false,

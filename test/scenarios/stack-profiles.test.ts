@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { runReplication } from "../../experiments/run/replication.ts";
 import { RELEASED_WITH_BOKI } from "../../models/nightcore/protocol/config.ts";
-import type { RuntimeScenario } from "../../scenarios/format/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
+import type { RuntimeScenario } from "../../scenarios/systems/runtime/scenario.ts";
 
 const FILE = "scenarios/functions-on-log.yaml";
 const TEXT = readFileSync(FILE, "utf8");

@@ -4,9 +4,9 @@ import { runReplication } from "../../experiments/run/replication.ts";
 import { createInvariants } from "../../models/boki/invariants/invariants.ts";
 import { createStack, type StackDeployment } from "../../models/nightcore-boki/cluster.ts";
 import { isOfLog, logPart } from "../../models/nightcore-boki/inspect.ts";
-import type { RuntimeScenario } from "../../scenarios/format/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { loadApplication } from "../../scenarios/systems/runtime/applications/load.ts";
+import type { RuntimeScenario } from "../../scenarios/systems/runtime/scenario.ts";
 import { SECOND } from "../../sim/units.ts";
 
 const FILE = "scenarios/functions-on-log.yaml";

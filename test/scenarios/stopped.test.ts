@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { runAll } from "../../experiments/run/replications.ts";
 import { runScenario } from "../../experiments/run/run.ts";
-import { loadScenario } from "../../scenarios/systems/load.ts";
+import { loadAny } from "../../scenarios/systems/load.ts";
 
-const scenario = loadScenario(
+const scenario = loadAny(
   `
 name: small
 duration: 100ms

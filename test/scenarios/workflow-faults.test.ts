@@ -6,13 +6,13 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runReplication } from "../../experiments/run/replication.ts";
 import type { Functions } from "../../models/functions/functions.ts";
+import { useFunctions } from "../../models/functions/registry.ts";
 import { ATTACKED } from "../../models/libraries/workflows/attacked.ts";
 import { checkEffects } from "../../models/libraries/workflows/attacked-checks.ts";
 import { workflow } from "../../models/libraries/workflows/workflow.ts";
 import type { DynamodbState } from "../../models/stores/dynamodb.ts";
 import type { Running } from "../../models/system/running.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import { useFunctions } from "../../scenarios/systems/runtime/functions.ts";
 
 const METHODS = Object.entries(ATTACKED);
 const programOf = (method: string) => method.replace(".", "-");

@@ -2,8 +2,9 @@
 
 import { basename } from "node:path";
 import type { FaultSearchResult, FoundTrial } from "../../../experiments/fuzz/scenario-faults/search.ts";
+import { hasInvariants } from "../../../experiments/run/system-queries.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
-import { isNightcore, type RuntimeScenario } from "../../../scenarios/format/scenario.ts";
+import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { shellWord } from "../../../scenarios/format/shell-word.ts";
 import { variantsOf } from "../../../scenarios/format/variants.ts";
 import { BOKISIM_VERSION } from "../../../scenarios/version.ts";
@@ -24,7 +25,7 @@ const SHRINK = 60;
 
 /** `name`: as the command line has it. */
 export async function fuzzFunctions(
-  scenario: RuntimeScenario,
+  scenario: AnyScenario,
   name: string,
   options: FuzzOptions,
 ): Promise<number> {
@@ -90,7 +91,7 @@ export async function fuzzFunctions(
 }
 
 /** Fields of the scenario say what campaigns of systems are told by options. */
-function checkOptions(scenario: RuntimeScenario, name: string, options: FuzzOptions): void {
+function checkOptions(scenario: AnyScenario, name: string, options: FuzzOptions): void {
   const { mutation, profile, defect, calm } = options;
   const given = Object.entries({ mutation, profile, defect, calm }).find(([, value]) => value !== undefined);
   if (given !== undefined) {
@@ -98,15 +99,15 @@ function checkOptions(scenario: RuntimeScenario, name: string, options: FuzzOpti
       given[0] === "calm" ? "`bokisim run` runs it without faults" : `--set ${given[0]}=... does that`;
     throw new InputError(`--${given[0]} is for campaigns of a system, and ${name} is a scenario: ${instead}`);
   }
-  const judges = variantsOf(scenario).map(({ scenario: alone }) => alone as RuntimeScenario);
-  if (judges.some(({ expectations, system }) => expectations.length === 0 && !isNightcore(system)))
+  const judges = variantsOf(scenario).map(({ scenario: alone }) => alone);
+  if (judges.some((each) => each.expectations.length === 0 && !hasInvariants(each)))
     throw new InputError(
       `${name}: nothing could fail, because the scenario expects nothing: \`expect\` says what has to hold`,
     );
 }
 
 /** Of a finding's scenario and file: no two findings of a search have the same. */
-function titleOf(scenario: RuntimeScenario, { sought, kind, run }: FoundTrial, seed: number): string {
+function titleOf(scenario: AnyScenario, { sought, kind, run }: FoundTrial, seed: number): string {
   const fileNameOf = (text: string): string => basename(defaultDirectory(text));
   const variants = variantsOf(scenario).map(({ name }) => fileNameOf(name));
   const place = variantsOf(scenario).findIndex(({ name }) => name === sought.variant);

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import type { CampaignResult, Finding } from "../../../experiments/fuzz/campaign.ts";
 import type { Campaign, Given } from "../../../models/system/fuzz/case.ts";
-import type { CaseSystem } from "../../../scenarios/cases/case-system.ts";
+import type { FuzzTarget } from "../../../models/system/system.ts";
+import { DEFAULT_SYSTEM } from "../../../scenarios/format/defaults.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { shellWord } from "../../../scenarios/format/shell-word.ts";
@@ -30,7 +31,7 @@ interface Options extends FuzzOptions {
   readonly runs: number;
   readonly shrink: number;
 }
-const DEFAULTS = { system: "boki", runs: 1_000, shrink: 4_000 } as const;
+const DEFAULTS = { system: DEFAULT_SYSTEM, runs: 1_000, shrink: 4_000 } as const;
 
 const HELP = `
 Each run uses a random cluster, workload, network and schedule of faults. The same seed and run number always give the same run. Every
@@ -103,7 +104,8 @@ async function fuzz(services: Services, scenario: string | undefined, given: Fuz
   if (changes && scenario === undefined)
     throw new InputError(`${changes} is about a scenario, and none is named`);
   const loaded = scenario === undefined ? undefined : await scenarioNamed(services, scenario, given);
-  if (loaded?.kind === "runtime" && (given.system ?? loaded.system) === loaded.system) {
+  const { systemOf } = await import("../../../models/registry.ts");
+  if (loaded && systemOf(loaded).scenarioFaults && (given.system ?? loaded.system) === loaded.system) {
     const { fuzzFunctions } = await import("./functions.ts");
     return fuzzFunctions(loaded, scenario!, given);
   }
@@ -149,8 +151,8 @@ async function fuzz(services: Services, scenario: string | undefined, given: Fuz
   })
     .catch(async (error: unknown) => {
       if (!(error instanceof CaseLost)) throw error;
-      const { systemOf, formatCase } = await loadCases();
-      const text = formatCase(systemOf(campaign), error.case, undefined, [error.message]);
+      const { fuzzTargetOf, formatCase } = await loadCases();
+      const text = formatCase(fuzzTargetOf(campaign), error.case, undefined, [error.message]);
       const file = await found.write(`lost-seed${campaign.seed}-run${error.run}`, text);
       throw new InputError(
         `${error.message}. To see it: ${["bokisim run", shellWord(file), ...loadWords(options)].join(" ")}`,
@@ -186,20 +188,19 @@ async function campaignOf(
   loaded: AnyScenario | undefined,
   { system: name, seed, mutation = "none", profile, defect = [], calm }: Options,
 ): Promise<Campaign> {
-  const [{ caseSystems }, { suggestion }] = await Promise.all([
-    import("../../../scenarios/systems/targets.ts"),
+  const [{ findFuzzTarget, fuzzTargetNames }, { suggestion }] = await Promise.all([
+    import("../../../models/registry.ts"),
     import("../../../scenarios/format/problems.ts"),
   ]);
-  const system = caseSystems.find(name);
+  const system = findFuzzTarget(name);
   if (system === undefined) {
-    const near = suggestion(name, caseSystems.names, "there are");
+    const near = suggestion(name, fuzzTargetNames(), "there are");
     throw new InputError(
       `--system ${name}: there is no such system${near}; --load takes the file of one of your own`,
     );
   }
-  // Asked for now and kept: who changes the program while it is tried does not change what was tried.
-  system.program?.();
-  const { bugs, defects, published } = system;
+  const { mutations: bugs, defects } = system;
+  const { published } = system.fuzz;
   const bug = bugNamed(mutation, bugs);
   if (bug === undefined) {
     const near = suggestion(mutation, ["none", ...Object.keys(bugs)], "it has");
@@ -213,7 +214,7 @@ async function campaignOf(
   }
   if (profile === "published" && published === undefined)
     throw new InputError(`--profile: there is no release of ${name} beside what was designed`);
-  if (scenario !== undefined && system.givenBy === undefined)
+  if (scenario !== undefined && system.fuzz.fromScenario === undefined)
     throw new InputError(`${scenario}: campaigns of ${name} draw everything, and take no scenario`);
   const released = profile === "published" ? published : {};
   const switched = [...new Set([...(released?.defects ?? []), ...defect])];
@@ -226,7 +227,7 @@ async function campaignOf(
 }
 
 /** A bug by its name or its number, or by its place where bugs have none: `deadWorkerRuns`, `4` or `B4`. */
-function bugNamed(text: string, bugs: CaseSystem["bugs"]): string | undefined {
+function bugNamed(text: string, bugs: FuzzTarget["mutations"]): string | undefined {
   if (text === "none" || Object.hasOwn(bugs, text)) return text;
   const number = Number(/^B?(\d+)$/.exec(text)?.[1]);
   return number === 0
@@ -245,10 +246,10 @@ async function scenarioNamed(
 }
 
 /** What a campaign takes from a scenario of its system. */
-function givenBy(loaded: AnyScenario, scenario: string, name: string, system: CaseSystem): Given {
+function givenBy(loaded: AnyScenario, scenario: string, name: string, system: FuzzTarget): Given {
   if (loaded.system !== name)
     throw new InputError(`${scenario}: this is a scenario of ${loaded.system}, not of ${name}`);
-  return system.givenBy!(loaded);
+  return system.fuzz.fromScenario!(loaded);
 }
 
 /** Where each is; undefined where that could not be written. */
@@ -259,13 +260,13 @@ async function writeFindings(
   onError: (error: unknown) => void,
 ): Promise<(string | undefined)[]> {
   if (findings.length === 0) return [];
-  const [{ systemOf }, { caseDiagram, drawSpaceTime }] = await Promise.all([loadCases(), loadReports()]);
+  const [{ fuzzTargetOf }, { caseDiagram, drawSpaceTime }] = await Promise.all([loadCases(), loadReports()]);
   return Promise.all(
     findings.map(async (finding) => {
       let file: string | undefined;
       try {
         file = await writeCase(campaign, finding, found, command);
-        const diagram = caseDiagram(systemOf(campaign), finding.case, file);
+        const diagram = caseDiagram(fuzzTargetOf(campaign), finding.case, file);
         if (diagram !== undefined) await drawSpaceTime(diagram, file.replace(/\.yaml$/, ""));
       } catch (error) {
         onError(error);
@@ -281,22 +282,24 @@ async function writeCase(
   found: FoundFiles,
   command: string,
 ): Promise<string> {
-  const { systemOf, formatCase, headingOf } = await loadCases();
-  // Names of failures are a system's own, but for those of the systems that have pages of them.
-  const system = ["boki", "nightcore"].includes(campaign.system) ? "" : `${campaign.system}-`;
+  const { fuzzTargetOf, caseSyntaxOf, formatCase, headingOf } = await loadCases();
+  const system = caseSyntaxOf(fuzzTargetOf(campaign)).omitsSystemInFileName ? "" : `${campaign.system}-`;
   const name = `${system}${finding.name}-seed${campaign.seed}-run${finding.run}`;
   const heading = headingOf(campaign, finding, command);
-  return found.write(name, formatCase(systemOf(campaign), finding.case, finding.verdict, heading));
+  return found.write(name, formatCase(fuzzTargetOf(campaign), finding.case, finding.verdict, heading));
 }
 
 const loadCases = ahead(async () => {
-  const [{ systemOf }, { formatCase }, { headingOf }, { asBefore }] = await Promise.all([
-    import("../../../scenarios/systems/targets.ts"),
-    import("../../../scenarios/cases/case-file.ts"),
-    import("../../../experiments/fuzz/heading.ts"),
-    import("../../../scenarios/cases/layouts/layout.ts"),
-  ]);
-  return { systemOf, formatCase, headingOf, asBefore };
+  const [{ fuzzTargetOf }, { caseSyntaxOf }, { formatCase }, { headingOf }, { asBefore }] = await Promise.all(
+    [
+      import("../../../models/registry.ts"),
+      import("../../../scenarios/systems/syntax.ts"),
+      import("../../../scenarios/cases/case-file.ts"),
+      import("../../../experiments/fuzz/heading.ts"),
+      import("../../../scenarios/cases/layout.ts"),
+    ],
+  );
+  return { fuzzTargetOf, caseSyntaxOf, formatCase, headingOf, asBefore };
 });
 
 /** The drawing libraries take a third of a second to load. */
@@ -314,8 +317,10 @@ async function resultJson(
   files: readonly (string | undefined)[],
   isReleased: boolean,
 ): Promise<object> {
-  const { systemOf, asBefore } = await loadCases();
-  const { bugs, firstLayout } = systemOf(campaign);
+  const { fuzzTargetOf, caseSyntaxOf, asBefore } = await loadCases();
+  const system = fuzzTargetOf(campaign);
+  const bugs = system.mutations;
+  const { firstLayout } = caseSyntaxOf(system);
   const isNumbered = Object.values(bugs).some(({ number }) => number !== undefined);
   const numberOf = (mutation: string) => bugs[mutation]?.number ?? (isNumbered ? 0 : mutation);
   const { defects = [], ...base } = campaign.given;

@@ -1,5 +1,6 @@
 /** What `bokisim fuzz` is told, and the command that tells it the same again. */
 
+import { DEFAULT_SYSTEM } from "../../../scenarios/format/defaults.ts";
 import { shellWord } from "../../../scenarios/format/shell-word.ts";
 
 export interface FuzzOptions {
@@ -25,11 +26,15 @@ export interface FuzzOptions {
 }
 
 /** What anybody needs to see the same. `system`: where the scenario does not say it. */
-export function commandOf(scenario: string | undefined, options: FuzzOptions, system = "boki"): string {
+export function commandOf(
+  scenario: string | undefined,
+  options: FuzzOptions,
+  system = DEFAULT_SYSTEM,
+): string {
   const { seed, set = [], variant, profile, mutation, calm, defect = [] } = options;
   return [
     "bokisim fuzz",
-    ...(system === "boki" ? [] : [`--system ${system}`]),
+    ...(system === DEFAULT_SYSTEM ? [] : [`--system ${system}`]),
     ...(scenario === undefined ? [] : [shellWord(scenario)]),
     `--seed ${seed}`,
     ...set.map((each) => `--set ${shellWord(each)}`),

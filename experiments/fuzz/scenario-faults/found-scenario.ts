@@ -1,11 +1,11 @@
 /** What a search has found, as a scenario: the one that it was given, as one variant, with the faults that break it. */
 
 import { relative } from "node:path";
+import { fileNamed } from "../../../scenarios/format/files/named-files.ts";
 import { readSource } from "../../../scenarios/format/files/source.ts";
 import { yamlText } from "../../../scenarios/format/files/yaml-text.ts";
 import { applySetting, readSetting } from "../../../scenarios/format/settings.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
-import { fileNamed } from "../../../scenarios/systems/runtime/applications/named.ts";
 import type { FoundTrial } from "./search.ts";
 import { settingsOf } from "./sought.ts";
 

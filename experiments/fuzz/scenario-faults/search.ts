@@ -3,7 +3,7 @@
  * run is made small. What is found does not depend on the number of threads, as long as the search is not stopped early.
  */
 
-import type { RuntimeScenario } from "../../../scenarios/format/scenario.ts";
+import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import type { ThreadOptions } from "../../run/replications.ts";
 import { settleWarmup } from "../../run/warmup.ts";
 import { eachOf } from "../../runner/each-of.ts";
@@ -66,14 +66,14 @@ interface Tally {
 }
 
 export async function searchFaults(
-  given: RuntimeScenario,
+  given: AnyScenario,
   options: FaultSearchOptions,
 ): Promise<FaultSearchResult> {
   const { runs, jobs, workers = threads, seed, signal, timeMillis = Number.POSITIVE_INFINITY } = options;
   // The clock of the wall decides when a search ends, never what a run does.
   const startedMillis = performance.now();
   const pilots: ThreadOptions = { jobs, workers, ...(signal && { signal }) };
-  const scenario = (await settleWarmup(given, pilots)).scenario as RuntimeScenario;
+  const { scenario } = await settleWarmup(given, pilots);
   const sought = soughtIn(scenario);
   const lengthNanos = scenario.warmupNanos + scenario.durationNanos;
   const tallies = sought.map((): Tally => ({ runs: 0, events: 0, failed: [], faults: {} }));

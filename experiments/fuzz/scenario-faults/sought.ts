@@ -3,18 +3,13 @@
  * faults differs from the scenario in fields alone, so that whatever is found is a scenario again.
  */
 
+import { systemOf } from "../../../models/registry.ts";
 import { formatQuantity, TIME } from "../../../scenarios/format/quantity.ts";
-import {
-  type AnyScenario,
-  FAULT_METRICS,
-  isNightcore,
-  type Metric,
-  type RuntimeScenario,
-} from "../../../scenarios/format/scenario.ts";
+import { type AnyScenario, FAULT_METRICS, type Metric } from "../../../scenarios/format/scenario.ts";
 import { settingsAlone, variantsOf } from "../../../scenarios/format/variants.ts";
 import { loadAny, type Overrides } from "../../../scenarios/systems/load.ts";
 import { rateFields, settingsFor } from "../../capacity/load.ts";
-import { mayFail } from "./may-fail.ts";
+import { hasInvariants } from "../../run/system-queries.ts";
 
 /** A fault as scenarios have it, without its times: `{ crash: any running worker of Shop }`. */
 export type Happening = Readonly<Record<string, unknown>>;
@@ -40,7 +35,7 @@ export interface Sought {
   readonly healNanos: number;
 }
 
-export function soughtIn(scenario: RuntimeScenario): Sought[] {
+export function soughtIn(scenario: AnyScenario): Sought[] {
   const { text, set, applications } = scenario.source!;
   return variantsOf(scenario).map(({ name, settings, scenario: alone }) => {
     const { warmupNanos, durationNanos, faults, written } = alone;
@@ -56,11 +51,11 @@ export function soughtIn(scenario: RuntimeScenario): Sought[] {
           ...(isAlone ? [] : settingsAlone({ settings })),
           "replications=1",
           // Checks cost a third of the time, and find what nobody expected.
-          ...(isNightcore((alone as RuntimeScenario).system) ? ["check=on"] : []),
+          ...(hasInvariants(alone) ? ["check=on"] : []),
         ],
         ...(applications && { applications }),
       },
-      mayFail: withoutTimes(written.faults) ?? mayFail(alone as RuntimeScenario),
+      mayFail: withoutTimes(written.faults) ?? systemOf(alone).scenarioFaults?.(alone) ?? [],
       // Who has them heal during the warm-up wants them there.
       fromNanos: healNanos > warmupNanos ? warmupNanos : 0,
       healNanos,

@@ -23,6 +23,7 @@
 
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import { type Checker, type InvariantMonitor, monitorInvariants } from "../../system/invariants.ts";
 import type { ViewEvent } from "../protocol/messages.ts";
 import type { Observation } from "../protocol/observations.ts";
 import type { CheckContext, Inspected } from "./context.ts";
@@ -36,7 +37,7 @@ import { createReadChecks } from "./read-checks.ts";
 import { createReference, type EachOrdered } from "./reference.ts";
 import { createSessionChecks } from "./session-checks.ts";
 import { createViewChecks } from "./view-checks.ts";
-import { createViolations, type InvariantName, type Violation } from "./violations.ts";
+import { INVARIANTS, type InvariantName, type Violations } from "./violations.ts";
 
 export interface InvariantOptions extends Partial<LivenessLimits> {
   readonly blockingReadLimitNanos: Nanos;
@@ -44,18 +45,10 @@ export interface InvariantOptions extends Partial<LivenessLimits> {
   readonly inspected: () => Inspected;
 }
 
-export interface Invariants {
-  observe(at: Address, observation: Observed, nowNanos: Nanos): void;
-  /** To be called once, at the end of the run: what can be said only of a whole run. */
-  finish(nowNanos: Nanos): void;
-  /** The first violations of each invariant, in the order they were found. */
-  readonly violations: readonly Violation[];
-  /** How many violations there were in all, by invariant. */
-  readonly counts: ReadonlyMap<InvariantName, number>;
-}
+export const createInvariants = (options: InvariantOptions): InvariantMonitor<InvariantName> =>
+  monitorInvariants(INVARIANTS, (violations) => createLogChecker(violations, options));
 
-export function createInvariants(options: InvariantOptions): Invariants {
-  const violations = createViolations();
+export function createLogChecker(violations: Violations, options: InvariantOptions): Checker {
   const reference = createReference();
   const context: CheckContext = { reference, violations, inspected: options.inspected };
   const reads = createOpenReads();
@@ -191,7 +184,5 @@ export function createInvariants(options: InvariantOptions): Invariants {
       durability.finish(nowNanos);
       liveness.finish(nowNanos);
     },
-    violations: violations.list,
-    counts: violations.counts,
   };
 }

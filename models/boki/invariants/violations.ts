@@ -1,6 +1,6 @@
 /** The invariants of docs/models/boki.md, "Invariants", and what each says in a line. */
 
-import * as kernel from "../../../sim/metrics/violations.ts";
+import type { Reporter } from "../../system/invariants.ts";
 
 export const INVARIANTS = {
   A1: "any two applied metalog entries with the same position are equal",
@@ -40,6 +40,4 @@ export type InvariantName = keyof typeof INVARIANTS;
 /** What a run is faulted for: a broken invariant, a state that the author of a role held to be impossible, or a role that gives up. */
 export type LogFailure = InvariantName | "exception" | "abort";
 
-export type Violation = kernel.Violation<InvariantName>;
-export type Violations = kernel.Violations<InvariantName>;
-export const createViolations: () => Violations = kernel.createViolations;
+export type Violations = Reporter<InvariantName>;

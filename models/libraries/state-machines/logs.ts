@@ -4,12 +4,12 @@ import { corfu } from "../../logs/corfu/corfu.ts";
 import { erwin } from "../../logs/erwin/erwin.ts";
 import { raft } from "../../logs/raft/raft.ts";
 import { scalog } from "../../logs/scalog/scalog.ts";
-import type { ClientArgs, Deployment, System } from "../../system/definition.ts";
+import type { ClientArgs, Deployment, SystemDefinition } from "../../system/definition.ts";
 import type { Ended, Step } from "../../system/requests.ts";
 import { type Setting, type Settings, word } from "../../system/settings.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: systems with settings of every kind side by side.
-type AnyLog = System<any, any>;
+type AnyLog = SystemDefinition<any, any>;
 
 const LOGS = { raft, corfu, scalog, erwin } as const satisfies Readonly<Record<string, AnyLog>>;
 export type LogName = keyof typeof LOGS;

@@ -6,7 +6,8 @@
 import type { Address } from "../../../sim/machine.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
 import type { Bug } from "../../system/bugs.ts";
-import { defineSystem, type System } from "../../system/definition.ts";
+import type { SystemDefinition } from "../../system/definition.ts";
+import { defineSystem } from "../../system/definition.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { cost, count, size, time, word } from "../../system/settings.ts";
 import { machineChecks } from "./checks.ts";
@@ -98,7 +99,7 @@ const phases: PhaseTable = {
 export function defineStateMachine<State extends object>(
   machine: StateMachine<State>,
   mutations: Readonly<Record<string, Bug>> = MUTATIONS,
-): System<typeof settings, Places> {
+): SystemDefinition<typeof settings, Places> {
   expectMachine(machine);
   return defineSystem<typeof settings, Places>({
     name: machine.name,

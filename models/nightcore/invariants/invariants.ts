@@ -11,15 +11,15 @@
  * Observing changes nothing: a run has the same digest with and without.
  */
 
-import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import { type Checker, type InvariantMonitor, monitorInvariants } from "../../system/invariants.ts";
 import type { NightcoreConfig } from "../protocol/config.ts";
 import type { Observation } from "../protocol/observations.ts";
 import { createCallChecks } from "./call-checks.ts";
 import { createFileChecks } from "./file-checks.ts";
 import { createGatewayChecks, type PendingOperation } from "./gateway-checks.ts";
 import { createPoolChecks } from "./pool-checks.ts";
-import { createViolations, type RuntimeInvariant, type Violation } from "./violations.ts";
+import { RUNTIME_INVARIANTS, type RuntimeInvariant, type Violations } from "./violations.ts";
 
 export interface RuntimeInvariantOptions {
   readonly settings: NightcoreConfig;
@@ -31,32 +31,21 @@ export interface RuntimeInvariantOptions {
   readonly pending?: () => readonly PendingOperation[];
 }
 
-export interface RuntimeInvariants {
-  observe(at: Address, observation: Observed, nowNanos: Nanos): void;
-  /** To be called once, at the end of the run: what can be said only of a whole run. */
-  finish(nowNanos: Nanos): void;
-  /** The first violations of each invariant, in the order they were found. */
-  readonly violations: readonly Violation[];
-  /** How many violations there were in all, by invariant. */
-  readonly counts: ReadonlyMap<RuntimeInvariant, number>;
-}
+export const createRuntimeInvariants = (
+  options: RuntimeInvariantOptions,
+): InvariantMonitor<RuntimeInvariant> =>
+  monitorInvariants(RUNTIME_INVARIANTS, (violations) => createRuntimeChecker(violations, options));
 
-export function createRuntimeInvariants({
-  settings,
-  functions,
-  calmFromNanos = 0,
-  pending = () => [],
-}: RuntimeInvariantOptions): RuntimeInvariants {
-  const violations = createViolations();
+export function createRuntimeChecker(
+  violations: Violations,
+  { settings, functions, calmFromNanos = 0, pending = () => [] }: RuntimeInvariantOptions,
+): Checker {
   const gateway = createGatewayChecks(violations, calmFromNanos, pending);
   const calls = createCallChecks(violations, calmFromNanos);
   const pools = createPoolChecks(settings, (fn) => functions[fn]!, violations);
   const files = createFileChecks(violations, calmFromNanos);
 
   return {
-    violations: violations.list,
-    counts: violations.counts,
-
     observe(_at, observed, nowNanos) {
       const seen = observed as Observation;
       switch (seen.kind) {

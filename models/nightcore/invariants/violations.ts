@@ -1,6 +1,6 @@
 /** The invariants of docs/models/nightcore.md, "Invariants", and what each says in a line. */
 
-import * as kernel from "../../../sim/metrics/violations.ts";
+import type { Reporter } from "../../system/invariants.ts";
 
 export const RUNTIME_INVARIANTS = {
   I1: "every call from outside is answered, and answered once",
@@ -23,6 +23,4 @@ export const RUNTIME_INVARIANTS = {
 export type RuntimeInvariant = keyof typeof RUNTIME_INVARIANTS;
 /** What a run is faulted for: a broken invariant, a state that the author of a role held to be impossible, or an engine that stops itself. */
 export type RuntimeFailure = RuntimeInvariant | "exception" | "abort";
-export type Violation = kernel.Violation<RuntimeInvariant>;
-export type Violations = kernel.Violations<RuntimeInvariant>;
-export const createViolations: () => Violations = kernel.createViolations;
+export type Violations = Reporter<RuntimeInvariant>;

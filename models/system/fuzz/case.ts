@@ -1,7 +1,7 @@
 /**
  * A case: everything that determines one run of a campaign, as plain data, whichever system it is of. It crosses threads, is drawn from a seed,
  * written into a file (case-file.ts), run under every check (run-case.ts) and made smaller by leaving parts out (shrink.ts). What a system adds
- * to all that is a `CaseSystem` (case-system.ts).
+ * to all that is its `Fuzzing` (fuzzing.ts).
  *
  * What differs from the case of nothing is spelled out and nothing else, so that a small case is a short text.
  */

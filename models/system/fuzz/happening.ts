@@ -2,6 +2,7 @@
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import type { OperationId } from "../../../sim/machine.ts";
+import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
 
@@ -26,4 +27,24 @@ export interface CaseWatcher {
   readonly onBuilt?: (simulation: Simulation) => void;
   /** Is shown the faults that happened; without it no history is kept. */
   readonly onEnd?: (periods: readonly FaultPeriod[]) => void;
+}
+
+/** Describes an operation by its name, input and output. */
+export function inWords({ name, value }: HistoryEvent, ended: HistoryEvent | undefined) {
+  const result = wordsOf(ended?.value);
+  return {
+    what: [name, ...wordsOf(value)].join(" "),
+    result:
+      ended === undefined
+        ? "has not ended"
+        : [...(ended.type === "ok" && result.length > 0 ? [] : [ended.type]), ...result].join(" "),
+  };
+}
+
+/** `{ id: 3 }` as `id 3`. */
+function wordsOf(value: unknown): string[] {
+  if (value === undefined) return [];
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return [JSON.stringify(value)];
+  const fields = Object.entries(value).filter(([, each]) => each !== undefined);
+  return [fields.map(([name, each]) => `${name} ${JSON.stringify(each)}`).join(", ")];
 }

@@ -39,11 +39,17 @@ export interface Ended {
   readonly unknown: number;
 }
 
-/** What every run promises, whatever its system does. @internal */
-export const EVERY_RUN = {
+/** The rules that hold for every system. */
+const EVERY_RUN = {
   exception: "no role reaches a state that its author held to be impossible",
   determinism: "the same case always takes the same course",
 } as const;
+
+/** Returns the rule behind each name that a failure of this system's cases can have. @internal */
+export const rulesOf = (system: {
+  readonly invariants?: Readonly<Record<string, string>> | undefined;
+  readonly fuzz: { readonly failures: Readonly<Record<string, string>> };
+}): Readonly<Record<string, string>> => ({ ...EVERY_RUN, ...system.fuzz.failures, ...system.invariants });
 
 /**
  * What tells one kind of failure from another: its name; of errors and of roles that give up also the reason, in which numbers do not count.

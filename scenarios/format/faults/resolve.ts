@@ -1,5 +1,6 @@
 /** From the faults of a file, which are right, to the plan that the injector takes, and what each is called. */
 
+import type { ScenarioFaults } from "../../../models/system/scenario.ts";
 import type {
   DiskRule,
   Fault,
@@ -10,7 +11,6 @@ import type {
 } from "../../../sim/faults/fault.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { formatShare } from "../quantity.ts";
-import type { ScenarioFaults } from "../scenario.ts";
 import type { CommonFields } from "../schema-common.ts";
 import type { WrittenSelector } from "./selector-field.ts";
 import type { ZonesFields } from "./zone-schema.ts";

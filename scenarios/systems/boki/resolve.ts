@@ -2,6 +2,7 @@
 
 import { DEFECT_IDS, type DefectId, PUBLISHED_DEFECTS } from "../../../models/boki/protocol/defects.ts";
 import { Mutation } from "../../../models/boki/protocol/mutations.ts";
+import type { BokiScenario } from "../../../models/boki/scenario.ts";
 import type { WorkloadConfig } from "../../../models/workloads/config.ts";
 import type { ReadPosition } from "../../../models/workloads/operations.ts";
 import {
@@ -13,7 +14,7 @@ import {
 import { resolveFaults } from "../../format/faults/resolve.ts";
 import { resolveZones } from "../../format/faults/zones.ts";
 import { resolveMeasured } from "../../format/measured.ts";
-import type { Scenario } from "../../format/scenario.ts";
+import type { Loaded } from "../../format/scenario.ts";
 import { operationsOf } from "./measured-operations.ts";
 import type { ScenarioFields } from "./schema.ts";
 
@@ -23,11 +24,10 @@ export function resolve(
   fields: ScenarioFields,
   file: string,
   written: Readonly<Record<string, unknown>>,
-): Scenario {
+): Loaded<BokiScenario> {
   const { name, summary, seed, replications, check, profile, cluster, disk, costs } = fields;
   const { zones, ...network } = fields.network;
   return {
-    kind: "log",
     system: "boki",
     name,
     summary,

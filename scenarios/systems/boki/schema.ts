@@ -10,8 +10,10 @@ import { Mutation, type MutationName } from "../../../models/boki/protocol/mutat
 import { reconfigureFields } from "../../format/faults/schema.ts";
 import { word } from "../../format/fields.ts";
 import { diskFields } from "../../format/hardware-fields.ts";
+import type { Format } from "../../format/json-schema.ts";
 import { commonFields } from "../../format/schema-common.ts";
 import { allOpen, sectionOf } from "../../format/setting-fields.ts";
+import { formatOf } from "../../format/zod-format.ts";
 import { bokiFields, clusterFields, networkFields, withReplicas } from "./schema-cluster.ts";
 import { workloadFields } from "./schema-workload.ts";
 
@@ -77,3 +79,5 @@ export const scenarioReader = scenarioFields.transform((fields) => ({
 
 /** A file that was read. */
 export type ScenarioFields = z.output<typeof scenarioReader>;
+
+export const scenarioFormat: Format = formatOf(scenarioFields);

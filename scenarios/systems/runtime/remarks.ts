@@ -2,8 +2,8 @@
 
 import type { Finding } from "../../format/findings.ts";
 import { rarelyDue } from "../../format/rarely-due.ts";
-import type { Runtime } from "../../format/scenario.ts";
 import { idleNodes, without } from "../boki/remarks.ts";
+import type { Runtime } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
 
 /** Of a scenario of an application. */

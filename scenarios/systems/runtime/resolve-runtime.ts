@@ -2,6 +2,7 @@
 
 import type { Application } from "../../../models/applications/application.ts";
 import type { ClientsConfig } from "../../../models/applications/deployment.ts";
+import { withRestarter } from "../../../models/applications/hosting/restarter.ts";
 import type { Load } from "../../../models/applications/load.ts";
 import { PUBLISHED_DEFECTS } from "../../../models/boki/protocol/defects.ts";
 import {
@@ -17,6 +18,7 @@ import {
   RELEASED_WITH_BOKI,
 } from "../../../models/nightcore/protocol/config.ts";
 import { SWITCHED } from "../../../models/nightcore/protocol/mutations.ts";
+import type { LogBesideScenario } from "../../../models/nightcore-boki/start.ts";
 import type { Rate } from "../../../models/system/rate.ts";
 import { TIMETABLE_THREADS } from "../../../models/system/timetable.ts";
 import { ownOf } from "../../../sim/structures/own-property.ts";
@@ -24,9 +26,9 @@ import { resolveExpectations, resolveWarmup } from "../../format/common-resolve.
 import { resolveFaults } from "../../format/faults/resolve.ts";
 import { resolveZones } from "../../format/faults/zones.ts";
 import { resolveMeasured } from "../../format/measured.ts";
-import type { LogBesideScenario, Runtime, RuntimeScenario } from "../../format/scenario.ts";
-import { measurableOperations } from "./measured-operations.ts";
-import { withRestarter } from "./restarter.ts";
+import type { Loaded } from "../../format/scenario.ts";
+import type { Runtime, RuntimeScenario } from "./scenario.ts";
+import { measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
 
 /** `applications`: that of each workload, which differ in their mixes. */
@@ -35,7 +37,7 @@ export function resolveRuntime(
   applications: readonly Application[],
   file: string,
   written: Readonly<Record<string, unknown>>,
-): RuntimeScenario {
+): Loaded<RuntimeScenario> {
   const { system, name, summary, seed, replications, check, profile, cluster, mutation } = fields;
   const { zones, ...network } = fields.network;
   const workflows: WorkflowSettings = {
@@ -56,7 +58,6 @@ export function resolveRuntime(
     workflows,
   );
   return {
-    kind: "runtime",
     system,
     name,
     summary,
@@ -71,7 +72,7 @@ export function resolveRuntime(
     costs: Object.fromEntries(Object.entries(fields.costs).map(([name, { value }]) => [name, value])),
     ...resolveZones(zones),
     faults: resolveFaults(fields),
-    expectations: resolveExpectations(fields.expect, measurableOperations(fields.system, application)),
+    expectations: resolveExpectations(fields.expect, measurableOn(fields.system, application)),
     written,
     application,
     cluster,

@@ -2,10 +2,12 @@
 
 import type { Application, FunctionSpec } from "../../../models/applications/application.ts";
 import { COSTS as APPLICATION_COSTS } from "../../../models/applications/costs.ts";
+import { RESTARTER } from "../../../models/applications/hosting/restarter.ts";
 import { COSTS as BASELINE_COSTS } from "../../../models/baselines/costs.ts";
 import { BASELINE_ROLES, baselineProcesses } from "../../../models/baselines/parts.ts";
 import { COSTS as LOG_COSTS } from "../../../models/boki/deployment/costs.ts";
 import { readPart as readLogPart } from "../../../models/boki/deployment/role-selectors.ts";
+import { hasWorkflows } from "../../../models/functions/registry.ts";
 import { processesOf } from "../../../models/nightcore/deployment/cluster.ts";
 import { COSTS } from "../../../models/nightcore/deployment/costs.ts";
 import { readPart } from "../../../models/nightcore/deployment/role-selectors.ts";
@@ -21,12 +23,9 @@ import type { Finding } from "../../format/findings.ts";
 import { measuredExist } from "../../format/measured.ts";
 import { suggestion } from "../../format/problems.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
-import { isNightcore } from "../../format/scenario.ts";
 import { zoneCanCrash } from "../boki/rules-faults.ts";
-import { hasWorkflows } from "./functions.ts";
-import { measurableOperations } from "./measured-operations.ts";
 import { resolveNightcore, withWorkers } from "./resolve-runtime.ts";
-import { RESTARTER } from "./restarter.ts";
+import { isNightcore, measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
 
 /** Kinds of processes, which faults can name without a number: what is around every system, and what carries out calls. */
@@ -55,8 +54,8 @@ export function runtimeRulesBroken(fields: RuntimeFields, application: Applicati
     ...zoneRulesBroken(fields.network.zones, whyMissing),
     ...faultTimesBroken(fields),
     ...timesNeedWarmup(fields),
-    ...measuredExist(fields, measurableOperations(fields.system, application), "request.p50"),
-    ...expectationsBroken(fields.expect, measurableOperations(fields.system, application), mixes, disturbed),
+    ...measuredExist(fields, measurableOn(fields.system, application), "request.p50"),
+    ...expectationsBroken(fields.expect, measurableOn(fields.system, application), mixes, disturbed),
   ];
 }
 

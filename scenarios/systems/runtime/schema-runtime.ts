@@ -25,12 +25,14 @@ import {
   wrong,
 } from "../../format/fields.ts";
 import { diskFields, networkOf } from "../../format/hardware-fields.ts";
+import type { Format } from "../../format/json-schema.ts";
 import { FACTOR, FINE_TIME, parseQuantity, RATE, TIME } from "../../format/quantity.ts";
-import { RUNTIMES } from "../../format/scenario.ts";
 import { commonFields } from "../../format/schema-common.ts";
 import { sectionOf } from "../../format/setting-fields.ts";
+import { formatOf } from "../../format/zod-format.ts";
 import { bokiFields, withReplicas } from "../boki/schema-cluster.ts";
 import { value } from "./applications/schema.ts";
+import { RUNTIMES } from "./scenario.ts";
 import { lambdaFields, openFaasFields, rpcFields } from "./schema-baselines.ts";
 import { nightcoreFields } from "./schema-nightcore.ts";
 import { workflowFields } from "./schema-workflows.ts";
@@ -226,3 +228,5 @@ export const runtimeReader = runtimeFields.transform((fields) => ({
 }));
 
 export type RuntimeFields = z.output<typeof runtimeReader>;
+
+export const runtimeFormat: Format = formatOf(runtimeFields);

@@ -7,11 +7,11 @@ import { runExplain } from "../../../experiments/explain/run-explain.ts";
 import { runReplication } from "../../../experiments/run/replication.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
 import { LATE } from "../../../models/system/phases.ts";
-import { loadAny, loadScenario } from "../../../scenarios/systems/load.ts";
+import { loadAny } from "../../../scenarios/systems/load.ts";
 import { EXAMPLE } from "../../scenarios/example.ts";
 
 const SHORT = EXAMPLE.replace("duration: 2s", "duration: 60ms\nwarmup: 20ms").replace(/expect:[\s\S]*/, "");
-const scenario = loadScenario(SHORT, "example.yaml");
+const scenario = loadAny(SHORT, "example.yaml");
 const base: ExplainSpec = {
   scenario,
   seed: scenario.seed,
@@ -36,7 +36,7 @@ describe("an explanation", () => {
 
   test("goes through what a program measured afterwards", () => {
     const mix = SHORT.replace(/mix: .*/, "mix: { push: 100% }");
-    const pushes = loadScenario(mix, "example.yaml");
+    const pushes = loadAny(mix, "example.yaml");
     const { pieces, completeShare } = explain({ ...base, scenario: pushes, operation: "push" });
     expect(completeShare).toBeGreaterThan(0.99);
     expect(pieces.map(({ phase }) => phase)).toContain("wait for the global cut");
@@ -108,7 +108,7 @@ describe("what cannot be explained", () => {
   });
 
   test("an operation that hardly ever completed", () => {
-    const rare = loadScenario(SHORT.replace("rate: 2k/s", "rate: 200/s"), "example.yaml");
+    const rare = loadAny(SHORT.replace("rate: 2k/s", "rate: 200/s"), "example.yaml");
     expect(() => explain({ ...base, scenario: rare, operation: "call calls" })).toThrow(
       /operations call calls completed after the warm-up; for a percentile it takes 60/,
     );
@@ -140,7 +140,7 @@ describe("explaining a result", () => {
   });
 
   test("of several variants asks which", async () => {
-    const several = loadScenario(
+    const several = loadAny(
       `${SHORT}sweep:\n  path: boki.localCut\n  values: [100us, 300us]\n`,
       "example.yaml",
     );

@@ -3,9 +3,10 @@
 import { describe, expect, test } from "vitest";
 import { type CampaignProgress, runCampaign } from "../../../experiments/fuzz/campaign.ts";
 import { headingOf } from "../../../experiments/fuzz/heading.ts";
+import { fuzzTargetOf } from "../../../models/registry.ts";
 import { formatCase } from "../../../scenarios/cases/case-file.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
-import { openCase, systemOf } from "../../../scenarios/systems/targets.ts";
+import { openCase } from "../../../scenarios/systems/open-case.ts";
 
 const WRONG = { system: "boki", seed: 1, mutation: "readPrevStrict", calm: true, given: {} };
 const RIGHT = { ...WRONG, mutation: "none" };
@@ -25,7 +26,7 @@ describe("a campaign", () => {
     const { findings } = await runCampaign(WRONG, { runs: 20, jobs: 1, shrinkAttempts: 300 });
     const [finding] = findings;
     const text = formatCase(
-      systemOf(WRONG),
+      fuzzTargetOf(WRONG),
       finding!.case,
       finding!.verdict,
       headingOf(WRONG, finding!, "bokisim fuzz"),

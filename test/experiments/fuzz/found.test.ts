@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
-import { openCase } from "../../../scenarios/systems/targets.ts";
+import { openCase } from "../../../scenarios/systems/open-case.ts";
 
 const FOLDER = "test/experiments/fuzz/found";
 

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { runCampaign } from "../../../experiments/fuzz/campaign.ts";
 import type { CampaignTask } from "../../../experiments/fuzz/campaign-work.ts";
 import { type Workers, WorkLost } from "../../../experiments/runner/workers.ts";
+import { fuzzTargetOf } from "../../../models/registry.ts";
 import { drawCase } from "../../../scenarios/cases/draw-case.ts";
-import { systemOf } from "../../../scenarios/systems/targets.ts";
 
 test("of runs that end their processes together, the one that does it is found, with its case", async () => {
   const campaign = { system: "boki", seed: 5, mutation: "none", calm: false, given: {} };
@@ -21,7 +21,7 @@ test("of runs that end their processes together, the one that does it is found, 
   await expect(runCampaign(campaign, options)).rejects.toMatchObject({
     name: "CaseLost",
     run: 12,
-    case: drawCase(systemOf(campaign), campaign, 12),
+    case: drawCase(fuzzTargetOf(campaign), campaign, 12),
     message: "run 12 of the campaign ended every process that made it: it ended with SIGKILL",
   });
   expect(stretches).toEqual(["0+10", "10+10", "10+1", "11+1", "12+1"]);

@@ -6,9 +6,9 @@ import { scenarioText } from "../../../experiments/fuzz/scenario-faults/found-sc
 import { judge, kindOf } from "../../../experiments/fuzz/scenario-faults/judge.ts";
 import { type Sought, scenarioWith, soughtIn } from "../../../experiments/fuzz/scenario-faults/sought.ts";
 import { runStretch, shrinkTrial } from "../../../experiments/fuzz/scenario-faults/stretch.ts";
-import type { RuntimeScenario } from "../../../scenarios/format/scenario.ts";
-import { RUNTIMES } from "../../../scenarios/format/scenario.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
+import type { RuntimeScenario } from "../../../scenarios/systems/runtime/scenario.ts";
+import { RUNTIMES } from "../../../scenarios/systems/runtime/scenario.ts";
 
 const APPLICATION = `name: shop
 stores: { cache: { kind: redis } }

@@ -5,7 +5,7 @@ import { runReplication } from "../../../experiments/run/replication.ts";
 import { parseHistory } from "../../../histories/format/read.ts";
 import { log } from "../../../histories/models/log.ts";
 import { historyLines } from "../../../models/boki/client/history-lines.ts";
-import { loadScenario } from "../../../scenarios/systems/load.ts";
+import { loadAny } from "../../../scenarios/systems/load.ts";
 import type { Outcome } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 
@@ -76,7 +76,7 @@ test("aux data and calls are no operations of a log", () => {
 });
 
 test("a run with every operation gives a history that can be read, and is the same run as without", () => {
-  const scenario = loadScenario(
+  const scenario = loadAny(
     `name: mixed
 warmup: 0ms
 duration: 20ms

@@ -13,7 +13,7 @@ import {
   START_UP_NANOS,
 } from "../../../models/boki/deployment/cluster.ts";
 import { playersOf } from "../../../models/boki/deployment/role-selectors.ts";
-import { createInvariants, type Invariants } from "../../../models/boki/invariants/invariants.ts";
+import { createInvariants } from "../../../models/boki/invariants/invariants.ts";
 import type { InvariantName } from "../../../models/boki/invariants/violations.ts";
 import {
   BOKI_DEFAULTS,
@@ -25,6 +25,7 @@ import {
 import type { DefectId } from "../../../models/boki/protocol/defects.ts";
 import type { BokiMessage } from "../../../models/boki/protocol/messages.ts";
 import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
+import type { InvariantMonitor } from "../../../models/system/invariants.ts";
 import type { WorkloadConfig } from "../../../models/workloads/config.ts";
 import type { FaultPlan } from "../../../sim/faults/fault.ts";
 import { installFaults } from "../../../sim/faults/injector.ts";
@@ -99,7 +100,7 @@ const QUICK_NETWORK: NetworkConfig = {
 
 export interface Run {
   readonly deployment: Deployment;
-  readonly invariants: Invariants;
+  readonly invariants: InvariantMonitor;
   /** What a role of a mutant threw, as the released code would abort; the run ended there. */
   readonly abort: unknown;
 }

@@ -1,12 +1,12 @@
 /** Cases of a shared log as campaigns draw them, a few at a time. */
 
+import { fuzzTargetOf } from "../../../models/registry.ts";
 import { drawCase } from "../../../scenarios/cases/draw-case.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
-import { systemOf } from "../../../scenarios/systems/targets.ts";
 
 /** The promises that a case breaks. */
 function* verdicts(name: string, mutation: string, runs: number, seed = 1): Generator<readonly string[]> {
-  const system = systemOf({ system: name });
+  const system = fuzzTargetOf({ system: name });
   const campaign = { system: name, seed, mutation, calm: false, given: {} };
   for (let run = 0; run < runs; run++) {
     yield runCase(system, drawCase(system, campaign, run)).failures.map((failure) => failure.name);

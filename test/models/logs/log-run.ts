@@ -1,7 +1,7 @@
 /** Runs of a shared log, short and seeded, for its tests. */
 
 import { NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
-import type { System } from "../../../models/system/definition.ts";
+import type { SystemDefinition } from "../../../models/system/definition.ts";
 import { createSystem, type SystemConfig } from "../../../models/system/deployment.ts";
 import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
 import { defaultsOf, type Settings, type ValuesOf } from "../../../models/system/settings.ts";
@@ -19,7 +19,7 @@ export interface RunOptions<S extends Settings> extends Partial<Omit<SystemConfi
 }
 
 export function runLog<S extends Settings, Places>(
-  system: System<S, Places>,
+  system: SystemDefinition<S, Places>,
   { settings, faults, untilNanos = SECOND, prepare, ...options }: RunOptions<S>,
 ) {
   const deployment = createSystem(system, {
@@ -33,16 +33,16 @@ export function runLog<S extends Settings, Places>(
     ...options,
     settings: { ...defaultsOf(system.settings), ...settings },
   });
-  const { simulation, promises } = deployment;
+  const { simulation, invariants } = deployment;
   if (faults !== undefined) installFaults(simulation, faults);
   prepare?.(simulation);
   simulation.start();
   simulation.run(untilNanos);
-  promises?.finish(untilNanos);
+  invariants?.finish(untilNanos);
   return {
     ...deployment,
     /** Names of the promises that were broken, in the order in which they were. */
-    broken: [...new Set((promises?.violations ?? []).map(({ invariant }) => invariant))],
+    broken: [...new Set((invariants?.violations ?? []).map(({ invariant }) => invariant))],
     digest: String(simulation.digest),
     outputs: (operation: string): unknown[] => {
       const names = new Map<number, string>();

@@ -7,9 +7,9 @@ import { NIGHTCORE_DEFAULTS } from "../../../models/nightcore/protocol/config.ts
 import { callIdOf } from "../../../models/nightcore/protocol/messages.ts";
 import type { BugName } from "../../../models/nightcore/protocol/mutations.ts";
 import type { Observation } from "../../../models/nightcore/protocol/observations.ts";
+import { nightcore as RUNTIME } from "../../../models/nightcore/system.ts";
 import { drawCase } from "../../../scenarios/cases/draw-case.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
-import { RUNTIME } from "../../../scenarios/systems/runtime/campaign/system.ts";
 import type { Observed } from "../../../sim/machine.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 

@@ -26,16 +26,16 @@ function run(
       { name: "one", arrival, mix: { write: 1, read: 1 }, startNanos: 0, stopNanos: 100 * MILLISECOND },
     ],
   });
-  const { simulation, promises } = deployment;
+  const { simulation, invariants } = deployment;
   simulation.start();
   simulation.run(SECOND);
-  promises!.finish(SECOND);
+  invariants!.finish(SECOND);
   const results = Object.fromEntries(
     simulation.recorder.results().map(({ name, latency }) => [name, latency.totalCount]),
   );
   return {
     results,
-    violations: promises!.violations,
+    violations: invariants!.violations,
     digest: String(simulation.digest),
     pending: simulation.recorder.pending(),
   };

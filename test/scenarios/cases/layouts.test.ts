@@ -3,9 +3,10 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { formatCase } from "../../../scenarios/cases/case-file.ts";
-import { asBefore, upgraded } from "../../../scenarios/cases/layouts/layout.ts";
+import { asBefore, upgraded } from "../../../scenarios/cases/layout.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
-import { openCase } from "../../../scenarios/systems/targets.ts";
+import { openCase } from "../../../scenarios/systems/open-case.ts";
+import { caseSyntaxOf } from "../../../scenarios/systems/syntax.ts";
 
 const FAULTS = (who: string) =>
   `faults: { timed: [ { number: 1, atNanos: 1000, forNanos: 5000, fault: { kind: pause, of: ${who} } } ] }`;
@@ -96,8 +97,8 @@ describe.each(FILES)("the first layout $layout", ({ before, now, wrong: [right, 
   });
 
   test("is what programs are given", () => {
-    const old = asBefore(subject, system.firstLayout);
-    expect({ system: subject.system, ...upgraded(old, system.firstLayout) }).toMatchObject(now);
+    const old = asBefore(subject, caseSyntaxOf(system).firstLayout);
+    expect({ system: subject.system, ...upgraded(old, caseSyntaxOf(system).firstLayout) }).toMatchObject(now);
   });
 });
 

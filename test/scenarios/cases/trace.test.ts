@@ -1,10 +1,10 @@
 /** Tracing the run of a case shows it and leaves it as it is. */
 
 import { expect, test } from "vitest";
+import { fuzzTargetOf } from "../../../models/registry.ts";
 import { drawCase } from "../../../scenarios/cases/draw-case.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
 import { traceCase } from "../../../scenarios/cases/trace.ts";
-import { systemOf } from "../../../scenarios/systems/targets.ts";
 import type { Trace, TraceRequest } from "../../../scenarios/tracing/trace.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 
@@ -24,7 +24,7 @@ test.each([
   ["nightcore", 3],
   ["corfu", 8],
 ])("a case of %s has a trace of the window that was asked for, and the same digest", (name, run) => {
-  const system = systemOf({ system: name });
+  const system = fuzzTargetOf({ system: name });
   const campaign = { system: name, seed: 7, mutation: "none", calm: false, given: {} };
   const subject = drawCase(system, campaign, run);
   const tracing = traceCase(system, subject, "found", request);

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { loadScenario } from "../../../scenarios/systems/load.ts";
+import { loadAny } from "../../../scenarios/systems/load.ts";
 import { EXAMPLE, edited, mistakes } from "../example.ts";
 
-const withSet = (...set: string[]) => loadScenario(EXAMPLE, "x.yaml", { set });
+const withSet = (...set: string[]) => loadAny(EXAMPLE, "x.yaml", { set });
 
 describe("--set", () => {
   test("changes a field, and adds it where the file has none", () => {
@@ -78,7 +78,7 @@ describe("--set", () => {
 
 describe("--seed", () => {
   test("replaces the seed", () => {
-    expect(loadScenario(EXAMPLE, "x.yaml", { set: [], seed: 7 }).seed).toBe(7);
+    expect(loadAny(EXAMPLE, "x.yaml", { set: [], seed: 7 }).seed).toBe(7);
   });
 
   test("is blamed for its own mistake", () => {

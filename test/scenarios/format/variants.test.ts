@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { settingsAlone } from "../../../scenarios/format/variants.ts";
-import { loadScenario } from "../../../scenarios/systems/load.ts";
+import { loadAny } from "../../../scenarios/systems/load.ts";
 import { EXAMPLE, mistakes } from "../example.ts";
 
 const CLIENTS = "workload.writers.arrival.closedLoop.clients";
-const load = (more: string, set: string[] = []) => loadScenario(EXAMPLE + more, "x.yaml", { set });
+const load = (more: string, set: string[] = []) => loadAny(EXAMPLE + more, "x.yaml", { set });
 
 describe("variants", () => {
   test("are the scenario under their settings", () => {
@@ -28,14 +28,14 @@ describe("variants", () => {
 
   test("are only the one that the command line names, if it names any", () => {
     const text = `${EXAMPLE}variants: [{ name: a }, { name: "b, and more" }]\n`;
-    const only = loadScenario(text, "x.yaml", { set: [], variant: "a" });
+    const only = loadAny(text, "x.yaml", { set: [], variant: "a" });
     expect(only.variants.map(({ name }) => name)).toEqual(["a"]);
     // So that a result of it can be had again.
     expect(only.source).toMatchObject({ variant: "a" });
-    expect(() => loadScenario(text, "x.yaml", { set: [], variant: "other" })).toThrow(
+    expect(() => loadAny(text, "x.yaml", { set: [], variant: "other" })).toThrow(
       '--variant other  the scenario has no variant "other"; there are: a, "b, and more"',
     );
-    expect(() => loadScenario(EXAMPLE, "x.yaml", { set: [], variant: "a" })).toThrow(/has no variants/);
+    expect(() => loadAny(EXAMPLE, "x.yaml", { set: [], variant: "a" })).toThrow(/has no variants/);
   });
 
   test("are called what is written, also where YAML takes it for a number", () => {
@@ -44,7 +44,7 @@ describe("variants", () => {
     expect(variants.map(({ name }) => name)).toEqual(names);
     // As earlier versions called them, and command lines still do.
     const text = `${EXAMPLE}variants: [{ name: 2.50 }, { name: 1.0 }, { name: True }]\n`;
-    const found = ["2.5", "1", "true"].map((variant) => loadScenario(text, "x.yaml", { set: [], variant }));
+    const found = ["2.5", "1", "true"].map((variant) => loadAny(text, "x.yaml", { set: [], variant }));
     expect(found.map((each) => each.variants.map(({ name }) => name))).toEqual([["2.50"], ["1.0"], ["True"]]);
   });
 
@@ -67,12 +67,12 @@ describe("variants", () => {
     ["the seed", { seed: 3, "boki.localCut": "200us" }, "seed=4", { "boki.localCut": "200us", seed: 4 }],
   ])("alone leave the last word to the command line: %s", (_, set, given, settings) => {
     const text = `${EXAMPLE}variants: [{ name: a, set: ${JSON.stringify(set)} }, { name: b, set: { boki.localCut: 1ms, seed: 9 } }]\n`;
-    const [only] = loadScenario(text, "x.yaml", { set: [given], variant: "a" }).variants;
+    const [only] = loadAny(text, "x.yaml", { set: [given], variant: "a" }).variants;
     expect(only).toMatchObject({ settings, scenario: { boki: { localCutNanos: 200_000 } } });
     expect(Object.keys(only!.settings)).toEqual(Object.keys(settings));
     if (given === "seed=4") expect(only!.scenario.seed).toBe(4);
     // Whoever runs the variant by its settings runs the same.
-    const again = loadScenario(text, "x.yaml", { set: settingsAlone(only!) });
+    const again = loadAny(text, "x.yaml", { set: settingsAlone(only!) });
     expect({ ...again, source: undefined, written: undefined }).toEqual({
       ...only!.scenario,
       source: undefined,
@@ -82,7 +82,7 @@ describe("variants", () => {
 
   test("alone refuse what the command line makes wrong of them, at its option", () => {
     const text = `${EXAMPLE}variants: [{ name: a, set: { seed: 1 } }, { name: b, set: { seed: 2 } }]\n`;
-    expect(() => loadScenario(text, "x.yaml", { set: ["seed=-1"], variant: "a" })).toThrow("--set seed=-1");
+    expect(() => loadAny(text, "x.yaml", { set: ["seed=-1"], variant: "a" })).toThrow("--set seed=-1");
   });
 
   test("go back to the default of what they set to nothing", () => {

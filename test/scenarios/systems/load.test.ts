@@ -3,14 +3,14 @@ import { BOKI_DEFAULTS, CLUSTER_DEFAULTS, NETWORK_DEFAULTS } from "../../../mode
 import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
 import { readSource } from "../../../scenarios/format/files/source.ts";
 import { formatProblems, type ScenarioError } from "../../../scenarios/format/problems.ts";
-import { loadScenario } from "../../../scenarios/systems/load.ts";
+import { loadAny } from "../../../scenarios/systems/load.ts";
 import { EXAMPLE, edited, mistakes } from "../example.ts";
 
 const MINIMAL =
   "name: minimal\nduration: 1s\nworkload: [{ name: w, arrival: { closedLoop: { clients: 1 } } }]\n";
 
 describe("a scenario that leaves everything out", () => {
-  const scenario = loadScenario(MINIMAL, "minimal.yaml");
+  const scenario = loadAny(MINIMAL, "minimal.yaml");
 
   test("has the defaults of the models", () => {
     expect(scenario.cluster).toEqual(CLUSTER_DEFAULTS);
@@ -61,13 +61,13 @@ describe("a scenario that leaves everything out", () => {
     expect(scenario.written).not.toHaveProperty("mutation");
     // YAML is a superset of JSON.
     const text = JSON.stringify(scenario.written);
-    expect(loadScenario(text, "minimal.yaml")).toEqual({ ...scenario, source: { text, set: [] } });
+    expect(loadAny(text, "minimal.yaml")).toEqual({ ...scenario, source: { text, set: [] } });
   });
 });
 
 describe("reading", () => {
   test("turns quantities into plain numbers", () => {
-    const scenario = loadScenario(EXAMPLE, "example.yaml");
+    const scenario = loadAny(EXAMPLE, "example.yaml");
     expect(scenario.boki.localCutNanos).toBe(300_000);
     expect(scenario.network.latency).toEqual({ kind: "constant", value: 50_000 });
     expect(scenario.costs).toEqual({ append: 1_500 });
@@ -115,17 +115,17 @@ describe("reading", () => {
       },
     ],
   ])("takes the distribution %s", (written, distribution) => {
-    const scenario = loadScenario(edited("latency: 50us", `latency: ${written}`), "x.yaml");
+    const scenario = loadAny(edited("latency: 50us", `latency: ${written}`), "x.yaml");
     expect(scenario.network.latency).toEqual(distribution);
   });
 
   test("takes a network without a limit", () => {
-    const scenario = loadScenario(edited("latency: 50us", "bandwidth: unlimited"), "x.yaml");
+    const scenario = loadAny(edited("latency: 50us", "bandwidth: unlimited"), "x.yaml");
     expect(scenario.network.bitsPerSecond).toBe(0);
   });
 
   test.each(["on", "true", "off", "false"])("takes %s for a switch", (written) => {
-    const scenario = loadScenario(edited("localCut: 300us", `engineCache: ${written}`), "x.yaml");
+    const scenario = loadAny(edited("localCut: 300us", `engineCache: ${written}`), "x.yaml");
     expect(scenario.boki.engineCache).toBe(written === "on" || written === "true");
   });
 
@@ -142,12 +142,12 @@ describe("reading", () => {
   });
 
   test("knows the mutations, which no reference names", () => {
-    expect(loadScenario(`${EXAMPLE}mutation: cutUsesMax\n`, "x.yaml").mutation).toBe(1);
+    expect(loadAny(`${EXAMPLE}mutation: cutUsesMax\n`, "x.yaml").mutation).toBe(1);
   });
 
   test("follows anchors, aliases and merged mappings", () => {
     const text = `${MINIMAL.replace("[{ name: w,", "[&w { name: w,").replace("} }]", "} }, { <<: *w, name: other }]")}`;
-    const { workloads } = loadScenario(text, "x.yaml");
+    const { workloads } = loadAny(text, "x.yaml");
     expect(workloads.map(({ name }) => name)).toEqual(["w", "other"]);
     expect(workloads[1]!.arrival).toEqual(workloads[0]!.arrival);
   });
@@ -176,7 +176,7 @@ describe("mistakes", () => {
       .replace("clients: 32", "clients: 65")
       .replace("p50", "p51");
     try {
-      loadScenario(text, "my/x.yaml");
+      loadAny(text, "my/x.yaml");
       expect.unreachable();
     } catch (error) {
       expect((error as ScenarioError).problems).toHaveLength(3);
@@ -206,7 +206,7 @@ my/x.yaml:28:5  expect.0: found "append.p51 < 2ms"; there is no metric "p51"; di
   test("have the right line whatever ends the lines of the file", () => {
     const text = edited("localCut: 300us", "localCut: 300").replaceAll("\n", "\r\n");
     try {
-      loadScenario(text, "x.yaml");
+      loadAny(text, "x.yaml");
       expect.unreachable();
     } catch (error) {
       expect((error as ScenarioError).problems).toMatchObject([
@@ -233,6 +233,6 @@ my/x.yaml:28:5  expect.0: found "append.p51 < 2ms"; there is no metric "p51"; di
   test("are one where the file is a result", () => {
     const result = '{"format": "bokisim-result-1", "bokisimVersion": "0.2.0", "file": "slow.yaml"}';
     const sentence = "this is what a run had, not a scenario; it is of slow.yaml";
-    expect(() => loadScenario(result, "result.json")).toThrow(sentence);
+    expect(() => loadAny(result, "result.json")).toThrow(sentence);
   });
 });

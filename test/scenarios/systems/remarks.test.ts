@@ -3,8 +3,8 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { runScenario } from "../../../experiments/run/run.ts";
-import type { RuntimeScenario } from "../../../scenarios/format/scenario.ts";
-import { loadAny, loadScenario } from "../../../scenarios/systems/load.ts";
+import { loadAny } from "../../../scenarios/systems/load.ts";
+import type { RuntimeScenario } from "../../../scenarios/systems/runtime/scenario.ts";
 
 const FILE = join(import.meta.dirname, "../../../scenarios/remarked.yaml");
 const LOG = `name: remarked
@@ -27,11 +27,11 @@ const remarksOn = (text: string, ...set: readonly string[]) =>
 
 describe("a default", () => {
   test("of replicas is no more than there are nodes", () => {
-    const { boki } = loadScenario(LOG, FILE, {
+    const { boki } = loadAny(LOG, FILE, {
       set: ["cluster={engines: 2, storages: 1, sequencers: 2}"],
     });
     expect(boki).toMatchObject({ indexReplicas: 2, userlogReplicas: 1, metalogReplicas: 2 });
-    expect(loadScenario(LOG, FILE).boki).toMatchObject({
+    expect(loadAny(LOG, FILE).boki).toMatchObject({
       indexReplicas: 3,
       userlogReplicas: 3,
       metalogReplicas: 3,
@@ -53,7 +53,7 @@ describe("a default", () => {
     const { clients } = withSet(SITE) as RuntimeScenario;
     expect(clients[0]!.load).toMatchObject({ connections: 1, threads: 1 });
     const arrival = "workload.writers.arrival={timetable: {rate: 1k/s, connections: 64}}";
-    const { workloads } = loadScenario(LOG, FILE, { set: [arrival, "workload.writers.tags.count=0"] });
+    const { workloads } = loadAny(LOG, FILE, { set: [arrival, "workload.writers.tags.count=0"] });
     expect(workloads[0]).toMatchObject({ arrival: { threads: 4 }, tagsPerRecord: 0 });
   });
 });

@@ -4,9 +4,8 @@ import type { Application } from "../../../../models/applications/application.ts
 import { type Path, problemAt, readSource, type Source, spanAt } from "../../../format/files/source.ts";
 import { type Finding, findingsOf, unknownAmong } from "../../../format/findings.ts";
 import { type Problem, ScenarioError } from "../../../format/problems.ts";
-import { applicationFormat } from "../../formats.ts";
 import { compileApplication } from "./compile.ts";
-import { type ApplicationFields, applicationFields } from "./schema.ts";
+import { type ApplicationFields, applicationFields, applicationFormat } from "./schema.ts";
 
 export interface ApplicationOptions {
   /** See `compileApplication`. */

@@ -34,8 +34,10 @@ import {
   word,
   wrong,
 } from "../../../format/fields.ts";
+import type { Format } from "../../../format/json-schema.ts";
 import { shown } from "../../../format/problems.ts";
 import { AMOUNT, type Parsed, parseQuantity, parseShare, SIZE, TIME } from "../../../format/quantity.ts";
+import { formatOf } from "../../../format/zod-format.ts";
 
 const NAME = /^[A-Za-z][\w-]*$/;
 const METHOD = /^[A-Za-z][\w-]*\.[A-Za-z][\w-]*$/;
@@ -498,3 +500,5 @@ export const applicationFields = z
   });
 
 export type ApplicationFields = z.output<typeof applicationFields>;
+
+export const applicationFormat: Format = formatOf(applicationFields);

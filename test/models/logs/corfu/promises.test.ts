@@ -2,9 +2,9 @@ import { describe, expect, test } from "vitest";
 import type { CORFU_PROMISES } from "../../../../models/logs/corfu/checks.ts";
 import { corfu } from "../../../../models/logs/corfu/corfu.ts";
 import type { Mutation } from "../../../../models/logs/corfu/mutations.ts";
+import { fuzzTargetOf } from "../../../../models/registry.ts";
+import type { DefinedCase } from "../../../../models/system/defined/fuzz-case.ts";
 import { runCase } from "../../../../scenarios/cases/run-case.ts";
-import type { DefinedCase } from "../../../../scenarios/systems/defined/campaign/case.ts";
-import { systemOf } from "../../../../scenarios/systems/targets.ts";
 import type { Fault, TimedFault } from "../../../../sim/faults/fault.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
 import { runLog } from "../log-run.ts";
@@ -13,8 +13,8 @@ import { QUICK, randomRun } from "./runs.ts";
 test("every promise holds while sequencers, storage units, managers and clients fail", () => {
   let [operations, epochs] = [0, 0];
   for (let seed = 0; seed < 300; seed++) {
-    const { simulation, places, promises } = randomRun(seed);
-    expect([seed, promises!.violations]).toEqual([seed, []]);
+    const { simulation, places, invariants } = randomRun(seed);
+    expect([seed, invariants!.violations]).toEqual([seed, []]);
     for (const { count } of simulation.recorder.results()) operations += count;
     epochs += (simulation.stateOf(places.auxiliary) as { projections: unknown[] }).projections.length - 1;
   }
@@ -93,7 +93,7 @@ test("whoever comes to its position when that is filled and trimmed does not tak
 
 describe("what campaigns have found:", () => {
   const failures = (subject: Partial<DefinedCase>) =>
-    runCase(systemOf({ system: "corfu" }), {
+    runCase(fuzzTargetOf({ system: "corfu" }), {
       system: "corfu",
       seed: 2,
       mutation: "none",

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { isCaseText } from "../../../../scenarios/cases/case-text.ts";
-import { isApplicationText } from "../../../../scenarios/systems/runtime/applications/application-text.ts";
+import { isApplicationText } from "../../../../scenarios/format/application-text.ts";
 
 test.each([
   ["case", "format: bokisim-case-2\ncase:\n  system: boki\n"],

@@ -1,7 +1,7 @@
 /** Cases of a system that is described in one value, as people edit them. */
 
 import { expect, test } from "vitest";
-import { openCase } from "../../../../scenarios/systems/targets.ts";
+import { openCase } from "../../../../scenarios/systems/open-case.ts";
 
 const opened = (settings: string) =>
   openCase(

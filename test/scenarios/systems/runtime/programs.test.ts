@@ -11,9 +11,9 @@ import { load, simulate, sweep } from "../../../../experiments/run/programs.ts";
 import { runReplication } from "../../../../experiments/run/replication.ts";
 import { retireProgramThreads, threads } from "../../../../experiments/runner/threads.ts";
 import { runSweep } from "../../../../experiments/sweep/sweep.ts";
-import type { RuntimeScenario } from "../../../../scenarios/format/scenario.ts";
 import { loadAny } from "../../../../scenarios/systems/load.ts";
 import { loadSystems } from "../../../../scenarios/systems/load-systems.ts";
+import type { RuntimeScenario } from "../../../../scenarios/systems/runtime/scenario.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "bokisim-programs-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,9 +1,9 @@
 /** Names of tables that are misspelt: known by the end of a run, when nothing was ever written there. */
 
 import { expect, test } from "vitest";
+import { tablesNeverWritten } from "../../../../models/applications/hosting/unwritten-tables.ts";
 import { answerOfTables, tablesWith, type Update } from "../../../../models/stores/items.ts";
 import { carryOut, noData } from "../../../../models/stores/mongodb-data.ts";
-import { tablesNeverWritten } from "../../../../scenarios/systems/runtime/tables.ts";
 
 type Simulated = Parameters<typeof tablesNeverWritten>[0];
 

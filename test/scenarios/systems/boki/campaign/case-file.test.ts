@@ -9,7 +9,7 @@ import {
   generateCase,
   parseCase,
   simulateCase,
-} from "../../../../../scenarios/systems/boki/campaign/released.ts";
+} from "../../../../../scenarios/systems/boki/released-cases.ts";
 
 const VERDICT = simulateCase(EMPTY_CASE);
 

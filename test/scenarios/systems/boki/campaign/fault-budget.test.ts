@@ -5,7 +5,7 @@ import {
   type Case,
   EMPTY_CASE,
   isWithinBudget,
-} from "../../../../../scenarios/systems/boki/campaign/released.ts";
+} from "../../../../../scenarios/systems/boki/released-cases.ts";
 import type { DiskRule, Fault } from "../../../../../sim/faults/fault.ts";
 
 /** Three of each role, everything on three replicas: two storage nodes may lose what they hold. */

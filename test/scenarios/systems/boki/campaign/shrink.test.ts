@@ -1,7 +1,9 @@
 /** A failing case is made small and still fails, in the same way. */
 
 import { describe, expect, test } from "vitest";
+import { EMPTY_LOG_CASE, type LogCase, namesIn } from "../../../../../models/boki/fuzz/case.ts";
 import type { MutationName } from "../../../../../models/boki/protocol/mutations.ts";
+import { boki as LOG } from "../../../../../models/boki/system.ts";
 import { drawCase } from "../../../../../scenarios/cases/draw-case.ts";
 import { runCase as run } from "../../../../../scenarios/cases/run-case.ts";
 import {
@@ -10,12 +12,6 @@ import {
   shrinkCase as shrink,
 } from "../../../../../scenarios/cases/shrink.ts";
 import { sizeOf as size } from "../../../../../scenarios/cases/size.ts";
-import {
-  EMPTY_LOG_CASE,
-  type LogCase,
-  namesIn,
-} from "../../../../../scenarios/systems/boki/campaign/case.ts";
-import { LOG } from "../../../../../scenarios/systems/boki/campaign/system.ts";
 
 const CAMPAIGN = { system: "boki", seed: 3, mutation: "none", calm: false, given: {} };
 const runCase = (subject: LogCase) => run(LOG, subject);
@@ -23,7 +19,7 @@ const shrinkCase = (subject: LogCase, kind: string, options: ShrinkOptions) =>
   shrink(LOG, subject, kind, options);
 const sizeOf = (subject: LogCase) =>
   size(LOG, subject) as Readonly<Record<"faults" | "operations" | "nodes", number>>;
-const simplerCases = passesFor(LOG);
+const simplerCases = passesFor(LOG.fuzz);
 
 function firstFailing(mutation: MutationName, name: string): LogCase {
   for (let run = 0; run < 200; run++) {

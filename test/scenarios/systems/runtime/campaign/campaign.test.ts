@@ -3,16 +3,16 @@
 import { describe, expect, test } from "vitest";
 import { runBatch } from "../../../../../experiments/fuzz/batch.ts";
 import { hunt } from "../../../../../experiments/fuzz/hunt.ts";
+import { applicationOf, type RuntimeCase } from "../../../../../models/nightcore/fuzz/case.ts";
+import { RUNTIME_MARKS } from "../../../../../models/nightcore/fuzz/marks.ts";
+import { nightcore as RUNTIME } from "../../../../../models/nightcore/system.ts";
 import { formatCase } from "../../../../../scenarios/cases/case-file.ts";
 import { caseDiagram } from "../../../../../scenarios/cases/diagram.ts";
 import { drawCase } from "../../../../../scenarios/cases/draw-case.ts";
 import { runCase as run } from "../../../../../scenarios/cases/run-case.ts";
 import { shrinkCase } from "../../../../../scenarios/cases/shrink.ts";
 import { ScenarioError } from "../../../../../scenarios/format/problems.ts";
-import { applicationOf, type RuntimeCase } from "../../../../../scenarios/systems/runtime/campaign/case.ts";
-import { RUNTIME_MARKS } from "../../../../../scenarios/systems/runtime/campaign/marks.ts";
-import { RUNTIME } from "../../../../../scenarios/systems/runtime/campaign/system.ts";
-import { openCase } from "../../../../../scenarios/systems/targets.ts";
+import { openCase } from "../../../../../scenarios/systems/open-case.ts";
 
 const INTENDED = { system: "nightcore", seed: 7, mutation: "none", calm: false, given: {} };
 const runCase = (subject: RuntimeCase) => run(RUNTIME, subject);
@@ -104,7 +104,7 @@ describe("a bug", () => {
 describe("a case as a file", () => {
   test("is the same case again, whatever was drawn", () => {
     for (let run = 0; run < 150; run++) {
-      const given = run % 3 === 0 ? RUNTIME.published! : {};
+      const given = run % 3 === 0 ? RUNTIME.fuzz.published! : {};
       const subject = drawCase(RUNTIME, { ...INTENDED, mutation: "freedIdle", given }, run);
       const text = formatCase(RUNTIME, subject, { digest: "0", counts: {} }, ["What was found."]);
       const plain = JSON.parse(JSON.stringify(subject));
@@ -162,7 +162,7 @@ describe("as released", () => {
   const broken = (withFaults: boolean): Set<string> => {
     const names = new Set<string>();
     for (let run = 0; run < 200; run++) {
-      const campaign = { ...INTENDED, seed: 1, calm: !withFaults, given: RUNTIME.published! };
+      const campaign = { ...INTENDED, seed: 1, calm: !withFaults, given: RUNTIME.fuzz.published! };
       for (const name of Object.keys(runCase(drawCase(RUNTIME, campaign, run)).counts)) names.add(name);
     }
     return names;

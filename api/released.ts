@@ -1,0 +1,41 @@
+/** The two public functions whose released signatures mention specific systems. */
+
+import * as experiments from "../experiments/run/programs.ts";
+import type { ScenarioResult } from "../experiments/run/result.ts";
+import type { BokiScenario } from "../models/boki/scenario.ts";
+import type { StandardScenario } from "../models/system/scenario.ts";
+import type { AnyScenario, Loaded } from "../scenarios/format/scenario.ts";
+import { type Case, simulateCase, type Verdict } from "../scenarios/systems/boki/released-cases.ts";
+import type { RuntimeScenario } from "../scenarios/systems/runtime/scenario.ts";
+
+/** Runs a fuzz case under every checker and returns its verdict (docs/guides/property-tests.md). */
+export function simulate(subject: Case): Verdict;
+/** Runs every variant and replication of a scenario. */
+export function simulate(
+  source: experiments.ScenarioSource,
+  options?: experiments.SimulateOptions,
+): Promise<ScenarioResult>;
+export function simulate(
+  subject: Case | experiments.ScenarioSource,
+  options?: experiments.SimulateOptions,
+): Verdict | Promise<ScenarioResult> {
+  if (typeof subject === "object" && "calls" in subject) return simulateCase(subject);
+  return experiments.simulate(subject, options);
+}
+
+/** `kind` lets a program narrow the type. bokisim itself does not use it. */
+type TaggedScenario =
+  | Loaded<BokiScenario & { readonly kind: "log" }>
+  | Loaded<RuntimeScenario & { readonly kind: "runtime" }>
+  | Loaded<StandardScenario & { readonly kind: "defined" }>;
+
+/** Reads and validates a scenario without running it. */
+export function load(source: experiments.ScenarioSource, changes: experiments.Changes = {}): TaggedScenario {
+  return tagged(experiments.load(source, changes));
+}
+
+function tagged(scenario: AnyScenario): TaggedScenario {
+  const kind = "application" in scenario ? "runtime" : "boki" in scenario ? "log" : "defined";
+  const variants = scenario.variants.map((each) => ({ ...each, scenario: tagged(each.scenario) }));
+  return { kind, ...scenario, variants } as unknown as TaggedScenario;
+}

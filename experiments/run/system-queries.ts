@@ -1,0 +1,57 @@
+/** Facts about a scenario that experiments derive from its `System`. */
+
+import { systemOf } from "../../models/registry.ts";
+import { injectsFaults } from "../../models/system/scenario.ts";
+import type { StationKind } from "../../models/system/system.ts";
+import { suggestion } from "../../scenarios/format/problems.ts";
+import type { AnyScenario } from "../../scenarios/format/scenario.ts";
+
+export const reconfigurationsOf = (scenario: AnyScenario) =>
+  systemOf(scenario).reconfigurations?.(scenario) ?? [];
+
+/** Whether a run has faults or reconfigurations. */
+export const hasFaults = (scenario: AnyScenario): boolean =>
+  injectsFaults(scenario) || reconfigurationsOf(scenario).length > 0;
+
+/** Whether `check: on` has anything to check. */
+export const hasInvariants = (scenario: AnyScenario): boolean => systemOf(scenario).invariants !== undefined;
+
+/** Whether the scenario, or any of its variants, can depend on programs loaded with `--load`. */
+export const runsUserCode = (scenario: AnyScenario): boolean =>
+  systemOf(scenario).runsUserCode?.(scenario) === true ||
+  scenario.variants.some((variant) => runsUserCode(variant.scenario));
+
+/** Returns the operations that a run measures, or undefined if only the run can tell. */
+export const knownOperations = (scenario: AnyScenario): readonly string[] | undefined =>
+  systemOf(scenario).measuredOperations(scenario);
+
+/** Returns an error message if it is certain that none of the scenarios measures the operation. */
+export function operationMissing(scenarios: readonly AnyScenario[], operation: string): string | undefined {
+  const known = scenarios.map(knownOperations);
+  if (known.some((each) => each === undefined || each.includes(operation))) return undefined;
+  const names = [...new Set(known.flatMap((each) => each ?? []))];
+  return `there is no operation "${operation}"${suggestion(operation, names, "there are")}`;
+}
+
+/** A scenario field, as `--set` takes it, with its current and its doubled value. */
+export interface MoreRoom {
+  readonly path: string;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Returns the changes that may relieve a saturated station, the most direct first. `null` means that none is saturated. */
+export function moreRoomFor(
+  station: { readonly role: string; readonly kind: StationKind } | null,
+  scenario: AnyScenario,
+): MoreRoom[] {
+  const { scaling } = systemOf(scenario);
+  const paths =
+    (station === null ? scaling?.otherwise : scaling?.stations[station.kind]?.[station.role]) ?? [];
+  return paths.flatMap((path) => {
+    const from = path
+      .split(".")
+      .reduce<unknown>((at, step) => (at as Partial<Record<string, unknown>>)?.[step], scenario.written);
+    return typeof from === "number" ? [{ path, from, to: 2 * from }] : [];
+  });
+}

@@ -1,0 +1,61 @@
+/** Whoever runs lost workflows again, in scenarios that have workflows: a function of its own, which is called every now and then. */
+
+import { SECOND } from "../../../sim/units.ts";
+import { hasWorkflows } from "../../functions/registry.ts";
+import type { WorkflowSettings } from "../../libraries/workflows/settings.ts";
+import type { Application, MethodSpec } from "../application.ts";
+import type { ClientsConfig } from "../deployment.ts";
+
+/** Of the function. */
+export const RESTARTER = "Restarter";
+const NO_BYTES = { factor: 0, variables: [] };
+
+/** The application and its clients, with what restarting takes. */
+export function withRestarter(
+  application: Application,
+  clients: readonly ClientsConfig[],
+  { library, restartEveryNanos }: WorkflowSettings,
+): { readonly application: Application; readonly clients: readonly ClientsConfig[] } {
+  if (library === "unsafe" || restartEveryNanos === 0 || !hasWorkflows(application))
+    return { application, clients };
+  const { functions, methods } = application;
+  const method: MethodSpec = {
+    name: `${RESTARTER}.Run`,
+    fn: functions.length,
+    code: [
+      {
+        op: "program",
+        program: "workflow.restart",
+        method: `${RESTARTER}.Run`,
+        given: [],
+        names: namesOf(application),
+      },
+      { op: "end" },
+    ],
+    outputBytes: NO_BYTES,
+  };
+  const request = { name: "restart", entry: "direct", draws: [], code: [], inputBytes: NO_BYTES } as const;
+  return {
+    application: {
+      ...application,
+      functions: [...functions, { name: RESTARTER, language: "go", minWorkers: 1, maxWorkers: 1 }],
+      methods: [...methods, method],
+    },
+    clients: [
+      ...clients,
+      {
+        name: "restarter",
+        load: { kind: "constantRate", rate: SECOND / restartEveryNanos, connections: 1 },
+        own: { ...request, method: methods.length },
+      },
+    ],
+  };
+}
+
+/** The same for all programs. */
+function namesOf({ methods }: Application) {
+  const steps = methods.flatMap(({ code }) =>
+    code.flatMap((step) => (step.op === "program" ? [step.names] : [])),
+  );
+  return steps[0]!;
+}

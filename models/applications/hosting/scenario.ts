@@ -1,0 +1,15 @@
+/** The part of a scenario that is the same for every system that hosts applications. */
+
+import type { WorkflowSettings } from "../../libraries/workflows/settings.ts";
+import type { Scenario } from "../../system/scenario.ts";
+import type { Application } from "../application.ts";
+import type { ClientsConfig, ClusterConfig } from "../deployment.ts";
+import type { NetworkConfig } from "../network.ts";
+
+export interface ApplicationScenario extends Scenario {
+  readonly application: Application;
+  readonly cluster: ClusterConfig;
+  readonly network: NetworkConfig;
+  readonly workflows: WorkflowSettings;
+  readonly clients: readonly ClientsConfig[];
+}

@@ -1,0 +1,60 @@
+/** The parts of starting a run that are the same for every system that hosts applications. */
+
+import type { Simulation } from "../../../sim/simulation.ts";
+import { functionPrograms } from "../../functions/registry.ts";
+import type { Places } from "../../system/resource-pools.ts";
+import type { Running, RunOptions } from "../../system/running.ts";
+import type { Application } from "../application.ts";
+import type { DeploymentConfig } from "../deployment.ts";
+import { applicationPlacesOf } from "../places.ts";
+import type { ApplicationScenario } from "./scenario.ts";
+import { tablesNeverWritten } from "./unwritten-tables.ts";
+
+export function deploymentOf(scenario: ApplicationScenario, options: RunOptions): DeploymentConfig {
+  const { application, cluster, network, costs, clients, warmupNanos } = scenario;
+  const { seed, mode, completions, history, seriesIntervalNanos } = options;
+  return {
+    application,
+    cluster,
+    network,
+    costs,
+    clients,
+    warmupNanos,
+    seed,
+    mode,
+    completions,
+    history,
+    seriesIntervalNanos,
+    programs: functionPrograms({
+      workflows: scenario.workflows,
+      store: application.stores.find(({ kind }) => kind === "dynamodb")?.name,
+    }),
+  };
+}
+
+/** Returns the members of `Running` that concern the application. `workers` lists the system's own pools. */
+export function runningApplication(
+  simulation: Simulation,
+  application: Application,
+  workers: () => readonly Places[] = () => [],
+): Pick<Running, "simulation" | "places" | "poolOf" | "userCodeWarnings"> {
+  const others = applicationPlacesOf(simulation, application);
+  return {
+    simulation,
+    places: () => [...workers(), ...others()],
+    poolOf: runtimePool,
+    userCodeWarnings: () => tablesNeverWritten(simulation, application),
+  };
+}
+
+/**
+ * `worker-2.Text.7/handlers` and `server-2.Text/handlers` belong to `node-2/Text`, all watchdogs of a machine to one row. Launchers
+ * do nothing worth a row each.
+ */
+export function runtimePool(station: string, role: string): string | undefined {
+  if (station.endsWith("/cores")) return undefined;
+  const [, kind, node, fn] =
+    /^(worker|server|watchdog|launcher)-(\d+)\.([^/]+?)(?:\.\d+)?\//.exec(station) ?? [];
+  if (kind === undefined || kind !== role) return undefined;
+  return kind === "worker" || kind === "server" ? `node-${node}/${fn}` : `node-${node}/${kind}s`;
+}

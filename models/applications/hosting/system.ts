@@ -1,0 +1,94 @@
+/** The members of `System` that are the same for every system that hosts applications. */
+
+import type { OfferedLoad } from "../../system/offered-load.ts";
+import { ALL_REQUESTS, isHandler } from "../../system/operation-names.ts";
+import type { Scaling, System, UntimedFault } from "../../system/system.ts";
+import type { Application } from "../application.ts";
+import { COSTS } from "../costs.ts";
+import { CLUSTER_SETTINGS, type ClientsConfig } from "../deployment.ts";
+import { NETWORK_SETTINGS } from "../network.ts";
+import { type HostFeatures, measurableOperations, requestOperations } from "./measured-operations.ts";
+import type { ApplicationScenario } from "./scenario.ts";
+
+export interface Host extends HostFeatures {
+  /** The system's own CPU costs, in addition to those of applications. */
+  readonly costs: Readonly<Record<string, number>>;
+}
+
+type SharedMembers = Pick<
+  System<ApplicationScenario>,
+  | "operations"
+  | "measuredOperations"
+  | "offeredLoad"
+  | "countedOperations"
+  | "constants"
+  | "scaling"
+  | "runsUserCode"
+>;
+
+export const HOST_SCALING: Scaling = {
+  stations: {
+    threads: {
+      launcher: ["cluster.nodes"],
+      worker: ["cluster.nodes"],
+      web: ["cluster.webServers"],
+    },
+    cores: {
+      gateway: ["cluster.gatewayCores"],
+      engine: ["cluster.coresPerNode", "cluster.nodes"],
+      worker: ["cluster.coresPerNode", "cluster.nodes"],
+      web: ["cluster.gatewayCores"],
+      store: ["cluster.serviceCores"],
+      queue: ["cluster.serviceCores"],
+    },
+    nic: { engine: ["cluster.nodes"] },
+  },
+  otherwise: ["cluster.nodes"],
+};
+
+export function hostsApplications(host: Host): SharedMembers {
+  return {
+    operations: { [ALL_REQUESTS]: { says: "A request of the application's mix." } },
+    measuredOperations(scenario) {
+      // Functions decide at run time which log operations they use, and programs what they measure.
+      if (host.hasLog || runsUserCode(scenario)) return undefined;
+      const { application, measurements, expectations } = scenario;
+      const named = new Set([...measurements, ...expectations].map(({ operation }) => operation));
+      return measurableOperations(application, host).filter((each) => named.has(each) || !isHandler(each));
+    },
+    offeredLoad({ application, clients }, operation) {
+      const own = clients.filter((each) => requestsOf(application, each).includes(operation));
+      // Any client may cause an operation that functions measure. The workflow restarter is not a client.
+      const sources = own.length > 0 ? own : clients.filter((each) => each.own === undefined);
+      return sources.map((each) => offeredBy(application, each));
+    },
+    countedOperations: () => [ALL_REQUESTS],
+    constants: () => ({
+      costs: { ...COSTS, ...host.costs },
+      sections: { network: NETWORK_SETTINGS, cluster: CLUSTER_SETTINGS },
+    }),
+    scaling: HOST_SCALING,
+    runsUserCode,
+  };
+}
+
+/** Returns the faults of the application's stores that `fuzz SCENARIO` injects by default. */
+export const storeFaults = ({ application }: ApplicationScenario): UntimedFault[] =>
+  application.stores.length === 0 ? [] : [{ pause: "any store" }];
+
+const runsUserCode = ({ application }: ApplicationScenario): boolean =>
+  application.methods.some(({ code }) => code.some(({ op }) => op === "program"));
+
+function offeredBy(application: Application, clients: ClientsConfig): OfferedLoad {
+  const { name, load, stopNanos } = clients;
+  const rate = "rate" in load ? load.rate : undefined;
+  const steps = typeof rate === "object" ? rate : [{ fromNanos: 0, perSecond: rate }];
+  return { name, steps, stopNanos, requests: requestsOf(application, clients) };
+}
+
+/** Returns the operations that measure the clients' requests: all together, then each kind that they make. */
+function requestsOf(application: Application, { own, mix = application.mix }: ClientsConfig): string[] {
+  if (own !== undefined) return [own.name];
+  const kinds = requestOperations(application).slice(1);
+  return [ALL_REQUESTS, ...kinds.filter((_, kind) => mix[kind]! > 0)];
+}

@@ -1,0 +1,63 @@
+/** Builds the deployment for one run of a scenario of Boki's log. */
+
+import { observerOf } from "../../system/invariants.ts";
+import type { Running, RunOptions } from "../../system/running.ts";
+import { injectsFaults } from "../../system/scenario.ts";
+import { createInvariants } from "../invariants/invariants.ts";
+import type { BokiScenario } from "../scenario.ts";
+import { APPEND_PHASES, createAppendAnatomy } from "./append-anatomy.ts";
+import { createDeployment, type Deployment, START_UP_NANOS } from "./cluster.ts";
+import { placesOf } from "./resource-pools.ts";
+import { playersOf } from "./role-selectors.ts";
+import { createViewChanges } from "./view-changes.ts";
+
+/** One append in so many is followed for the anatomy. */
+const ANATOMY_EVERY = 16;
+
+export function startBoki(scenario: BokiScenario, options: RunOptions): Running {
+  const { seed, mode, completions, history, seriesIntervalNanos, calmFromNanos } = options;
+  const { warmupNanos } = scenario;
+  const anatomy = createAppendAnatomy(ANATOMY_EVERY, START_UP_NANOS + warmupNanos);
+  const invariants = scenario.check
+    ? createInvariants({
+        blockingReadLimitNanos: scenario.boki.blockingReadLimitNanos,
+        inspected: (): Deployment => deployment,
+        calmFromNanos: START_UP_NANOS + calmFromNanos,
+      })
+    : undefined;
+  const changesViews = injectsFaults(scenario) || scenario.reconfigurations.length > 0;
+  const viewChanges = changesViews ? createViewChanges() : undefined;
+  const deployment = createDeployment({
+    seed,
+    mode,
+    cluster: scenario.cluster,
+    boki: scenario.boki,
+    network: scenario.network,
+    disk: scenario.disk,
+    costs: scenario.costs,
+    workloads: scenario.workloads,
+    mutation: scenario.mutation,
+    defects: scenario.defects,
+    reconfigurations: scenario.reconfigurations,
+    completions,
+    history,
+    warmupNanos,
+    seriesIntervalNanos,
+    ...observerOf(anatomy.observe, invariants?.observe, viewChanges?.observe),
+  });
+  return {
+    simulation: deployment.simulation,
+    startUpNanos: START_UP_NANOS,
+    playersOf: (part) => playersOf(part, deployment),
+    invariants,
+    sections: {
+      viewChanges: viewChanges?.changes ?? [],
+      anatomy: { phases: APPEND_PHASES, appends: anatomy.appends },
+    },
+    places: () => placesOf(deployment),
+    poolOf: (station, role) =>
+      role === "worker" && !station.endsWith("/cores")
+        ? `engine-${station.slice("worker-".length, station.indexOf("."))}/workers`
+        : undefined,
+  };
+}

@@ -1,0 +1,102 @@
+/** How Boki's log is fuzzed: case generation, the fault budget, coverage marks and shrinking. */
+
+import type { Fuzzing } from "../../system/fuzz/fuzzing.ts";
+import { START_UP_NANOS } from "../deployment/cluster.ts";
+import { PUBLISHED_DEFECTS } from "../protocol/defects.ts";
+import {
+  CASE_BOKI,
+  CASE_CLUSTER,
+  countOf,
+  EMPTY_LOG_CASE,
+  type LogCase,
+  namesIn,
+  type Operation,
+  type Place,
+} from "./case.ts";
+import { deploy } from "./deploy.ts";
+import { told } from "./describe-operation.ts";
+import { drawParts } from "./draw.ts";
+import { isWithinBudget } from "./fault-budget.ts";
+import { fromScenario } from "./given.ts";
+import { MARKS } from "./marks.ts";
+import { drawLost, risksOf } from "./risks.ts";
+
+/** Replicas of a kind are on different nodes. */
+const REPLICAS_OF = [
+  ["sequencers", "metalogReplicas"],
+  ["sequencers", "physicalLogs"],
+  ["storages", "userlogReplicas"],
+  ["engines", "indexReplicas"],
+] as const;
+
+export const BOKI_FUZZING: Fuzzing<LogCase> = {
+  empty: EMPTY_LOG_CASE,
+  startUpOf: () => START_UP_NANOS,
+  published: { defects: PUBLISHED_DEFECTS },
+  failures: { abort: "no role gives up" },
+  endless: { name: "L1", alone: true },
+  marks: MARKS,
+  sizeOf: ({ requests, population }) => ({
+    operations: requests.reduce((sum, { operations }) => sum + countOf(operations), 0),
+    nodes: Object.values({ ...CASE_CLUSTER, ...population }).reduce((sum, nodes) => sum + nodes, 0),
+  }),
+
+  validate(subject) {
+    const { settings } = mended(subject);
+    return JSON.stringify(settings) === JSON.stringify(subject.settings)
+      ? undefined
+      : {
+          path: ["population"],
+          message: "there must be at least as many nodes of a kind as replicas on them",
+        };
+  },
+
+  fromScenario,
+  draw: drawParts,
+  fillsSpan: true,
+  risks: risksOf,
+  lose: drawLost,
+  survives: isWithinBudget,
+  // What stays forbidden is to go on as if nothing were.
+  clearLoss: new Set(["L1", "L2", "D1", "S2", "abort"]),
+  deploy,
+  describe: told,
+  ordersIn: ({ reconfigurations }) =>
+    reconfigurations.map(({ atNanos }) => ({
+      fromNanos: atNanos,
+      untilNanos: undefined,
+      who: "operator",
+      what: "orders the next view",
+      result: "",
+    })),
+
+  population: Object.fromEntries(
+    Object.entries(CASE_CLUSTER).map(([name, usual]) => [name, { usual, least: Math.min(1, usual) }]),
+  ),
+  lists: ["reconfigurations", "requests"],
+  namesIn,
+  mended,
+  simpler: {
+    logBook: () => [1],
+    tags: (tags: readonly number[]) => [[], tags.slice(1)],
+    op: (op: Operation["op"]) => (op === "readNextBlock" ? ["readNext"] : []),
+    at: (at: Place) => (at === "start" ? [] : ["start", { back: 0 }]),
+    // What is done in a nested call, or at once, is done one after the other in the call itself.
+    operations: (operations: readonly Operation[]) =>
+      operations.flatMap((each, i) =>
+        "operations" in each ? [operations.toSpliced(i, 1, ...each.operations)] : [],
+      ),
+  },
+};
+
+/** With no more replicas than there are nodes, and another index for reads that are sent away. */
+function mended(subject: LogCase): LogCase {
+  const cluster = { ...CASE_CLUSTER, ...subject.population };
+  const boki = { ...CASE_BOKI, ...subject.settings };
+  const settings: Record<string, unknown> = { ...subject.settings };
+  for (const [nodes, replicas] of REPLICAS_OF)
+    if (boki[replicas] > cluster[nodes]) settings[replicas] = cluster[nodes];
+  if (boki.remoteIndexShare > 0 && Math.min(boki.indexReplicas, cluster.engines) < 2)
+    settings.remoteIndexShare = 0;
+  return { ...subject, settings };
+}

@@ -1,0 +1,30 @@
+/** What a campaign takes from a scenario: its deployment. Timetables, loads and costs have no meaning where steps take no time. */
+
+import { BOKI_DEFAULTS } from "../protocol/config.ts";
+import type { BokiScenario } from "../scenario.ts";
+import { CASE_BOKI } from "./case.ts";
+import type { LogGiven } from "./draw.ts";
+
+/** Flags of the deployment's timing that a scenario leaves at their defaults are those of a campaign: seconds become milliseconds. */
+export function fromScenario({ cluster, boki, network }: BokiScenario): LogGiven {
+  const changed = <T extends object>(values: T, defaults: T, ours: T): Partial<T> =>
+    Object.fromEntries(
+      Object.entries(values).filter(
+        ([name, value]) =>
+          JSON.stringify(value) !== JSON.stringify(defaults[name as keyof T]) &&
+          JSON.stringify(value) !== JSON.stringify(ours[name as keyof T]),
+      ),
+    ) as Partial<T>;
+  const { engines, storages, sequencers, spareEngines, spareStorages, spareSequencers } = cluster;
+  const nodes = { engines, storages, sequencers, spareEngines, spareStorages, spareSequencers };
+  return {
+    population: nodes,
+    settings: {
+      ...changed(boki, BOKI_DEFAULTS, CASE_BOKI),
+      indexReplicas: boki.indexReplicas,
+      userlogReplicas: boki.userlogReplicas,
+      metalogReplicas: boki.metalogReplicas,
+    },
+    network: { latency: network.latency, zookeeperDelay: network.zookeeperDelay },
+  };
+}

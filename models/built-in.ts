@@ -1,0 +1,36 @@
+/** The list of built-in systems. A new system needs a folder under models/ and an entry here. */
+
+import { lambda, openFaas, rpc } from "./baselines/systems.ts";
+import { boki } from "./boki/system.ts";
+import { bokiStore } from "./libraries/objects/system.ts";
+import { bokiQueue } from "./libraries/queue/system.ts";
+import { counter } from "./libraries/state-machines/counter.ts";
+import { keyValues } from "./libraries/state-machines/key-values.ts";
+import { beldi, bokiFlow } from "./libraries/workflows/system.ts";
+import { corfu } from "./logs/corfu/corfu.ts";
+import { erwin } from "./logs/erwin/erwin.ts";
+import { raft } from "./logs/raft/raft.ts";
+import { scalog } from "./logs/scalog/scalog.ts";
+import { nightcore } from "./nightcore/system.ts";
+import { nightcoreBoki } from "./nightcore-boki/system.ts";
+import { fromDefinition } from "./system/defined/system.ts";
+import type { System } from "./system/system.ts";
+
+export const BUILT_IN: readonly System[] = [
+  boki,
+  nightcore,
+  nightcoreBoki,
+  rpc,
+  openFaas,
+  lambda,
+  fromDefinition(corfu),
+  fromDefinition(raft),
+  fromDefinition(scalog),
+  fromDefinition(erwin),
+  fromDefinition(counter),
+  fromDefinition(keyValues),
+  fromDefinition(bokiQueue),
+  fromDefinition(bokiStore),
+  fromDefinition(bokiFlow),
+  fromDefinition(beldi),
+];

@@ -1,0 +1,110 @@
+/** Builds the deployment for one run of an application on Nightcore with Boki's log. */
+
+import { deploymentOf, runningApplication } from "../applications/hosting/start.ts";
+import { playersOf as logPlayersOf, readPart as readLogPart } from "../boki/deployment/role-selectors.ts";
+import { createViewChanges } from "../boki/deployment/view-changes.ts";
+import { createLogChecker } from "../boki/invariants/invariants.ts";
+import { INVARIANTS } from "../boki/invariants/violations.ts";
+import type { BokiConfig, NetworkConfig } from "../boki/protocol/config.ts";
+import type { DefectId } from "../boki/protocol/defects.ts";
+import { measureHandlers } from "../nightcore/deployment/handler-latency.ts";
+import { poolSizes } from "../nightcore/deployment/pools.ts";
+import { placesOf } from "../nightcore/deployment/resource-pools.ts";
+import { playersOf } from "../nightcore/deployment/role-selectors.ts";
+import type { NightcoreScenario } from "../nightcore/deployment/start.ts";
+import { createRuntimeChecker } from "../nightcore/invariants/invariants.ts";
+import { RUNTIME_INVARIANTS } from "../nightcore/invariants/violations.ts";
+import { loopingSince } from "../nightcore/worker/loops.ts";
+import type { DiskConfig } from "../system/hardware.ts";
+import type { Observer } from "../system/invariants.ts";
+import { type Checker, monitorInvariants, observerOf, type Reporter } from "../system/invariants.ts";
+import type { Running, RunOptions } from "../system/running.ts";
+import { injectsFaults } from "../system/scenario.ts";
+import type { StackDeploymentConfig } from "./cluster.ts";
+import { createStack, type StackDeployment, stackStartUpOf } from "./cluster.ts";
+import { hasForgotten, isOfLog, logPart, runtimePart } from "./inspect.ts";
+
+/** The shared log next to the runtime. Its engines are those of the worker servers. */
+export interface LogBesideScenario {
+  readonly cluster: StackDeploymentConfig["logCluster"];
+  readonly boki: BokiConfig;
+  readonly disk: DiskConfig;
+  readonly zookeeperDelay: NetworkConfig["zookeeperDelay"];
+  /** The enabled defects of the released log. */
+  readonly defects: readonly DefectId[];
+}
+
+export interface StackScenario extends NightcoreScenario {
+  readonly log: LogBesideScenario;
+}
+
+/** Both models have an I1 and an I2, so the log's invariants get a prefix. */
+const ofLog = (invariant: string): string => `log ${invariant}`;
+
+export const STACK_INVARIANTS: Readonly<Record<string, string>> = {
+  ...RUNTIME_INVARIANTS,
+  ...Object.fromEntries(Object.entries(INVARIANTS).map(([name, rule]) => [ofLog(name), rule])),
+};
+
+export function startStack(scenario: StackScenario, options: RunOptions): Running {
+  const { application, nightcore, mutation, log } = scenario;
+  const functions = application.functions.map(({ name }) => name);
+  const startUpNanos = stackStartUpOf(scenario);
+  const calmFromNanos = startUpNanos + options.calmFromNanos;
+  /** Passes each observation to the observer of the model that made it. */
+  const byModel =
+    (forLog: Observer | undefined, forRuntime: Observer | undefined): Observer =>
+    (at, observed, nowNanos) =>
+      (isOfLog(deployment, at, observed) ? forLog : forRuntime)?.(at, observed, nowNanos);
+  const createChecker = (violations: Reporter): Checker => {
+    const runtimeChecker = createRuntimeChecker(violations, {
+      settings: nightcore,
+      functions,
+      calmFromNanos,
+    });
+    const logChecker = createLogChecker(
+      { report: (name, atNanos, message) => violations.report(ofLog(name), atNanos, message) },
+      {
+        blockingReadLimitNanos: log.boki.blockingReadLimitNanos,
+        inspected: () => logPart(deployment),
+        calmFromNanos,
+      },
+    );
+    return {
+      observe: byModel(logChecker.observe, runtimeChecker.observe),
+      finish(nowNanos) {
+        runtimeChecker.finish(nowNanos);
+        logChecker.finish(nowNanos);
+      },
+    };
+  };
+  const invariants = scenario.check ? monitorInvariants(STACK_INVARIANTS, createChecker) : undefined;
+  const viewChanges = injectsFaults(scenario) ? createViewChanges() : undefined;
+  const handlers = measureHandlers(scenario, () => deployment.simulation);
+  const deployment: StackDeployment = createStack({
+    ...deploymentOf(scenario, options),
+    nightcore,
+    mutation,
+    boki: log.boki,
+    logCluster: log.cluster,
+    disk: log.disk,
+    zookeeperDelay: log.zookeeperDelay,
+    defects: log.defects,
+    ...observerOf(invariants?.observe, (viewChanges ?? handlers) && byModel(viewChanges?.observe, handlers)),
+  });
+  return {
+    ...runningApplication(deployment.simulation, application, placesOf(runtimePart(deployment), application)),
+    startUpNanos,
+    playersOf: (part) =>
+      readLogPart(part) !== undefined && part !== "processes"
+        ? logPlayersOf(part, deployment)
+        : playersOf(part, runtimePart(deployment), functions),
+    loopingSince: (nanos) => loopingSince(deployment, nanos),
+    hasForgotten: (process, operation) => hasForgotten(deployment, process, operation),
+    invariants,
+    sections: {
+      viewChanges: viewChanges?.changes ?? [],
+      pools: { functions, sizes: () => poolSizes(runtimePart(deployment), functions.length) },
+    },
+  };
+}

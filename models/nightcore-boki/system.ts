@@ -1,0 +1,60 @@
+/** Nightcore with Boki's log as a `System`: the whole of Boki as its authors deployed it (docs/models/stack.md). */
+
+import { COSTS as APPLICATION_COSTS } from "../applications/costs.ts";
+import { hostsApplications, storeFaults } from "../applications/hosting/system.ts";
+import { historyLines } from "../boki/client/history-lines.ts";
+import { COSTS as LOG_COSTS } from "../boki/deployment/costs.ts";
+import { COSTS as RUNTIME_COSTS } from "../nightcore/deployment/costs.ts";
+import { NIGHTCORE_SETTINGS } from "../nightcore/protocol/config.ts";
+import { BUGS } from "../nightcore/protocol/mutations.ts";
+import { engineAborts, NIGHTCORE_SCALING, TRANSIENT_FAULTS } from "../nightcore/system.ts";
+import type { System } from "../system/system.ts";
+import { STACK_PHASES } from "./phases.ts";
+import { STACK_INVARIANTS, type StackScenario, startStack } from "./start.ts";
+
+const hosting = hostsApplications({ costs: RUNTIME_COSTS, hasLog: true, observesHandlers: true });
+const { threads, cores, nic } = NIGHTCORE_SCALING.stations;
+
+export const nightcoreBoki: System<StackScenario> = {
+  ...hosting,
+  name: "nightcore-boki",
+  summary: "Nightcore with Boki's shared log",
+  settings: NIGHTCORE_SETTINGS,
+  phases: STACK_PHASES,
+  invariants: STACK_INVARIANTS,
+  mutations: BUGS,
+
+  start: startStack,
+  constants: (scenario) => ({ ...hosting.constants(scenario), costs: unambiguousCosts() }),
+  scaling: {
+    stations: {
+      threads: {
+        ...threads,
+        storage: ["boki.storageThreads", "log.storages"],
+        sequencer: ["boki.sequencerThreads"],
+      },
+      cores: { ...cores, storage: ["log.coresPerHost", "log.storages"], sequencer: ["log.coresPerHost"] },
+      nic: { ...nic, storage: ["log.storages"] },
+      disk: { storage: ["log.storages"] },
+    },
+    otherwise: NIGHTCORE_SCALING.otherwise,
+  },
+  warnings: engineAborts,
+  historyLines,
+  // Replacing a crashed node of the log takes seconds, so a scenario that is long enough lists such crashes itself.
+  scenarioFaults: (scenario) => [
+    ...TRANSIENT_FAULTS,
+    ...storeFaults(scenario),
+    { pause: "any storage" },
+    { pause: "any sequencer" },
+    { disk: { of: "any storage", slow: "20x" } },
+  ],
+};
+
+/** A field of `costs` sets the cost of that name in both models, so it cannot scale two different defaults. */
+function unambiguousCosts(): Record<string, number> {
+  const ofRuntime: Readonly<Record<string, number>> = { ...APPLICATION_COSTS, ...RUNTIME_COSTS };
+  const ofLog: Readonly<Record<string, number>> = LOG_COSTS;
+  const all = Object.entries({ ...ofLog, ...ofRuntime });
+  return Object.fromEntries(all.filter(([name, value]) => (ofLog[name] ?? value) === value));
+}

@@ -1,0 +1,28 @@
+/** Measures how long a function's handlers take, from Nightcore's observations. */
+
+import type { Simulation } from "../../../sim/simulation.ts";
+import type { ApplicationScenario } from "../../applications/hosting/scenario.ts";
+import type { Observer } from "../../system/invariants.ts";
+import { handlerOperation } from "../../system/operation-names.ts";
+import type { Observation } from "../protocol/observations.ts";
+
+/** Returns undefined unless a measurement or an expectation names a handler. */
+export function measureHandlers(
+  { application, measurements, expectations }: ApplicationScenario,
+  simulationOf: () => Simulation,
+): Observer | undefined {
+  const measured = application.functions.map(({ name }) => {
+    const operation = handlerOperation(name);
+    const asked = [...measurements, ...expectations].some((each) => each.operation === operation);
+    return asked ? operation : undefined;
+  });
+  if (measured.every((each) => each === undefined)) return undefined;
+  return (at, observed, nowNanos) => {
+    const observation = observed as Observation;
+    const name = observation.kind === "callEnded" ? measured[observation.fn] : undefined;
+    if (observation.kind !== "callEnded" || name === undefined) return;
+    const { recorder } = simulationOf();
+    const operation = recorder.begin(name, at, nowNanos - observation.processingNanos, undefined);
+    recorder.complete(operation, nowNanos, observation.ok ? "ok" : "failed", undefined);
+  };
+}

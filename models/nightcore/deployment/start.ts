@@ -1,0 +1,47 @@
+/** Builds the deployment for one run of an application on Nightcore. */
+
+import type { ApplicationScenario } from "../../applications/hosting/scenario.ts";
+import { deploymentOf, runningApplication } from "../../applications/hosting/start.ts";
+import { observerOf } from "../../system/invariants.ts";
+import type { Running, RunOptions } from "../../system/running.ts";
+import { createRuntimeInvariants } from "../invariants/invariants.ts";
+import type { NightcoreConfig } from "../protocol/config.ts";
+import { loopingSince } from "../worker/loops.ts";
+import { createNightcore, type NightcoreDeployment } from "./cluster.ts";
+import { measureHandlers } from "./handler-latency.ts";
+import { poolSizes } from "./pools.ts";
+import { placesOf } from "./resource-pools.ts";
+import { playersOf } from "./role-selectors.ts";
+import { startUpOf } from "./start-up.ts";
+
+export interface NightcoreScenario extends ApplicationScenario {
+  readonly nightcore: NightcoreConfig;
+}
+
+export function startNightcore(scenario: NightcoreScenario, options: RunOptions): Running {
+  const { application, nightcore, mutation } = scenario;
+  const functions = application.functions.map(({ name }) => name);
+  const startUpNanos = startUpOf(scenario);
+  const invariants = scenario.check
+    ? createRuntimeInvariants({
+        settings: nightcore,
+        functions,
+        calmFromNanos: startUpNanos + options.calmFromNanos,
+      })
+    : undefined;
+  const handlers = measureHandlers(scenario, () => deployment.simulation);
+  const deployment: NightcoreDeployment = createNightcore({
+    ...deploymentOf(scenario, options),
+    nightcore,
+    mutation,
+    ...observerOf(invariants?.observe, handlers),
+  });
+  return {
+    ...runningApplication(deployment.simulation, application, placesOf(deployment, application)),
+    startUpNanos,
+    playersOf: (part) => playersOf(part, deployment, functions),
+    loopingSince: (nanos) => loopingSince(deployment, nanos),
+    invariants,
+    sections: { pools: { functions, sizes: () => poolSizes(deployment, functions.length) } },
+  };
+}

@@ -1,0 +1,174 @@
+/** What cases of the function runtime add to those of all systems: functions that call each other, and loads of requests for them. */
+
+import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import type { Amount, Application, Instruction, Language } from "../../applications/application.ts";
+import type { ClientsConfig } from "../../applications/deployment.ts";
+import { NETWORK_DEFAULTS, type NetworkConfig } from "../../applications/network.ts";
+import { type Case, LATENCY } from "../../system/fuzz/case.ts";
+import { NIGHTCORE_DEFAULTS, type NightcoreConfig } from "../protocol/config.ts";
+
+/** A call of the function of this name. */
+export interface CaseCall {
+  readonly fn: string;
+  readonly inputBytes: number;
+}
+
+export type CaseStep =
+  /** Computation; takes time only where steps have costs. */
+  | { readonly op: "work"; readonly micros: number }
+  /** A request to a store on another machine: waits for the network without a processor. */
+  | { readonly op: "store" }
+  | ({ readonly op: "call" | "callAsync" } & CaseCall)
+  | { readonly op: "parallel"; readonly calls: readonly CaseCall[] };
+
+export interface CaseFunction {
+  readonly name: string;
+  readonly language: Language;
+  readonly minWorkers: number | undefined;
+  readonly maxWorkers: number | undefined;
+  readonly outputBytes: number;
+  /** Calls go to functions further down the list only, so that none waits for itself. */
+  readonly steps: readonly CaseStep[];
+}
+
+/** A client that makes some requests of one kind, evenly spaced. */
+export interface CaseLoad extends CaseCall {
+  /** From the moment the deployment is up. */
+  readonly atNanos: Nanos;
+  readonly count: number;
+  /** 0: all at the same time. */
+  readonly gapNanos: Nanos;
+  readonly connections: number;
+}
+
+export interface RuntimeCase extends Case {
+  readonly system: "nightcore";
+  readonly population: { readonly nodes?: number };
+  readonly settings: Partial<NightcoreConfig>;
+  readonly network: Partial<NetworkConfig>;
+  readonly requests: readonly CaseLoad[];
+  /** The application, which is a part of what is tried here. */
+  readonly functions: readonly CaseFunction[];
+}
+
+/** Few samples and short timers: what a deployment learns in minutes is learnt within milliseconds. */
+export const CASE_SETTINGS: NightcoreConfig = {
+  ...NIGHTCORE_DEFAULTS,
+  averageSamplesMin: 8,
+  averageWeight: 0.05,
+  growthIntervalNanos: 5 * MILLISECOND,
+  // A time-out would hide that a call was forgotten.
+  callTimeoutNanos: 0,
+  restartNanos: 20 * MILLISECOND,
+};
+
+export const CASE_NETWORK: NetworkConfig = {
+  ...NETWORK_DEFAULTS,
+  latency: LATENCY,
+  bitsPerSecond: 0,
+  pipeLatency: { kind: "constant", value: MICROSECOND },
+  wakeLatency: { kind: "constant", value: 0 },
+  cpuJitter: { kind: "constant", value: 1 },
+  keepAliveNanos: 50 * MILLISECOND,
+};
+
+/** Functions that steps call, in their order. */
+export function callsIn(steps: readonly CaseStep[]): string[] {
+  return steps.flatMap((step): string[] => {
+    if (step.op === "parallel") return step.calls.map(({ fn }) => fn);
+    return "fn" in step ? [step.fn] : [];
+  });
+}
+
+const STORE_REQUEST_BYTES = 60;
+const STORE_REPLY_BYTES = 300;
+
+const bytes = (factor: number): Amount => ({ factor, variables: [] });
+
+/** The application that a case deploys: a method for each function, a kind of request for each load. */
+export function applicationOf({
+  functions,
+  requests,
+}: Pick<RuntimeCase, "functions" | "requests">): Application {
+  const numberOf = (name: string): number => {
+    const fn = functions.findIndex((each) => each.name === name);
+    if (fn < 0) throw new Error(`the case has no function ${name}`);
+    return fn;
+  };
+  return {
+    name: "case",
+    functions: functions.map(({ name, language, minWorkers, maxWorkers }) => ({
+      name,
+      language,
+      minWorkers,
+      maxWorkers,
+    })),
+    methods: functions.map(({ name, steps, outputBytes }, fn) => ({
+      name,
+      fn,
+      code: codeOf(steps, numberOf),
+      outputBytes: bytes(outputBytes),
+    })),
+    stores: [{ name: "store", kind: "redis", machine: "stores" }],
+    queues: [],
+    variables: [],
+    requests: requests.map(({ fn, inputBytes }, i) => ({
+      name: `load ${i}`,
+      entry: "direct",
+      draws: [],
+      code: [{ op: "end" }],
+      method: numberOf(fn),
+      inputBytes: bytes(inputBytes),
+    })),
+    mix: requests.map(() => 1),
+  };
+}
+
+function codeOf(steps: readonly CaseStep[], numberOf: (fn: string) => number): Instruction[] {
+  const code: Instruction[] = [];
+  for (const step of steps) {
+    switch (step.op) {
+      case "work":
+        code.push({ op: "work", work: "compute", amount: bytes(step.micros) });
+        break;
+      case "store":
+        code.push({
+          op: "store",
+          store: 0,
+          command: "get",
+          units: bytes(1),
+          requestBytes: bytes(STORE_REQUEST_BYTES),
+          replyBytes: bytes(STORE_REPLY_BYTES),
+        });
+        break;
+      case "call":
+      case "callAsync":
+        code.push({ op: step.op, method: numberOf(step.fn), inputBytes: bytes(step.inputBytes) });
+        break;
+      case "parallel": {
+        const first = code.length + 1;
+        const branches = step.calls.map((_, i) => first + 2 * i);
+        code.push({ op: "parallel", branches, behind: first + 2 * branches.length });
+        for (const { fn, inputBytes } of step.calls) {
+          code.push({ op: "call", method: numberOf(fn), inputBytes: bytes(inputBytes) }, { op: "end" });
+        }
+      }
+    }
+  }
+  code.push({ op: "end" });
+  return code;
+}
+
+export const clientNames = ({ requests }: RuntimeCase): string[] => requests.map((_, i) => `client-load${i}`);
+
+/** The clients of a case, `client-load0` and so on. */
+export function clientsOf({ requests }: RuntimeCase): ClientsConfig[] {
+  return requests.map(({ atNanos, count, gapNanos, connections }, i) => {
+    const moments = Array.from({ length: count }, (_, n) => atNanos + n * gapNanos);
+    return {
+      name: `load${i}`,
+      load: { kind: "moments", atNanos: moments, connections },
+      mix: requests.map((_, kind) => (kind === i ? 1 : 0)),
+    };
+  });
+}

@@ -1,0 +1,72 @@
+/** Builds the deployment of a case of the runtime, with all that watches it. */
+
+import type { FaultPeriod } from "../../../sim/faults/fault.ts";
+import { type Nanos, SECOND } from "../../../sim/units.ts";
+import { CLUSTER_DEFAULTS } from "../../applications/deployment.ts";
+import type { Deployed, RunOfCase } from "../../system/fuzz/fuzzing.ts";
+import { pendingIn } from "../../system/fuzz/settling.ts";
+import { createNightcore } from "../deployment/cluster.ts";
+import { playersOf } from "../deployment/role-selectors.ts";
+import { QUIET_NANOS } from "../invariants/gateway-checks.ts";
+import { createRuntimeInvariants } from "../invariants/invariants.ts";
+import { Bug, SWITCHED } from "../protocol/mutations.ts";
+import type { Observation } from "../protocol/observations.ts";
+import { applicationOf, CASE_NETWORK, CASE_SETTINGS, clientsOf, type RuntimeCase } from "./case.ts";
+import { createRuntimeMarks } from "./marks.ts";
+
+/** A slip may keep a deployment busy with itself for ever. */
+const EVENTS_MAX = 500_000;
+/** Launches are given up after five seconds, gateways looked for every three: longer than both, and than both in a row. */
+const SETTLE_NANOS: Nanos = 15 * SECOND;
+/** So many times as long may what is asked for take: functions of one worker that wait for many others are slow. */
+const SLOW_MAX = 8;
+
+export function deploy(subject: RuntimeCase, { wholeNanos, history, fail, periods }: RunOfCase): Deployed {
+  const { seed, shuffleTies, population, costs } = subject;
+  const mutation = Bug[subject.mutation as keyof typeof Bug];
+  const settings = { ...CASE_SETTINGS, ...subject.settings };
+  const functions = subject.functions.map(({ name }) => name);
+  const invariants = createRuntimeInvariants({
+    // A bug that is a switch as well is held against what holds without it.
+    settings,
+    functions,
+    calmFromNanos: wholeNanos,
+    pending: () => pendingIn(simulation, periods()),
+  });
+  const marks = createRuntimeMarks();
+  const deployment = createNightcore({
+    seed,
+    mode: "fast",
+    free: !costs,
+    shuffleTies,
+    history,
+    eventsMax: EVENTS_MAX,
+    application: applicationOf(subject),
+    cluster: { ...CLUSTER_DEFAULTS, nodes: population.nodes ?? 1, webServers: 0 },
+    nightcore: { ...settings, ...SWITCHED[mutation] },
+    network: { ...CASE_NETWORK, ...subject.network },
+    costs: {},
+    clients: clientsOf(subject),
+    mutation,
+    observer: (at, observed, nowNanos) => {
+      const observation = observed as Observation;
+      if (observation.kind === "engineCrashed") {
+        fail("abort", nowNanos, `engine ${observation.node} stops itself: ${observation.why}`);
+      }
+      marks.observe(observation);
+      invariants.observe(at, observed, nowNanos);
+    },
+  });
+  const { simulation } = deployment;
+  return {
+    simulation,
+    invariants,
+    settleNanos: SLOW_MAX * SETTLE_NANOS,
+    resolve: (part) => playersOf(part, deployment, functions),
+    lastNanos: (settledNanos) => Math.max(settledNanos, wholeNanos + SETTLE_NANOS) + QUIET_NANOS + SECOND,
+    marks(periods: readonly FaultPeriod[], { failed }) {
+      marks.finish(simulation.recorder.counts(), periods, failed);
+      return marks.counts;
+    },
+  };
+}

@@ -1,0 +1,49 @@
+/**
+ * What may go wrong in a case of the runtime: everything may be lost at any time, as a request has one answer whatever ends. Who is idle or runs a call
+ * is known only when a fault strikes, so parts are struck and not names.
+ */
+
+import type { Selector } from "../../../sim/faults/fault.ts";
+import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import type { Draw } from "../../system/fuzz/draw.ts";
+import { one, type Risk } from "../../system/fuzz/draw-faults.ts";
+import { clientNames, type RuntimeCase } from "./case.ts";
+
+/** An engine is not there again before its workers, which may be in a long computation, have heard of its end. */
+const ENGINE_DOWN_NANOS_MIN: Nanos = 50 * MILLISECOND;
+
+export function risksOf(draw: Draw, subject: RuntimeCase): Readonly<Record<string, Risk>> {
+  const { functions, population } = subject;
+  const where = () => (draw.chance(0.5) ? "" : ` on node ${draw.between(1, population.nodes ?? 1)}`);
+  const which = () => (draw.chance(0.5) ? "" : ` of ${draw.pick(functions).name}`);
+  const part = (name: string): Selector => ({ part: name, count: 1 });
+  const ofFunction = (name: string) => part(`${name}${which()}${where()}`);
+  const engine = () => part(`engine${where()}`);
+  const gateway = part("gateway");
+  const anyone = () => draw.pick([engine, () => ofFunction("launcher"), () => gateway])();
+  const client = () => one(draw, clientNames(subject));
+  const crash = (of: () => Selector): Risk => ({ weight: 1, fault: () => ({ kind: "crash", of: of() }) });
+  return {
+    idleWorker: crash(() => ofFunction("idle worker")),
+    runningWorker: crash(() => ofFunction("running worker")),
+    launcher: crash(() => ofFunction("launcher")),
+    engine: { ...crash(engine), weight: 2, leastNanos: ENGINE_DOWN_NANOS_MIN },
+    host: { weight: 2, fault: () => ({ kind: "crash", of: engine(), wholeHost: true }) },
+    gateway: crash(() => gateway),
+    client: crash(client),
+    reset: {
+      weight: 1,
+      fault: () => ({
+        kind: "reset",
+        of: draw.chance(0.3) ? client() : gateway,
+        ...(draw.chance(0.5) && { and: engine() }),
+      }),
+    },
+    pause: { weight: 1, fault: () => ({ kind: "pause", of: anyone() }) },
+    slowCpu: {
+      weight: subject.costs ? 1 : 0,
+      once: true,
+      fault: () => ({ kind: "slowCpu", of: anyone(), factor: draw.pick([2, 10, 50]) }),
+    },
+  };
+}

@@ -1,0 +1,66 @@
+/** Nightcore as a `System`. The roles are in the folders next to this file (docs/models/nightcore.md). */
+
+import { HOST_SCALING, hostsApplications, storeFaults } from "../applications/hosting/system.ts";
+import type { FuzzTarget, Scaling, UntimedFault } from "../system/system.ts";
+import { COSTS } from "./deployment/costs.ts";
+import { RUNTIME_PHASES } from "./deployment/phases.ts";
+import { type NightcoreScenario, startNightcore } from "./deployment/start.ts";
+import type { RuntimeCase } from "./fuzz/case.ts";
+import { NIGHTCORE_FUZZING } from "./fuzz/fuzzing.ts";
+import { RUNTIME_INVARIANTS } from "./invariants/violations.ts";
+import { NIGHTCORE_SETTINGS } from "./protocol/config.ts";
+import { BUGS } from "./protocol/mutations.ts";
+import { CRASH_CAUSES, type CrashCause, crashCounter } from "./protocol/observations.ts";
+
+export const NIGHTCORE_SCALING: Scaling = {
+  ...HOST_SCALING,
+  stations: {
+    ...HOST_SCALING.stations,
+    threads: {
+      ...HOST_SCALING.stations.threads,
+      gateway: ["nightcore.gatewayThreads"],
+      engine: ["nightcore.engineThreads", "cluster.nodes"],
+    },
+  },
+};
+
+/** Faults from which Nightcore recovers in less than a second, even on a single node. */
+export const TRANSIENT_FAULTS: readonly UntimedFault[] = [
+  { crash: "any running worker" },
+  { crash: "any idle worker" },
+  { pause: "any engine" },
+  { reset: "any engine" },
+  { partition: "any engine" },
+  { delay: { of: "any engine", by: "5ms" } },
+  { slowCpu: { of: "any engine", factor: "10x" } },
+  { pause: "gateway" },
+];
+
+/** Warns about engines that aborted without a fault, as the released code does in some situations. */
+export function engineAborts(counters: ReadonlyMap<string, number>): string[] {
+  return Object.entries(CRASH_CAUSES).flatMap(([cause, text]) => {
+    const count = counters.get(crashCounter(cause as CrashCause)) ?? 0;
+    if (count === 0) return [];
+    return [`An engine stopped itself ${count === 1 ? "once" : `${count} times`}, because ${text}.`];
+  });
+}
+
+export const nightcore: FuzzTarget<RuntimeCase, NightcoreScenario> = {
+  ...hostsApplications({ costs: COSTS, hasLog: false, observesHandlers: true }),
+  name: "nightcore",
+  summary: "Nightcore, a serverless runtime with microsecond overheads",
+  settings: NIGHTCORE_SETTINGS,
+  phases: RUNTIME_PHASES,
+  invariants: RUNTIME_INVARIANTS,
+  mutations: BUGS,
+
+  start: startNightcore,
+  scaling: NIGHTCORE_SCALING,
+  warnings: engineAborts,
+  fuzz: NIGHTCORE_FUZZING,
+  scenarioFaults: (scenario) => [
+    ...TRANSIENT_FAULTS,
+    ...storeFaults(scenario),
+    ...(scenario.cluster.nodes > 1 ? [{ crash: "any engine" }] : []),
+  ],
+};

@@ -1,0 +1,84 @@
+/**
+ * Finds systems by name: the built-in ones, and those that this thread has loaded with `--load`. Scenarios and cases
+ * name their system, so that they stay plain data.
+ */
+
+import { BUILT_IN } from "./built-in.ts";
+import { fromDefinition } from "./system/defined/system.ts";
+import type { AnyDefinition } from "./system/definition.ts";
+import { expectStars } from "./system/missing-yield.ts";
+import type { FuzzTarget, System } from "./system/system.ts";
+
+const NAME = /^[a-z][a-z0-9-]*$/;
+/** Names of operations, settings and bugs appear in paths and expectations. */
+const WORD = /^[A-Za-z][\w-]*$/;
+
+const systems = new Map<unknown, System>(BUILT_IN.map((system) => [system.name, system]));
+
+export const allSystems = (): System[] => [...systems.values()];
+
+export const findSystem = (name: unknown): System | undefined => systems.get(name);
+
+/** Returns the system of a validated scenario, case or campaign. */
+export function systemOf({ system }: { readonly system: string }): System {
+  const found = findSystem(system);
+  if (found === undefined) throw new Error(`the system ${system} is not loaded on this thread`);
+  return found;
+}
+
+export const fuzzTargetNames = (): string[] =>
+  allSystems().flatMap(({ name, fuzz }) => (fuzz === undefined ? [] : [name]));
+
+export function findFuzzTarget(name: string): FuzzTarget | undefined {
+  const found = findSystem(name);
+  return found?.fuzz === undefined ? undefined : (found as FuzzTarget);
+}
+
+/** Returns the system of a validated case or campaign. */
+export function fuzzTargetOf({ system }: { readonly system: string }): FuzzTarget {
+  const found = findFuzzTarget(system);
+  if (found === undefined) throw new Error(`no system ${system} with fuzz cases is loaded on this thread`);
+  return found;
+}
+
+/** Registers a user's system. Throws `TypeError` if the definition is invalid. */
+export function useSystem(definition: AnyDefinition, programHash?: () => string | undefined): void {
+  const error = errorIn(definition);
+  if (error !== undefined) throw new TypeError(error);
+  const operations = Object.entries(definition.operations).map(([name, operation]) => [
+    name,
+    { ...operation, run: (args: never) => expectStars(`the operation ${name}`, () => operation.run(args)) },
+  ]);
+  const system = fromDefinition({ ...definition, operations: Object.fromEntries(operations) });
+  systems.set(system.name, { ...system, ...(programHash && { programHash }) });
+}
+
+function errorIn(system: unknown): string | undefined {
+  if (typeof system !== "object" || system === null)
+    return "this is no system; defineSystem({ ... }) makes one";
+  const {
+    name,
+    summary,
+    settings,
+    build,
+    operations,
+    promises = {},
+    mutations = {},
+  } = system as AnyDefinition;
+  if (typeof name !== "string" || !NAME.test(name))
+    return `a system needs a name of lower-case letters, digits and hyphens, not ${JSON.stringify(name)}`;
+  if (BUILT_IN.some((each) => each.name === name))
+    return `the name ${name} is taken by a system that ships; give yours another`;
+  if (typeof summary !== "string") return `${name} needs a summary: what it is, in a line`;
+  if (typeof settings !== "object" || settings === null)
+    return `${name} needs settings; with none of its own, {}`;
+  if (typeof build !== "function") return `${name} needs build(deployment), which adds its processes`;
+  if (typeof operations !== "object" || operations === null || Object.keys(operations).length === 0)
+    return `${name} needs operations: what clients can do, one at least`;
+  const odd = [operations, settings, promises, mutations]
+    .flatMap((each) => Object.keys(each))
+    .find((each) => !WORD.test(each));
+  return odd === undefined
+    ? undefined
+    : `${name}: "${odd}" is not a name of letters, digits, dashes and underscores`;
+}

@@ -1,0 +1,127 @@
+/** Draws cases of a system that is described in one value, from what it says of itself. */
+
+import type { Selector } from "../../../sim/faults/fault.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
+import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import type { AnyDefinition } from "../definition.ts";
+import type { Draw } from "../fuzz/draw.ts";
+import { linkRisks, one, type Risk } from "../fuzz/draw-faults.ts";
+import type { Drawing } from "../fuzz/fuzzing.ts";
+import { defaultsOf, type Settings } from "../settings.ts";
+import type { CaseOperation, DefinedCase } from "./fuzz-case.ts";
+
+const CLIENTS_MAX = 4;
+const OPERATIONS_MAX = 60;
+
+export function drawParts(system: AnyDefinition, { streamOf, given }: Drawing): Partial<DefinedCase> {
+  const hopNanos = streamOf("hop").spread(20 * MICROSECOND, 2 * MILLISECOND);
+  const fixed = (given.settings ?? {}) as DefinedCase["settings"];
+  return {
+    settings: { ...drawSettings(streamOf("settings"), system, fixed), ...fixed },
+    network: { latency: drawLatency(streamOf("network"), hopNanos) },
+    requests: drawOperations(streamOf("operations"), Object.keys(system.operations), hopNanos),
+  };
+}
+
+/** What contradicts something else goes back to its default. */
+function drawSettings(
+  draw: Draw,
+  system: AnyDefinition,
+  fixed: Readonly<Record<string, unknown>>,
+): Record<string, unknown> {
+  const drawn: Record<string, unknown> = {};
+  const settings = system.settings as Settings;
+  for (const [name, { drawn: options }] of Object.entries(settings)) {
+    if (options === undefined || name in fixed) continue;
+    const value = draw.pick(options);
+    const before = { ...drawn };
+    drawn[name] = value;
+    const all = { ...defaultsOf(settings), ...drawn, ...fixed };
+    if ((system.conflicts?.(all) ?? []).length === 0 && value !== settings[name]!.byDefault) continue;
+    delete drawn[name];
+    Object.assign(drawn, before);
+  }
+  return drawn;
+}
+
+/** About as far apart as a few messages take: what never overlaps hides most mistakes, and so does what always does. */
+function drawOperations(draw: Draw, names: readonly string[], hopNanos: Nanos): CaseOperation[] {
+  const used = draw.some(names, draw.between(Math.min(2, names.length), names.length));
+  // Few writes among many reads, or the other way round: in an even mix one hides what the other has done.
+  const weights = Object.fromEntries(used.map((name) => [name, draw.pick([1, 1, 8])]));
+  const clients = draw.between(1, CLIENTS_MAX);
+  const gapNanos = draw.spread(hopNanos / 10, 10 * hopNanos);
+  const operations: CaseOperation[] = [];
+  let atNanos: Nanos = 0;
+  for (let left = draw.between(1, OPERATIONS_MAX); left > 0; left--) {
+    operations.push({ client: draw.between(1, clients), atNanos, operation: draw.weighted(weights) });
+    if (draw.chance(0.8)) atNanos += draw.between(0, 2 * gapNanos);
+    // After what has gone wrong there is something left to do.
+    if (draw.chance(0.05)) atNanos += draw.spread(MILLISECOND, 200 * MILLISECOND);
+  }
+  return operations;
+}
+
+/** Some with a long tail: a message that is late alone is what finds most. */
+function drawLatency(draw: Draw, hopNanos: Nanos): Distribution {
+  switch (draw.pick(["constant", "exponential", "exponential", "tail", "tail"] as const)) {
+    case "constant":
+      return { kind: "constant", value: hopNanos };
+    case "exponential":
+      return { kind: "exponential", mean: hopNanos, floor: Math.round(hopNanos / 4) };
+    case "tail":
+      return { kind: "lognormal", median: hopNanos, sigma: draw.pick([1, 1.5, 2]) };
+  }
+}
+
+/** `mayCrash`: how many of a role may lose their memory. Anybody may be slow, paused or cut off. */
+export function risksOf(
+  draw: Draw,
+  roles: ReadonlyMap<string, readonly string[]>,
+  clients: readonly string[],
+  mayCrash: Readonly<Record<string, number>> = {},
+): Readonly<Record<string, Risk>> {
+  const nodes = [...roles.values()].flat();
+  // Who loses its memory is chosen first, so that no more do than the system survives.
+  const mortal = Object.entries(mayCrash).flatMap(([role, most]) => {
+    const names = roles.get(role) ?? [];
+    return draw.some(names, Math.min(names.length, draw.between(0, most)));
+  });
+  const some = (): Selector => ({
+    names: draw.some(nodes, draw.between(1, Math.max(1, Math.floor(nodes.length / 2)))),
+  });
+  /** Who can't reach some, while others can, tells most: a client that has told half of the nodes. */
+  const ends = (): { readonly of: Selector; readonly to?: Selector } => {
+    const to = some();
+    if (!draw.chance(0.6)) return { of: to };
+    const of = one(draw, [...clients, ...nodes]);
+    const others = to.names!.filter((name) => name !== of.names![0]);
+    return others.length === 0 ? { of } : { of, to: { names: others } };
+  };
+  const { loss, delay } = linkRisks(draw, ends);
+  return {
+    crash: {
+      weight: 4,
+      fault: () =>
+        mortal.length === 0 ? undefined : { kind: "crash", of: one(draw, mortal), wholeHost: true },
+    },
+    client: { weight: 1, fault: () => ({ kind: "crash", of: one(draw, clients) }) },
+    pause: { weight: 1, fault: () => ({ kind: "pause", of: some() }) },
+    partition: {
+      weight: 1,
+      fault() {
+        const { of, to } = ends();
+        return { kind: "partition", shape: draw.pick(["symmetric", "oneWay"]), of, ...(to && { from: to }) };
+      },
+    },
+    reset: {
+      weight: 1,
+      fault() {
+        const { of, to } = ends();
+        return { kind: "reset", of, ...(to && { and: to }) };
+      },
+    },
+    loss: { weight: 1, fault: loss },
+    delay: { weight: 1, fault: delay },
+  };
+}

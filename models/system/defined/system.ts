@@ -1,0 +1,56 @@
+/** Turns a `defineSystem` value into a `System`. */
+
+import type { Tagged } from "../../../sim/machine.ts";
+import type { AnyDefinition } from "../definition.ts";
+import { HOST_NETWORK_SETTINGS } from "../hardware.ts";
+import { loadOf } from "../offered-load.ts";
+import { operationsOfClients } from "../operation-names.ts";
+import { createPhases } from "../phases.ts";
+import type { StandardScenario } from "../scenario.ts";
+import type { FuzzTarget } from "../system.ts";
+import { onOneLine } from "../user-code-error.ts";
+import type { DefinedCase } from "./fuzz-case.ts";
+import { fuzzingOf } from "./fuzzing.ts";
+import { rolesIn } from "./processes.ts";
+import { startDefined } from "./start.ts";
+
+export function fromDefinition(definition: AnyDefinition): FuzzTarget<DefinedCase, StandardScenario> {
+  const { name, summary, settings, operations, phases = {}, mutations = {} } = definition;
+  return {
+    name,
+    summary,
+    settings,
+    conflicts: (values) => definition.conflicts?.(values) ?? [],
+    processes: (values) => rolesIn(definition, values),
+    operations,
+    phases: createPhases(phases, requestOf),
+    invariants: definition.check && onOneLine(definition.promises),
+    mutations: Object.fromEntries(
+      Object.entries(mutations).map(([id, bug]) => [
+        id,
+        typeof bug === "string" ? { says: bug, breaks: [] } : bug,
+      ]),
+    ),
+
+    start: (scenario, options) => startDefined(definition, scenario, options),
+    measuredOperations: ({ workloads }) => [
+      ...new Set(workloads.flatMap(({ mix }) => operationsOfClients("", mix, false))),
+    ],
+    offeredLoad: ({ workloads }, operation) =>
+      workloads.flatMap((workload) => {
+        const total = Object.values(workload.mix).reduce((sum, weight) => sum + weight, 0);
+        const fraction = (workload.mix[operation] ?? 0) / total;
+        return fraction === 0 ? [] : [loadOf(workload, fraction)];
+      }),
+    countedOperations: ({ workloads }) => [
+      ...new Set(workloads.flatMap(({ mix }) => Object.keys(mix).filter((each) => mix[each]! > 0))),
+    ],
+    constants: () => ({ costs: {}, sections: { network: HOST_NETWORK_SETTINGS } }),
+    fuzz: fuzzingOf(definition),
+    runsUserCode: () => true,
+  };
+}
+
+/** A request and its response carry the same request number. */
+const requestOf = (message: Tagged): number | undefined =>
+  (message as Tagged & { readonly request?: number }).request;

@@ -1,0 +1,132 @@
+/**
+ * The fuzzing part of a system: its case generator, its fault model, and how to build the deployment of a case.
+ * Running, shrinking and saving cases (scenarios/cases/) is the same for every system.
+ */
+
+import type { FaultPeriod, FaultPlan } from "../../../sim/faults/fault.ts";
+import type { Address } from "../../../sim/machine.ts";
+import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
+import type { Simulation } from "../../../sim/simulation.ts";
+import type { Nanos } from "../../../sim/units.ts";
+import type { InvariantMonitor } from "../invariants.ts";
+import type { Scenario } from "../scenario.ts";
+import type { Case, Given } from "./case.ts";
+import type { Draw } from "./draw.ts";
+import type { Risk } from "./draw-faults.ts";
+import type { Happening } from "./happening.ts";
+import type { Ended } from "./verdict.ts";
+
+export interface Fuzzing<Subject extends Case = Case> extends Simpler<Subject> {
+  /** The case in which everything has its default. A case file lists only the differences. */
+  readonly empty: Subject;
+  /** Returns the first inconsistency between fields that are valid individually. */
+  validate(subject: Subject): Mistake | undefined;
+  /** The fixed parts of cases under `--profile published`. Undefined if the system has no released code. */
+  readonly published?: Given;
+  /** The ways a case can fail besides the system's invariants and `EVERY_RUN`, each with the rule that it breaks. */
+  readonly failures: Readonly<Record<string, string>>;
+  /**
+   * The failure to report if the case does not settle. With `alone`, it is reported only if nothing else failed.
+   * Undefined if the system's own checks cover liveness.
+   */
+  readonly endless?: { readonly name: string; readonly alone: boolean };
+  /** Coverage marks: the situations that a campaign should reach, each with a description. */
+  readonly marks: Readonly<Record<string, string>>;
+  /** Counts the parts of a case other than faults, for progress reports of shrinking. */
+  sizeOf(subject: Subject): Readonly<Record<string, number>>;
+  /** How long the deployment takes to start. A case's times count from there. */
+  startUpOf(subject: Subject): Nanos;
+
+  /** Returns the parts of cases that `fuzz SCENARIO` takes from the scenario. */
+  fromScenario?(scenario: Scenario): Given;
+  /** Generates the system's own parts of a case: processes, settings, delays and requests. */
+  draw(drawing: Drawing): Partial<Subject>;
+  /** Whether the requests fill `Drawing.spanNanos`. Otherwise faults spread over the time that the requests take. */
+  readonly fillsSpan?: boolean;
+
+  /** The fault model: the kinds of fault that may be injected into a case, by name. */
+  risks(draw: Draw, subject: Subject): Readonly<Record<string, Risk>>;
+  /** Chooses crashed processes that never restart. Default: none. */
+  lose?(draw: Draw, subject: Subject, faults: FaultPlan): readonly string[];
+  /** Whether the case stays within the fault budget that the system claims to tolerate. Default: true. */
+  survives?(subject: Subject): boolean;
+  /** The failures that are acceptable beyond the fault budget, such as stopping or reporting a loss. */
+  readonly clearLoss?: ReadonlySet<string>;
+
+  deploy(subject: Subject, run: RunOfCase): Deployed;
+  /** How long a request keeps issuing operations. Default: 0. */
+  lengthOf?(request: Subject["requests"][number]): Nanos;
+  /** Describes an operation for the timeline, or returns undefined to omit it. Default: `inWords`. */
+  describe?(
+    begun: HistoryEvent,
+    ended: HistoryEvent | undefined,
+  ): Pick<Happening, "what" | "result"> | undefined;
+  /** Returns the events of a case that are neither operations nor faults, such as reconfigurations. */
+  ordersIn?(subject: Subject): readonly Happening[];
+}
+
+/** What a system is told of a case that it draws its own parts of. */
+export interface Drawing {
+  streamOf(part: string): Draw;
+  /** Within which about everything happens. */
+  readonly spanNanos: Nanos;
+  /** Whether anything will go wrong. */
+  readonly isFaulty: boolean;
+  readonly calm: boolean;
+  readonly costs: boolean;
+  readonly given: Given;
+}
+
+/** A method, so that what a system has for its own cases is taken for cases of all. */
+interface Simplify<Subject> {
+  values(value: never, of: Subject): readonly unknown[];
+}
+
+/** What shrinking (shrink.ts) has to know of a system. */
+export interface Simpler<Subject extends Case = Case> {
+  /** How many there are of each kind of process, and how many there must be. */
+  readonly population: Readonly<Record<string, { readonly usual: number; readonly least: number }>>;
+  /** Lists that can be shorter, the most important first; default: the requests. */
+  readonly lists?: readonly string[];
+  /** By the names of fields in lists and settings: simpler values to try in the place of one. */
+  readonly simpler: Readonly<Record<string, Simplify<Subject>["values"]>>;
+  /** Processes that faults may name. */
+  namesIn(subject: Subject): readonly string[];
+  /** Mends what no longer fits where something was left out; undefined: it cannot be left out. */
+  mended?(subject: Subject, before: Subject): Subject | undefined;
+}
+
+export interface Mistake {
+  /** Within the case. */
+  readonly path: readonly (string | number)[];
+  readonly message: string;
+}
+
+/** What building a deployment is told of the run that it is for. */
+export interface RunOfCase {
+  /** When everything is whole and asked for. */
+  readonly wholeNanos: Nanos;
+  /** Whether what clients saw is wanted. */
+  readonly history: boolean;
+  /** The faults that have happened so far. */
+  periods(): readonly FaultPeriod[];
+  /** Says that a promise is broken. */
+  fail(name: string, nowNanos: Nanos, message: string): void;
+}
+
+export interface Deployed {
+  readonly simulation: Simulation;
+  /** The processes that play a part now, for faults. */
+  resolve(part: string): readonly Address[];
+  readonly invariants: InvariantMonitor;
+  /** Everything must have ended so long after everything was whole. */
+  readonly settleNanos: Nanos;
+  /** Whether it has; default: when no operation of a client is open that is still there. */
+  hasSettled?(): boolean;
+  /** How soon after it was looked at is it looked at again; default: a quarter later each time. */
+  readonly lookNanos?: Nanos;
+  /** Until when the run goes on after it has; default: no longer. */
+  lastNanos?(settledNanos: Nanos): Nanos;
+  /** Marks that were reached, with how often. */
+  marks(periods: readonly FaultPeriod[], requests: Ended): Readonly<Record<string, number>>;
+}

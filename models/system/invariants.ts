@@ -1,0 +1,58 @@
+/**
+ * The invariant harness, which is the same for every system and for `run` and `fuzz`. A system contributes its rules
+ * and a checker. The harness collects the violations that the checker reports, and rejects undeclared names.
+ *
+ * Checking never affects a run: the digest is the same with and without it.
+ */
+
+import type { Address, Observed } from "../../sim/machine.ts";
+import { createViolations, type Violation } from "../../sim/metrics/violations.ts";
+import type { Nanos } from "../../sim/units.ts";
+import { oneLine, slip } from "./user-code-error.ts";
+
+export type Observer = (at: Address, observation: Observed, nowNanos: Nanos) => void;
+
+export interface Reporter<Name extends string = string> {
+  report(invariant: Name, atNanos: Nanos, message: string): void;
+}
+
+export interface Checker {
+  /** Receives every observation, in the order of the virtual clock. */
+  readonly observe: Observer;
+  /** Called once, at the end of the run, for properties of the whole run such as liveness. */
+  finish(nowNanos: Nanos): void;
+}
+
+export interface InvariantMonitor<Name extends string = string> extends Checker {
+  /** The first violations of each invariant, in the order in which they were found. */
+  readonly violations: readonly Violation<Name>[];
+  /** The total number of violations of each invariant. */
+  readonly counts: ReadonlyMap<Name, number>;
+}
+
+/** Creates the monitor of one run. `rules` has a sentence for each invariant that the checker may report. */
+export function monitorInvariants<Name extends string>(
+  rules: Readonly<Record<Name, string>>,
+  createChecker: (violations: Reporter<Name>) => Checker,
+): InvariantMonitor<Name> {
+  const { list, counts, report } = createViolations<Name>();
+  const { observe, finish } = createChecker({
+    report(invariant, atNanos, message) {
+      if (!Object.hasOwn(rules, invariant))
+        throw slip(`its check says that "${invariant}" is broken, which is none of its promises`);
+      report(invariant, atNanos, oneLine(message));
+    },
+  });
+  return { observe, finish, violations: list, counts };
+}
+
+/** Combines the observers that are defined into the `observer` option of a simulation. */
+export function observerOf(...given: readonly (Observer | undefined)[]): { observer?: Observer } {
+  const observers = given.filter((each) => each !== undefined);
+  if (observers.length <= 1) return observers.length === 0 ? {} : { observer: observers[0]! };
+  return {
+    observer: (at, observation, nowNanos) => {
+      for (const observe of observers) observe(at, observation, nowNanos);
+    },
+  };
+}

@@ -1,0 +1,31 @@
+/** The load that a scenario offers, in the same form for every system. Results are compared with it. */
+
+import type { Nanos } from "../../sim/units.ts";
+import type { Arrival } from "./arrivals.ts";
+
+/** One workload. Times count from the start of the warm-up. */
+export interface OfferedLoad {
+  /** Unique within a scenario. */
+  readonly name: string;
+  /** Each step lasts until the next. The rate is undefined for a closed loop, where responses determine it. */
+  readonly steps: readonly { readonly fromNanos: Nanos; readonly perSecond: number | undefined }[];
+  readonly stopNanos?: Nanos | undefined;
+  /**
+   * The operations that measure its requests: first all requests together, then each kind. Given only by systems
+   * whose functions measure further operations while they handle a request.
+   */
+  readonly requests?: readonly string[];
+}
+
+interface Workload {
+  readonly name: string;
+  readonly arrival: Arrival;
+  readonly startNanos: Nanos;
+  readonly stopNanos?: Nanos;
+}
+
+/** Returns the load that a workload offers, or the given fraction of it. */
+export function loadOf({ name, arrival, startNanos, stopNanos }: Workload, fraction = 1): OfferedLoad {
+  const perSecond = "perSecond" in arrival ? fraction * arrival.perSecond : undefined;
+  return { name, steps: [{ fromNanos: startNanos, perSecond }], stopNanos };
+}

@@ -1,0 +1,58 @@
+/** The description of a run that a system receives: validated, complete, plain data that can cross threads. */
+
+import type { FaultPlan } from "../../sim/faults/fault.ts";
+import type { Nanos } from "../../sim/units.ts";
+import type { Arrival } from "./arrivals.ts";
+import type { DiskConfig, HostNetworkConfig } from "./hardware.ts";
+
+/** The protocol as designed, or as released. */
+export type Profile = "intended" | "published";
+
+export type SettingValues = Readonly<Record<string, unknown>>;
+
+export interface ScenarioFaults {
+  /** Times count from the start of the warm-up. */
+  readonly plan: FaultPlan;
+  /** A label for each fault, such as `crash primary`: first the timed faults, then the repeated ones. */
+  readonly labels: readonly string[];
+}
+
+/** The fields that scenarios of all systems have. Each system extends this type. */
+export interface Scenario {
+  readonly system: string;
+  /** The measured period, which follows the warm-up. */
+  readonly durationNanos: Nanos;
+  readonly warmupNanos: Nanos;
+  /** Whether the system's invariants are checked during the run. */
+  readonly check: boolean;
+  readonly profile: Profile;
+  /** The number of the injected bug, or 0 for none. */
+  readonly mutation: number;
+  /** Overrides of CPU costs by name, in nanoseconds. */
+  readonly costs: Readonly<Record<string, number>>;
+  readonly faults: ScenarioFaults;
+  /** A system may measure a costly operation only if one of these two lists names it. */
+  readonly expectations: readonly { readonly operation: string | undefined }[];
+  readonly measurements: readonly { readonly operation: string }[];
+}
+
+export interface SystemNetwork extends HostNetworkConfig {
+  readonly coresPerHost: number;
+}
+
+/** A scenario of a system that has no YAML syntax of its own. */
+export interface StandardScenario extends Scenario {
+  readonly settings: SettingValues;
+  readonly network: SystemNetwork;
+  readonly disk: DiskConfig;
+  readonly workloads: readonly {
+    readonly name: string;
+    readonly arrival: Arrival;
+    readonly mix: Readonly<Record<string, number>>;
+    readonly startNanos: Nanos;
+    readonly stopNanos?: Nanos;
+  }[];
+}
+
+export const injectsFaults = ({ faults: { plan } }: Scenario): boolean =>
+  plan.timed.length + (plan.repeated?.length ?? 0) > 0;

@@ -1,0 +1,107 @@
+/**
+ * The System interface. Every command works on every system through it, and models/built-in.ts lists the systems
+ * that ship. Generic code never asks which system it has: if it needs to know something, this interface gains an
+ * optional member.
+ *
+ * A system knows nothing about files. scenarios/systems/ derives its YAML syntax from `settings`, `operations` and
+ * `processes`, unless the system has a syntax of its own there.
+ */
+
+import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
+import type { Nanos } from "../../sim/units.ts";
+import type { Bug } from "./bugs.ts";
+import type { Conflict } from "./definition.ts";
+import type { Case } from "./fuzz/case.ts";
+import type { Fuzzing } from "./fuzz/fuzzing.ts";
+import type { OfferedLoad } from "./offered-load.ts";
+import type { Phases } from "./phases.ts";
+import type { Running, RunOptions } from "./running.ts";
+import type { Scenario, SettingValues } from "./scenario.ts";
+import type { Settings } from "./settings.ts";
+
+/** `S` is the type of the system's scenarios, and `C` the type of its fuzz cases. */
+export interface System<S extends Scenario = Scenario, C extends Case = Case> {
+  /** The value of `system:` in a scenario: lower-case letters, digits and hyphens. */
+  readonly name: string;
+  /** A description in one line. */
+  readonly summary: string;
+
+  /** The protocol's settings, each with its unit, default, range and description. */
+  readonly settings: Settings;
+  /** Returns the constraints between settings that `values` violates. */
+  conflicts?(values: SettingValues): readonly Conflict[];
+  /** Returns the names of the processes by role, without clients. The standard syntax checks fault targets with it. */
+  processes?(values: SettingValues): ReadonlyMap<string, readonly string[]>;
+  /** The operations that a workload can ask for. */
+  readonly operations: Readonly<Record<string, { readonly says: string }>>;
+  /** Names the phases of an operation's latency, for `explain` and traces. */
+  readonly phases: Phases;
+
+  /** A sentence for each invariant, by name. Undefined if the system has nothing to check. */
+  readonly invariants?: Readonly<Record<string, string>> | undefined;
+  /** Bugs that can be injected to show that the checks can fail. Without a `number`, the first is bug 1. */
+  readonly mutations: Readonly<Record<string, Bug & { readonly number?: number }>>;
+  /** Defects of the released code that can be enabled one by one, by ID. */
+  readonly defects?: Readonly<Record<string, Bug & { readonly name: string }>>;
+
+  /** Builds the deployment for one run of a scenario. The simulation has not started yet. */
+  start(scenario: S, options: RunOptions): Running;
+  /** Returns the operations that a run measures, or undefined if only the run can tell. */
+  measuredOperations(scenario: S): readonly string[] | undefined;
+  /** Returns the workloads that contribute to an operation. */
+  offeredLoad(scenario: S, operation: string): readonly OfferedLoad[];
+  /** Returns the operations that together count each offered request once. */
+  countedOperations(scenario: S): readonly string[];
+  /** Returns the calibrated constants that a sensitivity analysis varies. */
+  constants(scenario: S): Constants;
+  /** The scenario fields that `capacity` raises to remove a bottleneck. */
+  readonly scaling?: Scaling;
+  /** Returns the reconfigurations that an operator requests. Results treat them like faults. */
+  reconfigurations?(scenario: S): readonly { readonly atNanos: Nanos }[];
+  /** Returns warnings about a variant, given its counters summed over all replications. */
+  warnings?(counters: ReadonlyMap<string, number>): readonly string[];
+  /** Formats a run's history as lines for `bokisim check`. Times count from `startNanos`. */
+  historyLines?(
+    events: readonly HistoryEvent[],
+    startNanos: Nanos,
+    nameOf: (process: number) => string,
+  ): Iterable<string>;
+
+  /** The fault model and case generator behind `fuzz --system`. */
+  readonly fuzz?: Fuzzing<C>;
+  /**
+   * Returns the faults, without times, that `fuzz SCENARIO` injects if the scenario lists none. If a system has this
+   * member, that command runs the scenario itself under random faults instead of generating cases.
+   */
+  scenarioFaults?(scenario: S): readonly UntimedFault[];
+
+  /** Whether a run can depend on programs loaded with `--load`. Default: false. */
+  runsUserCode?(scenario: S): boolean;
+  /** Returns the hash of the user's program that defines the system. Built-in systems have none. */
+  programHash?(): string | undefined;
+}
+
+/** A system for which cases can be generated. */
+export interface FuzzTarget<C extends Case = Case, S extends Scenario = Scenario> extends System<S, C> {
+  readonly fuzz: Fuzzing<C>;
+}
+
+export interface Constants {
+  /** Defaults of the `costs` section: nanoseconds, or factors where the name starts with `factor`. */
+  readonly costs: Readonly<Record<string, number>>;
+  /** Other sections of the scenario that hold hardware constants, such as `network`. */
+  readonly sections: Readonly<Record<string, Settings>>;
+}
+
+export type StationKind = "threads" | "cores" | "disk" | "nic";
+
+/** Paths of scenario fields, as `--set` takes them. Each list has the most direct remedy first. */
+export interface Scaling {
+  /** By the kind of the saturated station, then by its role. */
+  readonly stations: Readonly<Partial<Record<StationKind, Readonly<Record<string, readonly string[]>>>>>;
+  /** For overload with no saturated station, as when calls wait for function workers that are blocked. */
+  readonly otherwise: readonly string[];
+}
+
+/** A fault in the words of a scenario file, without its times: `{ crash: "any running worker" }`. */
+export type UntimedFault = Readonly<Record<string, unknown>>;

@@ -1,0 +1,18 @@
+/** The syntax of scenarios of Boki's log. */
+
+import type { BokiScenario } from "../../../models/boki/scenario.ts";
+import type { ScenarioSyntax } from "../form.ts";
+import { remarksOn } from "./remarks.ts";
+import { resolve } from "./resolve.ts";
+import { rulesBroken } from "./rules.ts";
+import { type ScenarioFields, scenarioFormat, scenarioReader } from "./schema.ts";
+
+export const BOKI_SYNTAX: ScenarioSyntax<ScenarioFields, BokiScenario> = {
+  fields: scenarioReader,
+  format: scenarioFormat,
+  remarksOn,
+  settle(fields, { file }, written) {
+    const findings = rulesBroken(fields);
+    return findings.length > 0 ? { findings } : { scenario: resolve(fields, file, written) };
+  },
+};

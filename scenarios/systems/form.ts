@@ -1,0 +1,28 @@
+/** A scenario format: its fields, the rules between them, and their translation into what a system receives. */
+
+import type { z } from "zod";
+import type { Scenario } from "../../models/system/scenario.ts";
+import type { NamedFiles } from "../format/files/named-files.ts";
+import type { Finding } from "../format/findings.ts";
+import type { Format } from "../format/json-schema.ts";
+import type { Loaded } from "../format/scenario.ts";
+
+/** `Fields` is the type of a file's content after zod has parsed it. */
+export interface ScenarioSyntax<Fields = unknown, S extends Scenario = Scenario> {
+  readonly fields: z.ZodType<Fields>;
+  readonly format: Format;
+  /** Checks the rules between fields that are valid individually. Returns the errors, or else the scenario. */
+  settle(fields: Fields, from: From, written: Readonly<Record<string, unknown>>): Settled<Loaded<S>>;
+  /** Returns warnings about values that are valid but probably unintended, including defaults. */
+  remarksOn(fields: Fields): Finding[];
+}
+
+/** The origin of a scenario. */
+export interface From {
+  readonly file: string;
+  readonly named: NamedFiles;
+}
+
+export type Settled<S> =
+  | { readonly findings: readonly Finding[]; readonly scenario?: undefined }
+  | { readonly findings?: undefined; readonly scenario: S };

@@ -1,0 +1,55 @@
+/** The syntax of scenarios of applications, whichever system hosts them. */
+
+import type { Path } from "../../format/files/source.ts";
+import type { Finding } from "../../format/findings.ts";
+import { suggestion } from "../../format/problems.ts";
+import type { ScenarioSyntax } from "../form.ts";
+import { compileRead, type ReadApplication, readApplication } from "./applications/load.ts";
+import { runtimeRemarksOn } from "./remarks.ts";
+import { resolveRuntime } from "./resolve-runtime.ts";
+import { runtimeRulesBroken } from "./rules-runtime.ts";
+import type { RuntimeScenario } from "./scenario.ts";
+import { type RuntimeFields, runtimeFormat, runtimeReader } from "./schema-runtime.ts";
+
+export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
+  fields: runtimeReader,
+  format: runtimeFormat,
+  remarksOn: runtimeRemarksOn,
+  settle(fields, { file, named }, written) {
+    const read = named.read(fields.application, readApplication);
+    if (!read.ok) return { findings: [{ path: ["application"], message: read.reason }] };
+    const unknown = namesUnknown(fields, read.content.fields);
+    if (unknown.length > 0) return { findings: unknown };
+    const { variables } = fields;
+    const applications = fields.workload.map(({ mix }) => compileRead(read.content, { mix, variables }));
+    const findings = runtimeRulesBroken(fields, applications[0]!);
+    return findings.length > 0
+      ? { findings }
+      : { scenario: resolveRuntime(fields, applications, file, written) };
+  },
+};
+
+/** What a scenario says of its application that the application does not have. */
+function namesUnknown(
+  { variables, workload }: RuntimeFields,
+  application: ReadApplication["fields"],
+): Finding[] {
+  const related: readonly Path[] = [["application"]];
+  const names = Object.keys(application.variables);
+  const mixes = Object.keys(application.mixes);
+  const ofVariables = Object.keys(variables).flatMap((name): Finding[] => {
+    if (names.includes(name)) return [];
+    const message = `the application has no variable "${name}"${suggestion(name, names, "it has")}`;
+    return [{ path: ["variables", name], at: "key", related, message }];
+  });
+  const ofMixes = workload.flatMap(({ mix }, i): Finding[] => {
+    if (mix === undefined) {
+      const message = `the application has several mixes; "mix" says which is meant: ${mixes.join(", ")}`;
+      return mixes.length > 1 ? [{ path: ["workload", i], related, message }] : [];
+    }
+    if (mixes.includes(mix)) return [];
+    const message = `the application has no mix "${mix}"${suggestion(mix, mixes, "it has")}`;
+    return [{ path: ["workload", i, "mix"], related, message }];
+  });
+  return [...ofVariables, ...ofMixes];
+}

@@ -1,0 +1,62 @@
+/** The standard syntax of case files, derived from a system's settings and operations. */
+
+import { z } from "zod";
+import type { Setting } from "../../../models/system/settings.ts";
+import type { System } from "../../../models/system/system.ts";
+import { type CaseSyntax, distribution, nanos } from "../../cases/case-fields.ts";
+
+export function standardCaseSyntax(system: System): CaseSyntax {
+  const { settings } = system;
+  const operations = Object.keys(system.operations) as [string, ...string[]];
+  return {
+    fields: {
+      population: z.strictObject({}),
+      settings: z.strictObject(
+        Object.fromEntries(
+          Object.entries(settings).map(([name, each]) => [name, settingOf(each).optional()]),
+        ),
+      ),
+      network: z.strictObject({ latency: distribution.optional() }),
+      requests: z.array(
+        z.strictObject({
+          client: z.int().min(1),
+          atNanos: nanos.default(0),
+          operation: z.enum(operations),
+        }),
+      ),
+    },
+    firstLayout: {
+      moved: { operations: "requests", latency: "network.latency" },
+      unsaid: ["population", "staysDown"],
+    },
+  };
+}
+
+/** A setting as cases have it: a plain number, truth value or word. What campaigns draw is always right. */
+function settingOf({
+  kind,
+  byDefault,
+  least = 0,
+  most = Number.MAX_SAFE_INTEGER,
+  words = [],
+  drawn = [],
+}: Setting) {
+  const [from, to] = kind === "share" ? [0, 1] : [least, most];
+  const isNumber = (value: unknown): boolean =>
+    typeof value === "number" &&
+    (kind !== "count" || Number.isInteger(value)) &&
+    value >= from! &&
+    value <= to!;
+  const wanted =
+    kind === "onOff"
+      ? "true or false"
+      : kind === "word"
+        ? words.join(" or ")
+        : `a ${kind === "count" ? "whole number" : "number"} from ${from} to ${to}`;
+  const isRight = (value: unknown): boolean => {
+    if (value === byDefault || drawn.includes(value)) return true;
+    if (kind === "onOff") return typeof value === "boolean";
+    return kind === "word" ? words.includes(value as string) : isNumber(value);
+  };
+  return z.unknown().refine(isRight, { error: `but it is ${wanted}` });
+}

@@ -1,0 +1,213 @@
+/** The standard scenario syntax: the rules between its fields, and their translation into a `StandardScenario`. */
+
+import { buildFailure } from "../../../models/system/defined/processes.ts";
+import type { StandardScenario } from "../../../models/system/scenario.ts";
+import type { System } from "../../../models/system/system.ts";
+import {
+  resolveArrival,
+  resolveExpectations,
+  resolveWarmup,
+  withoutUndefined,
+} from "../../format/common-resolve.ts";
+import { expectationsBroken, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
+import { resolveFaults } from "../../format/faults/resolve.ts";
+import { faultTimesBroken } from "../../format/faults/rules.ts";
+import type { WrittenSelector } from "../../format/faults/selector-field.ts";
+import { zoneRulesBroken } from "../../format/faults/zone-rules.ts";
+import { resolveZones, zoneNames } from "../../format/faults/zones.ts";
+import type { Path } from "../../format/files/source.ts";
+import type { Finding } from "../../format/findings.ts";
+import { measuredExist, resolveMeasured } from "../../format/measured.ts";
+import { formatQuantity, TIME } from "../../format/quantity.ts";
+import { rarelyDue } from "../../format/rarely-due.ts";
+import type { Loaded } from "../../format/scenario.ts";
+import { formatOf } from "../../format/zod-format.ts";
+import type { ScenarioSyntax } from "../form.ts";
+import { type StandardFields, standardFields } from "./fields.ts";
+import { type Population, selectorAmong } from "./selectors.ts";
+
+/** Made once for a system. */
+export function standardSyntax(system: System): ScenarioSyntax<StandardFields, StandardScenario> {
+  let form = FORMS.get(system);
+  if (form === undefined) FORMS.set(system, (form = createForm(system)));
+  return form;
+}
+const FORMS = new WeakMap<System, ScenarioSyntax<StandardFields, StandardScenario>>();
+
+function createForm(system: System): ScenarioSyntax<StandardFields, StandardScenario> {
+  const fields = standardFields(system);
+  return {
+    fields,
+    format: formatOf(fields),
+    remarksOn: (given) => [...rarelyDue(given), ...checksNothing(system, given)],
+    settle(given, { file }, written) {
+      const conflicts = (system.conflicts?.(given.settings) ?? []).map(
+        ({ field, related = [], message }): Finding => ({
+          path: ["settings", field],
+          related: related.map((each) => ["settings", each]),
+          message,
+        }),
+      );
+      if (conflicts.length > 0) return { findings: conflicts };
+      const network = networkOf(given);
+      const built = populationOf(system, given);
+      if (!built.ok) return { findings: [built.finding] };
+      const { population } = built;
+      const { value: aimed, findings: missing } = aim(
+        { faults: given.faults, zones: given.network.zones },
+        population,
+      );
+      const operations = operationsMeasured(given.workload);
+      const disturbed = { faults: given.faults.length > 0, reconfigurations: false };
+      const findings = [
+        ...missing,
+        ...zoneRulesBroken(aimed.zones, ({ names = [] }) =>
+          names.every((name) => isSomebody(name, population)) ? undefined : "there is no such process",
+        ),
+        ...workloadNamesDiffer(given),
+        ...timesFit(given),
+        ...faultTimesBroken(given),
+        ...timesNeedWarmup(given),
+        ...expectationsBroken(
+          given.expect,
+          operations,
+          given.workload.map((_, i) => ["workload", i, "mix"]),
+          disturbed,
+        ),
+        ...measuredExist(given, operations, `${operations[0]}.p50`),
+      ];
+      if (findings.length > 0) return { findings };
+      const { name, summary, seed, duration, replications, check, mutation, settings, disk } = given;
+      const faults = aimed.faults.map((fault) => ({
+        ...fault,
+        ...(fault.crash && { crash: withHost(fault.crash) }),
+      }));
+      const scenario: Loaded<StandardScenario> = {
+        system: system.name,
+        name,
+        summary,
+        file,
+        seed,
+        durationNanos: duration,
+        ...resolveWarmup(given),
+
+        replications,
+        check,
+        profile: "intended",
+        mutation: bugNumber(system, mutation),
+        settings,
+        network,
+        disk,
+        costs: {},
+        workloads: given.workload.map(({ name, arrival, mix, start, stop }) => ({
+          name,
+          arrival: resolveArrival(arrival),
+          mix: withoutUndefined(mix),
+          startNanos: start,
+          ...(stop === undefined ? {} : { stopNanos: stop }),
+        })),
+        ...resolveZones(aimed.zones),
+        faults: resolveFaults({ ...given, faults, network: { zones: aimed.zones } }),
+        expectations: resolveExpectations(given.expect, operations),
+        measurements: resolveMeasured(given),
+        variants: [],
+        written,
+      };
+      return { scenario };
+    },
+  };
+}
+
+/** Whoever wants something checked must not take it for checked. */
+const checksNothing = (system: System, { check }: StandardFields): Finding[] =>
+  check && system.invariants === undefined
+    ? [
+        {
+          path: ["check"],
+          message: `has no effect: ${system.name} has no \`check\` that says what must hold`,
+        },
+      ]
+    : [];
+
+/** From 1, in the order of the system; 0: none. */
+const bugNumber = ({ mutations }: System, name: string): number => 1 + Object.keys(mutations).indexOf(name);
+
+/** What a run of these workloads measures. */
+function operationsMeasured(workloads: StandardFields["workload"]): string[] {
+  const asked = workloads.flatMap(({ mix }) => Object.keys(mix).filter((name) => (mix[name] ?? 0) > 0));
+  return [...new Set(asked)];
+}
+
+function networkOf({ network: { zones: _, ...network }, host }: StandardFields): StandardScenario["network"] {
+  return { ...network, coresPerHost: host.cores };
+}
+
+type Built =
+  | { readonly ok: true; readonly population: Population }
+  | { readonly ok: false; readonly finding: Finding };
+
+function populationOf(system: System, { settings, workload, network }: StandardFields): Built {
+  const zones = network.zones === undefined ? [] : zoneNames(network.zones);
+  const clients = workload.map(({ name }) => `client-${name}`);
+  try {
+    const roles = new Map([...(system.processes?.(settings) ?? []), ["client", clients] as const]);
+    return { ok: true, population: { roles, zones } };
+  } catch (error) {
+    const message = buildFailure(system.name, error);
+    return { ok: false, finding: { path: ["settings"], message } };
+  }
+}
+
+const isSomebody = (name: string, { roles }: Population): boolean =>
+  [...roles].some(([role, names]) => role === name || names.includes(name));
+
+/** What was written of whom, as the system's own processes. */
+function aim<T>(value: T, population: Population): { readonly value: T; readonly findings: Finding[] } {
+  const findings: Finding[] = [];
+  const inside = (each: unknown, path: Path): unknown => {
+    if (typeof each !== "object" || each === null) return each;
+    if ("selector" in each && "written" in each) {
+      const target = each as WrittenSelector;
+      const read = selectorAmong(target, population);
+      if (read.ok) return { ...target, selector: read.selector };
+      const at: Path = path[0] === "zones" ? ["network", ...path] : path;
+      findings.push({
+        path: at,
+        related: [["settings"]],
+        message: `found "${target.written}"; ${read.reason}`,
+      });
+      return each;
+    }
+    if (Array.isArray(each)) return each.map((one, i) => inside(one, [...path, i]));
+    return Object.fromEntries(
+      Object.entries(each).map(([name, one]) => [name, inside(one, [...path, name])]),
+    );
+  };
+  return { value: inside(value, []) as T, findings };
+}
+
+/** Who has a machine of its own takes it along: what its disk had not made durable is gone. */
+function withHost(crash: NonNullable<StandardFields["faults"][number]["crash"]>) {
+  return "selector" in crash
+    ? { of: crash, host: true, disk: "kept" as const }
+    : { ...crash, host: crash.host ?? true };
+}
+
+function timesFit({ workload, warmup, duration }: StandardFields): Finding[] {
+  const end = warmup + duration;
+  return workload.flatMap(({ start, stop, arrival: { timetable } }, i): Finding[] => {
+    const path: Path = ["workload", i];
+    if (start >= end) {
+      const message = `found ${formatQuantity(TIME, start)}, but the run ends after ${formatQuantity(TIME, end)} (warmup + duration)`;
+      return [{ path: [...path, "start"], related: [["duration"], ["warmup"]], message }];
+    }
+    if (stop !== undefined && stop <= start) {
+      const message = `found ${formatQuantity(TIME, stop)}, which is not after the start at ${formatQuantity(TIME, start)}`;
+      return [{ path: [...path, "stop"], related: [[...path, "start"]], message }];
+    }
+    const { threads = 1, connections = 1 } = timetable ?? {};
+    if (threads <= connections) return [];
+    const message = `found ${threads} threads for ${connections} connections; each thread needs one`;
+    return [{ path: [...path, "arrival", "timetable", "threads"], message }];
+  });
+}
