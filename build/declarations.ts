@@ -1,4 +1,4 @@
-/** The types of what can be imported, made by the compiler and without those that nothing exported mentions. */
+/** Generates the type declarations of the entry points, and ships only the files that those import. */
 
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -33,7 +33,7 @@ export function declarations(): Plugin {
 /** The entry points' declarations and all that they import. */
 function reached(all: string): ReadonlySet<string> {
   const found = new Set(ENTRIES.map((entry) => join(all, "api", `${entry}.d.ts`)));
-  // What is added while a set is gone through is gone through as well.
+  // The loop also visits the files that it adds to the set.
   for (const file of found) {
     for (const [, , imported] of readFileSync(file, "utf8").matchAll(RELATIVE_IMPORT)) {
       found.add(resolve(dirname(file), `${imported}.d.ts`));

@@ -1,4 +1,4 @@
-/** Pages bring Vega along for browsers. Pictures of the installed package are drawn by the same two files, which halves what it weighs. */
+/** Makes the package render charts with the Vega bundles that it already ships for browsers, to save space. */
 
 import type { Plugin } from "rolldown";
 
@@ -6,7 +6,7 @@ const FILES: Readonly<Record<string, string>> = {
   vega: "vega.min.cjs",
   "vega-lite": "vega-lite.min.cjs",
 };
-/** What pictures use of them. */
+/** The exports that the renderer uses. */
 const NAMES: Readonly<Record<string, readonly string[]>> = {
   vega: ["View", "Warn", "parse", "resetSVGDefIds", "textMetrics"],
   "vega-lite": ["compile"],

@@ -1,4 +1,4 @@
-/** The licences of the libraries that a build has in it, as they ask for. */
+/** Collects the licences of the bundled libraries, as those licences require. */
 
 import { readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";

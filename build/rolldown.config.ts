@@ -1,8 +1,4 @@
-/**
- * Builds what is installed: JavaScript with the libraries that it needs in it, and declarations of what can be imported.
- *
- * A checkout needs no build. npm asks for one (`prepare`) where it packs, and where it installs from a git URL.
- */
+/** Builds the package: bundled JavaScript and type declarations. npm.js calls this; a clone needs no build. */
 
 import type { RolldownOptions } from "rolldown";
 import { codeHash } from "../experiments/run/code-version.ts";
@@ -23,25 +19,25 @@ const options: RolldownOptions = {
   },
   platform: "node",
   external: [
-    // Who writes property tests has it as well, and both have to mean the same arbitraries.
+    // A user's property tests must share one copy of fast-check with bokisim.
     "fast-check",
-    // Threads of another priority, which piscina does without where it is not installed.
+    // An optional dependency of piscina, for thread priorities.
     "@napi-rs/nice",
-    // For whoever works on several machines (docs/guides/distributed-runs.md).
+    // Optional peer dependencies (docs/guides/distributed-runs.md).
     "bullmq",
     "ioredis",
   ],
-  // The histogram library has an eval() in what writes its own format, which nobody calls.
+  // The histogram library uses eval() in its encoder, which bokisim never calls.
   checks: { eval: false, bundlerTimings: false },
   transform: { target: "node20", define: { BUILT_OF: JSON.stringify(codeHash(process.cwd())) } },
-  // Less of it is left out where it is CommonJS.
+  // Tree shaking removes more from the ES module build.
   resolve: { alias: { sucrase: "sucrase/dist/esm/index.js" } },
   output: {
     dir: "dist",
     cleanDir: true,
     entryFileNames: "[name].js",
     chunkFileNames: "[name].js",
-    // Names and lines stay: a program that ends with an error shows the line that threw it, and where each call stands.
+    // Names and line breaks are kept so that stack traces stay readable.
     minify: { compress: true, mangle: false, codegen: { removeWhitespace: false } },
   },
   plugins: [drawing(), placed(), stripper(), notices(), declarations()],

@@ -1,10 +1,10 @@
-/** The library that takes types out of programs, for which few have a use: without what it does beside that, and with short names. */
+/** Shrinks sucrase, which strips types from programs on old versions of Node: drops unused parts and minifies. */
 
 import type { Plugin } from "rolldown";
 import { minifySync } from "rolldown/utils";
 
 const LIBRARY = /\bnode_modules\/sucrase\//;
-/** JSX, Flow, CommonJS, older JavaScript, maps and checks of options, which we do not ask for (scenarios/programs/typescript-hooks.ts). */
+/** typescript-hooks.ts does not use JSX, Flow, CommonJS, downlevelling, source maps or option checks. */
 const LEFT_OUT =
   /\/(?:(?:CJSImport|JSX|Flow|ReactHotLoader|ReactDisplayName|JestHoist|OptionalChainingNullish)Transformer|CJSImportProcessor|computeSourceMap|formatTokens|Options)\.js$/;
 const NOTHING =

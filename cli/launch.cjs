@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 "use strict";
-/** The `bokisim` command, in words that every Node can read: one that is too old says which is needed. */
+/** The `bokisim` command. It uses only old syntax, so that an unsupported Node can print the required version. */
 
 var NODE_NEEDED = 20;
 var found = process.versions.node;

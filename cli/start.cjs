@@ -1,23 +1,32 @@
 "use strict";
-/** Starts the command: a checkout runs its TypeScript, an installed package what was built of it. */
+/** Starts the command: a clone runs its TypeScript source, and an installed package runs the build. */
 
 const { existsSync } = require("node:fs");
-const { join } = require("node:path");
+const { join, sep } = require("node:path");
 const { pathToFileURL } = require("node:url");
 
 const source = join(__dirname, "bokisim.ts");
 const built = join(__dirname, "..", "dist", "cli.js");
-const file = process.features.typescript && existsSync(source) ? source : built;
+// Node does not strip types from files below node_modules.
+const isClone = existsSync(source) && !__dirname.split(sep).includes("node_modules");
+const canRunSource =
+  isClone && process.features.typescript && existsSync(join(__dirname, "..", "node_modules"));
 
-if (existsSync(file)) {
-  import(pathToFileURL(file).href).catch((error) => {
-    // Node would end with 1, which says that an expectation failed.
+const INSTALL_ADVICE = `To use bokisim in another project, build a package in a clone and install that file:
+
+  npm ci && npm pack                      # in the clone
+  npm install ../bokisim/bokisim-*.tgz    # in your project; yarn add and pnpm add also accept the file`;
+
+if (canRunSource || existsSync(built)) {
+  import(pathToFileURL(canRunSource ? source : built).href).catch((error) => {
+    // Node would exit with status 1, which means that an expectation failed.
     console.error("bokisim cannot start:", error);
     process.exitCode = 70;
   });
 } else {
-  console.error(
-    "bokisim: in a checkout `npm ci` installs the Node that it runs on, and npx finds that by itself",
-  );
+  const problem = isClone
+    ? "To run this clone of bokisim, run `npm ci` and then `npx bokisim` in it. npx uses the Node that npm ci installs."
+    : "This copy of bokisim was installed without being built, for example from a folder or by yarn from git.";
+  console.error(`${problem}\n${INSTALL_ADVICE}`);
   process.exitCode = 2;
 }

@@ -18,8 +18,10 @@ export function codeHash(root: string): string {
   const hash = createHash("sha256");
   for (const folder of FOLDERS) {
     const files = readdirSync(join(root, folder), { recursive: true, encoding: "utf8" });
-    for (const file of files.filter((each) => each.endsWith(".ts")).sort()) {
-      hash.update(`${folder}/${file.replaceAll("\\", "/")}\0`).update(readFileSync(join(root, folder, file)));
+    // Normalize before sorting, so that Windows hashes the files in the same order.
+    const sources = files.filter((each) => each.endsWith(".ts")).map((each) => each.replaceAll("\\", "/"));
+    for (const file of sources.sort()) {
+      hash.update(`${folder}/${file}\0`).update(readFileSync(join(root, folder, file)));
     }
   }
   return hash.digest("hex").slice(0, 8);

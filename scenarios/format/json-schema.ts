@@ -1,5 +1,6 @@
 /** File formats as JSON Schema: for editors, and as the description that loaders and the reference walk through. */
 
+import { isDeepStrictEqual } from "node:util";
 import type { Path } from "./files/source.ts";
 
 /** The part of JSON Schema that describes the format, with our own keywords for the reference. */
@@ -122,6 +123,8 @@ function forEditors(schema: unknown): unknown {
   for (const [name, value] of Object.entries(schema)) {
     if (OWN_KEYWORDS.has(name) && typeof value !== "object") continue;
     if ((value as FieldSchema | null)?.hidden === true) continue;
+    // Zod emits this for every record. yaml-language-server would reject numeric YAML keys because of it.
+    if (name === "propertyNames" && isDeepStrictEqual(value, { type: "string" })) continue;
     // A default is a value, not a schema.
     result[name] = name === "default" ? value : forEditors(value);
   }

@@ -1,7 +1,7 @@
 /** Comments in the code send the reader to sections of the documents: the sections are there, under that title. */
 
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 
 const REFERENCE = /(docs\/[\w/-]+\.md), "([^"]+)"/g;
@@ -37,23 +37,5 @@ describe("every section that the code refers to exists:", () => {
     const sections = sectionsOf(page);
     const missing = references.filter((each) => each.page === page && !sections.includes(each.title!));
     expect(missing).toEqual([]);
-  });
-});
-
-describe("every file that a document links to exists:", () => {
-  const pages = [
-    "README.md",
-    "models/boki/README.md",
-    "models/nightcore/README.md",
-    ...readdirSync("docs", { recursive: true, encoding: "utf8" })
-      .filter((name) => name.endsWith(".md"))
-      .map((name) => join("docs", name)),
-  ];
-  test.each(pages)("in %s", (page) => {
-    const text = readFileSync(page, "utf8");
-    const links = [...text.matchAll(/\]\((?!https?:|#)([^)#\s]+)(?:#[^)]*)?\)/g)].map(
-      ([, target]) => target!,
-    );
-    expect(links.filter((target) => !existsSync(join(dirname(page), target)))).toEqual([]);
   });
 });

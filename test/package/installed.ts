@@ -39,6 +39,8 @@ export function run(program: string, args: readonly string[], options: ExecFileO
 
 export interface Installed {
   readonly tarball: string;
+  /** The copy of the repository that was packed. */
+  readonly clone: string;
   /** The folder that it was installed in. */
   readonly directory: string;
   readonly install: Ended;
@@ -59,7 +61,13 @@ export async function install(): Promise<Installed> {
   const directory = join(place, "empty");
   mkdirSync(directory);
   const installed = await run("npm", ["install", "--prefer-offline", tarball], { cwd: directory });
-  return { tarball, directory, install: installed, remove: () => rmSync(place, { recursive: true }) };
+  return {
+    tarball,
+    clone: copy,
+    directory,
+    install: installed,
+    remove: () => rmSync(place, { recursive: true }),
+  };
 }
 
 /** Size of all files below, in bytes. */

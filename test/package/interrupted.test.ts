@@ -1,25 +1,26 @@
 import { execFile, spawn } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { folderWith } from "./folder.ts";
 
 const SCRIPT = new URL("../../build/npm.js", import.meta.url).pathname;
 
-test("where npm ends before it has packed, the checkout gets its package.json back", async () => {
-  const checkout = mkdtempSync(join(tmpdir(), "bokisim-interrupted-"));
-  onTestFinished(() => rmSync(checkout, { recursive: true }));
-  mkdirSync(join(checkout, "node_modules"));
-  const own = '{ "scripts": {} }\n';
-  writeFileSync(join(checkout, "node_modules/.bokisim-package.json"), own);
-  writeFileSync(join(checkout, "package.json"), "{}\n");
+test("if npm is killed while it packs, the clone gets its original files back", async () => {
+  const originals = { "package.json": '{ "scripts": {} }\n', "docs/a.md": "[source](../a.ts)\n" };
+  const clone = folderWith({
+    "node_modules/.bokisim-originals.json": JSON.stringify(originals),
+    "package.json": "{}\n",
+    "docs/a.md": "source\n",
+  });
   const npm = spawn(process.execPath, ["-e", "process.stdin.resume()"], {
     stdio: ["pipe", "ignore", "ignore"],
   });
   const env = { ...process.env, npm_lifecycle_event: "guard" };
-  const guard = promisify(execFile)(process.execPath, [SCRIPT, String(npm.pid)], { cwd: checkout, env });
+  const guard = promisify(execFile)(process.execPath, [SCRIPT, String(npm.pid)], { cwd: clone, env });
   npm.kill("SIGKILL");
   await guard;
-  expect(readFileSync(join(checkout, "package.json"), "utf8")).toBe(own);
+  for (const [file, text] of Object.entries(originals))
+    expect(readFileSync(join(clone, file), "utf8")).toBe(text);
 });

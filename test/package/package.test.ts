@@ -1,10 +1,19 @@
 /** What whoever installs the package can do with it: every command, every entry point, the programs of the guides, on each Node. */
 
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join, relative } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { codeVersion } from "../../experiments/run/code-version.ts";
 import type { ScenarioResult } from "../../experiments/run/result.ts";
+import { brokenLinks, pagesIn } from "../docs/links.ts";
 import { programsOfPages } from "../docs/programs.ts";
 import { PROGRAM, PROGRAM_IN_JAVASCRIPT, SCENARIO } from "../models/system/program.ts";
 import { type Ended, type Installed, install, run, sizeOf } from "./installed.ts";
@@ -44,6 +53,36 @@ describe("the package in an empty folder", { timeout: 300_000 }, () => {
     expect(manifest, manifest.out).toMatchObject({ status: 0 });
     const types = await run(tool("attw"), [tarball, "--config-path", join(ROOT, ".attw.json")]);
     expect(types, types.out).toMatchObject({ status: 0 });
+  });
+
+  test("has the whole manual, without a broken link", () => {
+    const root = join(package_.directory, "node_modules/bokisim");
+    const pagesOf = (folder: string) => pagesIn(join(folder, "docs")).map((page) => relative(folder, page));
+    expect(pagesOf(root)).toEqual(pagesOf(package_.clone));
+    expect(brokenLinks(root)).toEqual([]);
+  });
+
+  test("was packed without changing the clone", () => {
+    for (const file of [
+      "package.json",
+      ...pagesIn(package_.clone).map((page) => relative(package_.clone, page)),
+    ])
+      expect(readFileSync(join(package_.clone, file), "utf8"), file).toBe(
+        readFileSync(join(ROOT, file), "utf8"),
+      );
+  });
+
+  test("has the JSON Schemas that its YAML files refer to", () => {
+    const folder = join(package_.directory, "node_modules/bokisim/scenarios");
+    const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) =>
+      name.endsWith(".yaml"),
+    );
+    const schemas = files.flatMap((file) => {
+      const [, schema] = /\$schema=(\S+)/.exec(readFileSync(join(folder, file), "utf8")) ?? [];
+      return schema === undefined ? [] : [join(folder, dirname(file), schema)];
+    });
+    expect(new Set(schemas).size).toBe(2);
+    expect(schemas.filter((schema) => !existsSync(schema))).toEqual([]);
   });
 
   test("names the licence of all that it brings along, once", () => {
@@ -239,7 +278,11 @@ describe("the programs of the guides", { timeout: 300_000 }, () => {
     const ofPages = pages.flatMap(({ page, programs }) =>
       programs.map(({ file }) => join(folderOf(page), file)),
     );
-    const files = [...ofPages, "my-log.ts", "load.ts"];
+    // The programs written for release 0.8.0 must still compile, and exports.mts names every released type.
+    const released = join(package_.directory, "released");
+    cpSync(join(ROOT, "test/released/0.8.0/programs"), released, { recursive: true });
+    const ofRelease = readdirSync(released).map((name) => join(released, name));
+    const files = [...ofPages, ...ofRelease, "my-log.ts", "load.ts"];
     expect(ofPages.length).toBeGreaterThanOrEqual(pages.length);
     writeFileSync(join(package_.directory, "tsconfig.json"), JSON.stringify({ compilerOptions, files }));
     const checked = await run(tool("tsc"), ["-p", "."], { cwd: package_.directory });

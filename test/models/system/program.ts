@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 
 const KIT = readFileSync(new URL("kit.ts", import.meta.url), "utf8")
-  .replaceAll(/"[./]+\/histories\.ts"/g, '"bokisim/histories"')
-  .replaceAll(/"[./]+models\/systems\/\w+\.ts"/g, '"bokisim/system"')
+  .replaceAll(/"[./]+api\/histories\.ts"/g, '"bokisim/histories"')
+  .replaceAll(/"[./]+models\/system\/[\w-]+\.ts"/g, '"bokisim/system"')
   .replaceAll(/"[./]+sim\/\w+\.ts"/g, '"bokisim/kernel"');
 
 /** Has the system as its default export. */

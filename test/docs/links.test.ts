@@ -1,0 +1,45 @@
+/** test/package/package.test.ts runs the same check on the installed package. */
+
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { folderWith } from "../package/folder.ts";
+import { brokenLinks, pagesIn } from "./links.ts";
+
+const ROOT = join(import.meta.dirname, "../..");
+
+test("no page of the repository has a broken link", () => {
+  expect(pagesIn(ROOT)).toContain(join(ROOT, "README.md"));
+  expect(brokenLinks(ROOT)).toEqual([]);
+});
+
+const check = (page: string) =>
+  brokenLinks(
+    folderWith({
+      "docs/page.md": `# Top\n\n${page}\n`,
+      "docs/a b.png": "",
+      "other.md":
+        '# The `--on` flag, [*again*](other.md)?\n## Limits\n## Limits\n<a id="old"></a>\n\n```\n# comment\n```',
+    }),
+  );
+
+test.each([
+  "[a](../other.md) [b](#top) [c](../docs) ![d](a%20b.png) [e](https://example.org/none#none)",
+  "[a](../other.md#the---on-flag-again) [b](../other.md#limits-1) [c](../other.md#old)",
+  "`[code](none.md)`\n\n```\n[code](none.md)\n```",
+])("accepts %j", (page) => {
+  expect(check(page)).toEqual([]);
+});
+
+test.each([
+  ["[a](none.md)", "none.md"],
+  ["![a](none.png)", "none.png"],
+  ['<img src="none.png">', "none.png"],
+  ["[a][b]\n\n[b]: none.md", "none.md"],
+  ["| a |\n|---|\n| [a](none.md) |", "none.md"],
+  ["- [a](#none)", "#none"],
+  ["[a](../other.md#limits-2)", "../other.md#limits-2"],
+  ["[a](../other.md#comment)", "../other.md#comment"],
+  ["[a](../..)", "../.."],
+])("rejects %j", (page, link) => {
+  expect(check(page)).toEqual([`docs/page.md: ${link}`]);
+});
