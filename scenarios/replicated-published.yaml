@@ -1,8 +1,11 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Do state machines on a log carry what was published? CORFU's paper has 70,000 commands of 512 B a second with ten copies: here 159,000 where eight commands
-# share a record, and 31,000 where each has its own. The paper's limit is that of the simulation: every server plays all of the log. Tango's paper has 180,000
-# reads a second beside 10,000 writes, with 18 clients that have copies; here it is 566,000.
+# Do state machines on a log reach the published throughput? The first two variants follow the CORFU paper:
+# ten replicas apply commands of 512 B, with eight commands or one command per record. The paper does not say
+# how many commands share a record. The third variant follows the Tango paper: 18 replicas serve reads during
+# a steady load of writes.
+#
+# The CORFU model is not calibrated, and the simulated hosts are newer than those of the papers.
 name: replicated-published
 summary: Commands and reads a second of copies on CORFU's log, beside published figures
 system: replicated-counter

@@ -1,7 +1,10 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# How long does a server take to have its copies again, by the age of the last snapshot? 4 ms for each 100 ms of age, at 2,000 updates a second: 154 ms
-# after 4 s without one. With a snapshot every 200 ms it is 3 to 7 ms, whenever the server fails, and 7 to 18 ms where the log itself has the snapshots.
+# How long does a crashed server take to rebuild its state? The sweep moves the crash, and the operation
+# `comeBack` measures the recovery. Without snapshots, the server replays the whole log. With snapshots, in a
+# separate store or in the log itself, it replays only the records after the latest snapshot.
+#
+# The log is Raft, whose model is not calibrated.
 name: replicated-recovery
 summary: Recovery of a server with copies of a store, by the age of the last snapshot
 system: replicated-kv

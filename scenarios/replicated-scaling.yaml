@@ -1,7 +1,9 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What do more servers bring, and what more storage? Servers answer clients, so three times as many carry 1.5 times the load without touching storage.
-# Then the log's storage is at its limit, as all servers read it: with three times of both it is 2.3 times the load. Storage alone brings nothing here.
+# Does throughput grow with more servers, more storage units, or both? Servers answer stale reads from their
+# own state, but every server also reads the whole log, which loads the storage units.
+#
+# The log is CORFU, whose model is not calibrated.
 name: replicated-scaling
 summary: More servers with copies of a store, more storage of its log, and both
 system: replicated-kv

@@ -1,8 +1,10 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# One big state machine, or many small ones on the same log? Where a command takes 0.1 ms of processor time, one machine carries 7,000 updates a second, however
-# many servers have copies: each applies all of them, one after the other. Four machines carry 22,600 on twelve servers, and 48 no more than that: each
-# server has a quarter of the commands either way, and reads the whole log.
+# Is one large state machine slower than many small ones on the same log? Each replica applies commands
+# sequentially, so the CPU time of a command limits a single state machine. Splitting the state spreads that
+# work over the servers, but every server still reads the whole log.
+#
+# The log is CORFU, whose model is not calibrated.
 name: replicated-split
 summary: One big state machine on a shared log against many small ones
 system: replicated-kv

@@ -1,7 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What does it cost to keep a store on a shared log, beside one whose three replicas agree among themselves? An update takes 0.5 ms on a log by Raft
-# and 1.0 ms on CORFU, Scalog and Erwin, against 0.3 ms, and a read 0.4 ms against 0.2: the way from client to server comes on top of what the log takes.
+# What does it cost to replicate a key-value store through a shared log? The baseline is a Raft group that
+# clients contact directly. In the other variants, a client contacts one of three servers, which appends the
+# command to the log and replays the log up to that command.
+#
+# Every log runs with its default settings and acknowledges a record once it is on disk. On Boki, each server
+# is a function on an engine's host, and a linearizable read costs an append.
+#
+# The models of Raft, CORFU, Scalog and Erwin are not calibrated against measurements. They use Boki's costs
+# per message, so their results compare protocols and do not predict the latency of an implementation.
 name: replicated-update
 summary: A key-value store on each shared log, beside one with three replicas of its own
 system: replicated-kv
@@ -20,3 +27,4 @@ variants:
   - { name: on CORFU, set: { settings.log: corfu } }
   - { name: on Scalog, set: { settings.log: scalog } }
   - { name: on Erwin, set: { settings.log: erwin } }
+  - { name: on Boki, set: { settings.log: boki } }

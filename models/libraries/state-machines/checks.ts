@@ -28,6 +28,7 @@ type Seen =
       readonly isEffective: boolean;
       readonly digest: number;
     }
+  | { readonly kind: "gap"; readonly position: number; readonly end: number }
   | { readonly kind: "start" }
   | { readonly kind: "kept"; readonly machine: number; readonly next: number; readonly digest: number }
   | { readonly kind: "trims"; readonly below: number };
@@ -61,6 +62,8 @@ export function machineChecks(machine: AnyStateMachine, machines: number, broken
   const kept = new Array<number>(machines).fill(0);
   /** Servers that have lost their memory before. */
   const returned = new Set<Address>();
+  /** Maps the first position of each gap in the log to its end. */
+  const gaps = new Map<number, number>();
   let played = 0;
 
   function record(position: number, commands: readonly Command[]): void {
@@ -92,6 +95,16 @@ export function machineChecks(machine: AnyStateMachine, machines: number, broken
         case "record":
           record(seen.position, seen.commands);
           return;
+        case "gap": {
+          const { position, end } = seen;
+          if (position === played) {
+            gaps.set(position, end);
+            played = end;
+          } else if (position < played && gaps.get(position) !== end) {
+            broken("agreed", `process ${at} skipped from ${position} to ${end}, but other servers did not`);
+          }
+          return;
+        }
         case "command": {
           const { position, command, isEffective, digest } = seen;
           const effect = effects.get(command.id);

@@ -1,101 +1,97 @@
-/** The logs that state machines can be on, each by what its clients do anyway. */
+/** The logs that replicated state machines can run on, and their settings. */
 
+import type { Nanos } from "../../../sim/units.ts";
 import { corfu } from "../../logs/corfu/corfu.ts";
 import { erwin } from "../../logs/erwin/erwin.ts";
 import { raft } from "../../logs/raft/raft.ts";
 import { scalog } from "../../logs/scalog/scalog.ts";
-import type { ClientArgs, Deployment, SystemDefinition } from "../../system/definition.ts";
-import type { Ended, Step } from "../../system/requests.ts";
+import type { Conflict, Deployment, SystemDefinition } from "../../system/definition.ts";
 import { type Setting, type Settings, word } from "../../system/settings.ts";
+import { bokiLog } from "./boki-log.ts";
+import type { AttachServer, Log, LogClient } from "./log.ts";
+import { SHARED_SETTINGS } from "./shared-settings.ts";
 
-// biome-ignore lint/suspicious/noExplicitAny: systems with settings of every kind side by side.
-type AnyLog = SystemDefinition<any, any>;
+// biome-ignore lint/suspicious/noExplicitAny: each log has its own settings and places.
+type AnyLog = Log<any, any>;
 
-const LOGS = { raft, corfu, scalog, erwin } as const satisfies Readonly<Record<string, AnyLog>>;
-export type LogName = keyof typeof LOGS;
-const NAMES = Object.keys(LOGS) as [LogName, ...LogName[]];
-
-/**
- * What state machines ask of a log. `append` gives the position of a record, `tail` the position behind all that was acknowledged before, `read` what is at a
- * position below that, or at the next that it has not read; `trim` gives up all below one.
- */
-export type LogPrograms = Readonly<
-  Record<"append" | "read" | "tail" | "trim", (client: ClientArgs<unknown>) => Step<Ended>>
->;
-
-export function programsOf(log: LogName): LogPrograms {
-  const operations: AnyLog["operations"] = LOGS[log].operations;
-  const { append, place = append, read, tail, trim } = operations;
-  return { append: place!.run, read: read!.run, tail: tail!.run, trim: trim!.run };
+/** Adapts a log that is a defined system. Servers run on their own hosts and use the log's client operations. */
+function fromSystem<S extends Settings, Places>(system: SystemDefinition<S, Places>): Log<S, Places> {
+  // Erwin's `append` returns no position; its `place` does.
+  const { append, place = append, read, tail, trim } = system.operations;
+  return {
+    settings: system.settings,
+    conflicts: (settings) => system.conflicts?.(settings) ?? [],
+    mayCrash: (settings) => system.mayCrash?.(settings) ?? {},
+    build(deployment) {
+      const places = system.build(deployment);
+      return (_index, add) => add(places);
+    },
+    client: { append: place!.run, read: read!.run, tail: tail!.run, trim: trim!.run },
+  };
 }
 
-/** What the logs answer to a server, and what that is for. */
+type LogName = "raft" | "corfu" | "scalog" | "erwin" | "boki";
+const LOGS: Readonly<Record<LogName, AnyLog>> = {
+  raft: fromSystem(raft),
+  corfu: fromSystem(corfu),
+  scalog: fromSystem(scalog),
+  erwin: fromSystem(erwin),
+  boki: bokiLog,
+};
+const NAMES = Object.keys(LOGS) as [LogName, ...LogName[]];
+
+/** The kinds of reply that a server gets from the logs, by the phase that `bokisim explain` shows for them. */
 export const LOG_ANSWERS = {
   "log: append": ["accepted", "written", "appended", "placed"],
   "log: its end": ["tail", "end", "projection"],
   "log: what came before": ["content"],
+  "log: engine to server": ["opResult", "call"],
 } as const;
 
-/** Mean the same in all of them. */
-const SHARED = ["durable", "recordSize", "patience", "retryWait", "giveUp"] as const;
-interface Shared {
-  readonly log: Setting<LogName>;
-  readonly durable: Setting<boolean>;
-  readonly recordSize: Setting<number>;
-  readonly patience: Setting<number>;
-  readonly retryWait: Setting<number>;
-  readonly giveUp: Setting<number>;
-}
+const prefixed = (log: LogName, name: string): string =>
+  name in SHARED_SETTINGS ? name : `${log}${name[0]!.toUpperCase()}${name.slice(1)}`;
 
-const isShared = (name: string): boolean => (SHARED as readonly string[]).includes(name);
-const nameFor = (log: LogName, name: string): string =>
-  isShared(name) ? name : `${log}${name[0]!.toUpperCase()}${name.slice(1)}`;
-
-/** Campaigns try what they try with all logs. */
-function sharedSetting(name: (typeof SHARED)[number]): Setting {
-  const [first, ...others] = NAMES.map((log): Setting => LOGS[log].settings[name]);
-  const { drawn, ...setting } = first!;
-  const common = drawn?.filter((value) => others.every((other) => other.drawn?.includes(value)));
-  return common === undefined || common.length === 0 ? setting : { ...setting, drawn: common };
-}
-
-/** Which log it is, and the settings of each: `chains` of CORFU is `corfuChains`. */
-export const LOG_SETTINGS: Settings & Shared = {
-  log: word(NAMES, "The log that the state machines are on.", { drawn: NAMES }),
-  ...(Object.fromEntries(SHARED.map((name) => [name, sharedSetting(name)])) as Omit<Shared, "log">),
+/** The choice of log, and every log's settings with its name as a prefix: CORFU's `chains` is `corfuChains`. */
+export const LOG_SETTINGS: Settings & typeof SHARED_SETTINGS & { readonly log: Setting<LogName> } = {
+  log: word(NAMES, "The shared log that orders the commands.", { drawn: NAMES }),
+  ...SHARED_SETTINGS,
   ...Object.fromEntries(
     NAMES.flatMap((log) =>
       Object.entries<Setting>(LOGS[log].settings)
-        .filter(([name]) => !isShared(name))
-        .map(([name, setting]) => [nameFor(log, name), setting]),
+        .filter(([name]) => !(name in SHARED_SETTINGS))
+        .map(([name, setting]) => [prefixed(log, name), setting]),
     ),
   ),
 };
 
-export interface OfLog {
-  readonly log: LogName;
+interface ChosenLog {
+  readonly client: LogClient<unknown>;
+  readonly startUpNanos: Nanos;
+  conflicts(): Conflict[];
+  mayCrash(): Readonly<Record<string, number>>;
+  build(deployment: Deployment<unknown>): AttachServer<unknown>;
 }
 
-/** The settings of the log that was chosen, as it knows them. */
-const settingsOf = (values: OfLog): Readonly<Record<string, unknown>> =>
-  Object.fromEntries(
-    Object.keys(LOGS[values.log].settings).map((name) => [
-      name,
-      (values as unknown as Record<string, unknown>)[nameFor(values.log, name)],
+/** Returns the log that a state machine's settings select, bound to those settings. */
+export function chosenLog(values: { readonly log: LogName; readonly servers: number }): ChosenLog {
+  const { log: name, servers } = values;
+  const log = LOGS[name];
+  const settings = Object.fromEntries(
+    Object.keys(log.settings).map((each) => [
+      each,
+      (values as Record<string, unknown>)[prefixed(name, each)],
     ]),
   );
-
-export const conflictsOfLog = (values: OfLog) =>
-  ((LOGS[values.log] as AnyLog).conflicts?.(settingsOf(values)) ?? []).map(
-    ({ field, related = [], message }) => ({
-      field: nameFor(values.log, field),
-      related: related.map((each) => nameFor(values.log, each)),
-      message,
-    }),
-  );
-
-export const buildLog = (values: OfLog, deployment: Deployment<unknown>): unknown =>
-  (LOGS[values.log] as AnyLog).build({ ...deployment, settings: settingsOf(values), mutation: undefined });
-
-export const mayCrashInLog = (values: OfLog): Readonly<Record<string, number>> =>
-  (LOGS[values.log] as AnyLog).mayCrash?.(settingsOf(values)) ?? {};
+  return {
+    client: log.client,
+    startUpNanos: log.startUpNanos ?? 0,
+    conflicts: () =>
+      (log.conflicts?.(settings, servers) ?? []).map(({ field, related = [], message }) => ({
+        field: prefixed(name, field),
+        related: related.map((each) => prefixed(name, each)),
+        message,
+      })),
+    mayCrash: () => log.mayCrash?.(settings, servers) ?? {},
+    build: (deployment) => log.build({ ...deployment, settings, mutation: undefined }, servers),
+  };
+}

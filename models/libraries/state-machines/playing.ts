@@ -34,7 +34,10 @@ export function beginWith(state: ServerState, snapshots: readonly Snapshot[]): v
 /** Takes in all that follows what was played before, and answers queries that had to see it. */
 export function play(machine: AnyStateMachine, state: ServerState, out: Out): void {
   const { early } = state;
-  for (let items = early.get(state.played); items !== undefined; items = early.get(state.played)) {
+  for (;;) {
+    skipGap(state, out);
+    const items = early.get(state.played);
+    if (items === undefined) break;
     early.delete(state.played);
     takeIn(machine, state, items, out);
     state.played++;
@@ -51,6 +54,24 @@ export function play(machine: AnyStateMachine, state: ServerState, out: Out): vo
   // Shows in results how long it takes to have lost copies again.
   out.complete(out.begin("comeBack", undefined, state.lackingNanos), "ok");
   state.lackingNanos = undefined;
+}
+
+/** Notes that the log has no record from `position` up to `foundAt`. */
+export function noteGap(state: ServerState, position: number, foundAt: number): void {
+  state.gaps.set(position, foundAt);
+  // Restoring a snapshot may have moved the cursor back. Then it must not skip the records before the gap.
+  if (state.read >= position) state.read = Math.max(state.read, foundAt + 1);
+}
+
+function skipGap(state: ServerState, out: Out): void {
+  const { gaps, played } = state;
+  const end = gaps.get(played);
+  if (end === undefined) return;
+  out.observe?.({ kind: "gap", position: played, end });
+  state.played = end;
+  state.read = Math.max(state.read, end);
+  // Concurrent reads report the same gap from several positions.
+  for (const position of gaps.keys()) if (position < end) gaps.delete(position);
 }
 
 /** A record with its commands, each of which is for one state machine, or with snapshots. */

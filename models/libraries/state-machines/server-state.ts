@@ -11,6 +11,8 @@ import type { Mutation } from "./mutations.ts";
 export interface ServerConfig {
   /** What clients of the log know of it. */
   readonly log: unknown;
+  /** When the log has started up. */
+  readonly readyNanos: Nanos;
   /** The state machines that this server has copies of. */
   readonly machines: readonly number[];
   /** How many there are on the log. */
@@ -94,6 +96,8 @@ export interface ServerState extends Coroutines<Task> {
   reading: number;
   /** What has been read by position, where something before it is missing. */
   readonly early: Map<number, readonly Item[]>;
+  /** Gaps in the log at or after `played`: maps an unused position to that of the next record. */
+  readonly gaps: Map<number, number>;
   /** Commands that wait for a record. */
   commands: Command[];
   appending: number;
@@ -123,6 +127,7 @@ export const newState = (config: ServerConfig, copies: Map<number, Copy>, nowNan
   end: 0,
   reading: 0,
   early: new Map(),
+  gaps: new Map(),
   isRestoring: false,
   restoredAt: -1,
   isSaving: false,

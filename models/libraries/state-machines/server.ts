@@ -10,8 +10,7 @@
 
 import type { Machine, Tagged } from "../../../sim/machine.ts";
 import { type Asker, askerOf } from "../../logs/asker.ts";
-import type { LogRecord } from "../../logs/records.ts";
-import { coroutineDriver } from "../../system/coroutines.ts";
+import { BY_REQUEST_FIELD, coroutineDriver } from "../../system/coroutines.ts";
 import type { Ended } from "../../system/requests.ts";
 import {
   apply,
@@ -26,9 +25,9 @@ import {
 } from "./commands.ts";
 import { beginAt, coveredBelow, find } from "./in-log.ts";
 import { createKeeper } from "./keeper.ts";
-import type { LogPrograms } from "./logs.ts";
+import type { LogClient, ReadResult, TailInput } from "./log.ts";
 import type { Message, ServerMessage } from "./messages.ts";
-import { answerQuery, beginWith, play, tell } from "./playing.ts";
+import { answerQuery, beginWith, noteGap, play, tell } from "./playing.ts";
 import { look, restore, save } from "./saving.ts";
 import {
   newState,
@@ -45,13 +44,14 @@ const PROCESSES_MAX = 1_024;
 
 export function createServer(
   machine: AnyStateMachine,
-  log: LogPrograms,
+  { correlation = BY_REQUEST_FIELD, ...log }: LogClient<unknown>,
 ): Machine<ServerConfig, ServerState, Tagged, Timer> {
   const programs = { ...log, seek: log.read, appendPart: log.append, restore, look, save };
   const running = coroutineDriver<Task, ServerState, Ended>({
     programs,
     describe: () => "a server",
     onReturn: ended,
+    correlation,
   });
 
   const keeper = createKeeper(begin, appendRecord);
@@ -67,12 +67,16 @@ export function createServer(
         state.lackingNanos = out.now;
         out.observe?.({ kind: "start" });
       }
-      out.setTimer("follow", followEveryNanos);
+      const waitNanos = Math.max(0, config.readyNanos - out.now);
+      out.setTimer("follow", waitNanos > 0 ? waitNanos : followEveryNanos);
       // Each has its own rhythm, so that seldom two save the same.
       if (snapshots !== undefined)
-        out.setTimer("snapshot", snapshotEveryNanos + (out.choose(STEPS) * snapshotEveryNanos) / STEPS);
+        out.setTimer(
+          "snapshot",
+          waitNanos + snapshotEveryNanos + (out.choose(STEPS) * snapshotEveryNanos) / STEPS,
+        );
       if (out.now > 0 && mutation !== "startsEmpty") keeper.restore(state, out);
-      if (!state.isRestoring) check(state, out);
+      if (!state.isRestoring && waitNanos === 0) check(state, out);
       return state;
     },
 
@@ -153,7 +157,8 @@ export function createServer(
     const { queries } = state;
     state.isChecking = true;
     state.queries = [];
-    begin(state, { kind: "tail", queries }, undefined, out);
+    const input: TailInput = { mayBeStale: state.hasCaughtUp && queries.length === 0 };
+    begin(state, { kind: "tail", queries }, input, out);
   }
 
   function readNext(state: ServerState, out: Out): void {
@@ -189,7 +194,7 @@ export function createServer(
       }
       case "read":
         state.reading--;
-        takeRead(state, task.position, outcome === "ok" ? (output as Read) : undefined, out);
+        takeRead(state, task.position, outcome === "ok" ? (output as ReadResult) : undefined, out);
         goOn(state, out);
         return;
       case "tail": {
@@ -216,7 +221,7 @@ export function createServer(
         return;
       case "seek":
         state.inLog.isSeeking = false;
-        takeFirst(state, outcome === "ok" ? (output as Read) : undefined, out);
+        takeFirst(state, outcome === "ok" ? (output as ReadResult) : undefined, out);
         goOn(state, out);
         return;
       case "appendPart":
@@ -236,7 +241,7 @@ export function createServer(
     }
   }
 
-  function takeRead(state: ServerState, position: number, found: Read | undefined, out: Out): void {
+  function takeRead(state: ServerState, position: number, found: ReadResult | undefined, out: Out): void {
     if (position < state.played || state.early.has(position)) return;
     if (found === undefined) {
       state.reading++;
@@ -253,14 +258,16 @@ export function createServer(
       if (state.queries.length > 0) check(state, out);
     } else {
       const { value = [] } = Object(found.content) as { readonly value?: readonly Item[] };
-      state.early.set(position, value);
+      const { foundAt = position } = found;
+      if (foundAt > position) noteGap(state, position, foundAt);
+      state.early.set(foundAt, value);
       if (state.played >= state.inLog.first) return;
       const snapshots = find(state, value);
       if (snapshots !== undefined) beginWith(state, snapshots);
     }
   }
 
-  function takeFirst(state: ServerState, found: Read | undefined, out: Out): void {
+  function takeFirst(state: ServerState, found: ReadResult | undefined, out: Out): void {
     if (found === undefined || found.content === "trimmed") {
       keeper.restore(state, out);
       return;
@@ -273,9 +280,3 @@ export function createServer(
 
 const STEPS = 1_000;
 const PARTS_MAX = 1_024;
-
-/** What a client of the log is told of a position. */
-interface Read {
-  readonly position: number;
-  readonly content?: LogRecord | "junk" | "nothing" | "trimmed";
-}

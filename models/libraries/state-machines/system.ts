@@ -11,7 +11,7 @@ import { defineSystem } from "../../system/definition.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { cost, count, size, time, word } from "../../system/settings.ts";
 import { machineChecks } from "./checks.ts";
-import { buildLog, conflictsOfLog, LOG_ANSWERS, LOG_SETTINGS, mayCrashInLog, programsOf } from "./logs.ts";
+import { chosenLog, LOG_ANSWERS, LOG_SETTINGS } from "./logs.ts";
 import { MUTATIONS, type Mutation, PROMISES } from "./mutations.ts";
 import { operationsOf, type Places } from "./operations.ts";
 import { createServer } from "./server.ts";
@@ -120,16 +120,19 @@ export function defineStateMachine<State extends object>(
         ...(commandSize > recordSize
           ? [{ field: "commandSize" as const, message: "a command does not fit into a record of the log" }]
           : []),
-        ...(conflictsOfLog(values) as never[]),
+        ...(chosenLog(values).conflicts() as never[]),
       ];
     },
+    startUpNanos: (values) => chosenLog(values).startUpNanos,
     build(deployment) {
       const { settings: values, mutation, add } = deployment;
       const { servers, machines, commandSize, recordSize, snapshotEvery, snapshotSize } = values;
       const copies = Math.min(values.copies, servers);
       const hosts: Address[][] = Array.from({ length: machines }, () => []);
+      const log = chosenLog(values);
+      const attachServer = log.build(deployment);
       const config = {
-        log: buildLog(values, deployment),
+        readyNanos: log.startUpNanos,
         machinesOnLog: machines,
         snapshots: snapshotEvery === 0 ? undefined : values.snapshotsIn === "log" ? "log" : addStore(),
         snapshotEveryNanos: snapshotEvery,
@@ -144,13 +147,15 @@ export function defineStateMachine<State extends object>(
         readsAtOnce: values.readsAtOnce,
         mutation: mutation as Mutation | undefined,
       } as const;
-      const server = createServer(machine, programsOf(values.log));
+      const server = createServer(machine, log.client);
       for (let index = 0; index < servers; index++) {
         // Copies go round the servers, those of one state machine to different ones.
         const own = hosts.flatMap((_, number) =>
           (index - ((number * copies) % servers) + servers) % servers < copies ? [number] : [],
         );
-        const address = add("server", { machine: server, config: { ...config, machines: own } });
+        const address = attachServer(index, (places, placement) =>
+          add("server", { machine: server, config: { ...config, log: places, machines: own }, ...placement }),
+        );
         for (const number of own) hosts[number]!.push(address);
       }
       return {
@@ -174,7 +179,10 @@ export function defineStateMachine<State extends object>(
     check: ({ places, broken }) => machineChecks(machine, places.hosts.length, broken),
     mutations,
     phases,
-    // All that servers have is in the log and in snapshots.
-    mayCrash: (values) => ({ ...mayCrashInLog(values), server: values.servers, snapshots: 1 }),
+    // A server can rebuild its state from the log and the snapshots, so only the log limits crashes of servers.
+    mayCrash(values) {
+      const inLog = chosenLog(values).mayCrash();
+      return { ...inLog, server: inLog.server ?? values.servers, snapshots: 1 };
+    },
   });
 }

@@ -41,7 +41,7 @@ test("and by the line", () => {
     write(found);
     yield* write(found);
   };
-  const line = /forgetful .*stars\.test\.ts\S*:\d+/;
+  const line = /forgetful .*missing-yield\.test\.ts\S*:\d+/;
   let error = new Error();
   try {
     ran(forgetful);

@@ -1,0 +1,29 @@
+/** The settings that mean the same on every log, and so have no prefix. */
+
+import { corfu } from "../../logs/corfu/corfu.ts";
+import { erwin } from "../../logs/erwin/erwin.ts";
+import { raft } from "../../logs/raft/raft.ts";
+import { scalog } from "../../logs/scalog/scalog.ts";
+import type { Setting } from "../../system/settings.ts";
+
+type Name = "durable" | "recordSize" | "patience" | "retryWait" | "giveUp";
+
+/** Takes the default from Raft. The fuzzer tries only the values that it tries on each of these logs alone. */
+function shared<N extends Name>(name: N, says: string): (typeof raft.settings)[N] {
+  const { drawn = [], ...setting }: Setting = raft.settings[name];
+  const others = [corfu, scalog, erwin].map((log): Setting => log.settings[name]);
+  const common = drawn.filter((value) => others.every((other) => other.drawn?.includes(value)));
+  const merged: Setting = { ...setting, says, ...(common.length > 0 && { drawn: common }) };
+  return merged as (typeof raft.settings)[N];
+}
+
+export const SHARED_SETTINGS = {
+  durable: shared("durable", "The log acknowledges a record once it is on disk; off: once it is in memory."),
+  recordSize: shared("recordSize", "Size of a log record in messages and on disk."),
+  patience: shared("patience", "Request timeout, after which a client or server retries."),
+  retryWait: shared(
+    "retryWait",
+    "Initial backoff while the log is unavailable. It doubles up to `patience`.",
+  ),
+  giveUp: shared("giveUp", "Operation timeout, including all retries."),
+};
