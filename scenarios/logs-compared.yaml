@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Which log answers an append first, and what does it cost to lose whoever gives the order? Erwin answers after 0.08 ms, but a position takes 0.8 ms there;
-# a replicated leader takes 0.2 ms, CORFU 0.3, Scalog 0.8, and Boki (logs-compared-boki) 0.9. The loss stops appends for little more than the second until it
-# is noticed in CORFU and Erwin, and for an election or a session's end in the others. All have three copies of a record in memory, and the same machines and
-# load.
+# Which log acknowledges an append first, and what does the loss of the ordering node cost? Erwin responds after
+# 0.08 ms, but takes 0.8 ms to return a position. Raft takes 0.2 ms, CORFU 0.3 ms, Scalog 0.8 ms and Boki 0.9 ms.
+# After the crash, CORFU and Erwin stop appending for little more than the second that failure detection takes.
+# The others also wait for an election or a session timeout. Every log keeps three replicas of a record in memory,
+# and all have the same hardware and load.
 name: logs-compared
-summary: "Shared logs side by side: latency of appends, and the loss of whoever gives the order"
+summary: "Shared logs side by side: append latency, and the loss of the ordering node"
 system: corfu
 seed: 1
 duration: 5s
@@ -40,3 +41,10 @@ variants:
       settings: { durable: off, recordSize: 1KiB }
       workload.writers.mix: { place: 100% }
       faults.0.crash: replica-1
+  - name: Boki
+    set:
+      system: boki
+      cluster: { storages: 3, sequencers: 3, spareSequencers: 1 }
+      boki: { localCut: 300us, globalCut: 300us, zookeeperSessionTimeout: 1s }
+      workload.writers.recordSize: 1KiB
+      faults.0.crash: primary
