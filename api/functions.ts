@@ -11,10 +11,10 @@ import * as mongodb from "../models/stores/mongodb-client.ts";
 import { starred } from "../models/system/missing-yield.ts";
 
 export { LogError, RequestError } from "../models/boki/client/log-api.ts";
+export type { CallOf } from "../models/functions/call.ts";
 export {
   type Arguments,
   again,
-  type CallOf,
   defineFunctions,
   type FunctionProgram,
 } from "../models/functions/functions.ts";

@@ -44,7 +44,8 @@ export {
 } from "../sim/metrics/recorder.ts";
 export { batchMeans, type Estimate, estimate, TimeAverage, warmupEnd } from "../sim/metrics/statistics.ts";
 export { createViolations, type Violation, type Violations } from "../sim/metrics/violations.ts";
-export type { Distance, Endpoint, LinkProfile, Network, Routing } from "../sim/network/network.ts";
+export type { Endpoint } from "../sim/network/link.ts";
+export type { Distance, LinkProfile, Network, Routing } from "../sim/network/network.ts";
 export type { Corrupt, MessageCount } from "../sim/network/transport.ts";
 export type { Mode } from "../sim/processes/interpreter.ts";
 export type { CrashOptions } from "../sim/processes/lifecycle.ts";

@@ -4,7 +4,7 @@ import type { ScenarioResult } from "../experiments/run/result.ts";
 import type { RunOptions as ScenarioRunOptions } from "../experiments/run/run.ts";
 import { RESULT_SCHEMAS } from "../reports/export/result-schemas.ts";
 import type { CatalogueEntry } from "../scenarios/format/catalogue.ts";
-import type { Problem } from "../scenarios/format/problems.ts";
+import type { Problem } from "../scenarios/format/input-error.ts";
 import type { Overrides } from "../scenarios/systems/load.ts";
 
 /** What the command line always gives a run. */

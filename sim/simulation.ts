@@ -24,7 +24,8 @@ import {
 } from "./events/events.ts";
 import { LookAhead, PROCESSES_MIN } from "./events/prefetch.ts";
 import { TieShuffler } from "./events/ties.ts";
-import { type TimerEntry, Timers } from "./events/timers.ts";
+import type { TimerEntry } from "./events/timer-entry.ts";
+import { Timers } from "./events/timers.ts";
 import { Executor, JOB_HAND_OFF, JOB_MESSAGE, jobOf } from "./hosts/executor.ts";
 import { type SeriesOfStation, StationReport, type StationRow } from "./hosts/station-report.ts";
 import { type Keeper, Keepers } from "./keepers.ts";

@@ -8,7 +8,7 @@
  */
 
 import { TIMER, typeOf } from "./events/events.ts";
-import type { TimerEntry } from "./events/timers.ts";
+import type { TimerEntry } from "./events/timer-entry.ts";
 import type { Clock } from "./faults/clock.ts";
 import type { WaitingJob } from "./hosts/job-queue.ts";
 import type { Unwritten } from "./hosts/outbox.ts";

@@ -3,8 +3,8 @@
 import type { Command } from "@commander-js/extra-typings";
 import { isCaseText } from "../../scenarios/cases/case-text.ts";
 import { isApplicationText } from "../../scenarios/format/application-text.ts";
+import type { Problem } from "../../scenarios/format/input-error.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
-import type { Problem } from "../../scenarios/format/problems.ts";
 import { EXIT_HELD, EXIT_INPUT_WRONG } from "../exit-codes.ts";
 import { print, printAside, printJson } from "../output.ts";
 import { scenarioFile } from "../scenario-file.ts";

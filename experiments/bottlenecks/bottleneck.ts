@@ -4,10 +4,8 @@
  */
 
 import { RATE, readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
-import type { Nanos } from "../../sim/units.ts";
-import type { PlacesSeries, ReplicationResult } from "../run/replication.ts";
 import type { StationResult } from "../run/result.ts";
-import type { Service } from "./demand.ts";
+import type { Limits } from "./limits.ts";
 import { type Full, LIMITING_SHARE, lengthOf, within, worstStretch } from "./saturated-periods.ts";
 import {
   busiestBounded,
@@ -24,19 +22,6 @@ const NOTABLE_SHARE = 0.7;
 const WAITING_PER_SERVER_MIN = 10;
 /** Full for so much of the measured time is full all the time. */
 const THROUGHOUT = 0.9;
-
-export interface Limits {
-  /** Over all of the measured time and all replications. */
-  readonly stations: readonly StationResult[];
-  /** Of the first replication, the warm-up included. */
-  readonly series: Pick<ReplicationResult["series"], "intervalNanos" | "stations">;
-  readonly places: PlacesSeries;
-  readonly warmupNanos: Nanos;
-  /** Stretches in which a fault kept calls waiting: whatever they occupy meanwhile is not what limits the load. */
-  readonly disturbed: readonly { readonly fromNanos: Nanos; readonly untilNanos: Nanos }[];
-  /** Set where less was answered than was asked for. */
-  readonly short: Service | undefined;
-}
 
 /** One or two sentences: whether everything was served that was asked for, and what limits the system. */
 export function limitSentence(limits: Limits): string {

@@ -6,7 +6,7 @@
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import type { PlacesSeries } from "../run/replication.ts";
 import type { StationResult } from "../run/result.ts";
-import type { Limits } from "./bottleneck.ts";
+import type { Limits } from "./limits.ts";
 import { type Full, LIMITING_SHARE, lengthOf, meanOf, within, worstStretch } from "./saturated-periods.ts";
 
 /** Others wait for a place that has a queue at so many of the looks, and for stations at which so many of them queue. */

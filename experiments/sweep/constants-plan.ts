@@ -11,8 +11,8 @@ import { hasFaults } from "../run/system-queries.ts";
 import { loadPoints } from "./load-points.ts";
 import { loadPoint, type Plan, type Point } from "./plan.ts";
 import { applicationsHash, type Subject } from "./subject.ts";
-import type { SweepRun } from "./sweep.ts";
 import { SweepError } from "./sweep-error.ts";
+import type { SweepRun } from "./sweep-types.ts";
 
 /** A constant as it may be written: less, usual, more. */
 interface Varied {

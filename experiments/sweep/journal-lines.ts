@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { z } from "zod";
 import { type Stored, storedAs } from "../../scenarios/format/files/stored.ts";
-import type { SweepRun } from "./sweep.ts";
+import type { SweepRun } from "./sweep-types.ts";
 
 /** What the runs of a journal have in common. */
 export interface JournalHead {

@@ -9,8 +9,8 @@ import type { RunOf } from "./journal-lines.ts";
 import { loadPoints } from "./load-points.ts";
 import type { Swept } from "./over.ts";
 import { applicationsHash, type Subject } from "./subject.ts";
-import type { SweepOptions, SweepPoint } from "./sweep.ts";
 import { SweepError } from "./sweep-error.ts";
+import type { SweepOptions, SweepPoint } from "./sweep-types.ts";
 
 /** Combinations of values: more are a mistake. */
 const POINTS_MAX = 100_000;

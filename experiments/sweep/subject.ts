@@ -12,7 +12,7 @@ import { runsUserCode } from "../run/system-queries.ts";
 import { violatedIn } from "../run/violated.ts";
 import { measuredHandlers, whatRuns } from "../run/what-runs.ts";
 import type { FinishedRun, JournalHead, RunOf } from "./journal-lines.ts";
-import type { SweepOptions, SweepRun } from "./sweep.ts";
+import type { SweepOptions, SweepRun } from "./sweep-types.ts";
 
 /** A scenario without variants, and what makes it of a text. */
 export interface Subject {

@@ -45,15 +45,8 @@ import {
   noCrossings,
   takeCrossed,
 } from "./crossings.ts";
-import {
-  advance,
-  amountOf,
-  type ExecutionHost,
-  fail,
-  hasFailed,
-  resume,
-  startExecution,
-} from "./execution.ts";
+import { advance, amountOf, fail, hasFailed, resume, startExecution } from "./execution.ts";
+import type { ExecutionHost } from "./execution-host.ts";
 import { emptyFifo, type Fifo, push, take } from "./fifo.ts";
 import { collectGarbage } from "./garbage.ts";
 import { type ApplicationMessage, type HttpStatus, RECONNECT_NANOS } from "./messages.ts";

@@ -4,13 +4,7 @@
  */
 
 import type { Effects } from "../../sim/machine.ts";
-import {
-  type Program,
-  type ProgramRun,
-  type Progress,
-  resumeProgram,
-  startProgram,
-} from "../../sim/program.ts";
+import { type Program, type Progress, resumeProgram, startProgram } from "../../sim/program.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { type Reply, RequestError, type RequestResult } from "../boki/client/log-api.ts";
 import { answerAtOnce } from "../boki/client/log-client.ts";
@@ -18,22 +12,9 @@ import { Again, type RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
 import { expectNumbers, SLIP, slip } from "../system/user-code-error.ts";
 import { COMMANDS, CPU_TIME, WORKS } from "./costs.ts";
-import type { ExecutionHost } from "./execution.ts";
+import type { ExecutionHost } from "./execution-host.ts";
+import type { RunningProgram } from "./tasks.ts";
 import { ENDED, type Execution, FOR_PROGRAM, giveBack, newTask, type ProgramStep } from "./tasks.ts";
-
-/** The state of a program that waits. */
-export interface RunningProgram {
-  readonly run: ProgramRun<RunArguments, RequestResult>;
-  /** Several things that it has asked for at once; undefined: it waits for one, with the task of its step. */
-  requests: readonly FunctionRequest[] | undefined;
-  /** What has come of them. */
-  results: (RequestResult | undefined)[];
-  /** Who waits for each, and how many still do. Where they are asked for one after the other, the step's own task waits. */
-  tasks: number[];
-  missing: number;
-  /** When it began again; undefined: this is its first round. */
-  readonly roundNanos: Nanos | undefined;
-}
 
 /** `waiting`: an answer comes in a later step. `failed`: by an error of a request that the program did not catch. */
 type Went = "waiting" | "ended" | "failed";

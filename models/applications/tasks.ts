@@ -1,7 +1,25 @@
 /** What a running body is at: tasks that each wait for one thing (execution.ts). */
 
+import type { ProgramRun } from "../../sim/program.ts";
+import type { Nanos } from "../../sim/units.ts";
+import type { RequestResult } from "../boki/client/log-api.ts";
+import type { RunArguments } from "../functions/functions.ts";
+import type { FunctionRequest } from "../functions/requests.ts";
 import type { Instruction } from "./application.ts";
-import type { RunningProgram } from "./programs.ts";
+
+/** The state of a program that waits. */
+export interface RunningProgram {
+  readonly run: ProgramRun<RunArguments, RequestResult>;
+  /** Several things that it has asked for at once; undefined: it waits for one, with the task of its step. */
+  requests: readonly FunctionRequest[] | undefined;
+  /** What has come of them. */
+  results: (RequestResult | undefined)[];
+  /** Who waits for each, and how many still do. Where they are asked for one after the other, the step's own task waits. */
+  tasks: number[];
+  missing: number;
+  /** When it began again; undefined: this is its first round. */
+  readonly roundNanos: Nanos | undefined;
+}
 
 export interface Task {
   /** The instruction that is next; while the task waits, the one that it waits for; ENDED or FOR_PROGRAM. */

@@ -1,28 +1,13 @@
 /** Function code as generator functions, by the names that applications have for it: `run: transfer` (docs/guides/functions.md). */
 
 import type { Programs } from "../../sim/machine.ts";
-import { WORKFLOW_DEFAULTS, type WorkflowSettings } from "../libraries/workflows/settings.ts";
+import { WORKFLOW_DEFAULTS } from "../libraries/workflows/settings.ts";
 import { expectSteps } from "../system/user-code-error.ts";
+import type { CallOf } from "./call.ts";
 import type { FunctionSteps } from "./requests.ts";
 
 /** Arguments with their defaults; an application file may give others, which may depend on the request. */
 export type Arguments = Readonly<Record<string, number>>;
-
-/** What a program knows of the call that it is run for. */
-export interface CallOf {
-  /** What the program that made the call gave it. */
-  readonly value: unknown;
-  /** Number of the client's request that all this is for. */
-  readonly request: number;
-  /** Values of the application's variables for that request, by their places. */
-  readonly variables: readonly number[];
-  /** The method that it is a step of, such as `Text.Upload`; empty in a web server or a queue's consumer. */
-  readonly method: string;
-  /** What workflows run on. */
-  readonly workflows: WorkflowSettings;
-  /** The application's DynamoDB; undefined: it has none. */
-  readonly store: string | undefined;
-}
 
 /** What a program returns that goes on with another round (`again`). @internal */
 export class Again {

@@ -7,7 +7,7 @@
 import type { Bytes, Nanos } from "../../sim/units.ts";
 import { type LogRequest, outputOf, type Reply, type RequestResult } from "../boki/client/log-api.ts";
 import type { CallInput } from "../boki/protocol/messages.ts";
-import type { CallOf } from "./functions.ts";
+import type { CallOf } from "./call.ts";
 
 /** The request that a call is made for, and what its variables are: arguments depend on them. */
 export type Cause = Pick<CallOf, "request" | "variables">;

@@ -1,14 +1,9 @@
 /** What a sweep over the load found: latency by load, and beside it what was measured of the real system. */
 
 import type { Estimate } from "../../experiments/run/result.ts";
-import {
-  measuredAt,
-  SWEEP_METRICS,
-  type SweepMetric,
-  type SweepPoint,
-  type SweepQuestion,
-  type SweepResult,
-} from "../../experiments/sweep/sweep.ts";
+import { measuredAt, type SweepQuestion, type SweepResult } from "../../experiments/sweep/sweep.ts";
+import type { SweepMetric, SweepPoint } from "../../experiments/sweep/sweep-types.ts";
+import { SWEEP_METRICS } from "../../experiments/sweep/sweep-types.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
 import { estimateNanos, formatCount, formatDifference, formatNanos, onOneLine } from "../render/format.ts";
 import { closeness } from "./measurements.ts";

@@ -1,7 +1,8 @@
 /** What a sweep over constants found: how far the result moves with each of them, and how far by chance. */
 
-import type { SweepMetric, SweepQuestion, SweepResult, SweepRun } from "../../experiments/sweep/sweep.ts";
+import type { SweepQuestion, SweepResult } from "../../experiments/sweep/sweep.ts";
 import { measuredIn } from "../../experiments/sweep/sweep.ts";
+import type { SweepMetric, SweepRun } from "../../experiments/sweep/sweep-types.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
 import { formatDifference, formatShare } from "../render/format.ts";
 

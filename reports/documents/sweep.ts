@@ -2,13 +2,8 @@
 
 import pc from "picocolors";
 import { effectsOf } from "../../experiments/sweep/effects.ts";
-import {
-  measuredAt,
-  type SweepMetric,
-  type SweepQuestion,
-  type SweepResult,
-  type SweepRun,
-} from "../../experiments/sweep/sweep.ts";
+import { measuredAt, type SweepQuestion, type SweepResult } from "../../experiments/sweep/sweep.ts";
+import type { SweepMetric, SweepRun } from "../../experiments/sweep/sweep-types.ts";
 import { readQuantity } from "../charts/common/setting.ts";
 import type { Blocks, Column } from "../render/columns.ts";
 import {

@@ -3,7 +3,7 @@
  * shown at its place, and programs that know a case by its old fields are given those.
  */
 
-import type { Path } from "../format/files/source.ts";
+import type { Path } from "../format/findings.ts";
 
 export interface Layout {
   /** Where the fields have gone, by their old names: `nodes` is now `population.nodes`. */

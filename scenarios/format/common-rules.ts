@@ -1,8 +1,7 @@
 /** Rules between fields that scenarios of all systems have. */
 
 import { isFaultMetric, parseExpectation } from "./expectation-text.ts";
-import type { Path } from "./files/source.ts";
-import type { Finding } from "./findings.ts";
+import type { Finding, Path } from "./findings.ts";
 import { WARMUP_AUTO } from "./schema-common.ts";
 
 interface TimedFields {

@@ -1,8 +1,9 @@
 /** What is wrong with the content of a file, by the paths of its fields; loaders tie it to places in the text. */
 
 import type { z } from "zod";
-import type { Path } from "./files/source.ts";
 import { shown, suggestion } from "./problems.ts";
+
+export type Path = readonly (string | number)[];
 
 /** A mistake in the content, not yet tied to a place in the file. */
 export interface Finding {

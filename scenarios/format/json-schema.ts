@@ -1,7 +1,7 @@
 /** File formats as JSON Schema: for editors, and as the description that loaders and the reference walk through. */
 
 import { isDeepStrictEqual } from "node:util";
-import type { Path } from "./files/source.ts";
+import type { Path } from "./findings.ts";
 
 /** The part of JSON Schema that describes the format, with our own keywords for the reference. */
 export interface FieldSchema {

@@ -1,22 +1,7 @@
 /** What is wrong with a scenario, for the person who wrote it. */
 
+import type { Problem } from "./input-error.ts";
 import { InputError } from "./input-error.ts";
-
-/** One mistake. */
-export interface Problem {
-  /** The file, or the setting of the command line that is wrong: `--set boki.localCut=1`. */
-  readonly where: string;
-  /** From 1; undefined for a setting of the command line. */
-  readonly line?: number;
-  readonly column?: number;
-  /** The text of that line, and how many of its characters are meant. */
-  readonly source?: string;
-  readonly length?: number;
-  /** The field: `workload.0.recordSize`; empty for the file as a whole. */
-  readonly path: string;
-  /** What was found and what would be right. */
-  readonly message: string;
-}
 
 /** The only error that reading a scenario throws; it has every mistake that was found. */
 export class ScenarioError extends InputError {

@@ -3,7 +3,7 @@
 import type { Scenario } from "../../models/system/scenario.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Zones } from "./faults/zones.ts";
-import type { Problem } from "./problems.ts";
+import type { Problem } from "./input-error.ts";
 
 /** What runs are compared by: latencies in nanoseconds, throughput per second. */
 export const COMPARED_METRICS = [

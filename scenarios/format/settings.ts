@@ -2,7 +2,7 @@
 
 import { parseDocument } from "yaml";
 import { showable } from "./characters.ts";
-import type { Path } from "./files/source.ts";
+import type { Path } from "./findings.ts";
 import { suggestion } from "./problems.ts";
 
 export type Applied =

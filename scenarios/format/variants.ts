@@ -1,6 +1,6 @@
 /** The variants of a scenario: those it lists, those its sweeps make, and each with each where it has both. */
 
-import type { Path } from "./files/source.ts";
+import type { Path } from "./findings.ts";
 import { suggestion } from "./problems.ts";
 import type { AnyScenario, VariantOf } from "./scenario.ts";
 

@@ -1,7 +1,7 @@
 /** Checks the content of a scenario against the format of its system, and says in our own words what is wrong. */
 
 import { isDeepStrictEqual } from "node:util";
-import type { Path } from "../format/files/source.ts";
+import type { Path } from "../format/findings.ts";
 import { type Finding, findingsOf, misspeltOf, overlap, valueAt } from "../format/findings.ts";
 import type { AnyScenario } from "../format/scenario.ts";
 import type { From, ScenarioSyntax } from "./form.ts";

@@ -7,10 +7,12 @@ import { isApplicationText } from "../format/application-text.ts";
 import { DEFAULT_SYSTEM } from "../format/defaults.ts";
 import type { NamedTexts } from "../format/files/named-files.ts";
 import { fileNamed, NamedFiles } from "../format/files/named-files.ts";
-import { keyOf, type Path, problemAt, readSource, type Source, spanAt } from "../format/files/source.ts";
+import { keyOf, problemAt, readSource, type Source, spanAt } from "../format/files/source.ts";
+import type { Path } from "../format/findings.ts";
 import { type Finding, overlap, unknownAmong, valueAt } from "../format/findings.ts";
+import type { Problem } from "../format/input-error.ts";
 import { idleClockError } from "../format/measured.ts";
-import { type Problem, ScenarioError, shown, suggestion } from "../format/problems.ts";
+import { ScenarioError, shown, suggestion } from "../format/problems.ts";
 import type { AnyScenario, VariantOf } from "../format/scenario.ts";
 import { applySetting, readSetting } from "../format/settings.ts";
 import {

@@ -11,7 +11,7 @@ import type { RandomStream } from "../random/streams.ts";
 import type { Tracer } from "../trace/tracer.ts";
 import type { EventQueue } from "./event-queue.ts";
 import { CONTROL, DELIVER, HAND_OFF, READ, TIMER, typeOf } from "./events.ts";
-import type { TimerEntry } from "./timers.ts";
+import type { TimerEntry } from "./timer-entry.ts";
 
 interface Drained {
   readonly target: number;

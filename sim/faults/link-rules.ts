@@ -8,7 +8,7 @@
  */
 
 import type { Address } from "../machine.ts";
-import type { Endpoint, Link } from "../network/network.ts";
+import type { Endpoint, Link } from "../network/link.ts";
 import { compile, type Sampler } from "../random/sampling.ts";
 import { type RandomState, type RandomStream, streamFor } from "../random/streams.ts";
 import type { Nanos } from "../units.ts";

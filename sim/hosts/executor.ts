@@ -11,7 +11,8 @@
 
 import type { EventQueue } from "../events/event-queue.ts";
 import { metaOf, READ, THREADS_MAX, WAKE_CORES, WAKE_THREAD } from "../events/events.ts";
-import type { TimerEntry, Timers } from "../events/timers.ts";
+import type { TimerEntry } from "../events/timer-entry.ts";
+import type { Timers } from "../events/timers.ts";
 import type { Address, IdleCosts, Tagged, TimerName } from "../machine.ts";
 import type { HandOff, Transport } from "../network/transport.ts";
 import type { StepEffects } from "../processes/effects.ts";

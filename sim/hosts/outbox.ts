@@ -6,8 +6,7 @@
  */
 
 import type { Address, Tagged } from "../machine.ts";
-import type { Transport } from "../network/transport.ts";
-import type { Process } from "../processes/process.ts";
+import type { Link } from "../network/link.ts";
 import type { InputId } from "../trace/records.ts";
 import type { Tracer } from "../trace/tracer.ts";
 import { type Nanos, toNanos } from "../units.ts";
@@ -20,6 +19,22 @@ export interface Unwritten {
   writeNanos: Nanos;
   /** The number by which a tracer knows its wait; 0: it has none. */
   trace: InputId;
+}
+
+/** The part of the transport that an outbox writes to. @internal */
+export interface Wire<Sender> {
+  readonly tracer: Tracer | undefined;
+  linkTo(from: Sender, to: Address): Link;
+  transmit(
+    link: Link,
+    from: Sender,
+    thread: number,
+    to: Address,
+    message: Tagged,
+    named: number,
+    nowNanos: Nanos,
+    readyNanos: Nanos,
+  ): void;
 }
 
 /**
@@ -60,9 +75,9 @@ export class Outbox {
   }
 
   /** Writes to each peer in turn, beginning at `fromNanos`. Returns when the last write ends. */
-  write(
-    transport: Transport,
-    process: Process,
+  write<Sender>(
+    transport: Wire<Sender>,
+    process: Sender,
     thread: number,
     factor: number,
     nowNanos: Nanos,

@@ -12,10 +12,10 @@ import type { LinkRule } from "../faults/fault.ts";
 import { type Coverage, type Fate, LinkRules } from "../faults/link-rules.ts";
 import type { Address } from "../machine.ts";
 import { type Distribution, later } from "../random/distribution.ts";
-import { compile, type Sampler } from "../random/sampling.ts";
+import { compile } from "../random/sampling.ts";
 import { type RandomStream, streamFor } from "../random/streams.ts";
 import { type Bytes, type Nanos, toNanos } from "../units.ts";
-import type { Nic } from "./nic.ts";
+import type { Endpoint, Link } from "./link.ts";
 
 /** How two processes are connected. */
 export interface LinkProfile {
@@ -47,31 +47,6 @@ export interface LinkProfile {
   readonly keepAliveNanos?: Nanos;
 }
 
-/** One direction between two processes; or of a process that sends datagrams, to everyone. @internal */
-export interface Link {
-  readonly sampler: Sampler;
-  readonly stream: RandomStream;
-  readonly connections: number;
-  readonly pinned: boolean;
-  /** Whether a step of another thread than the owner hands over what it sends. */
-  readonly handsOver: boolean;
-  readonly local: boolean;
-  /** Thread of the sender that owns the only pinned connection. */
-  readonly owner: number;
-  /** Of several pinned connections: the threads of the sender that own them in turn. */
-  readonly owners: number;
-  readonly shift: number;
-  readonly keepAliveNanos: Nanos | undefined;
-  /**
-   * Per sending thread, side by side: the last step that sent something, the connection it used, and for each connection
-   * the latest arrival, which nothing later on it may overtake. Empty for datagrams, which keep no order.
-   *
-   * Of pinned connections there may be thousands, of which a pair uses one or a few: there are those between the lowest and the highest
-   * number that has been used.
-   */
-  readonly lanes: number[];
-}
-
 /** Where a thread's part of `lanes` holds what; behind these its connections. */
 const STEP = 0;
 const CONNECTION = 1;
@@ -82,26 +57,6 @@ const FIRST = 1;
 
 /** In the place of a slot of `lanes`: the message keeps no order. */
 const NO_SLOT = -1;
-
-/** One of two processes whose connection is asked for: to be told apart by its name, or its address. */
-export interface Endpoint {
-  readonly address: Address;
-  readonly name: string;
-  /** Threads that share the process's connections among them: those of the first pool. @internal */
-  readonly ioThreadCount: number;
-  /** Whether the first pool is shared: connections then belong to none of its threads. @internal */
-  readonly sharedIo: boolean;
-  /** All threads. Those of other pools open connections of their own when they send. @internal */
-  readonly threadCount: number;
-  /** @internal */
-  readonly nic: Nic;
-  /** @internal */
-  readonly links: Map<Address, Link>;
-  /** Set for a process that sends datagrams. @internal */
-  readonly datagrams: Link | undefined;
-  /** It starts late and has not started: what it has beside its name belongs to all that are like it. @internal */
-  readonly asleep: boolean;
-}
 
 /** Decides how two processes are connected; asked once per pair, at its first message. */
 export type Routing = (from: Endpoint, to: Endpoint) => LinkProfile;

@@ -11,7 +11,8 @@ import { type Address, CLOSED, type Tagged } from "../machine.ts";
 import type { Process } from "../processes/process.ts";
 import type { Tracer } from "../trace/tracer.ts";
 import { type Bytes, type Nanos, toNanos } from "../units.ts";
-import { connectionOwner, type Link, LOST, type Network, ownerThread } from "./network.ts";
+import type { Link } from "./link.ts";
+import { connectionOwner, LOST, type Network, ownerThread } from "./network.ts";
 import type { Watches } from "./watches.ts";
 
 /** Messages of one kind: how many were sent, and their bytes. */

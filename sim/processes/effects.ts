@@ -23,7 +23,8 @@ import type {
 } from "../machine.ts";
 import type { Digest } from "../metrics/digest.ts";
 import type { Recorder } from "../metrics/recorder.ts";
-import { connectionOwner, type Link } from "../network/network.ts";
+import type { Link } from "../network/link.ts";
+import { connectionOwner } from "../network/network.ts";
 import type { Transport } from "../network/transport.ts";
 import type { Distribution } from "../random/distribution.ts";
 import { compile, type Sampler } from "../random/sampling.ts";

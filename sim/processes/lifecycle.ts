@@ -16,7 +16,8 @@ import {
   typeOf,
   WAKE_THREAD,
 } from "../events/events.ts";
-import type { TimerEntry, Timers } from "../events/timers.ts";
+import type { TimerEntry } from "../events/timer-entry.ts";
+import type { Timers } from "../events/timers.ts";
 import {
   cpuFactor,
   type Executor,

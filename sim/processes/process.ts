@@ -1,7 +1,7 @@
 /** Hosts and the processes on them: how they are described, and what the kernel keeps for each. */
 
 import { THREADS_MAX } from "../events/events.ts";
-import type { TimerEntry } from "../events/timers.ts";
+import type { TimerEntry } from "../events/timer-entry.ts";
 import type { Clock } from "../faults/clock.ts";
 import { Disk, type DiskProfile } from "../hosts/disk.ts";
 import type { WaitingJob } from "../hosts/job-queue.ts";
@@ -9,7 +9,8 @@ import { Neighbours } from "../hosts/neighbours.ts";
 import { Outbox } from "../hosts/outbox.ts";
 import { Station } from "../hosts/station.ts";
 import type { Address, CostModel, IdleCosts, Machine, Programs, TimerName } from "../machine.ts";
-import { createLink, type Endpoint, type Link, type LinkProfile } from "../network/network.ts";
+import type { Endpoint, Link } from "../network/link.ts";
+import { createLink, type LinkProfile } from "../network/network.ts";
 import { createNic, type Nic } from "../network/nic.ts";
 import { Generators } from "../program.ts";
 import type { Distribution } from "../random/distribution.ts";

@@ -9,10 +9,9 @@ import { exp } from "./deterministic-math.ts";
 import type { Distribution } from "./distribution.ts";
 import type { RandomStream } from "./streams.ts";
 import { exponential, normal } from "./ziggurat.ts";
+import type { Draw } from "./zipf.ts";
 import { zipf, zipfMean } from "./zipf.ts";
 
-/** Draws from a law other than those that samplers know themselves. */
-export type Draw = (stream: RandomStream) => number;
 /** Draws from the part of a mixture that `choice`, a number in [0, 1), falls to. */
 type DrawPart = (choice: number, stream: RandomStream) => number;
 

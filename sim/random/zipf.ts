@@ -7,8 +7,10 @@
  */
 
 import { exp, log, pow } from "./deterministic-math.ts";
-import type { Draw } from "./sampling.ts";
 import type { RandomStream } from "./streams.ts";
+
+/** Draws from a law other than those that samplers know themselves. */
+export type Draw = (stream: RandomStream) => number;
 
 export const ALIAS_TABLE_COUNT_MAX = 1_048_576;
 

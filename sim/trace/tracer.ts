@@ -9,9 +9,8 @@
  * without a tracer asks once a step and once an effect whether there is one; its digest is the same with and without.
  */
 
-import type { TimerEntry } from "../events/timers.ts";
+import type { TimerEntry } from "../events/timer-entry.ts";
 import type { Address, OperationId, Outcome, Tagged, TimerName } from "../machine.ts";
-import type { Process } from "../processes/process.ts";
 import { FOREVER, type Nanos, toNanos } from "../units.ts";
 import {
   INPUT_KINDS,
@@ -231,7 +230,7 @@ export class Tracer {
   }
 
   /** @internal */
-  timerSet(entry: TimerEntry, { address }: Process): void {
+  timerSet(entry: TimerEntry, { address }: { readonly address: Address }): void {
     const kind = entry.sync ? "sync" : "timer";
     entry.trace = this.add(kind, entry.name, address, address, this.effectNanos, entry.atNanos, false);
   }

@@ -13,8 +13,9 @@ import { firstNumber } from "../../system/first-number.ts";
 import { onlineOf } from "../control/membership.ts";
 import type { BokiConfig } from "../protocol/config.ts";
 import { join } from "../protocol/identifiers.ts";
+import type { Birth } from "../protocol/incarnations.ts";
 import { birthAt } from "../protocol/incarnations.ts";
-import type { Birth, BokiMessage, CallId, NodeConfig } from "../protocol/messages.ts";
+import type { BokiMessage, CallId, NodeConfig } from "../protocol/messages.ts";
 import { isMember, type View } from "../protocol/view.ts";
 import { openSession, ping, takeZooKeeper, type ZooKeeperSession } from "../protocol/zookeeper-session.ts";
 

@@ -5,8 +5,9 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { NodeId } from "../protocol/identifiers.ts";
+import type { Birth } from "../protocol/incarnations.ts";
 import { birthAt } from "../protocol/incarnations.ts";
-import type { Birth, Directory } from "../protocol/messages.ts";
+import type { Directory } from "../protocol/messages.ts";
 import type { View } from "../protocol/view.ts";
 
 /** A node in one of its lives. */

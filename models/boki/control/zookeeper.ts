@@ -12,16 +12,9 @@
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import type { NodeId } from "../protocol/identifiers.ts";
+import type { Birth } from "../protocol/incarnations.ts";
 import { withBirth } from "../protocol/incarnations.ts";
-import type {
-  Birth,
-  BokiMessage,
-  Boot,
-  Directory,
-  Role,
-  Topic,
-  ZooKeeperEvent,
-} from "../protocol/messages.ts";
+import type { BokiMessage, Boot, Directory, Role, Topic, ZooKeeperEvent } from "../protocol/messages.ts";
 
 export interface ZooKeeperConfig {
   readonly sessionTimeoutNanos: Nanos;

@@ -1,9 +1,14 @@
 /** Reads under way, as the checks of reads and of liveness follow them. */
 
 import type { Nanos } from "../../../sim/units.ts";
-import type { NodeId } from "../protocol/identifiers.ts";
+import type { MetalogProgress, NodeId } from "../protocol/identifiers.ts";
 import type { Observation } from "../protocol/observations.ts";
-import type { Session } from "./read-checks.ts";
+
+/** How far a call has seen the log: by its own appends, and by reads, its parent's included. */
+export interface Session {
+  own: MetalogProgress;
+  read: MetalogProgress;
+}
 
 type Of<Kind> = Extract<Observation, { kind: Kind }>;
 

@@ -26,17 +26,11 @@ import {
 import type { AuxData, CallId } from "../protocol/messages.ts";
 import type { Observation } from "../protocol/observations.ts";
 import type { CheckContext } from "./context.ts";
-import type { OpenRead } from "./open-reads.ts";
+import type { OpenRead, Session } from "./open-reads.ts";
 import { answerOf, boundAt, describeRecord, entryOf, logspaceIn, type Question } from "./reference.ts";
 import type { InvariantName } from "./violations.ts";
 
 type Of<Kind> = Extract<Observation, { kind: Kind }>;
-
-/** How far a call has seen the log: by its own appends, and by reads, its parent's included. */
-export interface Session {
-  own: MetalogProgress;
-  read: MetalogProgress;
-}
 
 const NOTHING_SEEN: Readonly<Session> = { own: 0, read: 0 };
 

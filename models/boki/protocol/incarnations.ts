@@ -4,7 +4,12 @@
  */
 
 import type { Address } from "../../../sim/machine.ts";
-import type { Birth } from "./messages.ts";
+
+/**
+ * Names one life of a process: ZooKeeper's number for its first connection after a boot. A view names the lives it counts on,
+ * so a node that lost its memory knows that it is not the member it seems to be.
+ */
+export type Birth = number;
 
 export type Births = readonly (readonly (Birth | undefined)[] | undefined)[];
 

@@ -17,7 +17,7 @@ import type {
   Tag,
   ViewId,
 } from "./identifiers.ts";
-import type { Births } from "./incarnations.ts";
+import type { Birth, Births } from "./incarnations.ts";
 import type { View } from "./view.ts";
 
 /** A record as it is appended. */
@@ -247,12 +247,6 @@ export type LogMessage =
   | { readonly kind: "storeAux"; readonly seqnum: Seqnum; readonly aux: AuxData };
 
 export type Role = "gateway" | "engine" | "sequencer" | "storage";
-
-/**
- * Names one life of a process: ZooKeeper's number for its first connection after a boot. A view names the lives it counts on,
- * so a node that lost its memory knows that it is not the member it seems to be.
- */
-export type Birth = number;
 
 /** Who is where: the contents of ZooKeeper's node directory, addresses by node id. */
 export interface Directory {

@@ -13,7 +13,7 @@ import {
   type NodeId,
   type ViewId,
 } from "./identifiers.ts";
-import type { Birth } from "./messages.ts";
+import type { Birth } from "./incarnations.ts";
 import { Mutation } from "./mutations.ts";
 
 /**

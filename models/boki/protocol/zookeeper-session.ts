@@ -12,16 +12,8 @@
 import type { Address, Effects } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { NodeId } from "./identifiers.ts";
-import type {
-  Birth,
-  BokiMessage,
-  Boot,
-  Directory,
-  FromZooKeeper,
-  Role,
-  Topic,
-  ZooKeeperEvent,
-} from "./messages.ts";
+import type { Birth } from "./incarnations.ts";
+import type { BokiMessage, Boot, Directory, FromZooKeeper, Role, Topic, ZooKeeperEvent } from "./messages.ts";
 
 export interface ZooKeeperSession {
   readonly zooKeeper: Address;

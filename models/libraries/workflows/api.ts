@@ -1,6 +1,6 @@
 /** What workflows ask for, whichever library carries it out. */
 
-import type { CallOf } from "../../functions/functions.ts";
+import type { CallOf } from "../../functions/call.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
 import type { Invocation } from "./invocation.ts";
 

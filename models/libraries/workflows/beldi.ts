@@ -9,7 +9,7 @@
  */
 
 import { now } from "../../boki/client/log-api.ts";
-import type { CallOf } from "../../functions/functions.ts";
+import type { CallOf } from "../../functions/call.ts";
 import { all, type Cause, call, callAsync, type FunctionSteps } from "../../functions/requests.ts";
 import type { Condition, Item, Update } from "../../stores/items.ts";
 import type { Library, Workflow } from "./api.ts";

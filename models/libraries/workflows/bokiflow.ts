@@ -13,7 +13,7 @@
 
 import { choose, now, readNext } from "../../boki/client/log-api.ts";
 import type { Seqnum } from "../../boki/protocol/identifiers.ts";
-import type { CallOf } from "../../functions/functions.ts";
+import type { CallOf } from "../../functions/call.ts";
 import { all, call, callAsync, type FunctionSteps } from "../../functions/requests.ts";
 import type { Update } from "../../stores/items.ts";
 import type { Library, Workflow } from "./api.ts";

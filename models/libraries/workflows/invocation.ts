@@ -1,7 +1,7 @@
 /** How workflows call each other: which execution of which function this is, and whose step it is. */
 
 import { choose } from "../../boki/client/log-api.ts";
-import type { CallOf } from "../../functions/functions.ts";
+import type { CallOf } from "../../functions/call.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
 import { slip } from "../../system/user-code-error.ts";
 

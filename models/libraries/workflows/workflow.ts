@@ -5,7 +5,8 @@
  * a `Workflow` of its own.
  */
 
-import type { Arguments, CallOf, FunctionProgram } from "../../functions/functions.ts";
+import type { CallOf } from "../../functions/call.ts";
+import type { Arguments, FunctionProgram } from "../../functions/functions.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
 import { starred } from "../../system/missing-yield.ts";
 import { expectSteps, slip } from "../../system/user-code-error.ts";

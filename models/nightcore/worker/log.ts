@@ -10,7 +10,7 @@
 import { add, find, numbersOf, remove } from "../../../sim/structures/in-flight.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { LogPlace } from "../../applications/application.ts";
-import type { LogStep } from "../../applications/execution.ts";
+import type { LogStep } from "../../applications/execution-host.ts";
 import type { LogResult } from "../../boki/client/log-api.ts";
 import {
   askOf,

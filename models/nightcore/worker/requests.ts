@@ -19,7 +19,7 @@ import {
   reopen,
 } from "../../applications/connections.ts";
 import { CLIENT_WORK } from "../../applications/costs.ts";
-import type { ExecutionHost } from "../../applications/execution.ts";
+import type { ExecutionHost } from "../../applications/execution-host.ts";
 import { RECONNECT_NANOS } from "../../applications/messages.ts";
 import { ENGINE_WORK } from "../engine/state.ts";
 import { CHANNELS_PER_PROCESS } from "../protocol/config.ts";

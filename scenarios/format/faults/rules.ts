@@ -2,8 +2,7 @@
 
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { largest } from "../../../sim/random/distribution.ts";
-import type { Path } from "../files/source.ts";
-import type { Finding } from "../findings.ts";
+import type { Finding, Path } from "../findings.ts";
 import { formatQuantity, TIME } from "../quantity.ts";
 import { type CommonFields, WARMUP_AUTO } from "../schema-common.ts";
 import { constantOf, type FaultFields } from "./resolve.ts";

@@ -1,8 +1,7 @@
 /** Rules about zones: that they exist and have members that exist, and that their names mean nothing else. */
 
 import type { Selector } from "../../../sim/faults/fault.ts";
-import type { Path } from "../files/source.ts";
-import type { Finding } from "../findings.ts";
+import type { Finding, Path } from "../findings.ts";
 import { suggestion } from "../problems.ts";
 import { parseSelector, type WrittenSelector } from "./selector-field.ts";
 import type { ZonesFields } from "./zone-schema.ts";

@@ -15,11 +15,11 @@ import {
   type YAMLError,
 } from "yaml";
 import { showable } from "../characters.ts";
+import type { Path } from "../findings.ts";
 import { valueAt } from "../findings.ts";
-import { type Problem, shown } from "../problems.ts";
+import type { Problem } from "../input-error.ts";
+import { shown } from "../problems.ts";
 import { offsetOfValue } from "./value-count.ts";
-
-export type Path = readonly (string | number)[];
 
 /** Offsets into the text. */
 export interface Span {

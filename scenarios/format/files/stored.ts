@@ -3,9 +3,9 @@
  * nothing is taken from them that was not.
  */
 
+import type { Path } from "../findings.ts";
 import { valueAt } from "../findings.ts";
 import { shown } from "../problems.ts";
-import type { Path } from "./source.ts";
 
 export type Stored<Content> =
   | { readonly ok: true; readonly content: Content }

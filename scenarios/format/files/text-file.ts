@@ -9,7 +9,8 @@
 import { constants, isAscii } from "node:buffer";
 import { createReadStream, readFileSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
-import { type Problem, ScenarioError } from "../problems.ts";
+import type { Problem } from "../input-error.ts";
+import { ScenarioError } from "../problems.ts";
 
 /** Throws a `ScenarioError` that says why it is no text. */
 export async function readTextFile(file: string): Promise<string> {

@@ -6,8 +6,7 @@ import {
   type Operation,
   type OperationField,
 } from "../../../models/workloads/operations.ts";
-import type { Path } from "../../format/files/source.ts";
-import type { Finding } from "../../format/findings.ts";
+import type { Finding, Path } from "../../format/findings.ts";
 import { rarelyDue } from "../../format/rarely-due.ts";
 import { loopingClients } from "./rules.ts";
 import type { ScenarioFields } from "./schema.ts";

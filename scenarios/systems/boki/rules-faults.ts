@@ -17,8 +17,7 @@ import { SELECTOR_WORDS } from "../../format/faults/selector-field.ts";
 import { zoneRulesBroken } from "../../format/faults/zone-rules.ts";
 import type { ZonesFields } from "../../format/faults/zone-schema.ts";
 import { zoneNames, zoneWith } from "../../format/faults/zones.ts";
-import type { Path } from "../../format/files/source.ts";
-import type { Finding } from "../../format/findings.ts";
+import type { Finding, Path } from "../../format/findings.ts";
 import { suggestion } from "../../format/problems.ts";
 import type { ScenarioFields } from "./schema.ts";
 

@@ -3,8 +3,7 @@
 import { AUX_BYTES_MAX } from "../../../models/boki/protocol/config.ts";
 import { largest } from "../../../sim/random/distribution.ts";
 import { expectationsBroken, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
-import type { Path } from "../../format/files/source.ts";
-import type { Finding } from "../../format/findings.ts";
+import type { Finding, Path } from "../../format/findings.ts";
 import { measuredExist } from "../../format/measured.ts";
 import { formatQuantity, SIZE, TIME } from "../../format/quantity.ts";
 import { operationsOf } from "./measured-operations.ts";

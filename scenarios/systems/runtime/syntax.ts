@@ -1,7 +1,6 @@
 /** The syntax of scenarios of applications, whichever system hosts them. */
 
-import type { Path } from "../../format/files/source.ts";
-import type { Finding } from "../../format/findings.ts";
+import type { Finding, Path } from "../../format/findings.ts";
 import { suggestion } from "../../format/problems.ts";
 import type { ScenarioSyntax } from "../form.ts";
 import { compileRead, type ReadApplication, readApplication } from "./applications/load.ts";

@@ -1,7 +1,8 @@
 /** The sentences that say whether everything was served, and what limits the load. */
 
 import { describe, expect, test } from "vitest";
-import { type Limits, limitSentence } from "../../../experiments/bottlenecks/bottleneck.ts";
+import { limitSentence } from "../../../experiments/bottlenecks/bottleneck.ts";
+import type { Limits } from "../../../experiments/bottlenecks/limits.ts";
 import type { StationResult } from "../../../experiments/run/result.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";

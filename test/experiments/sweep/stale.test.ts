@@ -8,7 +8,8 @@ import { findCapacity } from "../../../experiments/capacity/capacity.ts";
 import { compareScenarios } from "../../../experiments/compare/comparison.ts";
 import { codeVersion } from "../../../experiments/run/code-version.ts";
 import { JournalError } from "../../../experiments/sweep/journal.ts";
-import { runSweep, type SweepOptions, type SweepResult } from "../../../experiments/sweep/sweep.ts";
+import { runSweep, type SweepResult } from "../../../experiments/sweep/sweep.ts";
+import type { SweepOptions } from "../../../experiments/sweep/sweep-types.ts";
 import { BOKISIM_VERSION } from "../../../scenarios/version.ts";
 import { withoutChecksums } from "./edited-journal.ts";
 

@@ -4,12 +4,12 @@ import type { Amount, Code } from "../../../models/applications/application.ts";
 import {
   advance,
   amountOf,
-  type ExecutionHost,
   fail,
   hasFailed,
   resume,
   startExecution,
 } from "../../../models/applications/execution.ts";
+import type { ExecutionHost } from "../../../models/applications/execution-host.ts";
 import type { Execution } from "../../../models/applications/tasks.ts";
 import type { Effects } from "../../../sim/machine.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";

@@ -8,9 +8,9 @@ import {
   vectorPlus,
 } from "../../../models/boki/metalog/entry.ts";
 import { join, type NodeId } from "../../../models/boki/protocol/identifiers.ts";
+import type { Birth } from "../../../models/boki/protocol/incarnations.ts";
 import { type Births, withBirth } from "../../../models/boki/protocol/incarnations.ts";
 import type {
-  Birth,
   BokiMessage,
   Directory,
   LogRecord,

@@ -1,14 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Instruction, Names } from "../../../models/applications/application.ts";
-import {
-  advance,
-  type ExecutionHost,
-  fail,
-  hasFailed,
-  resume,
-  startExecution,
-} from "../../../models/applications/execution.ts";
+import { advance, fail, hasFailed, resume, startExecution } from "../../../models/applications/execution.ts";
+import type { ExecutionHost } from "../../../models/applications/execution-host.ts";
 import {
   append,
   RequestError,

@@ -23,8 +23,7 @@ import { COMMANDS, WORKS } from "../../../../models/applications/costs.ts";
 import { AMOUNT_MAX } from "../../../../models/applications/execution.ts";
 import { knownFunctions } from "../../../../models/functions/registry.ts";
 import { ownOf } from "../../../../sim/structures/own-property.ts";
-import type { Path } from "../../../format/files/source.ts";
-import type { Finding } from "../../../format/findings.ts";
+import type { Finding, Path } from "../../../format/findings.ts";
 import { suggestion } from "../../../format/problems.ts";
 import type { ApplicationFields, WrittenAmount, WrittenCall, WrittenStep } from "./schema.ts";
 

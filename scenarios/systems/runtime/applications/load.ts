@@ -1,9 +1,11 @@
 /** Reads an application file: everything that is wrong with it, each at its place, or an application that is ready to run. */
 
 import type { Application } from "../../../../models/applications/application.ts";
-import { type Path, problemAt, readSource, type Source, spanAt } from "../../../format/files/source.ts";
+import { problemAt, readSource, type Source, spanAt } from "../../../format/files/source.ts";
+import type { Path } from "../../../format/findings.ts";
 import { type Finding, findingsOf, unknownAmong } from "../../../format/findings.ts";
-import { type Problem, ScenarioError } from "../../../format/problems.ts";
+import type { Problem } from "../../../format/input-error.ts";
+import { ScenarioError } from "../../../format/problems.ts";
 import { compileApplication } from "./compile.ts";
 import { type ApplicationFields, applicationFields, applicationFormat } from "./schema.ts";
 
