@@ -3,6 +3,7 @@
  * confidence interval over seeds (docs/guides/capacity.md).
  */
 
+import pLimit from "p-limit";
 import { parseExpectation } from "../../scenarios/format/expectation-text.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { withPlainMetric } from "../../scenarios/format/metric-names.ts";
@@ -32,7 +33,7 @@ import {
 } from "./limit.ts";
 import { arrivalNoise, type RateField, rateFields, settingsFor, totalPerSecond } from "./load.ts";
 import { probesExpected, type SearchResult, searchCapacity, startOf } from "./search.ts";
-import { searchesAtATime, turns } from "./turns.ts";
+import { searchesAtATime } from "./turns.ts";
 
 /** Of what was offered, this share must be answered: a queue that only grows may look fast for a while. */
 const ANSWERED_SHARE_MIN = 0.95;
@@ -188,7 +189,7 @@ export async function findCapacity(
   let searchesDone = 0;
   let runsDone = 0;
   const results: { search: Search; result: SearchResult<Evidence> }[] = [];
-  const inTurn = turns(jobs);
+  const inTurn = pLimit(jobs);
   const atATime = searchesAtATime(searches.length, jobs);
   const searchOne = async (search: Search, signal: AbortSignal, index: number): Promise<void> => {
     const result = await searchCapacity(

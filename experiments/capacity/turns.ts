@@ -8,20 +8,3 @@ export function searchesAtATime(searches: number, jobs: number): number {
   const rounds = Math.max(1, Math.floor(searches / jobs));
   return Math.ceil(searches / rounds);
 }
-
-/** What it returns carries out so many pieces of work at a time, in the order in which they come. */
-export function turns(atATime: number): <T>(work: () => Promise<T>) => Promise<T> {
-  let free = atATime;
-  const waiting: (() => void)[] = [];
-  return async (work) => {
-    if (free > 0) free--;
-    else await new Promise<void>((resolve) => waiting.push(resolve));
-    try {
-      return await work();
-    } finally {
-      const next = waiting.shift();
-      if (next === undefined) free++;
-      else next();
-    }
-  };
-}
