@@ -1,15 +1,16 @@
-/** A stretch of a campaign's runs, one after the other on one thread, and what came of them as plain data. */
+/** Executes consecutive runs of a campaign on one thread. */
 
 import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import type { Failure } from "../../models/system/fuzz/verdict.ts";
 import { drawCase } from "../../scenarios/cases/draw-case.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
+import type { Batch } from "./driver.ts";
 
-/** One run in so many is executed twice: what it does must not depend on anything but the case. */
+/** Every tenth run is executed twice, to check that it depends on nothing but its case. */
 const REPEAT_EVERY = 10;
-/** The failure of taking another course then. */
-export const UNSTEADY = "determinism";
+/** The name of the failure if the two executions differ. */
+export const NONDETERMINISM = "determinism";
 
 export interface FailedRun {
   readonly run: number;
@@ -17,19 +18,15 @@ export interface FailedRun {
   readonly names: readonly string[];
 }
 
-export interface BatchResult {
-  readonly runs: number;
-  readonly events: number;
-  readonly simulatedNanos: number;
-  /** In how many runs each was reached. */
+export interface CaseBatch extends Batch<FailedRun> {
+  /** The number of runs that reached each coverage mark. */
   readonly marks: Readonly<Partial<Record<string, number>>>;
-  readonly failed: readonly FailedRun[];
-  /** The longest that everything outstanding took once everything was whole. */
+  /** The longest time that outstanding operations took to complete after all faults had healed. */
   readonly settledNanosMax: number;
 }
 
-/** Runs `count` cases from run `from` on; with `untilFailure` no further than the first that fails. */
-export function runBatch(campaign: Campaign, from: number, count: number, untilFailure = false): BatchResult {
+/** Runs `count` cases, starting with run `from`. With `untilFailure`, stops after the first one that fails. */
+export function runBatch(campaign: Campaign, from: number, count: number, untilFailure = false): CaseBatch {
   const system = fuzzTargetOf(campaign);
   const marks: Partial<Record<string, number>> = {};
   const failed: FailedRun[] = [];
@@ -47,8 +44,8 @@ export function runBatch(campaign: Campaign, from: number, count: number, untilF
     let first: Failure | undefined = verdict.failures[0];
     if (again !== verdict.digest) {
       const message = `the same case ran to digest ${verdict.digest} and then to ${again}`;
-      first = { name: UNSTEADY, atNanos: 0, message };
-      names.unshift(UNSTEADY);
+      first = { name: NONDETERMINISM, atNanos: 0, message };
+      names.unshift(NONDETERMINISM);
     }
     if (first === undefined) continue;
     failed.push({ run, first, names });

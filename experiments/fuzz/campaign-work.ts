@@ -1,4 +1,4 @@
-/** What threads do for campaigns. */
+/** The tasks that a campaign gives to workers. */
 
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import type { Work } from "../runner/workers.ts";
@@ -12,7 +12,7 @@ export type CampaignTask =
       readonly count: number;
     }
   | {
-      /** Of the case of a run. */
+      /** Shrinks the case of a run. */
       readonly kind: "shrink";
       readonly campaign: Campaign;
       readonly run: number;

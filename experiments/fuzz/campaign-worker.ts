@@ -1,4 +1,4 @@
-/** A thread of a campaign: runs batches, makes failing cases small, hunts for single bugs. */
+/** The worker side of a campaign: runs batches, shrinks failing cases, and searches for injected bugs. */
 
 import { fuzzTargetOf } from "../../models/registry.ts";
 import { drawCase } from "../../scenarios/cases/draw-case.ts";

@@ -1,7 +1,4 @@
-/**
- * A campaign: thousands of generated cases on as many threads as asked for, and of each kind of failure one that was made small.
- * What it finds does not depend on the number of threads, nor on how fast they are, as long as it is not stopped early.
- */
+/** A campaign: fuzzing a system with generated cases. */
 
 import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign, Case } from "../../models/system/fuzz/case.ts";
@@ -9,49 +6,25 @@ import { kindOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
 import { drawCase } from "../../scenarios/cases/draw-case.ts";
 import type { SmallerCase } from "../../scenarios/cases/make-small.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
-import { eachOf } from "../runner/each-of.ts";
-import { threads } from "../runner/threads.ts";
-import { type Workers, WorkLost } from "../runner/workers.ts";
-import { type BatchResult, type FailedRun, UNSTEADY } from "./batch.ts";
+import { type CaseBatch, type FailedRun, NONDETERMINISM } from "./batch.ts";
 import { CAMPAIGN, type CampaignTask } from "./campaign-work.ts";
+import { type DriverOptions, driveFuzzing, type FailureGroup, type SearchTarget } from "./driver.ts";
 
-export interface CampaignProgress {
-  readonly runsDone: number;
-  readonly runs: number;
-  readonly failedRuns: number;
-  readonly simulatedNanos: number;
-  readonly phase: "running" | "shrinking";
-}
-
-export interface CampaignOptions {
-  readonly runs: number;
-  readonly jobs: number;
-  /** Who makes the runs; threads of this process unless somebody else does. */
-  readonly workers?: Workers | undefined;
-  /** No run is begun after this; default: no limit. */
-  readonly timeMillis?: number;
-  /** Runs spent on making one failing case small. */
-  readonly shrinkAttempts: number;
-  /** Stops the campaign; what it has found until then is kept. */
-  readonly signal?: AbortSignal;
-  readonly onProgress?: (progress: CampaignProgress) => void;
-  /** Takes the first case of each kind of failure as soon as it is found, as it was drawn. Campaigns run for days, and machines fail. */
-  readonly onFirst?: (finding: Finding) => void;
-}
-
-/** A failing case, made small. */
+/** A failing case. */
 export interface Finding {
-  /** The run of the campaign that showed it first. */
+  /** The first run that failed in this way. */
   readonly run: number;
-  /** How many runs showed it first of all. */
+  /** The number of runs whose first failure is of this kind. */
   readonly runs: number;
   readonly name: string;
-  /** One finding at most is of a kind: failures of one name may be of several. */
+  /** A campaign has at most one finding per kind. Failures with one name may be of several kinds. */
   readonly kind: string;
-  /** As it was drawn. */
+  /** The case as generated. */
   readonly original: Case;
+  /** The case after shrinking. */
   readonly case: Case;
   readonly verdict: Verdict;
+  /** The number of runs spent on shrinking. */
   readonly attempts: number;
 }
 
@@ -59,9 +32,9 @@ export interface CampaignResult {
   readonly campaign: Campaign;
   readonly runs: number;
   readonly failedRuns: number;
-  /** How many runs failed in this way first. */
+  /** The number of failed runs, by the name of their first failure. */
   readonly failures: Readonly<Partial<Record<string, number>>>;
-  /** In how many runs each situation was reached; every mark is there. */
+  /** The number of runs that reached each coverage mark, including marks that none reached. */
   readonly marks: Readonly<Record<string, number>>;
   readonly events: number;
   readonly simulatedNanos: number;
@@ -73,86 +46,58 @@ export interface CampaignResult {
   readonly stopped: boolean;
 }
 
-/** So many that the messages between threads cost nothing, so few that the progress moves. */
-const BATCH = 10;
-const PATIENCE_MILLIS = 2_000;
-/** More kinds of failures than this are counted but not made small. */
-const FINDINGS_MAX = 8;
-
-export async function runCampaign(campaign: Campaign, options: CampaignOptions): Promise<CampaignResult> {
-  const system = fuzzTargetOf(campaign);
-  const { runs, jobs, workers = threads, timeMillis = Number.POSITIVE_INFINITY, signal } = options;
-  // The clock of the wall decides when a campaign ends, never what a run does.
+export async function runCampaign(
+  campaign: Campaign,
+  options: DriverOptions<Finding>,
+): Promise<CampaignResult> {
   const startedMillis = performance.now();
-  const failed: FailedRun[] = [];
-  // Every mark is there, also if no run reached it.
+  const system = fuzzTargetOf(campaign);
   const marks = Object.fromEntries(Object.keys(system.fuzz.marks).map((name) => [name, 0]));
-  let [runsDone, events, simulatedNanos, settledNanosMax] = [0, 0, 0, 0];
-  const add = (batch: BatchResult): void => {
-    runsDone += batch.runs;
-    events += batch.events;
-    simulatedNanos += batch.simulatedNanos;
-    settledNanosMax = Math.max(settledNanosMax, batch.settledNanosMax);
-    for (const name of Object.keys(marks)) marks[name]! += batch.marks[name] ?? 0;
-    failed.push(...batch.failed);
-  };
-  const report = (phase: CampaignProgress["phase"]): void =>
-    options.onProgress?.({ runsDone, runs, failedRuns: failed.length, simulatedNanos, phase });
-  const told = new Set<string>();
-  const tell = ({ run, first }: FailedRun): void => {
-    const kind = kindOf(first);
-    if (told.has(kind)) return;
-    told.add(kind);
-    const original = drawCase(system, campaign, run);
-    const verdict = runCase(system, original);
-    const name = first.name;
-    options.onFirst?.({ run, runs: 1, name, kind, original, case: original, verdict, attempts: 0 });
-  };
-  // What has begun may still end, but nobody waits for long.
-  const end = new AbortController();
-  const hurry = (): void => void setTimeout(() => end.abort(), PATIENCE_MILLIS).unref();
-  signal?.addEventListener("abort", hurry, { once: true });
-  function* stretches(): Iterable<BatchTask> {
-    for (let from = 0; from < runs && performance.now() - startedMillis < timeMillis; from += BATCH)
-      yield { kind: "batch", campaign, from, count: Math.min(BATCH, runs - from) };
-  }
-  await eachOf(
-    stretches(),
-    jobs,
-    async (task) => {
-      for await (const batch of batchesOf(task, workers, end.signal)) {
-        add(batch);
-        report("running");
-        if (options.onFirst !== undefined) batch.failed.forEach(tell);
-      }
-    },
-    signal,
-  );
-  failed.sort((a, b) => a.run - b.run);
-  report("shrinking");
-  const findings: Finding[] = [];
-  await eachOf(firstOfEach(failed), jobs, async ({ run, first }, _, index) => {
-    const original = drawCase(system, campaign, run);
-    const kind = kindOf(first);
-    const task: CampaignTask = {
-      kind: "shrink",
-      campaign,
-      run,
-      failure: kind,
-      // Without determinism nothing that is left out means anything.
-      attempts: first.name === UNSTEADY || signal?.aborted ? 1 : options.shrinkAttempts,
-    };
-    // Whoever has stopped it waits for no others.
-    const nearby = signal?.aborted ? threads : workers;
-    const shrunk = (await nearby.perform(CAMPAIGN, task)) as SmallerCase<Case, Verdict>;
-    const runs = failed.filter((each) => kindOf(each.first) === kind).length;
-    findings[index] = { ...shrunk, run, runs, name: first.name, kind, original };
+  let settledNanosMax = 0;
+  const caseOf = (run: number): Case => drawCase(system, campaign, run);
+  const describe = ({ kind, runs, first: { run, first } }: FailureGroup<FailedRun>) => ({
+    run,
+    runs,
+    name: first.name,
+    kind,
+    original: caseOf(run),
   });
+  const target: SearchTarget<FailedRun, Finding> = {
+    batchSize: 10,
+    caseOf,
+    async runBatch(from, count, workers, asked) {
+      const task: CampaignTask = { kind: "batch", campaign, from, count };
+      const batch = (await workers.perform(CAMPAIGN, task, asked)) as CaseBatch;
+      for (const name of Object.keys(marks)) marks[name]! += batch.marks[name] ?? 0;
+      settledNanosMax = Math.max(settledNanosMax, batch.settledNanosMax);
+      return batch;
+    },
+    // Later failures of a run are usually consequences of the first.
+    kindsOf: ({ first }) => [kindOf(first)],
+    unshrunk(group) {
+      const found = describe(group);
+      return { ...found, case: found.original, verdict: runCase(system, found.original), attempts: 0 };
+    },
+    async shrink(group, attempts, workers) {
+      const found = describe(group);
+      const task: CampaignTask = {
+        kind: "shrink",
+        campaign,
+        run: found.run,
+        failure: found.kind,
+        // A nondeterministic case cannot be shrunk. One attempt only computes its verdict.
+        attempts: found.name === NONDETERMINISM ? 1 : attempts,
+      };
+      return { ...found, ...((await workers.perform(CAMPAIGN, task)) as SmallerCase<Case, Verdict>) };
+    },
+  };
+  const { totals, findings, stopped } = await driveFuzzing([target], options);
+  const { runs, failed, events, simulatedNanos } = totals[0]!;
   const failures: Partial<Record<string, number>> = {};
   for (const { first } of failed) failures[first.name] = (failures[first.name] ?? 0) + 1;
   return {
     campaign,
-    runs: runsDone,
+    runs,
     failedRuns: failed.length,
     failures,
     marks,
@@ -161,52 +106,6 @@ export async function runCampaign(campaign: Campaign, options: CampaignOptions):
     settledNanosMax,
     wallMillis: performance.now() - startedMillis,
     findings,
-    stopped: runsDone < runs,
+    stopped,
   };
-}
-
-type BatchTask = Extract<CampaignTask, { readonly kind: "batch" }>;
-
-/** One; or, where that ended every process that ran it, one for each run, to find out which of them does. */
-async function* batchesOf(
-  task: BatchTask,
-  workers: Workers,
-  signal: AbortSignal,
-): AsyncIterable<BatchResult> {
-  const { campaign, from, count } = task;
-  try {
-    yield (await workers.perform(CAMPAIGN, task, { signal })) as BatchResult;
-    return;
-  } catch (error) {
-    if (!(error instanceof WorkLost)) throw error;
-    if (count === 1)
-      throw new CaseLost(from, drawCase(fuzzTargetOf(campaign), campaign, from), error.message);
-  }
-  for (let run = from; run < from + count; run++)
-    yield* batchesOf({ ...task, from: run, count: 1 }, workers, signal);
-}
-
-/** A case that ended every process that ran it. */
-export class CaseLost extends Error {
-  override readonly name = "CaseLost";
-  readonly run: number;
-  readonly case: Case;
-
-  constructor(run: number, subject: Case, reason: string) {
-    super(`run ${run} of the campaign ended every process that made it: ${reason}`);
-    this.run = run;
-    this.case = subject;
-  }
-}
-
-/** The first run of each kind of failure. */
-function firstOfEach(failed: readonly FailedRun[]): FailedRun[] {
-  const seen = new Set<string>();
-  return failed
-    .filter(({ first }) => {
-      const fresh = !seen.has(kindOf(first));
-      seen.add(kindOf(first));
-      return fresh;
-    })
-    .slice(0, FINDINGS_MAX);
 }

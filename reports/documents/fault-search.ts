@@ -59,8 +59,8 @@ function faultsTable({ variants }: FaultSearchResult, colours: Colours): string 
 }
 
 function findingText(found: FoundTrial, command: string | undefined, colours: Colours): string {
-  const { sought, broken, run, runs } = found;
-  const where = sought.variant === "base" ? "" : ` in "${sought.variant}"`;
+  const { space, broken, run, runs } = found;
+  const where = space.variant === "base" ? "" : ` in "${space.variant}"`;
   return [
     `${colours.red(titleOf(broken))}${where}`,
     ...detailsOf(broken).map((line) => paragraph(line)),
@@ -84,8 +84,8 @@ function verdict({ variants, stopped }: FaultSearchResult, colours: Colours): st
 
 /** Prose for the top of the scenario that shows it. */
 export function headingOf(found: FoundTrial, command: string): string[] {
-  const { sought, broken, original, run, attempts } = found;
-  const where = sought.variant === "base" ? "" : `, variant "${sought.variant}"`;
+  const { space, broken, original, run, attempts } = found;
+  const where = space.variant === "base" ? "" : `, variant "${space.variant}"`;
   const drawn = original.faults.length;
   return [
     `${titleOf(broken)}.`,

@@ -1,13 +1,13 @@
 /** Shows how far a campaign is, on standard error: a bar on a terminal, a line every few seconds elsewhere. */
 
 import { SingleBar } from "cli-progress";
-import type { CampaignProgress } from "../../../experiments/fuzz/campaign.ts";
+import type { FuzzProgress } from "../../../experiments/fuzz/driver.ts";
 import type { ProgressStyle } from "../../progress.ts";
 
 const LINE_INTERVAL_MILLIS = 3_000;
 
 export interface CampaignDisplay {
-  update(progress: CampaignProgress): void;
+  update(progress: FuzzProgress): void;
   /** Removes the bar; nothing is shown after it. */
   stop(): void;
 }
@@ -53,13 +53,13 @@ export function campaignDisplay(style: ProgressStyle, stream: NodeJS.WriteStream
   };
 }
 
-/** What both styles tell, from one report and the wall time since the start. */
-export function campaignFacts(progress: CampaignProgress, elapsedMillis: number) {
+/** Formats the figures that both styles show. */
+export function campaignFacts(progress: FuzzProgress, elapsedMillis: number) {
   const { runsDone, runs, failedRuns, simulatedNanos, phase } = progress;
   const seconds = Math.max(elapsedMillis, 1) / 1_000;
   const perSecond = runsDone / seconds;
   return {
-    runs: phase === "shrinking" ? "reducing failing cases" : `${runsDone} of ${runs} runs`,
+    runs: phase === "shrinking" ? "shrinking failing cases" : `${runsDone} of ${runs} runs`,
     perSecond: `${perSecond.toFixed(perSecond < 10 ? 1 : 0)} runs/s`,
     hours: `${(simulatedNanos / 1e9 / seconds).toFixed(1)} simulated hours per hour`,
     failed: failedRuns === 0 ? "none failed" : `${failedRuns} failed`,

@@ -4,25 +4,25 @@ import { type Draw, drawFrom } from "../../../models/system/fuzz/draw.ts";
 import { formatQuantity, TIME } from "../../../scenarios/format/quantity.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
-import type { Happening, Sought, Trial } from "./sought.ts";
+import type { FaultSpace, Happening, Trial } from "./fault-space.ts";
 
 const FAULTS_MAX = 12;
 /** Times are read by people, and nothing here is over in less. */
 const GRAIN_NANOS: Nanos = MILLISECOND / 10;
 
 /** The first run has no faults: what fails there needs none. */
-export function drawTrial(sought: Sought, seed: number, run: number): Trial {
+export function drawTrial(space: FaultSpace, seed: number, run: number): Trial {
   const draw = drawFrom(streamFor(seed, `fault search run ${run}`));
   const simulation = { seed: draw.between(1, 1_000_000_000), load: 1 };
   if (run === 0) return { ...simulation, faults: [] };
   const count = draw.between(1, FAULTS_MAX);
-  const faults = Array.from({ length: count }, () => drawFault(draw, sought));
+  const faults = Array.from({ length: count }, () => drawFault(draw, space));
   return { ...simulation, faults: faults.sort((a, b) => a.atNanos - b.atNanos).map(({ fault }) => fault) };
 }
 
 function drawFault(
   draw: Draw,
-  { mayFail, fromNanos, healNanos }: Sought,
+  { mayFail, fromNanos, healNanos }: FaultSpace,
 ): { readonly atNanos: Nanos; readonly fault: Happening } {
   const happening = draw.pick(mayFail);
   const spanNanos = healNanos - fromNanos;

@@ -6,19 +6,19 @@ import { readSource } from "../../../scenarios/format/files/source.ts";
 import { yamlText } from "../../../scenarios/format/files/yaml-text.ts";
 import { applySetting, readSetting } from "../../../scenarios/format/settings.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
+import { settingsOf } from "./fault-space.ts";
 import type { FoundTrial } from "./search.ts";
-import { settingsOf } from "./sought.ts";
 
 /** `directory`: where its file will be, from which the application is named. */
 export function scenarioText(
-  { sought, trial }: Pick<FoundTrial, "sought" | "trial">,
+  { space, trial }: Pick<FoundTrial, "space" | "trial">,
   name: string,
   directory: string,
   heading: readonly string[],
 ): string {
-  const { text, file, overrides } = sought;
+  const { text, file, overrides } = space;
   const content = structuredClone(readSource(text, file).source.value) as Record<string, unknown>;
-  for (const setting of settingsOf(sought, loadAny(text, file, overrides), trial)) {
+  for (const setting of settingsOf(space, loadAny(text, file, overrides), trial)) {
     const read = readSetting(setting);
     if (read.ok) applySetting(content, read.path, read.value);
   }

@@ -1,19 +1,19 @@
-/** What threads do for a search of faults. */
+/** The tasks that a fault search gives to workers. */
 
 import type { Work } from "../../runner/workers.ts";
-import type { Sought, Trial } from "./sought.ts";
+import type { FaultSpace, Trial } from "./fault-space.ts";
 
 export type SearchTask =
   | {
-      readonly kind: "stretch";
-      readonly sought: Sought;
+      readonly kind: "batch";
+      readonly space: FaultSpace;
       readonly seed: number;
       readonly from: number;
       readonly count: number;
     }
   | {
       readonly kind: "shrink";
-      readonly sought: Sought;
+      readonly space: FaultSpace;
       readonly trial: Trial;
       readonly failure: string;
       readonly attempts: number;

@@ -1,11 +1,11 @@
-/** A thread of a search of faults. */
+/** The worker side of a fault search. */
 
 import { onThread } from "../../runner/on-thread.ts";
 import type { SearchTask } from "./search-work.ts";
-import { runStretch, shrinkTrial } from "./stretch.ts";
+import { runTrials, shrinkTrial } from "./trials.ts";
 
 export default onThread<SearchTask, unknown>((task) =>
-  task.kind === "stretch"
-    ? runStretch(task.sought, task.seed, task.from, task.count)
-    : shrinkTrial(task.sought, task.trial, task.failure, task.attempts),
+  task.kind === "batch"
+    ? runTrials(task.space, task.seed, task.from, task.count)
+    : shrinkTrial(task.space, task.trial, task.failure, task.attempts),
 );

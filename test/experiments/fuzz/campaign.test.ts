@@ -1,7 +1,8 @@
 /** A campaign as a whole, on threads: what it finds does not depend on how many there are, and it can be stopped. */
 
 import { describe, expect, test } from "vitest";
-import { type CampaignProgress, runCampaign } from "../../../experiments/fuzz/campaign.ts";
+import { runCampaign } from "../../../experiments/fuzz/campaign.ts";
+import type { FuzzProgress } from "../../../experiments/fuzz/driver.ts";
 import { headingOf } from "../../../experiments/fuzz/heading.ts";
 import { fuzzTargetOf } from "../../../models/registry.ts";
 import { formatCase } from "../../../scenarios/cases/case-file.ts";
@@ -54,7 +55,7 @@ describe("a campaign", () => {
   });
 
   test("reports how far it is, and that nothing failed", async () => {
-    const reports: CampaignProgress[] = [];
+    const reports: FuzzProgress[] = [];
     const result = await runCampaign(RIGHT, {
       runs: 35,
       jobs: 2,

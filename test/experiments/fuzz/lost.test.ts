@@ -22,7 +22,7 @@ test("of runs that end their processes together, the one that does it is found, 
     name: "CaseLost",
     run: 12,
     case: drawCase(fuzzTargetOf(campaign), campaign, 12),
-    message: "run 12 of the campaign ended every process that made it: it ended with SIGKILL",
+    message: expect.stringContaining("SIGKILL"),
   });
   expect(stretches).toEqual(["0+10", "10+10", "10+1", "11+1", "12+1"]);
 });

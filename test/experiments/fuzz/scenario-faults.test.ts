@@ -2,10 +2,14 @@
 
 import { expect, test } from "vitest";
 import { drawTrial } from "../../../experiments/fuzz/scenario-faults/draw-trial.ts";
+import {
+  type FaultSpace,
+  faultSpacesOf,
+  scenarioWith,
+} from "../../../experiments/fuzz/scenario-faults/fault-space.ts";
 import { scenarioText } from "../../../experiments/fuzz/scenario-faults/found-scenario.ts";
 import { judge, kindOf } from "../../../experiments/fuzz/scenario-faults/judge.ts";
-import { type Sought, scenarioWith, soughtIn } from "../../../experiments/fuzz/scenario-faults/sought.ts";
-import { runStretch, shrinkTrial } from "../../../experiments/fuzz/scenario-faults/stretch.ts";
+import { runTrials, shrinkTrial } from "../../../experiments/fuzz/scenario-faults/trials.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import type { RuntimeScenario } from "../../../scenarios/systems/runtime/scenario.ts";
 import { RUNTIMES } from "../../../scenarios/systems/runtime/scenario.ts";
@@ -31,27 +35,27 @@ ${more}
   const applications = { "apps/shop.yaml": APPLICATION };
   return loadAny(text, "files/shop.yaml", { set: [], applications }) as RuntimeScenario;
 }
-const soughtOf = (more: string, rate?: string): Sought => soughtIn(scenarioOf(more, rate))[0]!;
+const spaceOf = (more: string, rate?: string): FaultSpace => faultSpacesOf(scenarioOf(more, rate))[0]!;
 
 test("finds the faults that break an expectation, and leaves out the others", () => {
-  const sought = soughtOf(`${FRONT}\nexpect: [request.failed = 0, request.count > 10]`);
-  const { failed, faults } = runStretch(sought, 1, 0, 5);
+  const space = spaceOf(`${FRONT}\nexpect: [request.failed = 0, request.count > 10]`);
+  const { failed, faults } = runTrials(space, 1, 0, 5);
   const { drawn, struck } = faults["crash any running worker of Front"]!;
   expect([drawn > 10, struck > 0, struck < drawn]).toEqual([true, true, true]);
   expect(failed.length).toBeGreaterThan(0);
   // The first run has no faults.
   expect(failed.every(({ run, broken }) => run > 0 && kindOf(broken[0]!) === "expect1")).toBe(true);
 
-  const { trial } = shrinkTrial(sought, drawTrial(sought, 1, failed[0]!.run), "expect1", 40);
+  const { trial } = shrinkTrial(space, drawTrial(space, 1, failed[0]!.run), "expect1", 40);
   expect(trial.faults).toHaveLength(1);
   expect(trial.load).toBeLessThan(1);
 
-  const text = scenarioText({ sought, trial }, "shop-found", "out/fuzz", ["Found."]);
+  const text = scenarioText({ space, trial }, "shop-found", "out/fuzz", ["Found."]);
   const again = loadAny(text, "out/fuzz/shop-found.yaml", {
     set: [],
     applications: { "../../files/apps/shop.yaml": APPLICATION },
   });
-  const original = judge(scenarioWith(sought, scenarioOf(FRONT), trial));
+  const original = judge(scenarioWith(space, scenarioOf(FRONT), trial));
   expect(judge(again)).toEqual(original);
   expect(original.broken.map(kindOf)).toContain("expect1");
 });
@@ -59,32 +63,30 @@ test("finds the faults that break an expectation, and leaves out the others", ()
 test("variants have the same faults, and one that needs none is told by the first run", () => {
   const variants =
     "variants: [{ name: few }, { name: many, set: { workload.users.arrival.poisson.rate: 3k/s } }]";
-  const sought = soughtIn(scenarioOf(`expect: [request.count > 500]\n${variants}`, "1k/s"));
-  expect(sought.map(({ variant }) => variant)).toEqual(["few", "many"]);
-  const [few, many] = sought.map((each) => [0, 1, 2].map((run) => drawTrial(each, 7, run)));
+  const space = faultSpacesOf(scenarioOf(`expect: [request.count > 500]\n${variants}`, "1k/s"));
+  expect(space.map(({ variant }) => variant)).toEqual(["few", "many"]);
+  const [few, many] = space.map((each) => [0, 1, 2].map((run) => drawTrial(each, 7, run)));
   expect(many).toEqual(few);
   expect(few!.map(({ faults }) => faults.length > 0)).toEqual([false, true, true]);
-  expect(runStretch(sought[0]!, 7, 0, 1).failed).toMatchObject([{ run: 0 }]);
-  expect(runStretch(sought[1]!, 7, 0, 1).failed).toEqual([]);
+  expect(runTrials(space[0]!, 7, 0, 1).failed).toMatchObject([{ run: 0 }]);
+  expect(runTrials(space[1]!, 7, 0, 1).failed).toEqual([]);
 });
 
 test("an outage is expected of runs with faults only, and the warm-up may have them all", () => {
-  const sought = soughtOf(`${FRONT.replace("150ms", "50ms")}\nheal: 80ms\nexpect: [outage < 1us]`);
-  expect([sought.fromNanos, sought.healNanos]).toEqual([0, 80_000_000]);
-  expect(runStretch(sought, 1, 0, 1).failed).toEqual([]);
-  expect(runStretch(soughtOf(`${FRONT}\nexpect: [outage < 1us]`), 1, 1, 1).failed).toMatchObject([
-    { run: 1 },
-  ]);
+  const space = spaceOf(`${FRONT.replace("150ms", "50ms")}\nheal: 80ms\nexpect: [outage < 1us]`);
+  expect([space.fromNanos, space.healNanos]).toEqual([0, 80_000_000]);
+  expect(runTrials(space, 1, 0, 1).failed).toEqual([]);
+  expect(runTrials(spaceOf(`${FRONT}\nexpect: [outage < 1us]`), 1, 1, 1).failed).toMatchObject([{ run: 1 }]);
 });
 
 test.each(RUNTIMES)("what may go wrong on %s where the scenario does not say can all be drawn", (system) => {
-  const sought = soughtIn({ ...scenarioOf(""), system })[0]!;
-  const faults = sought.mayFail.map((each) => ({
+  const space = faultSpacesOf({ ...scenarioOf(""), system })[0]!;
+  const faults = space.mayFail.map((each) => ({
     at: "110ms",
     ...("reset" in each ? {} : { for: "1ms" }),
     ...each,
   }));
   const trial = { seed: 1, faults, load: 1 };
-  const on = { ...sought, overrides: { ...sought.overrides, set: [`system=${system}`] } };
+  const on = { ...space, overrides: { ...space.overrides, set: [`system=${system}`] } };
   expect(scenarioWith(on, scenarioOf(""), trial).faults.plan.timed).toHaveLength(faults.length);
 });

@@ -207,5 +207,5 @@ test("a campaign's progress tells runs, their rate, simulated time and failures"
     hours: "7200.0 simulated hours per hour",
     failed: "3 failed",
   });
-  expect(campaignFacts({ ...progress, phase: "shrinking" }, 1_000).runs).toBe("reducing failing cases");
+  expect(campaignFacts({ ...progress, phase: "shrinking" }, 1_000).runs).toBe("shrinking failing cases");
 });

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { soughtIn } from "../../../../experiments/fuzz/scenario-faults/sought.ts";
-import { type FailedTrial, runStretch } from "../../../../experiments/fuzz/scenario-faults/stretch.ts";
+import { faultSpacesOf } from "../../../../experiments/fuzz/scenario-faults/fault-space.ts";
+import { type FailedTrial, runTrials } from "../../../../experiments/fuzz/scenario-faults/trials.ts";
 import { load, simulate, sweep } from "../../../../experiments/run/programs.ts";
 import { runReplication } from "../../../../experiments/run/replication.ts";
 import { retireProgramThreads, threads } from "../../../../experiments/runner/threads.ts";
@@ -78,10 +78,12 @@ test("what the application does not have is told with the line that asks for it"
 });
 
 test("a search for faults tells of a program that keeps something between runs", () => {
-  const [sought] = soughtIn(scenarioWith("remembers") as RuntimeScenario);
-  const [{ broken }] = runStretch(sought!, 1, 0, 1).failed as [FailedTrial];
+  const [space] = faultSpacesOf(scenarioWith("remembers") as RuntimeScenario);
+  const [{ broken }] = runTrials(space!, 1, 0, 1).failed as [FailedTrial];
   expect(broken).toMatchObject([{ kind: "unsteady", message: expect.stringContaining("keeps something") }]);
-  expect(runStretch(soughtIn(scenarioWith("computes") as RuntimeScenario)[0]!, 1, 0, 1).failed).toEqual([]);
+  expect(runTrials(faultSpacesOf(scenarioWith("computes") as RuntimeScenario)[0]!, 1, 0, 1).failed).toEqual(
+    [],
+  );
 });
 
 test("no thread is used again that knows another environment than the program that asks now", async () => {

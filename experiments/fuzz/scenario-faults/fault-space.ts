@@ -1,6 +1,6 @@
 /**
- * A scenario that faults are looked for in: what it expects, and the invariants of its system, are to hold whatever of this goes wrong. A run with drawn
- * faults differs from the scenario in fields alone, so that whatever is found is a scenario again.
+ * The faults that a search may inject into a scenario. The scenario's expectations and its system's invariants must
+ * hold under all of them. A trial differs from the scenario only in its fields, so every finding is a scenario too.
  */
 
 import { systemOf } from "../../../models/registry.ts";
@@ -14,16 +14,16 @@ import { hasInvariants } from "../../run/system-queries.ts";
 /** A fault as scenarios have it, without its times: `{ crash: any running worker of Shop }`. */
 export type Happening = Readonly<Record<string, unknown>>;
 
-/** What a search draws, and makes small. */
+/** One case of a fault search. */
 export interface Trial {
   readonly seed: number;
   readonly faults: readonly Happening[];
-  /** Of the rates that the scenario has. */
+  /** A factor on the scenario's request rates. */
   readonly load: number;
 }
 
-/** A scenario, or a variant of one. */
-export interface Sought {
+/** One variant of a scenario, with the faults that may be injected and their time window. */
+export interface FaultSpace {
   /** `base` where there is only one. */
   readonly variant: string;
   readonly file: string;
@@ -35,7 +35,7 @@ export interface Sought {
   readonly healNanos: number;
 }
 
-export function soughtIn(scenario: AnyScenario): Sought[] {
+export function faultSpacesOf(scenario: AnyScenario): FaultSpace[] {
   const { text, set, applications } = scenario.source!;
   return variantsOf(scenario).map(({ name, settings, scenario: alone }) => {
     const { warmupNanos, durationNanos, faults, written } = alone;
@@ -56,14 +56,14 @@ export function soughtIn(scenario: AnyScenario): Sought[] {
         ...(applications && { applications }),
       },
       mayFail: withoutTimes(written.faults) ?? systemOf(alone).scenarioFaults?.(alone) ?? [],
-      // Who has them heal during the warm-up wants them there.
+      // If `heal` lies within the warm-up, the faults must start there too.
       fromNanos: healNanos > warmupNanos ? warmupNanos : 0,
       healNanos,
     };
   });
 }
 
-/** What a scenario says may go wrong; undefined where it says nothing. */
+/** Returns the scenario's distinct faults without their times, or undefined if it has none. */
 function withoutTimes(written: unknown): readonly Happening[] | undefined {
   if (!Array.isArray(written) || written.length === 0) return undefined;
   const faults = written.map(({ at, every, for: _, from, until, ...fault }: Happening) => fault);
@@ -74,9 +74,9 @@ function withoutTimes(written: unknown): readonly Happening[] | undefined {
   });
 }
 
-/** What sets a run apart from the scenario, as `--set` takes it. */
+/** Returns the `--set` values that turn the scenario into the trial. */
 export function settingsOf(
-  { overrides, healNanos }: Sought,
+  { overrides, healNanos }: FaultSpace,
   { written, expectations }: Pick<AnyScenario, "written" | "expectations">,
   { seed, faults, load }: Trial,
 ): string[] {
@@ -102,5 +102,5 @@ export function settingsOf(
   ];
 }
 
-export const scenarioWith = (sought: Sought, base: AnyScenario, trial: Trial): AnyScenario =>
-  loadAny(sought.text, sought.file, { ...sought.overrides, set: settingsOf(sought, base, trial) });
+export const scenarioWith = (space: FaultSpace, base: AnyScenario, trial: Trial): AnyScenario =>
+  loadAny(space.text, space.file, { ...space.overrides, set: settingsOf(space, base, trial) });

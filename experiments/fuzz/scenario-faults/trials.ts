@@ -1,14 +1,15 @@
-/** What threads do for a search: a stretch of its runs one after the other, or making one that fails small. */
+/** Executes consecutive trials of a fault search on one thread, and shrinks failing trials. */
 
 import { makeSmall } from "../../../scenarios/cases/make-small.ts";
 import { oneByOne, type Pass, shorter } from "../../../scenarios/cases/pass.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
+import type { Batch } from "../driver.ts";
 import { drawTrial } from "./draw-trial.ts";
+import { type FaultSpace, scenarioWith, type Trial } from "./fault-space.ts";
 import { type Broken, type Judgement, judge, kindOf } from "./judge.ts";
-import { type Sought, scenarioWith, type Trial } from "./sought.ts";
 
-/** One run in so many is made twice: what it does must not depend on anything but the scenario and its programs. */
+/** Every tenth run is executed twice, to check that it depends only on the scenario and its programs. */
 const REPEAT_EVERY = 10;
 
 export interface FailedTrial {
@@ -16,23 +17,20 @@ export interface FailedTrial {
   readonly broken: readonly Broken[];
 }
 
-export interface Stretch {
-  readonly runs: number;
-  readonly events: number;
-  readonly failed: readonly FailedTrial[];
-  /** How often each fault was drawn, and how often there was somebody to strike. */
+export interface TrialBatch extends Batch<FailedTrial> {
+  /** How often each fault was generated, and how often it found a target. */
   readonly faults: Readonly<Record<string, { readonly drawn: number; readonly struck: number }>>;
 }
 
-const baseOf = ({ text, file, overrides }: Sought): AnyScenario => loadAny(text, file, overrides);
+const baseOf = ({ text, file, overrides }: FaultSpace): AnyScenario => loadAny(text, file, overrides);
 
-export function runStretch(sought: Sought, seed: number, from: number, count: number): Stretch {
-  const base = baseOf(sought);
+export function runTrials(space: FaultSpace, seed: number, from: number, count: number): TrialBatch {
+  const base = baseOf(space);
   const failed: FailedTrial[] = [];
   const faults: Record<string, { drawn: number; struck: number }> = {};
   let events = 0;
   for (let run = from; run < from + count; run++) {
-    const scenario = scenarioWith(sought, base, drawTrial(sought, seed, run));
+    const scenario = scenarioWith(space, base, drawTrial(space, seed, run));
     const judged = judge(scenario, base);
     events += judged.events;
     for (const { label, struck } of judged.faults) {
@@ -43,7 +41,8 @@ export function runStretch(sought: Sought, seed: number, from: number, count: nu
     const broken = [...judged.broken, ...(run % REPEAT_EVERY === 0 ? unsteady(scenario, judged) : [])];
     if (broken.length > 0) failed.push({ run, broken });
   }
-  return { runs: count, events, failed, faults };
+  const simulatedNanos = count * (base.warmupNanos + base.durationNanos);
+  return { runs: count, events, simulatedNanos, failed, faults };
 }
 
 function unsteady(scenario: AnyScenario, { digest }: Judgement): Broken[] {
@@ -53,18 +52,18 @@ function unsteady(scenario: AnyScenario, { digest }: Judgement): Broken[] {
   return [{ kind: "unsteady", message }];
 }
 
-export interface SmallTrial {
+export interface ShrunkTrial {
   readonly trial: Trial;
   readonly broken: Broken;
   readonly attempts: number;
 }
 
-/** As few faults, and then as few requests, as still break the same. */
-export function shrinkTrial(sought: Sought, trial: Trial, kind: string, attempts: number): SmallTrial {
-  const base = baseOf(sought);
+/** Removes faults and then lowers the load, as long as the trial still has a failure of this kind. */
+export function shrinkTrial(space: FaultSpace, trial: Trial, kind: string, attempts: number): ShrunkTrial {
+  const base = baseOf(space);
   const small = makeSmall<Trial, Judgement>({
     subject: trial,
-    run: (each) => judge(scenarioWith(sought, base, each), base),
+    run: (each) => judge(scenarioWith(space, base, each), base),
     hasFailed: ({ broken }) => broken.some((each) => kindOf(each) === kind),
     passes: [fewerFaults, ...(isRare(base, kind) ? [lessLoad] : [])],
     attempts,

@@ -1,0 +1,157 @@
+/** `bokisim fuzz` for a system: runs generated cases under every checker. */
+
+import { type CampaignResult, type Finding, runCampaign } from "../../../experiments/fuzz/campaign.ts";
+import { headingOf } from "../../../experiments/fuzz/heading.ts";
+import { findFuzzTarget, fuzzTargetNames, fuzzTargetOf } from "../../../models/registry.ts";
+import type { Campaign, Case, Given } from "../../../models/system/fuzz/case.ts";
+import type { FuzzTarget } from "../../../models/system/system.ts";
+import { formatCase } from "../../../scenarios/cases/case-file.ts";
+import { asBefore } from "../../../scenarios/cases/layout.ts";
+import { DEFAULT_SYSTEM } from "../../../scenarios/format/defaults.ts";
+import { InputError } from "../../../scenarios/format/input-error.ts";
+import { suggestion } from "../../../scenarios/format/problems.ts";
+import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
+import { caseSyntaxOf } from "../../../scenarios/systems/syntax.ts";
+import { BOKISIM_VERSION } from "../../../scenarios/version.ts";
+import { ahead } from "../../ahead.ts";
+import { commandOf, type FuzzOptions } from "./options.ts";
+import type { FindingFiles, FuzzPlan } from "./session.ts";
+
+/** `scenario` is the optional scenario as given on the command line, and `loaded` is its content. */
+export function campaignPlan(
+  loaded: AnyScenario | undefined,
+  scenario: string | undefined,
+  options: FuzzOptions,
+): FuzzPlan<Finding, CampaignResult> {
+  const campaign = campaignOf(scenario, loaded, options);
+  const system = fuzzTargetOf(campaign);
+  const command = commandOf(scenario, options, campaign.system);
+  const prefix = caseSyntaxOf(system).omitsSystemInFileName ? "" : `${campaign.system}-`;
+  return {
+    defaults: { runs: 1_000, shrink: 4_000 },
+    run(driverOptions) {
+      const running = runCampaign(campaign, driverOptions);
+      void loadReports();
+      return running;
+    },
+    kindOf: ({ kind }) => kind,
+    caseFile: async (finding) => ({
+      name: `${prefix}${finding.name}-seed${campaign.seed}-run${finding.run}`,
+      text: formatCase(system, finding.case, finding.verdict, headingOf(campaign, finding, command)),
+    }),
+    lostCaseFile: async ({ case: subject, run, message }) => ({
+      name: `lost-seed${campaign.seed}-run${run}`,
+      text: formatCase(system, subject as Case, undefined, [message]),
+    }),
+    async illustrate(finding, file) {
+      const { caseDiagram, drawSpaceTime } = await loadReports();
+      const diagram = caseDiagram(system, finding.case, file);
+      if (diagram !== undefined) await drawSpaceTime(diagram, file.replace(/\.yaml$/, ""));
+    },
+    json: (result, files) => resultJson(result, files, options.profile === "published"),
+    async report(result, replayArguments) {
+      const { renderCampaign } = await loadReports();
+      return (colour) => renderCampaign(result, replayArguments, colour);
+    },
+  };
+}
+
+function campaignOf(
+  scenario: string | undefined,
+  loaded: AnyScenario | undefined,
+  options: FuzzOptions,
+): Campaign {
+  const { seed, mutation = "none", profile, defect = [], calm } = options;
+  const name = options.system ?? loaded?.system ?? DEFAULT_SYSTEM;
+  const system = findFuzzTarget(name);
+  if (system === undefined) {
+    const near = suggestion(name, fuzzTargetNames(), "there are");
+    throw new InputError(
+      `--system ${name}: there is no such system${near}; --load takes the file of one of your own`,
+    );
+  }
+  const { mutations: bugs, defects } = system;
+  const { published } = system.fuzz;
+  const bug = bugNamed(mutation, bugs);
+  if (bug === undefined) {
+    const near = suggestion(mutation, ["none", ...Object.keys(bugs)], "it has");
+    throw new InputError(`--mutation ${mutation}: ${name} has no such bug${near}`);
+  }
+  const unknown = defect.find((id) => defects?.[id] === undefined);
+  if (unknown !== undefined) {
+    throw new InputError(
+      `--defect ${unknown}: ${defects === undefined ? `there is no released ${name} with defects` : `the released ${name} has: ${Object.keys(defects).join(", ")}`}`,
+    );
+  }
+  if (profile === "published" && published === undefined)
+    throw new InputError(`--profile: there is no release of ${name} beside what was designed`);
+  if (scenario !== undefined && system.fuzz.fromScenario === undefined)
+    throw new InputError(`${scenario}: campaigns of ${name} draw everything, and take no scenario`);
+  const released = profile === "published" ? published : {};
+  const switched = [...new Set([...(released?.defects ?? []), ...defect])];
+  const given = {
+    ...(loaded !== undefined && givenBy(loaded, scenario!, name, system)),
+    ...released,
+    ...(switched.length > 0 && { defects: switched }),
+  };
+  return { system: name, seed, mutation: bug, calm: calm === true, given };
+}
+
+/** Finds a bug by name or number, such as `deadWorkerRuns`, `4` or `B4`. Unnumbered bugs count from 1. */
+function bugNamed(text: string, bugs: FuzzTarget["mutations"]): string | undefined {
+  if (text === "none" || Object.hasOwn(bugs, text)) return text;
+  const number = Number(/^B?(\d+)$/.exec(text)?.[1]);
+  return number === 0
+    ? "none"
+    : Object.keys(bugs).find((name, i) => (bugs[name]!.number ?? i + 1) === number);
+}
+
+/** Returns the settings that a campaign takes from a scenario of its system. */
+function givenBy(loaded: AnyScenario, scenario: string, name: string, system: FuzzTarget): Given {
+  if (loaded.system !== name)
+    throw new InputError(`${scenario}: this is a scenario of ${loaded.system}, not of ${name}`);
+  return system.fuzz.fromScenario!(loaded);
+}
+
+function resultJson(
+  { findings, campaign, ...rest }: CampaignResult,
+  files: FindingFiles,
+  isReleased: boolean,
+): object {
+  const system = fuzzTargetOf(campaign);
+  const bugs = system.mutations;
+  const { firstLayout } = caseSyntaxOf(system);
+  const isNumbered = Object.values(bugs).some(({ number }) => number !== undefined);
+  const numberOf = (mutation: string) => bugs[mutation]?.number ?? (isNumbered ? 0 : mutation);
+  const { defects = [], ...base } = campaign.given;
+  return {
+    format: "bokisim-campaign-1",
+    bokisimVersion: BOKISIM_VERSION,
+    system: campaign.system,
+    seed: campaign.seed,
+    mutation: numberOf(campaign.mutation),
+    defects,
+    released: isReleased,
+    base: asBefore(base, firstLayout),
+    ...rest,
+    findings: findings.map(({ run, name, case: subject, verdict, attempts }, i) => ({
+      run,
+      name,
+      file: files[i],
+      attempts,
+      // The JSON format keeps the field names of the first release and identifies bugs by number.
+      case: { ...asBefore(subject, firstLayout), mutation: numberOf(subject.mutation) },
+      verdict,
+    })),
+  };
+}
+
+/** The drawing libraries take a third of a second to load. */
+const loadReports = ahead(async () => {
+  const [{ renderCampaign }, { caseDiagram }, { drawSpaceTime }] = await Promise.all([
+    import("../../../reports/documents/campaign.ts"),
+    import("../../../scenarios/cases/diagram.ts"),
+    import("../../../reports/documents/space-time-page.ts"),
+  ]);
+  return { renderCampaign, caseDiagram, drawSpaceTime };
+});

@@ -1,0 +1,111 @@
+/** `bokisim fuzz SCENARIO` for a scenario that runs functions: searches for faults that break its expectations. */
+
+import { basename } from "node:path";
+import { scenarioText } from "../../../experiments/fuzz/scenario-faults/found-scenario.ts";
+import {
+  type FaultSearchResult,
+  type FoundTrial,
+  type LostTrial,
+  searchFaults,
+} from "../../../experiments/fuzz/scenario-faults/search.ts";
+import { hasInvariants } from "../../../experiments/run/system-queries.ts";
+import { InputError } from "../../../scenarios/format/input-error.ts";
+import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
+import { variantsOf } from "../../../scenarios/format/variants.ts";
+import { BOKISIM_VERSION } from "../../../scenarios/version.ts";
+import { ahead } from "../../ahead.ts";
+import { defaultDirectory } from "../../output.ts";
+import { commandOf, type FuzzOptions } from "./options.ts";
+import type { FindingFiles, FuzzPlan } from "./session.ts";
+
+/** `name` is the scenario as given on the command line. */
+export function scenarioPlan(
+  scenario: AnyScenario,
+  name: string,
+  options: FuzzOptions,
+): FuzzPlan<FoundTrial, FaultSearchResult> {
+  checkOptions(scenario, name, options);
+  const { seed, out } = options;
+  return {
+    defaults: { runs: 100, shrink: 60 },
+    run(driverOptions) {
+      const running = searchFaults(scenario, { ...driverOptions, seed });
+      void loadReport();
+      return running;
+    },
+    kindOf: ({ space, kind }) => `${space.variant} ${kind}`,
+    async caseFile(finding) {
+      const { headingOf } = await loadReport();
+      const title = titleOf(scenario, finding, seed);
+      const heading = headingOf(finding, commandOf(name, options));
+      return { name: title, text: scenarioText(finding, title, out, heading) };
+    },
+    async lostCaseFile({ case: subject, run, message }) {
+      const lost = subject as LostTrial;
+      const title = titleOf(scenario, { space: lost.space, kind: "lost", run }, seed);
+      return { name: title, text: scenarioText(lost, title, out, [message]) };
+    },
+    json: resultJson,
+    async report(result, replayArguments) {
+      const { renderFaultSearch } = await loadReport();
+      const commands = replayArguments.map((each) => each && `bokisim run ${each}`);
+      return (colour) => renderFaultSearch(result, commands, colour);
+    },
+  };
+}
+
+/** Rejects options that only apply to campaigns, and scenarios in which nothing could fail. */
+function checkOptions(scenario: AnyScenario, name: string, options: FuzzOptions): void {
+  const { mutation, profile, defect, calm } = options;
+  const given = Object.entries({ mutation, profile, defect, calm }).find(([, value]) => value !== undefined);
+  if (given !== undefined) {
+    const instead =
+      given[0] === "calm" ? "`bokisim run` runs it without faults" : `--set ${given[0]}=... does that`;
+    throw new InputError(`--${given[0]} is for campaigns of a system, and ${name} is a scenario: ${instead}`);
+  }
+  const judges = variantsOf(scenario).map(({ scenario: alone }) => alone);
+  if (judges.some((each) => each.expectations.length === 0 && !hasInvariants(each)))
+    throw new InputError(
+      `${name}: nothing could fail, because the scenario expects nothing: \`expect\` says what has to hold`,
+    );
+}
+
+/** Returns the name of a finding's scenario and file, which is unique within a search. */
+function titleOf(
+  scenario: AnyScenario,
+  { space, kind, run }: Pick<FoundTrial, "space" | "kind" | "run">,
+  seed: number,
+): string {
+  const fileNameOf = (text: string): string => basename(defaultDirectory(text));
+  const variants = variantsOf(scenario).map(({ name }) => fileNameOf(name));
+  const place = variantsOf(scenario).findIndex(({ name }) => name === space.variant);
+  const own = variants[place]!;
+  const variant = variants.indexOf(own) === variants.lastIndexOf(own) ? own : `${own}-${place + 1}`;
+  return [
+    scenario.name,
+    ...(space.variant === "base" ? [] : [variant]),
+    fileNameOf(kind),
+    `seed${seed}`,
+    `run${run}`,
+  ].join("-");
+}
+
+function resultJson({ findings, ...rest }: FaultSearchResult, files: FindingFiles): object {
+  return {
+    format: "bokisim-fault-search-1",
+    bokisimVersion: BOKISIM_VERSION,
+    ...rest,
+    findings: findings.map(({ space, run, runs, kind, trial, broken, attempts }, i) => ({
+      variant: space.variant,
+      run,
+      runs,
+      kind,
+      file: files[i],
+      attempts,
+      broken,
+      ...trial,
+    })),
+  };
+}
+
+const loadReport = ahead(() => import("../../../reports/documents/fault-search.ts"));
