@@ -2,6 +2,8 @@
  * Steps of processes with a cost model: a job first gets its thread, then a core of the host, then runs
  * (docs/guides/kernel.md, "Hosts").
  *
+ * The host model's effects on CPU time are in hyperthreads.ts, cpu-caches.ts, wake-ups.ts and neighbours.ts.
+ *
  * Hot code, guarded by `npm run bench -- --only boki`. A job that finds thread and core free runs straight from the event
  * that brought it. Jobs that wait share one pending wake-up per station, at the moment its next server is free.
  *
@@ -13,15 +15,24 @@ import type { EventQueue } from "../events/event-queue.ts";
 import { metaOf, READ, THREADS_MAX, WAKE_CORES, WAKE_THREAD } from "../events/events.ts";
 import type { TimerEntry } from "../events/timer-entry.ts";
 import type { Timers } from "../events/timers.ts";
-import type { Address, IdleCosts, Tagged, TimerName } from "../machine.ts";
+import type { Address, Tagged, TimerName } from "../machine.ts";
 import type { HandOff, Transport } from "../network/transport.ts";
 import type { StepEffects } from "../processes/effects.ts";
 import type { Host, Process } from "../processes/process.ts";
 import type { InputId, InputKind } from "../trace/records.ts";
 import type { Tracer } from "../trace/tracer.ts";
 import { FOREVER, type Nanos, toNanos } from "../units.ts";
+import { cacheRefillNanos } from "./cpu-caches.ts";
+import { hyperthreadFactor } from "./hyperthreads.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Station } from "./station.ts";
+import {
+  runtimeWakeNanos,
+  spinNanos,
+  takeOwnSpinningCore,
+  takeSharedSpinningCore,
+  wakeLatencyNanos,
+} from "./wake-ups.ts";
 
 /** A job is its kind, and above that the number by which a tracer knows its input, or 0. */
 export const JOB_MESSAGE = 0;
@@ -31,8 +42,6 @@ export const JOB_HAND_OFF = 2;
 const JOB_IO = 3;
 const KIND_BITS = 2;
 const KIND_MASK = 3;
-/** What others push out of a core's caches in some time, its next thread gets back in this share of it. */
-const REFILL = 1 / 8;
 /** In the place of a core: it is yet to be found. */
 const ANY_CORE = -1;
 const TRACED_AS: readonly InputKind[] = ["message", "timer", "handOff"];
@@ -214,12 +223,10 @@ export class Executor {
   }
 
   /** A core that a thread may run on now, or -1. */
-  private freeCore({ cores, idle }: Process, station: Station, server: number, now: Nanos): number {
-    if (idle !== undefined && isLeaving(station, server, cores, idle, now)) {
-      const core = station.lastCore(server);
-      cores.interrupt(core, now);
-      return core;
-    }
+  private freeCore(process: Process, station: Station, server: number, now: Nanos): number {
+    const own = takeOwnSpinningCore(process, station, server, now);
+    if (own >= 0) return own;
+    const { cores } = process;
     if (!cores.queueEach) return cores.freeServer(now);
     return cores.unclaimedServer(station.lastCore(server), now);
   }
@@ -286,8 +293,8 @@ export class Executor {
   }
 
   /**
-   * Runs one step on a thread that is free, or that the job has held while it waited for a core, and on a core: the one given, or any
-   * that is free, or it waits for one. The step's effects take place when its CPU time is over.
+   * Runs a job on a thread that is free, or that the job has held while it waited for a core. The job runs on
+   * the given core or on any free core, and otherwise waits for one. Its effects apply when its CPU time ends.
    */
   private execute(
     process: Process,
@@ -300,115 +307,124 @@ export class Executor {
   ): void {
     const now = this.clock.nowNanos;
     const station = process.threads[thread]!;
-    const { tracer } = this;
     const kind = kindOfJob(job);
     const freeAt = station.freeAtNanos(server);
+    const waitedForCore = freeAt === FOREVER;
     if (kind === JOB_TIMER && !(payload as TimerEntry).live) {
-      // Cancelled or set again while it waited: its turn passes without a step.
-      if (freeAt === FOREVER) station.release(server, now);
+      // The timer was cancelled or set again while the job waited.
+      if (waitedForCore) station.release(server, now);
       return;
     }
-    if (freeAt !== FOREVER) tracer?.getsThread(traceOfJob(job), now);
-    const { cores, idle, wakeSampler } = process;
-    const looking = given === ANY_CORE && idle?.shared === true ? takeOver(cores, idle, now) : -1;
-    let core = looking < 0 ? given : looking;
+    if (!waitedForCore) this.tracer?.getsThread(traceOfJob(job), now);
+
+    const spinning = given === ANY_CORE ? takeSharedSpinningCore(process, now) : -1;
+    let core = spinning < 0 ? given : spinning;
     if (core === ANY_CORE) core = this.freeCore(process, station, server, now);
     if (core < 0) {
       this.awaitCore(process, thread, server, job, source, payload);
       return;
     }
-    const costs = process.costs!;
-    const { step, transport } = this;
-    if (kind === JOB_HAND_OFF && transport.isStale(process, payload as HandOff)) {
+    if (kind === JOB_HAND_OFF && this.transport.isStale(process, payload as HandOff)) {
       station.release(server, now);
       return;
     }
+
+    // A job that takes over a spinning thread needs no wake-up and finds warm caches.
+    const { cores, host } = process;
+    const idleNanos = spinning < 0 ? now - station.idleSinceNanos(server) : 0;
+    const spin = spinNanos(process);
+    const slept = idleNanos > spin;
+    const starts = slept && !waitedForCore ? now + wakeLatencyNanos(process) : now;
+    const factor = slowdown(process, core, now);
+    let resumeNanos = slept ? runtimeWakeNanos(process) : 0;
+    // A reader touches little besides the message, so cold caches do not slow it.
     const reads = kind === JOB_IO && payload !== undefined;
-    if (!reads) transport.stepNumber++;
-    const idleNanos = looking < 0 ? now - station.idleSinceNanos(server) : 0;
-    const leaveNanos = idle === undefined ? 0 : idle.leaveNanos;
-    // A thread that comes from its last job, or from waiting for a core, is awake.
-    const sleeps = freeAt !== FOREVER && idleNanos > leaveNanos;
-    const starts = sleeps && wakeSampler !== undefined ? now + toNanos(wakeSampler.draw(process.cpu)) : now;
-    const { siblingSlowdown, coldCachesNanos, neighbours } = process.host;
-    let factor = cpuFactor(process);
-    if (neighbours !== undefined) factor *= neighbours.factorAt(now);
-    if (siblingSlowdown !== undefined) {
-      if (!cores.queueEach)
-        factor *= sharedCoreFactor(cores.servers, cores.busyServers(now), siblingSlowdown);
-      else if (cores.freeAtNanos(siblingOf(core, cores.servers)) > now) factor *= siblingSlowdown;
-    }
-    tracer?.begins(traceOfJob(job), thread, server, now, starts);
-    let returning = idle !== undefined && idleNanos > leaveNanos ? idle.wakeNanos : 0;
-    // A reader needs little but what it reads.
-    if (coldCachesNanos > 0 && !reads && looking < 0) {
-      const moves = cores.queueEach && core !== station.lastCore(server);
-      returning += moves
-        ? coldCachesNanos
-        : Math.min(coldCachesNanos, (REFILL * idleNanos * cores.busyServers(now)) / cores.servers);
-    }
-    const works = starts + toNanos(returning * factor);
-    let ends: Nanos;
-    let blocked = 0;
-    if (kind === JOB_HAND_OFF) {
-      const { to, message, connection } = payload as HandOff;
-      ends = works + toNanos(costs.sendNanos(message) * factor);
-      const link = transport.linkTo(process, to);
-      transport.transmit(link, process, thread, to, message, connection, now, ends);
-      tracer?.ends(ends, ends, ends);
-    } else if (reads) {
-      const reading = payload as Reading;
-      ends = works + toNanos((costs.readNanos?.(reading.message) ?? 0) * factor);
-      this.passOn(process, source, reading, ends);
-    } else if (kind === JOB_IO) {
-      ends = process.outboxes![thread]!.write(transport, process, thread, factor, now, works);
-    } else {
-      step.thread = thread < process.ioThreadCount ? thread : 0;
-      step.factor = factor;
-      let taken = works;
-      if (kind === JOB_TIMER) {
-        const entry = payload as TimerEntry;
-        const { name } = entry;
-        this.timers.take(process, entry);
-        taken += toNanos(costs.timerNanos(name) * factor);
-        step.enter(process, taken);
-        process.bound.timeout(process.cell, name, step);
-      } else {
-        taken += toNanos(costs.receiveNanos(payload as Tagged) * factor);
-        step.enter(process, taken);
-        process.bound.receive(process.cell, source, payload as Tagged, step);
-      }
-      const { outboxes } = process;
-      const outbox = outboxes !== undefined && thread < outboxes.length ? outboxes[thread] : undefined;
-      const unwritten = outbox === undefined ? 0 : outbox.length;
-      ends = step.flush(thread, outbox);
-      blocked = step.blockedNanos;
-      if (outbox !== undefined && outbox.length > unwritten) {
-        if (outbox.isFull || (unwritten === 0 && station.waiting === 0)) {
-          ends = outbox.write(transport, process, thread, factor, now, ends);
-        } else this.awaitWrite(process, thread, outbox, unwritten, ends);
-      }
-      tracer?.ends(taken, ends - blocked, ends);
-    }
-    // A thread that waits for the disk is taken, its core is not.
+    if (host.coldCachesNanos > 0 && spinning < 0 && !reads)
+      resumeNanos += cacheRefillNanos(host, core, station.lastCore(server), idleNanos, now);
+    const works = starts + toNanos(resumeNanos * factor);
+
+    this.tracer?.begins(traceOfJob(job), thread, server, now, starts);
+    if (!reads) this.transport.stepNumber++;
+    const isStep = kind === JOB_MESSAGE || kind === JOB_TIMER;
+    const ends = isStep
+      ? this.runStep(process, thread, kind, source, payload, factor, works)
+      : this.runIo(process, thread, kind, source, payload, factor, works);
+
+    // A thread that waits for the disk stays occupied, but releases its core.
+    const blocked = isStep ? this.step.blockedNanos : 0;
     station.occupy(server, ends, ends - starts);
     station.ranOn(server, core);
-    cores.occupy(core, ends - blocked + leaveNanos, ends - starts - blocked + leaveNanos);
-    if (idle?.shared === true) cores.endsLooking(core);
+    cores.occupy(core, ends - blocked + spin, ends - starts - blocked + spin);
+    if (process.idle?.shared === true) cores.endsLooking(core);
   }
-}
 
-/** A thread of the host's shared runtime that looks for work ceases to: its core, or -1 if there is none. */
-function takeOver(cores: Station, { leaveNanos }: IdleCosts, now: Nanos): number {
-  const core = cores.lookingServer(now, leaveNanos);
-  if (core >= 0) cores.interrupt(core, now);
-  return core;
-}
+  /** Gives a message or timer to the state machine, starting at time `works`. Returns when the job ends. */
+  private runStep(
+    process: Process,
+    thread: number,
+    kind: number,
+    source: Address,
+    payload: unknown,
+    factor: number,
+    works: Nanos,
+  ): Nanos {
+    const { step } = this;
+    const costs = process.costs!;
+    step.thread = thread < process.ioThreadCount ? thread : 0;
+    step.factor = factor;
+    let taken = works;
+    if (kind === JOB_TIMER) {
+      const entry = payload as TimerEntry;
+      const { name } = entry;
+      this.timers.take(process, entry);
+      taken += toNanos(costs.timerNanos(name) * factor);
+      step.enter(process, taken);
+      process.bound.timeout(process.cell, name, step);
+    } else {
+      taken += toNanos(costs.receiveNanos(payload as Tagged) * factor);
+      step.enter(process, taken);
+      process.bound.receive(process.cell, source, payload as Tagged, step);
+    }
+    const { outboxes } = process;
+    const outbox = outboxes !== undefined && thread < outboxes.length ? outboxes[thread] : undefined;
+    const unwritten = outbox === undefined ? 0 : outbox.length;
+    let ends = step.flush(thread, outbox);
+    if (outbox !== undefined && outbox.length > unwritten) {
+      if (outbox.isFull || (unwritten === 0 && process.threads[thread]!.waiting === 0)) {
+        ends = outbox.write(this.transport, process, thread, factor, this.clock.nowNanos, ends);
+      } else this.awaitWrite(process, thread, outbox, unwritten, ends);
+    }
+    this.tracer?.ends(taken, ends - step.blockedNanos, ends);
+    return ends;
+  }
 
-/** Whether a thread that has run out of work is still on its core. */
-function isLeaving(thread: Station, server: number, cores: Station, idle: IdleCosts, now: Nanos): boolean {
-  const leavesAt = thread.freeAtNanos(server) + idle.leaveNanos;
-  return now < leavesAt && cores.freeAtNanos(thread.lastCore(server)) === leavesAt;
+  /** Sends a handed-off message, reads a message or writes the outbox. Returns when the job ends. */
+  private runIo(
+    process: Process,
+    thread: number,
+    kind: number,
+    source: Address,
+    payload: unknown,
+    factor: number,
+    works: Nanos,
+  ): Nanos {
+    const { transport } = this;
+    const costs = process.costs!;
+    const now = this.clock.nowNanos;
+    if (kind === JOB_HAND_OFF) {
+      const { to, message, connection } = payload as HandOff;
+      const ends = works + toNanos(costs.sendNanos(message) * factor);
+      transport.transmit(transport.linkTo(process, to), process, thread, to, message, connection, now, ends);
+      this.tracer?.ends(ends, ends, ends);
+      return ends;
+    }
+    if (payload === undefined)
+      return process.outboxes![thread]!.write(transport, process, thread, factor, now, works);
+    const reading = payload as Reading;
+    const ends = works + toNanos((costs.readNanos?.(reading.message) ?? 0) * factor);
+    this.passOn(process, source, reading, ends);
+    return ends;
+  }
 }
 
 function nameOfInput(kind: number, payload: unknown): TimerName {
@@ -432,22 +448,13 @@ function ownerAddress(owner: number): Address {
   return Math.floor(owner / THREADS_MAX);
 }
 
-/** The other hyperthread of a processor, as machines number them: first one of each core, then the others. Of the last of an odd number itself. */
-function siblingOf(core: number, cores: number): number {
-  const half = cores >> 1;
-  if (core >= 2 * half) return core;
-  return core < half ? core + half : core - half;
-}
-
-/**
- * How much longer a step takes that begins now, with so many others busy then: of k busy threads on n / 2 physical cores, those
- * beyond n / 2 share a core, each with one of the others. What runs already keeps its end.
- */
-export function sharedCoreFactor(cores: number, others: number, siblingSlowdown: number): number {
-  const physical = cores / 2;
-  const busy = others + 1;
-  if (busy <= physical) return 1;
-  return 1 + ((siblingSlowdown - 1) * 2 * (busy - physical)) / busy;
+/** Returns the factor on the CPU time of a job that begins now: jitter, noisy neighbours and hyperthreads. */
+function slowdown(process: Process, core: number, now: Nanos): number {
+  const { cores, neighbours, siblingSlowdown } = process.host;
+  let factor = cpuFactor(process);
+  if (neighbours !== undefined) factor *= neighbours.factorAt(now);
+  if (siblingSlowdown !== undefined) factor *= hyperthreadFactor(cores, core, siblingSlowdown, now);
+  return factor;
 }
 
 /** What a step's nominal CPU time is multiplied by: one draw for all of the step. */

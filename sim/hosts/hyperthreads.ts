@@ -1,0 +1,33 @@
+/**
+ * Hyperthreads: two of a host's cores share a physical core, so a step is slower if its sibling is busy when
+ * the step begins (docs/guides/kernel.md, "Hosts"). A step that is already running keeps its end time.
+ *
+ * Hot code, guarded by `npm run bench -- --only boki`.
+ */
+
+import type { Nanos } from "../units.ts";
+import type { Station } from "./station.ts";
+
+/** Returns the factor on the CPU time of a step that begins now on `core`. */
+export function hyperthreadFactor(cores: Station, core: number, siblingSlowdown: number, now: Nanos): number {
+  if (!cores.queueEach) return meanFactor(cores.servers, cores.busyServers(now), siblingSlowdown);
+  return cores.freeAtNanos(siblingOf(core, cores.servers)) > now ? siblingSlowdown : 1;
+}
+
+/** Core i shares with core i + n/2, as Linux numbers them. The last of an odd number is its own sibling. */
+function siblingOf(core: number, cores: number): number {
+  const half = cores >> 1;
+  if (core >= 2 * half) return core;
+  return core < half ? core + half : core - half;
+}
+
+/**
+ * Returns the mean slowdown on a host with one run queue, where threads spread over the physical cores. With
+ * k busy threads on n/2 physical cores, each thread beyond n/2 shares a core with one of the others.
+ */
+function meanFactor(cores: number, othersBusy: number, siblingSlowdown: number): number {
+  const physical = cores / 2;
+  const busy = othersBusy + 1;
+  if (busy <= physical) return 1;
+  return 1 + ((siblingSlowdown - 1) * 2 * (busy - physical)) / busy;
+}

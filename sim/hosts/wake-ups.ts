@@ -1,0 +1,52 @@
+/**
+ * Wake-ups: the costs of a thread that runs out of work (docs/guides/kernel.md, "Hosts").
+ *
+ * Under a language runtime (`IdleCosts`), the thread first spins on its core for `leaveNanos` and takes new
+ * work immediately. Then it sleeps. Waking it costs the runtime's CPU time and the operating system's wake-up
+ * latency. In a shared runtime, such as Go's, a spinning thread takes the work of any process on the host.
+ *
+ * Hot code, guarded by `npm run bench -- --only boki`.
+ */
+
+import type { Process } from "../processes/process.ts";
+import { type Nanos, toNanos } from "../units.ts";
+import type { Station } from "./station.ts";
+
+/** Returns how long a thread of the process spins on its core after a job. */
+export function spinNanos({ idle }: Process): Nanos {
+  return idle === undefined ? 0 : idle.leaveNanos;
+}
+
+/** Interrupts any spinning thread of the host's shared runtime. Returns its core, or -1 if there is none. */
+export function takeSharedSpinningCore({ cores, idle }: Process, now: Nanos): number {
+  if (idle?.shared !== true) return -1;
+  const core = cores.lookingServer(now, idle.leaveNanos);
+  if (core >= 0) cores.interrupt(core, now);
+  return core;
+}
+
+/** Interrupts the given thread if it is still spinning. Returns its core, or -1 if it is not spinning. */
+export function takeOwnSpinningCore(
+  { cores, idle }: Process,
+  thread: Station,
+  server: number,
+  now: Nanos,
+): number {
+  if (idle === undefined) return -1;
+  const leavesAt = thread.freeAtNanos(server) + idle.leaveNanos;
+  if (now >= leavesAt) return -1;
+  const core = thread.lastCore(server);
+  if (cores.freeAtNanos(core) !== leavesAt) return -1;
+  cores.interrupt(core, now);
+  return core;
+}
+
+/** Samples the delay until a sleeping thread runs. The delay is not CPU time. */
+export function wakeLatencyNanos({ wakeSampler, cpu }: Process): Nanos {
+  return wakeSampler === undefined ? 0 : toNanos(wakeSampler.draw(cpu));
+}
+
+/** Returns the CPU time that the runtime needs to resume a thread that has stopped spinning. */
+export function runtimeWakeNanos({ idle }: Process): Nanos {
+  return idle === undefined ? 0 : idle.wakeNanos;
+}
