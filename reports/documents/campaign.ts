@@ -7,7 +7,8 @@ import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { describeFailure, rulesOf } from "../../models/system/fuzz/verdict.ts";
 import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
 import { formatCount, formatNanos, formatShare } from "../render/format.ts";
-import { type Colours, left, paragraph, right, textTable } from "../render/text-table.ts";
+import { numberColumn, tableOf, textColumn } from "../render/table-description.ts";
+import { type Colours, paragraph, textTable } from "../render/text-table.ts";
 
 /** Renders the whole report; `files`: what `bokisim run` needs to replay each finding, parallel to them; undefined where it could not be written. */
 export function renderCampaign(
@@ -44,12 +45,14 @@ function marksTable(
   colours: Colours,
 ): string {
   const meanings = fuzzTargetOf(campaign).fuzz.marks;
-  const rows = Object.entries(marks).map(([name, count]) => [
-    name,
-    count === 0 ? colours.yellow("never") : formatShare(count / Math.max(1, runs)),
-    meanings[name]!,
+  const table = tableOf("Coverage", Object.entries(marks), [
+    textColumn("situation", ([name]) => name),
+    numberColumn("runs", ([, count]) =>
+      count === 0 ? { text: "never", tone: "warning" } : formatShare(count / Math.max(1, runs)),
+    ),
+    textColumn("meaning", ([name]) => meanings[name]!),
   ]);
-  return textTable([left("situation"), right("runs"), left("meaning")], rows, colours.dim);
+  return textTable(table, colours);
 }
 
 function findingText(

@@ -5,7 +5,8 @@ import type { CapacityResult } from "../../experiments/capacity/capacity.ts";
 import { capacityBars } from "../charts/capacity.ts";
 import type { Chart } from "../charts/common/chart.ts";
 import { throughputLatency } from "../charts/throughput-latency.ts";
-import { card, escaped, htmlTable, textCell } from "../render/html-text.ts";
+import { htmlTable } from "../render/html-table.ts";
+import { card, escaped } from "../render/html-text.ts";
 import { figures, renderPage } from "../render/page.ts";
 import { type PictureOptions, writeWithPictures } from "../render/pictures.ts";
 import { capacityFacts, capacitySentences, capacityTable, capacityTitle, remarksOn } from "./capacity.ts";
@@ -32,11 +33,7 @@ const chartsOf = (result: CapacityResult): Chart[] => {
 export function renderCapacityPage(result: CapacityResult): string {
   const { scenario, variants, file, bokisimVersion, load, precision } = result;
   const charts: Chart[] = [];
-  const { titles, rows } = capacityTable(result);
-  const table = htmlTable(
-    titles,
-    rows.map((row) => row.map(textCell)),
-  );
+  const table = capacityTable(result);
   const sentences = [...capacitySentences(result), ...variants.flatMap((each) => remarksOn(each))];
   const varied = load.map(({ path }) => path).join(", ");
   const body = `<header>
@@ -45,7 +42,7 @@ export function renderCapacityPage(result: CapacityResult): string {
 <p class="quiet facts">${escaped(`varied: ${varied} · to within ${precision * 100} % · ${capacityFacts(result)}`)}</p>
 </header>
 <main>
-${card("Capacity", table + sentences.map((sentence) => `<p>${escaped(sentence)}</p>`).join("\n"))}
+${card(table.title, htmlTable(table) + sentences.map((sentence) => `<p>${escaped(sentence)}</p>`).join("\n"))}
 ${figures(chartsOf(result), charts)}
 </main>
 <footer><p class="quiet facts">${escaped(`${file} · bokisim ${bokisimVersion}`)}</p></footer>`;

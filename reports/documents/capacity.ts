@@ -2,39 +2,30 @@
 
 import pc from "picocolors";
 import type { CapacityResult, CapacitySearch, CapacityVariant } from "../../experiments/capacity/capacity.ts";
-import { estimatePerSecond, formatPerSecond, onOneLine } from "../render/format.ts";
-import { left, paragraph, right, textTable } from "../render/text-table.ts";
+import { estimatePerSecond, formatPerSecond } from "../render/format.ts";
+import {
+  type Cell,
+  estimateCell,
+  numberColumn,
+  type Table,
+  tableOf,
+  textColumn,
+} from "../render/table-description.ts";
+import { paragraph, textTable } from "../render/text-table.ts";
 import { changeText, limitSentences, limitText } from "./capacity-limit.ts";
 import { formatMeasured } from "./measured.ts";
 import { warmupText } from "./variant.ts";
 
-/** Columns that say something: a ratio needs two variants, and what limits a system is known where it was found. */
-export function capacityTable(result: CapacityResult): {
-  readonly titles: readonly string[];
-  readonly rows: readonly (readonly string[])[];
-} {
-  const { variants } = result;
-  const [reference] = variants;
-  const isCompared = variants.length > 1;
-  const isLimited = variants.some(({ limit }) => limit !== undefined);
-  return {
-    titles: [
-      "variant",
-      "highest load",
-      ...(isCompared ? [`vs. ${reference!.variant}`] : []),
-      ...(isLimited ? ["limited by", "lifted by"] : []),
-    ],
-    rows: variants.map((each) => [
-      each.variant,
-      capacityOf(each),
-      ...(isCompared ? [ratio(each, reference!)] : []),
-      ...(isLimited
-        ? each.limit === undefined
-          ? ["–", "–"]
-          : [limitText(each.limit), changeText(each.limit)]
-        : []),
-    ]),
-  };
+/** One row for each variant. The ratio needs two variants, and the bottleneck is shown if one was found. */
+export function capacityTable({ variants }: CapacityResult): Table {
+  const hasBottleneck = variants.some(({ limit }) => limit !== undefined);
+  return tableOf("Capacity", variants, [
+    textColumn("variant", ({ variant }) => variant),
+    numberColumn("highest load", capacityOf),
+    variants.length > 1 && numberColumn(`vs. ${variants[0]!.variant}`, (each) => ratio(each, variants[0]!)),
+    hasBottleneck && textColumn("bottleneck", ({ limit }) => (limit === undefined ? "–" : limitText(limit))),
+    hasBottleneck && textColumn("fix", ({ limit }) => (limit === undefined ? "–" : changeText(limit))),
+  ]);
 }
 
 /** `The highest load with p99<10ms` */
@@ -61,9 +52,6 @@ export function capacityFacts({ variants, warmup }: CapacityResult): string {
 
 export function renderCapacity(result: CapacityResult, colour: boolean): string {
   const colours = pc.createColors(colour);
-  const { titles, rows } = capacityTable(result);
-  const isNumber = (title: string): boolean => title === "highest load" || title.startsWith("vs. ");
-  const columns = titles.map((title) => (isNumber(title) ? right(title) : left(title)));
   const sentences = [
     ...capacitySentences(result),
     ...result.variants.flatMap((each) => remarksOn(each)),
@@ -72,7 +60,7 @@ export function renderCapacity(result: CapacityResult, colour: boolean): string 
   return [
     colours.bold(`${result.scenario}: ${lowerFirst(capacityTitle(result))}`),
     "",
-    textTable(columns, rows, (title) => colours.dim(title)),
+    textTable(capacityTable(result), colours),
     "",
     ...sentences.flatMap((sentence) => [paragraph(sentence), ""]),
     colours.dim(paragraph(capacityFacts(result))),
@@ -82,8 +70,8 @@ export function renderCapacity(result: CapacityResult, colour: boolean): string 
 
 const lowerFirst = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
 
-function capacityOf({ perSecond, searches }: CapacityVariant): string {
-  if (perSecond !== null) return onOneLine(estimatePerSecond(perSecond));
+function capacityOf({ perSecond, searches }: CapacityVariant): Cell {
+  if (perSecond !== null) return estimateCell(estimatePerSecond(perSecond));
   return searches.every(({ kind }) => kind === "never") ? "none" : "above all loads tried";
 }
 

@@ -5,10 +5,11 @@ import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
 import type { Chart } from "../charts/common/chart.ts";
 import { comparedValues } from "../charts/compared-values.ts";
 import { byReplication, differences } from "../charts/differences.ts";
-import { card, escaped, htmlTable, textCell } from "../render/html-text.ts";
+import { tableCard } from "../render/html-table.ts";
+import { escaped } from "../render/html-text.ts";
 import { figures, renderPage } from "../render/page.ts";
 import { type PictureOptions, writeWithPictures } from "../render/pictures.ts";
-import { comparedRows, comparedTitles, explanation, metricName, verdicts } from "./comparison.ts";
+import { explanation, metricName, metricTable, otherMetricsTable, verdicts } from "./comparison.ts";
 
 /** `comparison.json`, `comparison.html` and `charts/*.svg` (and `.png`); returns the path of the page. */
 export async function writeComparison(
@@ -33,11 +34,6 @@ const chartsOf = (result: ComparisonResult): Chart[] => [
 export function renderComparisonPage(result: ComparisonResult): string {
   const { scenario, metric, bokisimVersion, variants } = result;
   const charts: Chart[] = [];
-  const table = (asked: boolean): string =>
-    htmlTable(
-      comparedTitles(result),
-      comparedRows(result, asked).map((row) => row.map(textCell)),
-    );
   const files = [...new Set(variants.map(({ file }) => file))].join(", ");
   const title = `${scenario}: ${metricName(metric)}`;
   const body = `<header>
@@ -49,8 +45,8 @@ ${verdicts(result)
 </header>
 <main>
 ${figures(chartsOf(result), charts)}
-${card(metricName(metric), table(true))}
-${card("Other metrics", table(false))}
+${tableCard(metricTable(result))}
+${tableCard(otherMetricsTable(result))}
 </main>
 <footer><p class="quiet facts">${escaped(`${files} · bokisim ${bokisimVersion}`)}</p></footer>`;
   return renderPage(title, body, charts);

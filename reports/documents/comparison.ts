@@ -4,49 +4,49 @@ import pc from "picocolors";
 import type { ComparedValue, ComparisonResult } from "../../experiments/compare/comparison.ts";
 import type { Estimate } from "../../experiments/run/result.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
-import { estimateNanos, estimatePerSecond, onOneLine } from "../render/format.ts";
-import { left, paragraph, right, textTable } from "../render/text-table.ts";
+import { estimateNanos, estimatePerSecond } from "../render/format.ts";
+import { estimateCell, numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
+import { paragraph, textTable } from "../render/text-table.ts";
 import { overloadSentence } from "./overload.ts";
 import { warmupText } from "./variant.ts";
 
-export function comparedTitles({ variants }: ComparisonResult): string[] {
-  return ["variant", "metric", "value", `vs. ${variants[0]!.variant}`, "95 % interval"];
-}
-
 export function renderComparison(result: ComparisonResult, colour: boolean): string {
   const colours = pc.createColors(colour);
-  const columns = comparedTitles(result).map((title, i) => (i < 2 ? left(title) : right(title)));
-  const table = (asked: boolean) =>
-    textTable(columns, comparedRows(result, asked), (title) => colours.dim(title));
-  const more = comparedRows(result, false);
+  const others = textTable(otherMetricsTable(result), colours);
   return [
     colours.bold(`${result.scenario}: ${metricName(result.metric)}`),
     "",
     ...verdicts(result).map((sentence) => paragraph(sentence)),
     "",
-    table(true),
+    textTable(metricTable(result), colours),
     "",
-    ...(more.length === 0 ? [] : [colours.bold("Other metrics"), "", table(false), ""]),
+    ...(others === "" ? [] : [colours.bold("Other metrics"), "", others, ""]),
     colours.dim(paragraph(explanation(result))),
     "",
   ].join("\n");
 }
 
-/** A row for each variant and value: what was asked for, or everything else. */
-export function comparedRows({ variants }: ComparisonResult, asked: boolean): string[][] {
-  const places = variants[0]!.compared.map((_, i) => i).filter((i) => (i === 0) === asked);
-  return places.flatMap((place) =>
-    variants.map(({ variant, compared }) => {
-      const each = compared[place]!;
-      const { difference } = each;
-      return [
-        variant,
-        metricName(each),
-        onOneLine(shownValue(each, each.value)),
-        ...(difference === null ? ["", ""] : [percent(difference.mean), interval(difference)]),
-      ];
-    }),
+/** The metric that the comparison was asked about, in each variant. */
+export const metricTable = (result: ComparisonResult): Table =>
+  comparedTable(result, metricName(result.metric), [0]);
+
+export const otherMetricsTable = (result: ComparisonResult): Table =>
+  comparedTable(result, "Other metrics", [...result.variants[0]!.compared.keys()].slice(1));
+
+/** One row for each variant and each of the given indexes into its compared values. */
+function comparedTable({ variants }: ComparisonResult, title: string, indexes: readonly number[]): Table {
+  const rows = indexes.flatMap((i) =>
+    variants.map(({ variant, compared }) => ({ ...compared[i]!, variant })),
   );
+  return tableOf(title, rows, [
+    textColumn("variant", ({ variant }) => variant),
+    textColumn("metric", metricName),
+    numberColumn("value", (each) => estimateCell(shownValue(each, each.value))),
+    numberColumn(`vs. ${variants[0]!.variant}`, ({ difference }) =>
+      difference === null ? "" : percent(difference.mean),
+    ),
+    numberColumn("95 % interval", ({ difference }) => (difference === null ? "" : interval(difference))),
+  ]);
 }
 
 /** `append p99`, `append p99.9` */

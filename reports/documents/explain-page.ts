@@ -5,19 +5,11 @@ import { type Content, makeDirectory, writeTogether } from "../../scenarios/form
 import type { Explanation } from "../../scenarios/tracing/explanation.ts";
 import type { Chart } from "../charts/common/chart.ts";
 import { explanationResources, explanationWaterfall } from "../charts/explanation.ts";
-import { formatNanos } from "../render/format.ts";
-import { card, escaped, htmlTable, numberCell, textCell } from "../render/html-text.ts";
+import { tableCard } from "../render/html-table.ts";
+import { escaped } from "../render/html-text.ts";
 import { figures, renderPage } from "../render/page.ts";
 import { type PictureOptions, picture } from "../render/pictures.ts";
-import {
-  explainedRows,
-  explainedTitles,
-  explanationSentence,
-  explanationTitle,
-  factsOf,
-  shareText,
-  signed,
-} from "./explain.ts";
+import { explainedTable, explanationSentence, explanationTitle, factsOf } from "./explain.ts";
 
 export interface WrittenExplanation {
   readonly json: string;
@@ -57,9 +49,9 @@ export function explanationHtml(explanation: Explanation): string {
 </header>
 <main>
 ${figures([explanationWaterfall(explanation), explanationResources(explanation)], charts)}
-${tableBy(explanation, "phase", "Time by phase")}
-${tableBy(explanation, "resource", "Time by resource")}
-${tableBy(explanation, "place", "Time by place")}
+${tableCard(explainedTable(explanation, "phase"))}
+${tableCard(explainedTable(explanation, "resource"))}
+${tableCard(explainedTable(explanation, "place"))}
 </main>
 <footer>
 ${factsOf(explanation)
@@ -68,15 +60,4 @@ ${factsOf(explanation)
 <p class="quiet facts">${escaped(`${named} · ${file} · bokisim ${bokisimVersion}`)}</p>
 </footer>`;
   return renderPage(`${scenario}: ${title}`, body, charts);
-}
-
-function tableBy(explanation: Explanation, by: "phase" | "resource" | "place", title: string): string {
-  const rows = explainedRows(explanation, by).map((row) => [
-    textCell(row.name),
-    numberCell(formatNanos(row.slowNanos)),
-    numberCell(formatNanos(row.usualNanos)),
-    numberCell(signed(row.differenceNanos)),
-    numberCell(shareText(row.share)),
-  ]);
-  return card(title, htmlTable(explainedTitles(explanation, by), rows));
 }

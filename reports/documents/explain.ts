@@ -3,7 +3,8 @@
 import pc from "picocolors";
 import type { ExplainedPiece, Explanation, OperationGroup } from "../../scenarios/tracing/explanation.ts";
 import { formatCount, formatNanos, formatShare } from "../render/format.ts";
-import { left, paragraph, right, textTable } from "../render/text-table.ts";
+import { numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
+import { paragraph, textTable } from "../render/text-table.ts";
 
 /** A row of a table: mean times of the operations of both groups, and how much of the difference it is. */
 export interface ExplainedRow {
@@ -57,24 +58,8 @@ export function renderExplanation(explanation: Explanation, { colour, details }:
   const colours = pc.createColors(colour);
   const { scenario, variant } = explanation;
   const named = variant === "base" ? scenario : `${scenario}, ${variant}`;
-  const table = (by: By): string => {
-    const rows = explainedRows(explanation, by);
-    const shown = details ? rows : chosen(rows, ROWS_SHOWN_MAX);
-    const columns = explainedTitles(explanation, by).map((title, i) =>
-      i === 0 ? left(title) : right(title),
-    );
-    const lines = shown.map((row) => [
-      row.name,
-      formatNanos(row.slowNanos),
-      formatNanos(row.usualNanos),
-      signed(row.differenceNanos),
-      shareText(row.share),
-    ]);
-    const rest = rows.length - shown.length;
-    const note =
-      rest === 0 ? "" : `\n${colours.dim(`  and ${rest} smaller difference${rest === 1 ? "" : "s"}`)}`;
-    return textTable(columns, lines, (head) => colours.dim(head)) + note;
-  };
+  const table = (by: By): string =>
+    textTable(explainedTable(explanation, by, details ? undefined : ROWS_SHOWN_MAX), colours);
   const more = details
     ? [table("resource"), "", table("place"), ""]
     : [colours.dim("  --details also shows the time by resource and by place."), ""];
@@ -95,13 +80,24 @@ export function renderExplanation(explanation: Explanation, { colour, details }:
 export const explanationTitle = ({ operation, slow, usual }: Explanation): string =>
   `${percentileName(slow)} ${operation} vs. ${percentileName(usual)}`;
 
-export const explainedTitles = ({ slow, usual }: Explanation, by: By): string[] => [
-  by,
-  percentileName(slow),
-  percentileName(usual),
-  "difference",
-  "share of difference",
-];
+/** The time of both groups by phase, resource or place. With `rowsMax`, only the largest differences. */
+export function explainedTable(explanation: Explanation, by: By, rowsMax?: number): Table {
+  const all = explainedRows(explanation, by);
+  const rows = rowsMax === undefined ? all : chosen(all, rowsMax);
+  const omitted = all.length - rows.length;
+  return tableOf(
+    `Time by ${by}`,
+    rows,
+    [
+      textColumn(by, ({ name }) => name),
+      numberColumn(percentileName(explanation.slow), ({ slowNanos }) => formatNanos(slowNanos)),
+      numberColumn(percentileName(explanation.usual), ({ usualNanos }) => formatNanos(usualNanos)),
+      numberColumn("difference", ({ differenceNanos }) => signed(differenceNanos)),
+      numberColumn("share of difference", ({ share }) => shareText(share)),
+    ],
+    { notes: omitted === 0 ? [] : [`and ${omitted} smaller difference${omitted === 1 ? "" : "s"}`] },
+  );
+}
 
 /** The rows that differ most, either way, in their order. */
 function chosen(rows: readonly ExplainedRow[], most: number): readonly ExplainedRow[] {

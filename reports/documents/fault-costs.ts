@@ -1,8 +1,9 @@
-/** What faults cost the clients: in a sentence each, and as rows that the terminal and the page both show. */
+/** The impact of faults on clients, as sentences and as tables. */
 
 import type { Episode } from "../../experiments/faults/episodes.ts";
 import type { FaultsResult, ScenarioResult } from "../../experiments/run/result.ts";
 import { formatCount, formatDuration, formatNanos } from "../render/format.ts";
+import { numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 import {
   type Cost,
   comparableOf,
@@ -12,7 +13,7 @@ import {
   undisturbedOf,
   unservedCount,
 } from "./fault-felt.ts";
-import { CHANGE_PHASES, type ChangePhase, episodeGroups, phasesOf, type Rows } from "./faults.ts";
+import { CHANGE_PHASES, type ChangePhase, episodeGroups, FAULT_NAME, phasesOf } from "./faults.ts";
 
 const NONE = "–";
 const SENTENCES_MAX = 3;
@@ -171,37 +172,24 @@ function nobodyOf(episodes: readonly Episode[]): string {
 const unservedCell = (cost: Cost): string =>
   unservedCount(cost) === 0 ? NONE : formatCount(unservedCount(cost));
 
-const text = (title: string) => ({ title, numeric: false });
-const number = (title: string) => ({ title, numeric: true });
-
-/** A row for each fault and operation that felt it; none where nothing is known of any. */
-export function costRows(faults: FaultsResult): Rows | undefined {
-  const groups = episodeGroups(faults.periods).map((group) => ({ ...group, costs: costsOf(group.episodes) }));
-  if (groups.every(({ episodes }) => comparableOf(episodes).length === 0)) return undefined;
-  const isAnyUnserved = groups.some(({ costs }) => costs.some((cost) => unservedCount(cost) > 0));
-  const figures = [
-    ...(isAnyUnserved ? ["not served"] : []),
-    "stopped for",
-    "normal after",
-    "usual p99",
-    "p99 until normal",
-  ];
-  return {
-    title: "What each fault cost",
-    columns: [text("fault"), text("felt by"), ...figures.map(number)],
-    rows: groups.flatMap(({ fault, episodes, costs }) => {
-      if (costs.length === 0) return [[fault, nobodyOf(episodes), ...figures.map(() => NONE)]];
-      return costs.map((cost, i) => [
-        i === 0 ? fault : "",
-        cost.operation,
-        ...(isAnyUnserved ? [unservedCell(cost)] : []),
-        shown(cost.outageNanos),
-        recovered(cost),
-        shown(cost.usualNanos),
-        shown(cost.slowNanos),
-      ]);
-    }),
-  };
+/** One row for each fault and affected operation. Empty if the impact of no fault is known. */
+export function costsTable(faults: FaultsResult | undefined): Table {
+  const groups = episodeGroups(faults?.periods ?? []);
+  const isKnown = groups.some(({ episodes }) => comparableOf(episodes).length > 0);
+  const rows = (isKnown ? groups : []).flatMap((group) => {
+    const costs = costsOf(group.episodes);
+    return (costs.length === 0 ? [undefined] : costs).map((cost) => ({ ...group, cost }));
+  });
+  return tableOf("Impact of each fault", rows, [
+    textColumn("fault", ({ fault }) => fault, { ...FAULT_NAME, groups: true }),
+    textColumn("affected", ({ cost, episodes }) => cost?.operation ?? nobodyOf(episodes), FAULT_NAME),
+    rows.some(({ cost }) => cost !== undefined && unservedCount(cost) > 0) &&
+      numberColumn("not served", ({ cost }) => (cost === undefined ? NONE : unservedCell(cost))),
+    numberColumn("outage", ({ cost }) => shown(cost?.outageNanos)),
+    numberColumn("recovery time", ({ cost }) => (cost === undefined ? NONE : recovered(cost))),
+    numberColumn("baseline p99", ({ cost }) => shown(cost?.usualNanos)),
+    numberColumn("degraded p99", ({ cost }) => shown(cost?.slowNanos)),
+  ]);
 }
 
 /** Of several variants: who waited longest. */
@@ -218,38 +206,28 @@ export function longestOutageText({ variants }: ScenarioResult): string | undefi
   return `The longest outage: no ${worst.operation} for ${formatNanos(worst.outageNanos)}, in "${worst.variant}".`;
 }
 
-/** A row for each variant and fault, with the operation that suffered most; undefined where no variant has faults. */
-export function comparedCostRows({ variants }: ScenarioResult): Rows | undefined {
-  const all = variants.flatMap(({ variant, faults }) =>
-    (faults === undefined ? [] : episodeGroups(faults.periods)).map((group) => ({
+/** One row for each variant and fault, with the operation that the fault affected most. */
+export function comparedCostsTable({ variants }: ScenarioResult): Table {
+  const rows = variants.flatMap(({ variant, faults }) =>
+    episodeGroups(faults?.periods ?? []).map(({ fault, episodes }) => ({
       variant,
-      faults: faults!,
-      ...group,
+      fault,
+      episodes,
+      worst: costsOf(episodes).at(0),
+      phases: phasesAfter(faults!, episodes),
     })),
   );
-  if (all.length === 0) return undefined;
-  const several = all.some(({ variant }, i) => all[i - 1]?.variant === variant);
-  return {
-    title: "What the faults cost",
-    columns: [
-      text("variant"),
-      ...(several ? [text("fault")] : []),
-      text("felt most by"),
-      number("stopped for"),
-      ...CHANGE_PHASES.map(number),
-      number("normal after"),
-    ],
-    rows: all.map(({ variant, faults, fault, episodes }, i) => {
-      const [worst] = costsOf(episodes);
-      const phases = phasesAfter(faults, episodes);
-      return [
-        all[i - 1]?.variant === variant ? "" : variant,
-        ...(several ? [fault] : []),
-        worst?.operation ?? nobodyOf(episodes),
-        shown(worst?.outageNanos),
-        ...CHANGE_PHASES.map((phase) => shown(phases.get(phase))),
-        worst === undefined ? NONE : recovered(worst),
-      ];
-    }),
-  };
+  type Row = (typeof rows)[number];
+  const hasSeveralFaults = rows.some(({ variant }, i) => rows[i - 1]?.variant === variant);
+  const hasViewChanges = rows.some(({ phases }) => phases.size > 0);
+  return tableOf("Impact of the faults", rows, [
+    textColumn("variant", ({ variant }) => variant, { groups: true, wrapAt: 24 }),
+    hasSeveralFaults && textColumn("fault", ({ fault }) => fault, FAULT_NAME),
+    textColumn("most affected", ({ worst, episodes }) => worst?.operation ?? nobodyOf(episodes), FAULT_NAME),
+    numberColumn("outage", ({ worst }) => shown(worst?.outageNanos)),
+    ...CHANGE_PHASES.map(
+      (phase) => hasViewChanges && numberColumn(phase, ({ phases }: Row) => shown(phases.get(phase))),
+    ),
+    numberColumn("recovery time", ({ worst }) => (worst === undefined ? NONE : recovered(worst))),
+  ]);
 }

@@ -4,7 +4,8 @@ import pc from "picocolors";
 import type { Broken } from "../../experiments/fuzz/scenario-faults/judge.ts";
 import type { FaultSearchResult, FoundTrial } from "../../experiments/fuzz/scenario-faults/search.ts";
 import { formatCount, formatNanos, formatShare } from "../render/format.ts";
-import { type Colours, left, paragraph, right, textTable } from "../render/text-table.ts";
+import { numberColumn, tableOf, textColumn } from "../render/table-description.ts";
+import { type Colours, paragraph, textTable } from "../render/text-table.ts";
 import { formatMeasured } from "./measured.ts";
 
 /** `commands`: what shows each finding again, parallel to them; undefined where it could not be written. */
@@ -35,12 +36,14 @@ function variantsTable(result: FaultSearchResult, colours: Colours): string {
     ),
   ].join("\n");
   if (isAlone(result)) return head;
-  const rows = variants.map(({ variant, runs: done, failedRuns }) => [
-    variant,
-    formatCount(done),
-    failedRuns === 0 ? "none" : colours.red(formatCount(failedRuns)),
+  const table = tableOf("Variants", variants, [
+    textColumn("variant", ({ variant }) => variant),
+    numberColumn("runs", (each) => formatCount(each.runs)),
+    numberColumn("failed", ({ failedRuns }) =>
+      failedRuns === 0 ? "none" : { text: formatCount(failedRuns), tone: "bad" },
+    ),
   ]);
-  return `${head}\n\n${textTable([left("variant"), right("runs"), right("failed")], rows, colours.dim)}`;
+  return `${head}\n\n${textTable(table, colours)}`;
 }
 
 function faultsTable({ variants }: FaultSearchResult, colours: Colours): string {
@@ -49,13 +52,18 @@ function faultsTable({ variants }: FaultSearchResult, colours: Colours): string 
     const sum = all.get(label) ?? { drawn: 0, struck: 0 };
     all.set(label, { drawn: sum.drawn + drawn, struck: sum.struck + struck });
   }
-  if (all.size === 0) return "";
-  const rows = [...all].map(([label, { drawn, struck }]) => [
-    label,
-    formatCount(drawn),
-    struck === 0 ? colours.yellow("never") : formatShare(struck / drawn),
-  ]);
-  return textTable([left("fault"), right("drawn"), right("found somebody")], rows, colours.dim);
+  const table = tableOf(
+    "Faults",
+    [...all],
+    [
+      textColumn("fault", ([label]) => label),
+      numberColumn("generated", ([, { drawn }]) => formatCount(drawn)),
+      numberColumn("hit a target", ([, { drawn, struck }]) =>
+        struck === 0 ? { text: "never", tone: "warning" } : formatShare(struck / drawn),
+      ),
+    ],
+  );
+  return textTable(table, colours);
 }
 
 function findingText(found: FoundTrial, command: string | undefined, colours: Colours): string {

@@ -1,4 +1,4 @@
-/** What faults did, as rows that the terminal and the page both show. */
+/** The tables of a run's faults, outages and view changes. */
 
 import { type Episode, episodesOf } from "../../experiments/faults/episodes.ts";
 import type { Impact, Latencies } from "../../experiments/faults/impact.ts";
@@ -6,19 +6,21 @@ import type { FaultPeriodResult, FaultsResult, ViewChangeResult } from "../../ex
 import { estimate } from "../../sim/metrics/statistics.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { estimateNanos, formatDuration, formatNanos, formatPerSecond, onOneLine } from "../render/format.ts";
-
-export interface Rows {
-  readonly title: string;
-  readonly columns: readonly { readonly title: string; readonly numeric: boolean }[];
-  readonly rows: readonly (readonly string[])[];
-}
+import {
+  type Cell,
+  estimateCell,
+  numberColumn,
+  type Table,
+  tableOf,
+  textColumn,
+} from "../render/table-description.ts";
 
 /** Nothing was measured, or nothing can be said. */
 const NONE = "–";
 const NAMES_SHOWN_MAX = 2;
 
-const text = (title: string) => ({ title, numeric: false });
-const number = (title: string) => ({ title, numeric: true });
+/** Long enough for `crash any running worker of ComposePost`, and short enough for the terminal. */
+export const FAULT_NAME = { shortenTo: 39 } as const;
 
 /** Periods of one fault of the scenario, in all replications, by their label in the order of time. */
 export function faultGroups(
@@ -47,20 +49,15 @@ export function episodeGroups(periods: readonly FaultPeriodResult[]): EpisodeGro
   return [...groups].map(([fault, episodes]) => ({ fault, episodes }));
 }
 
-/** When each fault struck whom, and when the throughput was back; latencies may take longer. */
-export function faultRows({ periods }: FaultsResult): Rows {
-  return {
-    title: "Faults",
-    columns: [text("fault"), text("struck"), number("at"), number("lasted"), number("throughput back after")],
-    rows: faultGroups(periods).map(({ fault, periods: group }) => [
-      fault,
-      namesOf(group),
-      whenOf(group),
-      lengthOf(group),
-      recoveryOf(group),
-    ]),
-  };
-}
+/** The target and time of each fault, and when throughput recovered. Latencies may take longer to recover. */
+const periodsTable = ({ periods }: FaultsResult): Table =>
+  tableOf("Faults", faultGroups(periods), [
+    textColumn("fault", ({ fault }) => fault, FAULT_NAME),
+    textColumn("target", (group) => namesOf(group.periods), FAULT_NAME),
+    numberColumn("start", (group) => whenOf(group.periods)),
+    numberColumn("duration", (group) => lengthOf(group.periods)),
+    numberColumn("throughput recovery", (group) => recoveryOf(group.periods)),
+  ]);
 
 function namesOf(group: readonly FaultPeriodResult[]): string {
   const names = [...new Set(group.flatMap(({ struck }) => struck))].sort();
@@ -105,34 +102,24 @@ function recoveryOf(group: readonly FaultPeriodResult[]): string {
 }
 
 /** Throughput and tail latency before, during and after each fault; means over its occurrences. */
-export function impactRows({ periods }: FaultsResult): Rows {
+export function impactTable({ periods }: FaultsResult): Table {
   const rows = episodeGroups(periods).flatMap(({ fault, episodes }) => {
-    const impacts = episodes.flatMap(({ operations }) => operations);
-    const operations = [...new Set(impacts.map(({ operation }) => operation))];
-    return operations.map((operation, index) => {
-      const own = impacts.filter((each) => each.operation === operation);
-      return [
-        index === 0 ? fault : "",
-        operation,
-        ...STRETCHES.map((stretch) => rateOf(own, stretch)),
-        ...STRETCHES.map((stretch) => tailOf(own, stretch)),
-      ];
-    });
+    const byOperation = groupBy(
+      episodes.flatMap(({ operations }) => operations),
+      ({ operation }) => operation,
+    );
+    return [...byOperation].map(([operation, impacts]) => ({ fault, operation, impacts }));
   });
-  return {
-    title: "Before, during and after",
-    columns: [
-      text("fault"),
-      text("operation"),
-      number("before"),
-      number("during"),
-      number("after"),
-      number("p99 before"),
-      number("during"),
-      number("after"),
-    ],
-    rows,
-  };
+  return tableOf("Throughput and p99 before, during and after", rows, [
+    textColumn("fault", ({ fault }) => fault, { ...FAULT_NAME, groups: true }),
+    textColumn("operation", ({ operation }) => operation, FAULT_NAME),
+    numberColumn("before", ({ impacts }) => rateOf(impacts, "before")),
+    numberColumn("during", ({ impacts }) => rateOf(impacts, "during")),
+    numberColumn("after", ({ impacts }) => rateOf(impacts, "after")),
+    numberColumn("p99 before", ({ impacts }) => tailOf(impacts, "before")),
+    numberColumn("during", ({ impacts }) => tailOf(impacts, "during")),
+    numberColumn("after", ({ impacts }) => tailOf(impacts, "after")),
+  ]);
 }
 
 export const STRETCHES = ["before", "during", "after"] as const;
@@ -155,17 +142,12 @@ function tailOf(impacts: readonly Impact[], stretch: StretchName): string {
 }
 
 /** The longest time without a completion, per operation. */
-export function outageRows({ outages }: FaultsResult): Rows {
-  return {
-    title: "Longest outage",
-    columns: [text("operation"), number("longest outage"), number("of all replications")],
-    rows: outages.map(({ operation, longestNanos, maxNanos }) => [
-      operation,
-      onOneLine(estimateNanos(longestNanos)),
-      formatNanos(maxNanos),
-    ]),
-  };
-}
+const outagesTable = ({ outages }: FaultsResult): Table =>
+  tableOf("Longest outage", outages, [
+    textColumn("operation", ({ operation }) => operation, FAULT_NAME),
+    numberColumn("longest outage", ({ longestNanos }) => estimateCell(estimateNanos(longestNanos))),
+    numberColumn("worst replication", ({ maxNanos }) => formatNanos(maxNanos)),
+  ]);
 
 /** The phases between a fault and the first append of the next view. */
 export const CHANGE_PHASES = ["detection", "seal", "next view"] as const;
@@ -201,43 +183,38 @@ export function changeGroups(changes: readonly ViewChangeResult[]): readonly {
   });
 }
 
-/** What each end of a view consisted of. */
-export function changeRows({ viewChanges }: FaultsResult): Rows {
-  return {
-    title: "Reconfigurations",
-    columns: [text("view"), text("after"), ...CHANGE_PHASES.map(number), number("together")],
-    rows: changeGroups(viewChanges).map(({ name, cause, changes }) => {
-      const all = changes.map(phasesOf);
-      const shown = (values: readonly (number | undefined)[]): string => {
-        const known = values.filter((each) => each !== undefined);
-        if (known.length < values.length)
-          return known.length === 0 ? "never" : `${onOneLine(estimateNanos(estimate(known)))}, or never`;
-        return onOneLine(estimateNanos(estimate(known)));
-      };
-      const together = all.map((phases) =>
-        CHANGE_PHASES.reduce<number | undefined>(
-          (sum, phase) =>
-            sum === undefined || phases[phase] === undefined ? undefined : sum + phases[phase],
-          0,
-        ),
-      );
-      return [
-        name,
-        cause,
-        ...CHANGE_PHASES.map((phase) => shown(all.map((phases) => phases[phase]))),
-        shown(together),
-      ];
-    }),
-  };
+/** The duration of each phase of each view change. */
+function viewChangesTable({ viewChanges }: FaultsResult): Table {
+  const rows = changeGroups(viewChanges).map((group) => ({ ...group, phases: group.changes.map(phasesOf) }));
+  type Row = (typeof rows)[number];
+  return tableOf("Reconfigurations", rows, [
+    textColumn("view", ({ name }) => name),
+    textColumn("cause", ({ cause }) => cause, FAULT_NAME),
+    ...CHANGE_PHASES.map((phase) =>
+      numberColumn(phase, ({ phases }: Row) => durationCell(phases.map((each) => each[phase]))),
+    ),
+    numberColumn("total", ({ phases }) => durationCell(phases.map(totalOf))),
+  ]);
 }
 
-/** All tables about faults that have something in them. */
-export function faultTables(faults: FaultsResult | undefined): readonly Rows[] {
-  if (faults === undefined) return [];
-  return [faultRows(faults), impactRows(faults), outageRows(faults), changeRows(faults)].filter(
-    ({ rows }) => rows.length > 0,
-  );
+/** Returns the duration of a view change, or undefined if one of its phases never ended. */
+const totalOf = (phases: ReturnType<typeof phasesOf>): number | undefined =>
+  CHANGE_PHASES.some((phase) => phases[phase] === undefined)
+    ? undefined
+    : CHANGE_PHASES.reduce((sum, phase) => sum + phases[phase]!, 0);
+
+/** Estimates a duration from one value per replication. An undefined value means that it never ended. */
+function durationCell(values: readonly (number | undefined)[]): Cell {
+  const known = values.filter((each) => each !== undefined);
+  if (known.length === 0) return "never";
+  const shown = estimateNanos(estimate(known));
+  return known.length < values.length ? `${onOneLine(shown)}, or never` : estimateCell(shown);
 }
+
+export const faultTables = (faults: FaultsResult | undefined): readonly Table[] =>
+  faults === undefined
+    ? []
+    : [periodsTable(faults), impactTable(faults), outagesTable(faults), viewChangesTable(faults)];
 
 const mean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;

@@ -5,7 +5,14 @@ import { measuredAt, type SweepQuestion, type SweepResult } from "../../experime
 import type { SweepMetric, SweepPoint } from "../../experiments/sweep/sweep-types.ts";
 import { SWEEP_METRICS } from "../../experiments/sweep/sweep-types.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
-import { estimateNanos, formatCount, formatDifference, formatNanos, onOneLine } from "../render/format.ts";
+import { estimateNanos, formatCount, formatDifference, formatNanos } from "../render/format.ts";
+import {
+  type ColumnOf,
+  estimateCell,
+  numberColumn,
+  type Table,
+  tableOf,
+} from "../render/table-description.ts";
 import { closeness } from "./measurements.ts";
 import { overloadSentence } from "./overload.ts";
 
@@ -66,42 +73,33 @@ const isMeasured = ({ measuredNanos }: LoadLatency): boolean => measuredNanos !=
 const formatLoad = (perSecond: number): string =>
   `${perSecond < 100 ? Number(perSecond.toPrecision(3)) : formatCount(Number(perSecond.toPrecision(4)))}/s`;
 
-/** A table for each operation: a row for each load. */
-export function loadTable(
-  result: SweepResult,
-  shown: ShownOperation,
-): { readonly titles: readonly string[]; readonly rows: readonly (readonly string[])[] } {
-  const latencies = loadLatencies(result, shown);
-  const columns = shown.metrics.map((metric) => {
-    const own = latencies.filter((each) => each.metric === metric);
-    return { name: `${shown.operation} ${shownMetric(metric)}`, own, hasMeasured: own.some(isMeasured) };
-  });
-  return {
-    titles: [
-      "load",
-      ...columns.flatMap(({ name, hasMeasured }) => [
-        name,
-        ...(hasMeasured ? ["measured", "difference"] : []),
-      ]),
-    ],
-    rows: result.points.map((point, i) => [
-      formatLoad(point.load!.offeredPerSecond),
-      ...columns.flatMap(({ own, hasMeasured }) => {
-        const { simulated, measuredNanos, difference } = own[i]!;
-        const words =
-          simulated === undefined ? (isRun(point) ? "–" : "not run") : onOneLine(estimateNanos(simulated));
-        if (!hasMeasured) return [words];
-        return [
-          words,
-          measuredNanos === undefined ? "" : formatNanos(measuredNanos),
-          difference === undefined ? "" : formatDifference(difference),
-        ];
+/** The latencies of one operation, with one row for each load. */
+export function loadTable(result: SweepResult, shown: ShownOperation): Table {
+  const { points } = result;
+  const columns = shown.metrics.flatMap((metric): (ColumnOf<number> | false)[] => {
+    const latencies = loadLatencies(result, { ...shown, metrics: [metric] });
+    const hasMeasured = latencies.some(isMeasured);
+    return [
+      numberColumn(`${shown.operation} ${shownMetric(metric)}`, (i) => {
+        const { simulated } = latencies[i]!;
+        return simulated === undefined ? missingCell(points[i]!) : estimateCell(estimateNanos(simulated));
       }),
-    ]),
-  };
+      hasMeasured && numberColumn("measured", (i) => optional(latencies[i]!.measuredNanos, formatNanos)),
+      hasMeasured && numberColumn("difference", (i) => optional(latencies[i]!.difference, formatDifference)),
+    ];
+  });
+  return tableOf(
+    `${shown.operation} by load`,
+    [...points.keys()],
+    [numberColumn("load", (i) => formatLoad(points[i]!.load!.offeredPerSecond)), ...columns],
+  );
 }
 
-const isRun = ({ runs }: SweepPoint): boolean => runs.some((run) => run);
+const optional = (value: number | undefined, format: (value: number) => string): string =>
+  value === undefined ? "" : format(value);
+
+/** The cell of a point that has no value: it was not run, or the operation never completed. */
+export const missingCell = ({ runs }: SweepPoint): string => (runs.some((run) => run) ? "–" : "not run");
 
 /** The result in a few sentences, the first of which must do for who reads no other. */
 export function loadSentences(result: SweepResult, question: SweepQuestion): string[] {

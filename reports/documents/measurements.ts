@@ -2,7 +2,8 @@
 
 import type { ScenarioResult } from "../../experiments/run/result.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
-import { estimateNanos, formatDifference, formatNanos, onOneLine } from "../render/format.ts";
+import { estimateNanos, formatDifference, formatNanos } from "../render/format.ts";
+import { estimateCell, numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 
 /** How close counts as close, as a share: medians are steadier than tails. */
 const KINDS = [
@@ -12,25 +13,30 @@ const KINDS = [
 /** Of which there is but one metric, it has its own name. */
 const NAMES: Readonly<Record<string, string>> = { p50: "medians", mean: "means", p99: "99th percentiles" };
 
-export interface MeasurementRow {
-  readonly variant: string;
-  readonly what: string;
-  readonly measured: string;
-  readonly simulated: string;
-  readonly difference: string;
-  readonly close: boolean;
-}
-
-export function measurementRows({ variants }: ScenarioResult): MeasurementRow[] {
-  return variants.flatMap(({ variant, measurements = [] }) =>
-    measurements.map((each, i) => ({
-      variant: i === 0 ? variant : "",
-      what: `${each.operation} ${shownMetric(each.metric)}${each.clockErrorNanos ? ", by two clocks" : ""}`,
-      measured: formatNanos(each.measuredNanos),
-      simulated: onOneLine(estimateNanos(each.simulatedNanos)),
-      difference: formatDifference(each.difference),
-      close: isClose(each),
-    })),
+/** Compares the latencies measured on the real system with the simulated ones. */
+export function measurementsTable(result: ScenarioResult): Table {
+  const rows = result.variants.flatMap(({ variant, measurements = [] }) =>
+    measurements.map((each) => ({ ...each, variant })),
+  );
+  return tableOf(
+    "Published and simulated",
+    rows,
+    [
+      result.variants.length > 1 &&
+        textColumn("variant", ({ variant }) => variant, { groups: true, wrapAt: 30 }),
+      textColumn(
+        "latency",
+        ({ operation, metric, clockErrorNanos }) =>
+          `${operation} ${shownMetric(metric)}${clockErrorNanos ? ", by two clocks" : ""}`,
+      ),
+      numberColumn("published", ({ measuredNanos }) => formatNanos(measuredNanos)),
+      numberColumn("simulated", ({ simulatedNanos }) => estimateCell(estimateNanos(simulatedNanos))),
+      numberColumn("difference", (each) => ({
+        text: formatDifference(each.difference),
+        tone: isClose(each) ? undefined : "warning",
+      })),
+    ],
+    { notes: [`${measurementSummary(result)}.`] },
   );
 }
 

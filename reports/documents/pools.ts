@@ -1,35 +1,24 @@
-/** What became of the pools of workers: rows for the terminal and for the page. */
+/** The table of a run's function worker pools. */
 
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { formatCount, formatNumber } from "../render/format.ts";
+import { numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 
-export const POOL_TITLES = [
-  "function",
-  "workers at first",
-  "after warm-up",
-  "at the end",
-  "most",
-  "calls running",
-  "calls waiting",
-  "most waiting",
-];
-
-/** A row for each function; none where there are no pools. Of calls the means over the measured part. */
-export function poolRows(
+/** One row for each function. Call counts cover the measured period. */
+export function poolsTable(
   { warmupNanos }: Pick<ScenarioResult, "warmupNanos">,
   { series: { pools } }: VariantResult,
-): readonly (readonly string[])[] {
-  if (pools === undefined) return [];
-  const from = Math.ceil(warmupNanos / pools.intervalNanos);
-  return pools.functions.map(({ name, workers, running, waiting }) => [
-    name,
-    formatCount(workers[0] ?? 0),
-    formatCount(workers[from] ?? 0),
-    formatCount(workers.at(-1) ?? 0),
-    formatCount(Math.max(0, ...workers)),
-    formatNumber(mean(running.slice(from))),
-    formatNumber(mean(waiting.slice(from))),
-    formatCount(Math.max(0, ...waiting.slice(from))),
+): Table {
+  const from = pools === undefined ? 0 : Math.ceil(warmupNanos / pools.intervalNanos);
+  return tableOf("Workers", pools?.functions ?? [], [
+    textColumn("function", ({ name }) => name, { shortenTo: 24 }),
+    numberColumn("initial workers", ({ workers }) => formatCount(workers[0] ?? 0)),
+    numberColumn("after warm-up", ({ workers }) => formatCount(workers[from] ?? 0)),
+    numberColumn("final", ({ workers }) => formatCount(workers.at(-1) ?? 0)),
+    numberColumn("peak", ({ workers }) => formatCount(Math.max(0, ...workers))),
+    numberColumn("calls running", ({ running }) => formatNumber(mean(running.slice(from)))),
+    numberColumn("calls waiting", ({ waiting }) => formatNumber(mean(waiting.slice(from)))),
+    numberColumn("peak waiting", ({ waiting }) => formatCount(Math.max(0, ...waiting.slice(from)))),
   ]);
 }
 

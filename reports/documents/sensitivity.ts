@@ -5,6 +5,7 @@ import { measuredIn } from "../../experiments/sweep/sweep.ts";
 import type { SweepMetric, SweepRun } from "../../experiments/sweep/sweep-types.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
 import { formatDifference, formatShare } from "../render/format.ts";
+import { numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 
 /** How a metric changes, as a share of what it usually is. */
 export interface Moved {
@@ -95,25 +96,21 @@ export function movingConstants({ over }: SweepResult, all: readonly Sensitivity
     .sort((a, b) => greatest(b) - greatest(a));
 }
 
-export function sensitivityTable(
-  result: SweepResult,
-  question: SweepQuestion,
-): { readonly titles: readonly string[]; readonly rows: readonly (readonly string[])[] } {
+/** One row for each constant that has a significant effect: the change of each metric in both directions. */
+export function sensitivityTable(result: SweepResult, question: SweepQuestion): Table {
   const all = sensitivities(result, question);
   const share = shareOf(result);
-  const usual = new Map(result.over.map(({ path, values }) => [path, values[1]!]));
-  return {
-    titles: ["constant", "usual", ...all.flatMap(({ name }) => [`${name}, −${share}`, `+${share}`])],
-    rows: movingConstants(result, all).map((path) => [
-      path,
-      brief(usual.get(path)!),
-      ...all.flatMap((each) => {
-        if (effectIn(each, path) === 0) return ["none", "none"];
-        const { less, more } = each.moved.get(path)!;
-        return [formatDifference(less), formatDifference(more)];
-      }),
+  const baseline = new Map(result.over.map(({ path, values }) => [path, values[1]!]));
+  const change = (each: Sensitivity, direction: keyof Pair) => (path: string) =>
+    effectIn(each, path) === 0 ? "none" : formatDifference(each.moved.get(path)![direction]);
+  return tableOf("Constants", movingConstants(result, all), [
+    textColumn("constant", (path) => path),
+    numberColumn("baseline", (path) => brief(baseline.get(path)!)),
+    ...all.flatMap((each) => [
+      numberColumn(`${each.name}, −${share}`, change(each, "less")),
+      numberColumn(`+${share}`, change(each, "more")),
     ]),
-  };
+  ]);
 }
 
 /** `20 %` */

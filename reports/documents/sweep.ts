@@ -3,18 +3,20 @@
 import pc from "picocolors";
 import { effectsOf } from "../../experiments/sweep/effects.ts";
 import { measuredAt, type SweepQuestion, type SweepResult } from "../../experiments/sweep/sweep.ts";
-import type { SweepMetric, SweepRun } from "../../experiments/sweep/sweep-types.ts";
+import type { SweepMetric, SweepPoint, SweepRun } from "../../experiments/sweep/sweep-types.ts";
 import { readQuantity } from "../charts/common/setting.ts";
 import type { Blocks, Column } from "../render/columns.ts";
+import { estimateNanos, estimatePerSecond, formatNanos, formatPerSecond } from "../render/format.ts";
 import {
-  estimateNanos,
-  estimatePerSecond,
-  formatNanos,
-  formatPerSecond,
-  onOneLine,
-} from "../render/format.ts";
-import { left, paragraph, right, shortened, type TextColumn, textTable } from "../render/text-table.ts";
-import { loadSentences, loadTable, shownOperations } from "./load-sweep.ts";
+  estimateCell,
+  firstRows,
+  numberColumn,
+  type Table,
+  tableOf,
+  textColumn,
+} from "../render/table-description.ts";
+import { paragraph, shortened, textTable } from "../render/text-table.ts";
+import { loadSentences, loadTable, missingCell, shownOperations } from "./load-sweep.ts";
 import { overloadSentence } from "./overload.ts";
 import { sensitivitySentences, sensitivityTable } from "./sensitivity.ts";
 
@@ -25,40 +27,30 @@ const POINTS_SHOWN_MAX = 40;
 export interface SweepAnswer {
   readonly title: string;
   readonly sentences: readonly string[];
-  readonly tables: readonly {
-    readonly title: string;
-    readonly columns: readonly TextColumn[];
-    readonly rows: readonly (readonly string[])[];
-  }[];
+  readonly tables: readonly Table[];
 }
 
 export function answerOf(result: SweepResult, question: SweepQuestion): SweepAnswer {
-  const { scenario, over, constants } = result;
+  const { scenario, constants } = result;
   if (isOverLoad(result)) {
     return {
       title: `${scenario}: latency over the load`,
       sentences: [loadSentences(result, question).join(" ")],
-      tables: shownOperations(result, question).map((shown) => {
-        const { titles, rows } = loadTable(result, shown);
-        return { title: `${shown.operation} by load`, columns: titles.map(right), rows };
-      }),
+      tables: shownOperations(result, question).map((shown) => loadTable(result, shown)),
     };
   }
   if (constants !== undefined) {
-    const { titles, rows } = sensitivityTable(result, question);
-    const columns = titles.map((title, i) => (i === 0 ? left(title) : right(title)));
     return {
       title: `${scenario}: which constants ${question.operation} latency hangs on`,
       sentences: sensitivitySentences(result, question),
-      tables: rows.length === 0 ? [] : [{ title: "Constants", columns, rows }],
+      tables: [sensitivityTable(result, question)],
     };
   }
   const what = `${question.operation} ${question.metric}`;
-  const columns = [...over.map(({ path }) => left(path)), right(what)];
   return {
     title: `${scenario}: ${what}`,
     sentences: [...effectSentences(result, question), ...overloadedPoints(result)],
-    tables: [{ title: "Points", columns, rows: pointRows(result, question) }],
+    tables: [pointsTable(result, question)],
   };
 }
 
@@ -67,14 +59,9 @@ export const isOverLoad = ({ points }: SweepResult): boolean => points.some(({ l
 export function renderSweep(result: SweepResult, question: SweepQuestion, colour: boolean): string {
   const colours = pc.createColors(colour);
   const { title, sentences, tables } = answerOf(result, question);
-  const shown = tables.flatMap(({ columns, rows }) => {
-    const more = rows.length - POINTS_SHOWN_MAX;
-    return [
-      textTable(columns, rows.slice(0, POINTS_SHOWN_MAX), (each) => colours.dim(each)),
-      ...(more > 0 ? [`  and ${more} more, in the files`] : []),
-      "",
-    ];
-  });
+  const shown = tables
+    .filter(({ rows }) => rows.length > 0)
+    .flatMap((table) => [textTable(firstRows(table, POINTS_SHOWN_MAX, "the files"), colours), ""]);
   const told = sentences.length === 0 ? [] : [...sentences.map((sentence) => paragraph(sentence)), ""];
   // Of a grid the table is the answer, and the ranking an addition to it.
   const isGrid = !isOverLoad(result) && result.constants === undefined;
@@ -107,18 +94,16 @@ export function missingRuns({ points }: SweepResult): string {
   return `${runs.filter((run) => !run).length} of ${runs.length} runs are missing`;
 }
 
-/** A row for each point: its values, and what was measured. */
-export function pointRows(result: SweepResult, question: SweepQuestion): string[][] {
-  return result.points.map((point) => {
-    const found = measuredAt(point, question);
-    const words =
-      found === undefined
-        ? point.runs.every((run) => !run)
-          ? "not run"
-          : "–"
-        : onOneLine(question.metric === "throughput" ? estimatePerSecond(found) : estimateNanos(found));
-    return [...point.values, words];
-  });
+/** One row for each point: the values of the swept settings, and the metric. */
+function pointsTable({ over, points }: SweepResult, question: SweepQuestion): Table {
+  const estimated = question.metric === "throughput" ? estimatePerSecond : estimateNanos;
+  return tableOf("Points", points, [
+    ...over.map(({ path }, i) => textColumn(path, ({ values }: SweepPoint) => values[i]!)),
+    numberColumn(`${question.operation} ${question.metric}`, (point) => {
+      const found = measuredAt(point, question);
+      return found === undefined ? missingCell(point) : estimateCell(estimated(found));
+    }),
+  ]);
 }
 
 /** `At 6 of 30 points, such as cluster.nodes=1 boki.globalCut=2ms, the simulated system does not serve ...` */

@@ -22,21 +22,6 @@ export function distinctOperations({
   );
 }
 
-const LATENCIES = [
-  { title: "mean", field: "meanNanos" },
-  { title: "p50", field: "p50Nanos" },
-  { title: "p75", field: "p75Nanos" },
-  { title: "p90", field: "p90Nanos" },
-  { title: "p95", field: "p95Nanos" },
-  { title: "p99", field: "p99Nanos" },
-  { title: "p99.9", field: "p999Nanos" },
-  { title: "max", field: "maxNanos" },
-] as const;
-
-/** What is known of the latencies of a variant: results of earlier versions lack some percentiles. */
-export const latencyColumns = ({ operations }: VariantResult): readonly (typeof LATENCIES)[number][] =>
-  LATENCIES.filter(({ field }) => operations.every((operation) => operation[field] !== undefined));
-
 /** The operation that people ask of first, of those that variants have. */
 export function mainOperation({ variants }: Pick<ScenarioResult, "variants">): string | undefined {
   const all = variants.map(({ operations }) => operations.map(({ operation }) => operation));

@@ -11,7 +11,8 @@ import { shownOperations } from "../documents/load-sweep.ts";
 import { sensitivities } from "../documents/sensitivity.ts";
 import { answerOf, isOverLoad, missingRuns, sweepBlocks, versionSentences } from "../documents/sweep.ts";
 import { csvParts, parquetOf } from "../render/columns.ts";
-import { card, escaped, htmlTable, numberCell, textCell } from "../render/html-text.ts";
+import { tableCard } from "../render/html-table.ts";
+import { escaped } from "../render/html-text.ts";
 import { figures, renderPage } from "../render/page.ts";
 import { type PictureOptions, writeWithPictures } from "../render/pictures.ts";
 import { resultJson } from "./result-json.ts";
@@ -50,13 +51,6 @@ export function renderSweepPage(result: SweepResult, question: SweepQuestion): s
   const { seeds, points, file, bokisimVersion, stopped, notContinued } = result;
   const { title, sentences, tables } = answerOf(result, question);
   const charts: Chart[] = [];
-  const cards = tables.map((table) => {
-    const rows = table.rows.map((row) =>
-      row.map((text, i) => (table.columns[i]!.align === "right" ? numberCell(text) : textCell(text))),
-    );
-    const titles = table.columns.map((column) => column.title);
-    return card(table.title, htmlTable(titles, rows));
-  });
   const facts = [
     `${points.length} points`,
     `seeds ${seeds[0]} to ${seeds.at(-1)}`,
@@ -72,7 +66,7 @@ ${versionSentences(result)
 </header>
 <main>
 ${figures(chartsOf(result, question), charts)}
-${cards.join("\n")}
+${tables.map(tableCard).join("\n")}
 </main>
 <footer><p class="quiet facts">${escaped(`${file} · bokisim ${bokisimVersion}`)}</p></footer>`;
   return renderPage(title, body, charts);

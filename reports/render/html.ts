@@ -4,28 +4,29 @@ import type { ScenarioResult, VariantResult } from "../../experiments/run/result
 import { comparisonCharts, variantCharts } from "../charts/all.ts";
 import type { Chart } from "../charts/common/chart.ts";
 import { answerOf, VERDICT_WORDS, verdictOf } from "../documents/answer.ts";
+import { comparedCostsTable, costsTable } from "../documents/fault-costs.ts";
+import { faultTables } from "../documents/faults.ts";
+import { measurementsTable } from "../documents/measurements.ts";
+import { operationsTable, variantsTable } from "../documents/operation-tables.ts";
+import { poolsTable } from "../documents/pools.ts";
 import { givenText, measuredText, onlyVariant, settingsText, stoppedText } from "../documents/variant.ts";
 import {
   cachesTable,
-  comparisonTable,
-  costsTable,
   countersTable,
   expectationsTable,
-  faultsTables,
-  measurementsTable,
   messagesTable,
-  operationsTable,
-  poolsTable,
   provenanceTable,
   stationsTable,
   violationsTable,
-  warningsList,
-} from "./html-tables.ts";
-import { escaped } from "./html-text.ts";
+} from "../documents/variant-tables.ts";
+import { htmlTable, tableCard } from "./html-table.ts";
+import { card, escaped } from "./html-text.ts";
 import { figures, renderPage } from "./page.ts";
 
 /** With more variants their own charts would make a page of a hundred megabytes; the comparison says what matters. */
 const CHARTED_VARIANTS_MAX = 16;
+/** The most stations that the page lists. `result.json` has all of them. */
+const STATIONS_LISTED_MAX = 400;
 
 /** Renders the page. */
 export function renderHtml(result: ScenarioResult): string {
@@ -33,12 +34,12 @@ export function renderHtml(result: ScenarioResult): string {
   const body = `${pageHeader(result)}
 <main>
 ${comparisonSection(result, charts)}
-${measurementsTable(result)}
+${tableCard(measurementsTable(result))}
 ${variantSections(result, charts)}
 </main>
 <footer>
 <h2>What was run</h2>
-${provenanceTable(result)}
+${tableCard(provenanceTable(result))}
 <p class="quiet facts">${escaped(`${result.file} · bokisim ${result.bokisimVersion} · the same scenario, seed and version give the same digests on every machine`)}</p>
 </footer>`;
   return renderPage(result.scenario, body, charts);
@@ -73,7 +74,12 @@ ${result.variants.length === 1 ? warningsList(result.variants[0]!) : ""}
 
 function comparisonSection(result: ScenarioResult, charts: Chart[]): string {
   if (result.variants.length < 2) return "";
-  return `<h2>Comparison</h2>\n${costsTable(result, {})}\n${comparisonTable(result)}\n${figures(comparisonCharts(result), charts)}`;
+  return [
+    "<h2>Comparison</h2>",
+    tableCard(comparedCostsTable(result)),
+    tableCard(variantsTable(result, { brief: false })),
+    figures(comparisonCharts(result), charts),
+  ].join("\n");
 }
 
 function variantSections(result: ScenarioResult, charts: Chart[]): string {
@@ -97,16 +103,28 @@ ${variantBody(result, variant, charted ? charts : undefined)}</details>`;
 function variantBody(result: ScenarioResult, variant: VariantResult, charts: Chart[] | undefined): string {
   const isOnly = result.variants.length === 1;
   return [
-    isOnly ? costsTable(result, variant) : "",
-    operationsTable(variant),
-    violationsTable(variant),
+    isOnly ? tableCard(costsTable(variant.faults)) : "",
+    tableCard(operationsTable(variant)),
+    tableCard(violationsTable(variant)),
     isOnly ? "" : warningsList(variant),
-    expectationsTable(variant),
-    faultsTables(variant),
+    tableCard(expectationsTable(variant)),
+    ...faultTables(variant.faults).map(tableCard),
     charts === undefined ? "" : figures(variantCharts(result, variant), charts),
-    stationsTable(variant),
-    poolsTable(result, variant),
-    messagesTable(variant),
-    `<div class="pairs">${cachesTable(variant)}${countersTable(variant)}</div>`,
+    stationsCard(variant),
+    tableCard(poolsTable(result, variant)),
+    tableCard(messagesTable(variant)),
+    `<div class="pairs">${tableCard(cachesTable(variant))}${tableCard(countersTable(variant))}</div>`,
   ].join("\n");
+}
+
+const warningsList = (variant: VariantResult): string =>
+  card("Warnings", variant.warnings.map((warning) => `<p class="bad">${escaped(warning)}</p>`).join(""));
+
+/** Shows the busiest stations, and the others in a collapsed table. */
+function stationsCard(variant: VariantResult): string {
+  const busiest = stationsTable(variant);
+  if (busiest.rows.length === variant.stations.length) return tableCard(busiest);
+  const all = stationsTable(variant, STATIONS_LISTED_MAX);
+  const details = `<details><summary>All ${all.rows.length} stations</summary>${htmlTable(all)}</details>`;
+  return card(busiest.title, htmlTable({ ...busiest, notes: [] }) + details);
 }

@@ -3,22 +3,22 @@
 import pc from "picocolors";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { showable } from "../../scenarios/format/characters.ts";
-import { type Answer, answerOf, verdictOf } from "../documents/answer.ts";
-import { comparedCostRows } from "../documents/fault-costs.ts";
+import { type Answer, answerOf } from "../documents/answer.ts";
+import { comparedCostsTable, costsTable } from "../documents/fault-costs.ts";
+import { faultTables } from "../documents/faults.ts";
 import { formatMeasured } from "../documents/measured.ts";
-import { measurementRows, measurementSummary } from "../documents/measurements.ts";
-import { briefSections, rowsTable, variantSections } from "../documents/table-variant.ts";
+import { measurementsTable } from "../documents/measurements.ts";
 import {
-  distinctOperations,
-  givenText,
-  mainOperation,
-  measuredText,
-  onlyVariant,
-  settingsText,
-  stoppedText,
-} from "../documents/variant.ts";
-import { estimateLatency, estimatePerSecond, formatCount, formatNanos, onOneLine } from "./format.ts";
-import { type Colours, left, paragraph, right, shortened, textTable, wrapped } from "./text-table.ts";
+  briefOperationsTable,
+  narrowOperationsTables,
+  variantsTable,
+} from "../documents/operation-tables.ts";
+import { poolsTable } from "../documents/pools.ts";
+import { givenText, measuredText, onlyVariant, settingsText, stoppedText } from "../documents/variant.ts";
+import { cachesTable, expectationsTable, messagesTable, stationsTable } from "../documents/variant-tables.ts";
+import { formatCount, formatNanos } from "./format.ts";
+import { firstRows, type Table } from "./table-description.ts";
+import { type Colours, paragraph, textTable } from "./text-table.ts";
 
 export interface TableOptions {
   /** Whether escape sequences for colours may be written; the caller knows the terminal and NO_COLOR. */
@@ -27,9 +27,9 @@ export interface TableOptions {
   readonly details: boolean;
 }
 
-const NAME_LENGTH_MAX = 30;
-/** With more rows than this a comparison has the main operation of each variant, and those that the scenario expects something of. */
-const COMPARED_ROWS_MAX = 12;
+/** The most rows of a table of faults or messages. */
+const ROWS_SHOWN_MAX = 16;
+const VIOLATIONS_SHOWN_MAX = 3;
 const FAILURES_SHOWN_MAX = 8;
 
 /** Renders the whole report; ends with a line feed. */
@@ -42,18 +42,17 @@ export function renderTable(result: ScenarioResult, options: TableOptions): stri
     answer(answerOf(result), colours),
     failures(result, details, colours),
   ];
-  if (others.length > 0) {
-    const costs = comparedCostRows(result);
-    if (costs !== undefined) sections.push(rowsTable(costs, colours));
-    sections.push(comparison(result, details, colours));
-  } else if (only !== undefined && !details) sections.push(...briefSections(only, colours));
+  const show = (...tables: Table[]) => sections.push(...tables.map((table) => textTable(table, colours)));
+  if (others.length > 0) show(capped(comparedCostsTable(result)), variantsTable(result, { brief: !details }));
+  else if (only !== undefined && !details) show(capped(costsTable(only.faults)), briefOperationsTable(only));
   if (details) {
     for (const variant of result.variants) {
       if (others.length > 0) sections.push(variantTitle(variant, colours), paragraph(variant.bottleneck));
-      sections.push(...variantSections(variant, result, colours));
+      show(...detailTables(result, variant));
+      sections.push(violations(variant, result, colours), digests(variant, colours));
     }
   }
-  sections.push(measurements(result, colours));
+  show(measurementsTable(result));
   if (!details) sections.push(colours.dim("  --details shows everything that was measured."));
   return `${sections.filter((section) => section !== "").join("\n\n")}\n`;
 }
@@ -92,63 +91,19 @@ function variantTitle(variant: VariantResult, colours: Colours): string {
   return settings === "" ? title : `${title}\n${colours.dim(paragraph(settings))}`;
 }
 
-/** A line for each variant and operation; the variant's name only where it changes. */
-function comparison(result: ScenarioResult, details: boolean, colours: Colours): string {
-  const all = result.variants.map((variant) => ({ variant, operations: distinctOperations(variant) }));
-  const count = all.reduce((sum, { operations }) => sum + operations.length, 0);
-  const isBrief = !details && count > COMPARED_ROWS_MAX;
-  const main = mainOperation(result);
-  const verdicts = result.variants.map((variant) => verdictOf(result, variant));
-  const isTested = verdicts.some((each) => each !== "untested");
-  const words = { held: colours.green("held"), failed: colours.red("failed"), untested: "not tested" };
-  const rows = all.flatMap(({ variant, operations }, i) => {
-    const name = wrapped(variant.variant, NAME_LENGTH_MAX);
-    const verdict = isTested ? [words[verdicts[i]!]] : [];
-    const isAsked = (operation: string): boolean =>
-      operation === main ||
-      variant.expectations.some(({ expression }) => expression.startsWith(`${operation}.`));
-    const shown = isBrief ? operations.filter(({ operation }) => isAsked(operation)) : operations;
-    if (shown.length === 0) return [[name, "no operation completed", "", "", "", ...verdict]];
-    return shown.map((operation, index) => [
-      index === 0 ? name : "",
-      shortened(operation.operation, 26),
-      onOneLine(estimatePerSecond(operation.throughputPerSecond)),
-      onOneLine(estimateLatency(operation.p50Nanos, operation.count)),
-      onOneLine(estimateLatency(operation.p99Nanos, operation.count)),
-      ...(index === 0 ? verdict : isTested ? [""] : []),
-    ]);
-  });
-  const columns = [
-    left("variant"),
-    left("operation"),
-    right("throughput"),
-    right("p50"),
-    right("p99"),
-    ...(isTested ? [left("verdict")] : []),
-  ];
-  return textTable(columns, rows, colours.bold);
-}
+const capped = (table: Table): Table => firstRows(table, ROWS_SHOWN_MAX, "result.json");
 
-/** What was measured of the real system beside what was simulated. */
-function measurements(result: ScenarioResult, colours: Colours): string {
-  const rows = measurementRows(result);
-  if (rows.length === 0) return "";
-  const columns = [
-    ...(result.variants.length > 1 ? [left("variant")] : []),
-    left("latency"),
-    right("published"),
-    right("simulated"),
-    right("difference"),
-  ];
-  const cells = rows.map(({ variant, what, measured, simulated, difference, close }) => [
-    ...(result.variants.length > 1 ? [wrapped(variant, NAME_LENGTH_MAX)] : []),
-    what,
-    measured,
-    simulated,
-    close ? difference : colours.yellow(difference),
-  ]);
-  return `${textTable(columns, cells, colours.bold)}\n\n${paragraph(`${measurementSummary(result)}.`)}`;
-}
+/** The tables that `--details` shows for one variant. */
+const detailTables = (result: ScenarioResult, variant: VariantResult): Table[] => [
+  capped(costsTable(variant.faults)),
+  ...narrowOperationsTables(variant),
+  ...faultTables(variant.faults).map(capped),
+  stationsTable(variant),
+  poolsTable(result, variant),
+  capped(messagesTable(variant)),
+  cachesTable(variant),
+  expectationsTable(variant),
+];
 
 /** What no table may hide: failed expectations, violations and warnings, with the variant where there are several. */
 function failures(result: ScenarioResult, details: boolean, colours: Colours): string {
@@ -179,3 +134,32 @@ function failures(result: ScenarioResult, details: boolean, colours: Colours): s
 /** The first violation of each invariant. */
 const firstViolations = ({ violations }: VariantResult): VariantResult["violations"] =>
   violations.filter(({ invariant }, i) => violations.findIndex((each) => each.invariant === invariant) === i);
+
+/** By invariant: what it says, how often it was broken, and the first that were found. */
+function violations(variant: VariantResult, result: ScenarioResult, colours: Colours): string {
+  const invariants = [...new Set(variant.violations.map(({ invariant }) => invariant))];
+  const seedOf = (replication: number): string => `seed ${variant.seeds[replication] ?? result.seed}`;
+  const lines = invariants.flatMap((invariant) => {
+    const found = variant.violations.filter((each) => each.invariant === invariant);
+    const count = variant.violationCounts[invariant] ?? found.length;
+    const times = count === 1 ? "once" : `${formatCount(count)} times`;
+    const shown = found.slice(0, VIOLATIONS_SHOWN_MAX);
+    return [
+      colours.red(paragraph(`${invariant} violated ${times}: ${found[0]!.rule}`)),
+      ...shown.map(({ atNanos, replication, message }) =>
+        paragraph(
+          `at ${formatNanos(atNanos)}, replication ${replication} (${seedOf(replication)}): ${message}`,
+          "    ",
+        ),
+      ),
+      ...(count > shown.length ? [colours.dim("    and so on; more in result.json")] : []),
+    ];
+  });
+  return lines.join("\n");
+}
+
+function digests(variant: VariantResult, colours: Colours): string {
+  if (variant.digests.length === 0) return "";
+  const words = variant.digests.map((digest, index) => `${digest} (seed ${variant.seeds[index] ?? "?"})`);
+  return colours.dim(paragraph(`${formatCount(variant.events)} events, digest ${words.join(", ")}`));
+}

@@ -1,31 +1,46 @@
-/** Plain aligned columns and wrapped paragraphs for the terminal. */
+/** Renders table descriptions and paragraphs for the terminal. */
 
-import Table from "cli-table3";
+import Grid from "cli-table3";
 import type pc from "picocolors";
+import { onOneLine } from "./format.ts";
+import { type Cell, styled, type Table, type TableColumn } from "./table-description.ts";
 
 export type Colours = ReturnType<typeof pc.createColors>;
 
 const COLUMNS_MAX = 110;
 const INDENT = "  ";
 
-export interface TextColumn {
-  readonly title: string;
-  readonly align: "left" | "right";
+/** Renders a table and its notes. Returns an empty string for a table that is left out. */
+export function textTable({ columns, rows, notes = [], whenEmpty }: Table, colours: Colours): string {
+  if (rows.length === 0) return whenEmpty === undefined ? "" : colours.yellow(paragraph(whenEmpty));
+  const cells = rows.map((row) => row.map((cell, i) => cellText(cell, columns[i]!, colours)));
+  return [aligned(columns, cells, colours), ...notes.map((note) => colours.dim(paragraph(note)))].join("\n");
 }
 
-export const left = (title: string): TextColumn => ({ title, align: "left" });
-export const right = (title: string): TextColumn => ({ title, align: "right" });
+const TONE_COLOURS = { good: "green", warning: "yellow", bad: "red", quiet: "dim" } as const;
 
-/** Columns two spaces apart without lines between them; a cell may hold several lines and colours. */
-export function textTable(
-  columns: readonly TextColumn[],
+function cellText(cell: Cell, column: TableColumn, colours: Colours): string {
+  const { text, interval = null, detail, tone } = styled(cell);
+  let shown = text;
+  if (column.shortenTo !== undefined) shown = shortened(shown, column.shortenTo);
+  if (column.wrapAt !== undefined) shown = wrapped(shown, column.wrapAt);
+  if (column.interval === undefined) shown = onOneLine({ mean: shown, interval });
+  if (tone !== undefined) shown = colours[TONE_COLOURS[tone]](shown);
+  if (detail !== undefined) shown += ` ${colours.dim(detail)}`;
+  if (column.interval === "below" && interval !== null) shown += `\n${colours.dim(interval)}`;
+  return shown;
+}
+
+/** Aligns the columns two spaces apart, without rules. A cell may have several lines and colours. */
+function aligned(
+  columns: readonly TableColumn[],
   rows: readonly (readonly string[])[],
-  head: (title: string) => string,
+  colours: Colours,
 ): string {
   const none = { top: "", bottom: "", left: "", right: "", mid: "" };
-  const table = new Table({
-    head: columns.map((column) => head(column.title)),
-    colAligns: columns.map((column) => column.align),
+  const table = new Grid({
+    head: columns.map(({ title }) => colours.bold(title)),
+    colAligns: columns.map(({ kind }) => (kind === "number" ? "right" : "left")),
     chars: {
       ...none,
       "top-mid": "",
@@ -76,7 +91,7 @@ export function shortened(name: string, lengthMax: number): string {
 }
 
 /** A name on as many lines as it needs: two that differ anywhere never look alike. */
-export function wrapped(name: string, lengthMax: number): string {
+function wrapped(name: string, lengthMax: number): string {
   const lines: string[] = [];
   let line = "";
   for (const word of name.split(" ")) {

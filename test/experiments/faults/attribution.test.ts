@@ -5,7 +5,7 @@ import type { Demand } from "../../../experiments/bottlenecks/demand.ts";
 import { attribute, type Period } from "../../../experiments/faults/attribution.ts";
 import { type Miss, missesOf } from "../../../experiments/faults/unserved.ts";
 import { evaluateExpectation } from "../../../experiments/run/expectations.ts";
-import { costRows, faultSentences } from "../../../reports/documents/fault-costs.ts";
+import { costsTable, faultSentences } from "../../../reports/documents/fault-costs.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 
 const END_MILLIS = 10_000;
@@ -63,7 +63,7 @@ function judged(periods: Period[], fate: Fate, demand: Demand[] = [{ ...MEASURED
   } as const;
   return {
     said: faultSentences(faults, SECOND),
-    rows: costRows(faults)?.rows.map((row) => row.slice(0, 2)),
+    rows: costsTable(faults).rows.map((row) => row.slice(0, 2)),
     recoveryNanos: evaluateExpectation(expectation, [], faults).measured,
   };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { simulate } from "../../../api/index.ts";
 import { percentileByClocks } from "../../../experiments/run/measurements.ts";
-import { measurementRows } from "../../../reports/documents/measurements.ts";
+import { measurementsTable } from "../../../reports/documents/measurements.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 
 test("clocks that are off make a normal distribution of one latency", () => {
@@ -39,7 +39,7 @@ test("only the comparison with a measurement knows of its clocks, and says so", 
   const [tail, mean] = measurements!.map(({ simulatedNanos }) => simulatedNanos.mean);
   expect((tail! - meanNanos.mean) / MILLISECOND).toBeCloseTo(2.326 * Math.SQRT2 * 2, 0);
   expect(mean).toBe(meanNanos.mean);
-  expect(measurementRows(result)[0]!.what).toBe("append p99, by two clocks");
+  expect(measurementsTable(result).rows[0]).toContain("append p99, by two clocks");
 });
 
 test("clocks are those of an operation that there is", async () => {

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { comparisonCharts, variantCharts } from "../../../reports/charts/all.ts";
 import { faultsOfVariants, merged } from "../../../reports/charts/common/fault-lanes.ts";
 import { faultSentences } from "../../../reports/documents/fault-costs.ts";
-import { impactRows } from "../../../reports/documents/faults.ts";
+import { impactTable } from "../../../reports/documents/faults.ts";
 import { renderHtml } from "../../../reports/render/html.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
 import { renderTable } from "../../../reports/render/table.ts";
@@ -45,28 +45,28 @@ describe("the terminal", () => {
   };
 
   test("says when each fault struck whom, and what it took to get over it", () => {
-    expect(cells(/^fault .* struck/, "crash primary")).toEqual([
+    expect(cells(/^fault .* target/, "crash primary")).toEqual([
       "crash primary",
       "sequencer-1",
       "3 s",
       "to the end",
       "2.030 s (append)",
     ]);
-    expect(cells(/^fault .* struck/, "loss 1%")).toEqual([
+    expect(cells(/^fault .* target/, "loss 1%")).toEqual([
       "loss 1% storages",
       "3 storages",
       "6 s",
       "500 ms",
       "not felt",
     ]);
-    expect(cells(/^fault .* struck/, "pause any")).toEqual([
+    expect(cells(/^fault .* target/, "pause any")).toEqual([
       "pause any storage",
       "3 storages",
       "24 times",
       "32.50 ms on average",
       "–",
     ]);
-    expect(cells(/^fault .* struck/, "reconfiguration")).toEqual([
+    expect(cells(/^fault .* target/, "reconfiguration")).toEqual([
       "reconfiguration",
       "8 s",
       "at once",
@@ -85,16 +85,16 @@ describe("the terminal", () => {
       expect(said).toContain(sentence);
       expect(html).toContain(sentence);
     }
-    expect(said.indexOf("crash primary (")).toBeLessThan(said.indexOf("felt by"));
-    expect(said.indexOf("felt by")).toBeLessThan(said.indexOf("throughput"));
-    expect(html.indexOf("What each fault cost")).toBeLessThan(html.indexOf("<h3>Operations"));
-    expect(cells(/^fault .* felt by/, "crash primary").slice(0, 4)).toEqual([
+    expect(said.indexOf("crash primary (")).toBeLessThan(said.indexOf("affected"));
+    expect(said.indexOf("affected")).toBeLessThan(said.indexOf("throughput"));
+    expect(html.indexOf("Impact of each fault")).toBeLessThan(html.indexOf("<h3>Operations"));
+    expect(cells(/^fault .* affected/, "crash primary").slice(0, 4)).toEqual([
       "crash primary",
       "append",
       "–",
       "2.030 s",
     ]);
-    expect(cells(/^fault .* felt by/, "reconfiguration")[3]).toBe("not by the end");
+    expect(cells(/^fault .* affected/, "reconfiguration")[3]).toBe("not by the end");
   });
 
   test("says of an outage and of slowness what they were", () => {
@@ -175,7 +175,12 @@ describe("the terminal", () => {
 
 test("the page has the same tables", () => {
   const html = renderHtml(faultsResult());
-  for (const title of ["Faults", "Before, during and after", "Longest outage", "Reconfigurations"]) {
+  for (const title of [
+    "Faults",
+    "Throughput and p99 before, during and after",
+    "Longest outage",
+    "Reconfigurations",
+  ]) {
     expect(html).toContain(`<h3>${title}</h3>`);
   }
   expect(html).toContain("2.030 s (append)");
@@ -249,7 +254,7 @@ describe("charts", () => {
     expect(tails.map(({ times }) => times)).toEqual(["1 x", "100 x", "0.5 x"]);
     expect(chart.description).toContain("under way");
     expect((await chartSvg(chart)).match(/>\d+ x</g)?.at(-1)).toBe(">100 x<");
-    expect(impactRows({ ...faults, periods }).rows[0]!.slice(-3)).toEqual(tails.map(({ text }) => text));
+    expect(impactTable({ ...faults, periods }).rows[0]!.slice(-3)).toEqual(tails.map(({ text }) => text));
   });
 
   test("say that a result of an earlier version has latencies by when operations completed", () => {

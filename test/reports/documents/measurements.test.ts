@@ -4,7 +4,7 @@ import type { Chart } from "../../../reports/charts/common/chart.ts";
 import { latencyCdf, latencyCdfByVariant } from "../../../reports/charts/latency-cdf.ts";
 import { measuredBesides, percentiles } from "../../../reports/charts/percentiles.ts";
 import { predictionsChart } from "../../../reports/charts/predictions.ts";
-import { measurementRows, measurementSummary } from "../../../reports/documents/measurements.ts";
+import { measurementSummary, measurementsTable } from "../../../reports/documents/measurements.ts";
 import { renderHtml } from "../../../reports/render/html.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
 import { renderTable } from "../../../reports/render/table.ts";
@@ -44,23 +44,14 @@ describe("published measurements", () => {
   });
 
   test("stand beside what was simulated, with the difference", () => {
-    expect(measurementRows(measured())).toEqual([
-      {
-        variant: "base",
-        what: "request p50",
-        measured: "2.000 ms",
-        simulated: "2.150 ms ±0.020",
-        difference: "+7.5 %",
-        close: true,
-      },
-      {
-        variant: "",
-        what: "request p99",
-        measured: "8.000 ms",
-        simulated: "5.000 ms ±0.020",
-        difference: "−37.5 %",
-        close: false,
-      },
+    expect(measurementsTable(measured()).rows).toEqual([
+      ["request p50", "2.000 ms", { text: "2.150 ms", interval: "±0.020" }, { text: "+7.5 %" }],
+      [
+        "request p99",
+        "8.000 ms",
+        { text: "5.000 ms", interval: "±0.020" },
+        { text: "−37.5 %", tone: "warning" },
+      ],
     ]);
     expect(measurementSummary(measured())).toBe(
       "1 of 1 medians within 10 %, 0 of 1 99th percentiles within 25 %",

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { PoolSeries, ScenarioResult } from "../../../experiments/run/result.ts";
 import { comparisonCharts, variantCharts } from "../../../reports/charts/all.ts";
 import { comparePoolSizes } from "../../../reports/charts/pool-sizes.ts";
-import { poolRows } from "../../../reports/documents/pools.ts";
+import { poolsTable } from "../../../reports/documents/pools.ts";
 import { renderHtml } from "../../../reports/render/html.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
 import { renderTable } from "../../../reports/render/table.ts";
@@ -30,7 +30,7 @@ const pools = withPools([
 
 describe("pools of workers", () => {
   test("are told at the start, after the warm-up, at the end, and at their largest; calls in the measured part", () => {
-    expect(poolRows(pools, pools.variants[0]!)).toEqual([
+    expect(poolsTable(pools, pools.variants[0]!).rows).toEqual([
       ["Text", "4", "8", "11", "12", "5.00", "1.00", "3"],
       ["Media", "4", "4", "4", "4", "0", "0", "0"],
     ]);
@@ -38,9 +38,9 @@ describe("pools of workers", () => {
 
   test("are a table in the terminal and on the page", () => {
     expect(renderTable(pools, { colour: false, details: true })).toMatch(
-      /workers at first.*\n +Text +4 +8 +11 +12 /,
+      /initial workers.*\n +Text +4 +8 +11 +12 /,
     );
-    expect(renderHtml(pools)).toMatch(/Workers<\/h3>[\s\S]*most waiting[\s\S]*Text/);
+    expect(renderHtml(pools)).toMatch(/Workers<\/h3>[\s\S]*peak waiting[\s\S]*Text/);
   });
 
   test("are drawn over time, with the functions by their names", async () => {
@@ -63,8 +63,8 @@ describe("pools of workers", () => {
 
   test("are nowhere where there are none", () => {
     const result = quickstartResult();
-    expect(poolRows(result, result.variants[0]!)).toEqual([]);
-    expect(renderTable(result, { colour: false, details: true })).not.toContain("workers at first");
+    expect(poolsTable(result, result.variants[0]!).rows).toEqual([]);
+    expect(renderTable(result, { colour: false, details: true })).not.toContain("initial workers");
     expect(variantCharts(result, result.variants[0]!).map(({ name }) => name)).not.toContain("pool-sizes");
   });
 

@@ -1,0 +1,126 @@
+/** The tables of a run's operations. They share their columns, so a figure looks the same in each of them. */
+
+import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { estimateLatency, estimatePerSecond, formatCount } from "../render/format.ts";
+import {
+  type ColumnOf,
+  estimateCell,
+  numberColumn,
+  type Table,
+  tableOf,
+  textColumn,
+} from "../render/table-description.ts";
+import { verdictOf } from "./answer.ts";
+import { distinctOperations, mainOperation } from "./variant.ts";
+import { verdictCell } from "./variant-tables.ts";
+
+type Operation = VariantResult["operations"][number];
+type OperationColumn = ColumnOf<Operation>;
+
+const NO_OPERATIONS = { whenEmpty: "No operation completed in the measured time." };
+/** Beyond this many rows, a brief comparison keeps only the main operation and those with expectations. */
+const COMPARED_ROWS_MAX = 12;
+
+const LATENCY_FIELDS = {
+  mean: "meanNanos",
+  p50: "p50Nanos",
+  p75: "p75Nanos",
+  p90: "p90Nanos",
+  p95: "p95Nanos",
+  p99: "p99Nanos",
+  "p99.9": "p999Nanos",
+  max: "maxNanos",
+} as const;
+type Latency = keyof typeof LATENCY_FIELDS;
+const ALL_LATENCIES = Object.keys(LATENCY_FIELDS) as Latency[];
+
+const name: OperationColumn = textColumn("operation", ({ operation }) => operation, { shortenTo: 28 });
+const count: OperationColumn = numberColumn("count", (each) => formatCount(each.count));
+const throughput: OperationColumn = numberColumn("throughput", ({ throughputPerSecond }) =>
+  estimateCell(estimatePerSecond(throughputPerSecond)),
+);
+
+/** Returns the column of failed operations, or false if none failed. */
+const failed = (operations: readonly Operation[]): OperationColumn | false =>
+  operations.some((each) => each.failed > 0) &&
+  numberColumn("failed", (each) => ({
+    text: formatCount(each.failed),
+    tone: each.failed > 0 ? "bad" : undefined,
+  }));
+
+/** Returns the column of operations with an unknown outcome, or false if there are none. */
+const unknown = (operations: readonly Operation[]): OperationColumn | false =>
+  operations.some((each) => each.unknown > 0) && numberColumn("unknown", (each) => formatCount(each.unknown));
+
+/** Returns a column for each wanted latency that the operations have. Older results lack some percentiles. */
+const latencies = (operations: readonly Operation[], wanted: readonly Latency[]): OperationColumn[] =>
+  wanted
+    .filter((title) => operations.every((each) => each[LATENCY_FIELDS[title]] !== undefined))
+    .map((title) =>
+      numberColumn(title, (each) => estimateCell(estimateLatency(each[LATENCY_FIELDS[title]]!, each.count))),
+    );
+
+const counts = (operations: readonly Operation[]): (OperationColumn | false)[] => [
+  name,
+  count,
+  failed(operations),
+  unknown(operations),
+  throughput,
+];
+
+/** Every figure of every operation. */
+export function operationsTable(variant: VariantResult): Table {
+  const operations = distinctOperations(variant);
+  const columns = [...counts(operations), ...latencies(operations, ALL_LATENCIES)];
+  return tableOf("Operations", operations, columns, NO_OPERATIONS);
+}
+
+/** The same figures in two tables, each narrow enough for a terminal. */
+export function narrowOperationsTables(variant: VariantResult): Table[] {
+  const operations = distinctOperations(variant);
+  const stacked = latencies(operations, ALL_LATENCIES).map(
+    (each): OperationColumn => ({ ...each, interval: "below" }),
+  );
+  return [
+    tableOf("Operations", operations, counts(operations), NO_OPERATIONS),
+    tableOf("Latencies", operations, [{ ...name, title: "latency" }, ...stacked]),
+  ];
+}
+
+/** The main figures of each operation, with the main operation first. */
+export function briefOperationsTable(variant: VariantResult): Table {
+  const main = mainOperation({ variants: [variant] });
+  const operations = distinctOperations(variant).toSorted(
+    (a, b) => Number(b.operation === main) - Number(a.operation === main),
+  );
+  const columns = [name, failed(operations), throughput, ...latencies(operations, ["p50", "p95", "p99"])];
+  return tableOf("Operations", operations, columns, NO_OPERATIONS);
+}
+
+/** One row for each variant and operation. */
+export function variantsTable(result: ScenarioResult, { brief }: { readonly brief: boolean }): Table {
+  const all = result.variants.flatMap(distinctOperations);
+  const main = mainOperation(result);
+  const showsAll = !brief || all.length <= COMPARED_ROWS_MAX;
+  const rows = result.variants.flatMap((variant) => {
+    const isRelevant = ({ operation }: Operation): boolean =>
+      operation === main ||
+      variant.expectations.some(({ expression }) => expression.startsWith(`${operation}.`));
+    const shown = distinctOperations(variant).filter((each) => showsAll || isRelevant(each));
+    const verdict = verdictOf(result, variant);
+    const operations = shown.length === 0 ? [undefined] : shown;
+    return operations.map((operation, i) => ({ variant, verdict, operation, isFirst: i === 0 }));
+  });
+  type Row = (typeof rows)[number];
+  const ofOperation = (column: OperationColumn, otherwise = ""): ColumnOf<Row> => ({
+    ...column,
+    cell: ({ operation }) => (operation === undefined ? otherwise : column.cell(operation)),
+  });
+  return tableOf("Variants", rows, [
+    textColumn("variant", ({ variant }) => variant.variant, { groups: true, wrapAt: 30 }),
+    ofOperation({ ...name, shortenTo: 26 }, "no operation completed"),
+    ...[throughput, ...latencies(all, ["p50", "p99"])].map((column) => ofOperation(column)),
+    rows.some(({ verdict }) => verdict !== "untested") &&
+      textColumn("verdict", ({ verdict, isFirst }) => (isFirst ? verdictCell(verdict) : "")),
+  ]);
+}
