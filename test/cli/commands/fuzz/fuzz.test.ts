@@ -45,7 +45,7 @@ describe("bokisim fuzz", () => {
     expect({ status: replayed.status, err: replayed.err }).toEqual({ status: 1, err: "" });
     expect(replayed.out).toContain("Reproduced: same digest and same failures as in the file.");
     // The operations of the small case, with the read that is wrong.
-    expect(replayed.out).toMatch(/from \(ms\) +to \(ms\) +who +what +result\n/);
+    expect(replayed.out).toMatch(/from \(ms\) +to \(ms\) +actor +event +result\n/);
     expect(replayed.out).toMatch(/worker-1\.\d +append \[.*\] in LogBook 1 +0000000100000000\n/);
     expect(replayed.out).toMatch(/worker-1\.\d +readPrev from 0000000100000000 .*in LogBook 1 +nothing\n/);
     expect(await bokisim("validate", path)).toEqual({ status: 0, out: `${path}: valid\n`, err: "" });
