@@ -87,7 +87,7 @@ const HTTP: Readonly<Record<Language, CostName>> = {
 
 /**
  * Whether threads of its own read a server's requests and write its answers: Thrift's I/O threads. Handing a call over has no cost of its own:
- * `cluster.coldCaches` makes the thread that wakes up for it pay more than was measured for all of it (docs/models/baselines.md, "Costs").
+ * `cluster.coldCaches` makes the thread that wakes up for it pay more than was measured for all of it (docs/models/baselines.md, "RPC servers").
  */
 export function handsOver(language: Language): boolean {
   return language === "cpp";

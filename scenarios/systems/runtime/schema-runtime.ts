@@ -196,7 +196,7 @@ export const runtimeFields = z
       .record(z.string(), costField)
       .meta({
         description:
-          'CPU times of single steps, and factors of languages, by their names in docs/models/applications.md and in nightcore.md or baselines.md beside it, "Costs".',
+          "CPU times of single steps, and factors of languages, by their names in docs/reference/costs.md.",
       })
       .prefault({}),
     mutation: scalar(

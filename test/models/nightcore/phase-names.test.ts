@@ -1,0 +1,16 @@
+/** `explain` has a phase name for the timers of stores and clients. */
+
+import { expect, test } from "vitest";
+import { RUNTIME_PHASES } from "../../../models/nightcore/deployment/phases.ts";
+
+test("no timer of stores and clients is without a name", () => {
+  const waitFor = (role: string, name: string | number) =>
+    RUNTIME_PHASES.phaseOf(role, "timer", name, "timer");
+  // Of DynamoDB and SQS by number, of MongoDB, of Pulsar, and of a client in Go.
+  expect([waitFor("store", 17), waitFor("store", "written"), waitFor("store", "receive 4 inbox")]).toEqual([
+    "stores",
+    "copies of MongoDB",
+    "wait for a message",
+  ]);
+  expect(waitFor("client", "collected")).toBe("garbage of the client");
+});
