@@ -3,6 +3,7 @@
  *
  *     <!-- file: first.yaml -->    the next block is saved under this name
  *     <!-- append: first.yaml -->  the next block is added to the end of that file
+ *     <!-- edit: models/a.ts -->   the next block is a diff; later commands use a copy of bokisim that has it
  *     <!-- run -->                 each line of the next block is a `bokisim` command that must exit with 0
  *     <!-- run: exit 1 -->         the same, with another exit status
  *     <!-- output -->              the next block is what the commands of the last `run` block printed
@@ -11,16 +12,36 @@
  */
 
 import { spawnSync } from "node:child_process";
-import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  cpSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ROOT } from "./markdown.ts";
 
-const MARKED_BLOCK = /(<!-- (file|append|run|output)(?:: (.+?))? -->\n```\w*\n)([\s\S]*?)^```$/gm;
+const MARKED_BLOCK = /(<!-- (file|append|edit|run|output)(?:: (.+?))? -->\n```\w*\n)([\s\S]*?)^```$/gm;
+const SOURCES = [
+  "package.json",
+  "api",
+  "sim",
+  "histories",
+  "models",
+  "scenarios",
+  "experiments",
+  "reports",
+  "cli",
+];
 
 /** Returns the page with the current output in its `output` blocks. Throws if a command exits differently. */
 export function withSamples(page: string): string {
   const folder = mkdtempSync(join(tmpdir(), "bokisim-docs-"));
+  let checkout = ROOT;
   let printed = "";
   try {
     return page.replaceAll(
@@ -29,10 +50,13 @@ export function withSamples(page: string): string {
         if (mark === "output") return `${opening}${printed}\n\`\`\``;
         if (mark === "file") writeFileSync(join(folder, argument!), body);
         else if (mark === "append") appendFileSync(join(folder, argument!), body);
-        else {
+        else if (mark === "edit") {
+          if (checkout === ROOT) checkout = copyCheckout(join(folder, "bokisim"));
+          applyDiff(join(checkout, argument!), body);
+        } else {
           const status = Number(argument?.replace("exit ", "") ?? 0);
           const lines = body.trim().split("\n");
-          printed = lines.map((line) => runCommand(line, status, folder)).join("\n");
+          printed = lines.map((line) => runCommand(line, status, folder, checkout)).join("\n");
         }
         return block;
       },
@@ -42,15 +66,38 @@ export function withSamples(page: string): string {
   }
 }
 
-function runCommand(line: string, expectedStatus: number, folder: string): string {
+function copyCheckout(target: string): string {
+  for (const name of SOURCES) cpSync(join(ROOT, name), join(target, name), { recursive: true });
+  symlinkSync(join(ROOT, "node_modules"), join(target, "node_modules"), "junction");
+  return target;
+}
+
+/** Applies one hunk whose lines start with `-`, `+` or a space. Its old text must occur exactly once. */
+function applyDiff(file: string, diff: string): void {
+  const without = (sign: string): string =>
+    diff
+      .split("\n")
+      .filter((line) => !line.startsWith(sign))
+      .map((line) => line.slice(1))
+      .join("\n");
+  const pieces = readFileSync(file, "utf8").split(without("+"));
+  if (pieces.length !== 2) throw new Error(`This diff does not match exactly one place in ${file}:\n${diff}`);
+  writeFileSync(file, pieces.join(without("-")));
+}
+
+function runCommand(line: string, expectedStatus: number, folder: string, checkout: string): string {
   const words = line.replace(/\s+#.*/, "").match(/"[^"]*"|\S+/g) ?? [];
   const [npx, bokisim, ...args] = words.map((word) => word.replaceAll('"', ""));
   if (npx !== "npx" || bokisim !== "bokisim") throw new Error(`Expected "npx bokisim ...", found "${line}".`);
-  const { status, stdout, stderr } = spawnSync(process.execPath, [join(ROOT, "cli/bokisim.ts"), ...args], {
-    cwd: folder,
-    encoding: "utf8",
-    env: { ...process.env, NO_COLOR: "1", FORCE_COLOR: undefined, COLUMNS: undefined },
-  });
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [join(checkout, "cli/bokisim.ts"), ...args],
+    {
+      cwd: folder,
+      encoding: "utf8",
+      env: { ...process.env, NO_COLOR: "1", FORCE_COLOR: undefined, COLUMNS: undefined },
+    },
+  );
   if (status !== expectedStatus)
     throw new Error(`"${line}" exited with ${status} instead of ${expectedStatus}:\n${stdout}${stderr}`);
   return stdout.replaceAll(/ +$/gm, "").replace(/^\n+/, "").trimEnd();

@@ -34,6 +34,12 @@ describe("the commands of a tutorial", () => {
     expect(page.split("<!-- output -->")[1]).toContain("a.yaml");
   });
 
+  test("fail if a diff no longer matches the source", () => {
+    expect(() => withSamples(block("edit: sim/units.ts", "-no such line\n+another"))).toThrow(
+      /does not match/,
+    );
+  });
+
   test("fail if the exit status is not the expected one", () => {
     expect(() => withSamples(invalid + validate)).toThrow(/exited with 2/);
   });
