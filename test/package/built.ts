@@ -1,6 +1,6 @@
 /**
- * The command as it is installed, for tests that start it often: what was built starts in a third of the time that TypeScript takes, and most of a small
- * run is its start. The first test that asks for it builds it.
+ * The built command, for tests that start it often: it starts three times faster than the TypeScript source, and
+ * start-up dominates a small run. The first test that needs it builds it.
  */
 
 import { execFileSync } from "node:child_process";
@@ -10,10 +10,10 @@ import { inject } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 
 const ROOT = join(import.meta.dirname, "../..");
-/** What a package has beside its code. */
+/** The folders with data files that the package needs. */
 const FOLDERS = ["scenarios", "reports", "docs"];
 
-/** The file that Node starts. */
+/** Returns the path of the launcher. */
 export function builtCommand(): string {
   const modules = join(inject("place"), "node_modules");
   if (!existsSync(modules)) {
@@ -21,7 +21,7 @@ export function builtCommand(): string {
     try {
       renameSync(made, modules);
     } catch (error) {
-      // The other worker has built it meanwhile.
+      // Another test process may have finished its build first.
       if (!existsSync(modules)) throw error;
     }
   }

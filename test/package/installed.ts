@@ -1,4 +1,4 @@
-/** The package as its users get it: packed from a copy of this checkout, and installed in an empty folder. */
+/** Packs a copy of this repository, and installs the package in an empty folder. */
 
 import { type ExecFileOptions, execFile } from "node:child_process";
 import {
@@ -15,7 +15,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join, sep } from "node:path";
 
 const ROOT = new URL("../..", import.meta.url).pathname;
-/** What is not part of a checkout. */
+/** These folders are not copied. */
 const LEFT_OUT = new Set(["node_modules", ".git", "out", "dist"]);
 
 export interface Ended {
@@ -24,7 +24,7 @@ export interface Ended {
   readonly err: string;
 }
 
-/** A program as from a shell of somebody who has nothing to do with this checkout. */
+/** Runs a program without this repository's PATH entries and npm variables. */
 export function run(program: string, args: readonly string[], options: ExecFileOptions = {}): Promise<Ended> {
   const path = process.env.PATH!.split(delimiter).filter((each) => !each.includes(`node_modules${sep}.bin`));
   const own = Object.entries(process.env).filter(([name]) => !/^(npm_|INIT_CWD|VITEST|NODE_)/.test(name));
@@ -50,7 +50,7 @@ export interface Installed {
 export async function install(): Promise<Installed> {
   const place = mkdtempSync(join(tmpdir(), "bokisim-package-"));
   const copy = join(place, "checkout");
-  // In a copy, because packing puts another package.json in place of the one that other tests read.
+  // Pack a copy, because packing temporarily replaces files that other tests read.
   for (const name of readdirSync(ROOT)) {
     if (!LEFT_OUT.has(name)) cpSync(join(ROOT, name), join(copy, name), { recursive: true });
   }

@@ -1,4 +1,4 @@
-/** What whoever installs the package can do with it: every command, every entry point, the programs of the guides, on each Node. */
+/** Tests the installed package: its commands, entry points, manual and examples, on each supported Node. */
 
 import {
   cpSync,
@@ -47,7 +47,7 @@ describe("the package in an empty folder", { timeout: 300_000 }, () => {
     expect(sizeOf(join(package_.directory, "node_modules")) / 1e6).toBeLessThan(Number(megabytes) + 0.5);
   });
 
-  test("has a manifest and types that the tools for them find nothing wrong with", async () => {
+  test("passes publint and attw", async () => {
     const { tarball } = package_;
     const manifest = await run(tool("publint"), [tarball, "--strict"]);
     expect(manifest, manifest.out).toMatchObject({ status: 0 });
@@ -85,7 +85,7 @@ describe("the package in an empty folder", { timeout: 300_000 }, () => {
     expect(schemas.filter((schema) => !existsSync(schema))).toEqual([]);
   });
 
-  test("names the licence of all that it brings along, once", () => {
+  test("lists the licence of each bundled library once", () => {
     const notices = join(package_.directory, "node_modules/bokisim/dist/THIRD-PARTY-LICENSES.txt");
     const lines = readFileSync(notices, "utf8").match(/^\S+ \d+\.\d+\.\d+, .*$/gm)!;
     expect(lines).toEqual([...new Set(lines)]);
@@ -103,7 +103,7 @@ describe("the package in an empty folder", { timeout: 300_000 }, () => {
     );
   });
 
-  test("says what else to install for work on several machines", async () => {
+  test("names the packages that distributed runs need", async () => {
     const { status, err } = await bokisim(["run", "quickstart", "--on", "redis://127.0.0.1:1"]);
     expect({ status, err }).toEqual({
       status: 2,
@@ -111,7 +111,7 @@ describe("the package in an empty folder", { timeout: 300_000 }, () => {
     });
   });
 
-  test("does with every command what a checkout does", async () => {
+  test("runs every command", async () => {
     const short = ["--set", "duration=50ms", "--set", "warmup=10ms", "--quiet"];
     const commands = [
       ["list"],
@@ -134,7 +134,7 @@ describe("the package in an empty folder", { timeout: 300_000 }, () => {
     for (const file of ["seen/report.html", "seen/explanation.html", "seen/operations.parquet"]) {
       expect(existsSync(join(package_.directory, file)), file).toBe(true);
     }
-    // Two packages of one number may have other code.
+    // Results record the code hash, because two packages with one version number can differ.
     for (const file of ["seen/result.json", "out/sweep-quickstart/journal.jsonl"]) {
       expect(readFileSync(join(package_.directory, file), "utf8"), file).toContain(`"${codeVersion()}"`);
     }
@@ -149,7 +149,7 @@ const SCENARIOS = ["quickstart", "nightcore-quickstart", "functions-on-log"];
 const digestsOf = ({ out }: Ended): unknown =>
   (JSON.parse(out) as ScenarioResult).variants.map(({ variant, digests }) => ({ variant, digests }));
 
-/** What the checkout finds, on the Node beside it; each command runs once. */
+/** Caches the digests that the source code computes, by command line. */
 const ofCheckout = new Map<string, Promise<unknown>>();
 function digestsOfCheckout(command: readonly string[], cwd: string = package_.directory): Promise<unknown> {
   const key = command.join(" ");
@@ -161,7 +161,7 @@ function digestsOfCheckout(command: readonly string[], cwd: string = package_.di
 }
 
 describe.skipIf(BOKISIM_NODES === undefined)("on Node", { timeout: 300_000 }, () => {
-  // The oldest and the newest: what is between them has computed the same.
+  // The oldest and the newest supported version.
   test.each([20, 24])("%d a scenario has the digests that it has in a checkout", async (version) => {
     const settings = ["duration=100ms", "warmup=20ms", "replications=1"].flatMap((each) => ["--set", each]);
     for (const scenario of SCENARIOS) {
@@ -171,14 +171,14 @@ describe.skipIf(BOKISIM_NODES === undefined)("on Node", { timeout: 300_000 }, ()
     }
   });
 
-  test("18 one sentence says which is needed", async () => {
+  test("18 the command prints the required version", async () => {
     const { status, out, err } = await bokisim(["list"], nodeOf(18));
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err).toMatch(/^bokisim needs Node 20 or newer, and this is Node 18\.[\d.]+\n$/);
   });
 });
 
-describe("a system of one's own", { timeout: 300_000 }, () => {
+describe("a custom system", { timeout: 300_000 }, () => {
   const own = (): string => join(package_.directory, "own");
   const write = (name: string, text: string): void => writeFileSync(join(own(), name), text);
   beforeAll(() => {
@@ -194,7 +194,7 @@ describe("a system of one's own", { timeout: 300_000 }, () => {
     write(
       "program.mjs",
       `import { loadSystems, simulate } from "bokisim";
-      // Threads that have run something know nothing of it yet.
+      // Start threads before the system is loaded, so that they must load it later.
       await simulate("quickstart", { set: ["duration=10ms", "warmup=1ms", "replications=1"] });
       await loadSystems([new URL("my-log.ts", import.meta.url)]);
       console.log(JSON.stringify(await simulate("my.yaml")));`,
@@ -210,7 +210,7 @@ describe("a system of one's own", { timeout: 300_000 }, () => {
     const command = ["run", "my.yaml", "--json", "--quiet", "--load"];
     const expected = await digestsOfCheckout([...command, "my-log.ts"], own());
     const files = ["./my-log.ts", "my-log.js", "my-log.mjs", "two.mts"];
-    // What npm install leaves, and what npm init writes.
+    // The manifests that npm install and npm init create.
     for (const [manifest, programs] of [
       ["{}", files],
       ['{ "type": "commonjs" }', files.slice(0, 2)],
@@ -225,7 +225,7 @@ describe("a system of one's own", { timeout: 300_000 }, () => {
     expect(digestsOf(await runOn(node, ["program.mjs"]))).toEqual(expected);
   });
 
-  test.each(nodes)("is told on Node %s where a slip is", async (node) => {
+  test.each(nodes)("has its syntax errors located on Node %s", async (node) => {
     write("slip.ts", "const a: number = 1;\nlet b: = 2;\nexport default a;\n");
     const { status, err } = await runOn(node, [launcher, "validate", "my.yaml", "--load", "slip.ts"]);
     expect(status).toBe(2);
@@ -233,7 +233,7 @@ describe("a system of one's own", { timeout: 300_000 }, () => {
   });
 });
 
-/** What only types say of systems that programs load. */
+/** A program that exercises the types of `loadSystems`. */
 const LOADS = `import { loadSystems, ProgramError, simulate } from "bokisim";
 import system from "./my-log.ts";
 const servers: number | undefined = system.settings.servers.least;
@@ -248,7 +248,7 @@ describe("the programs of the guides", { timeout: 300_000 }, () => {
   const folderOf = (page: string): string => join(package_.directory, page.replace(/\W/g, "-"));
 
   beforeAll(() => {
-    // What a project with tests and types has beside bokisim.
+    // The development dependencies of a user's project.
     for (const name of ["vitest", "typescript", "@types/node"]) {
       const link = join(package_.directory, "node_modules", name);
       mkdirSync(dirname(link), { recursive: true });
@@ -261,7 +261,7 @@ describe("the programs of the guides", { timeout: 300_000 }, () => {
     }
   });
 
-  test("have the right types, also where nothing of a library is taken on trust", async () => {
+  test("type-check, including the declarations of the package", async () => {
     const compilerOptions = {
       strict: true,
       noUncheckedIndexedAccess: true,

@@ -1,4 +1,4 @@
-/** A folder for what the tests of one run have in common (built.ts). */
+/** Provides the temporary folder in which all test files share one build (built.ts). */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-/** All that runs in the package, without what takes most of the time to make: types, licences, and what is compressed. */
+/** A faster build for tests: no type declarations, licences or compression. */
 
 import type { RolldownOptions } from "rolldown";
 import { drawing } from "../../build/drawing.ts";

@@ -1,4 +1,4 @@
-/** Programs and command lines that were written against version 0.1.0 do in this one what they did (docs/reference/compatibility.md). */
+/** Programs and command lines written for version 0.1.0 still work (docs/reference/compatibility.md). */
 
 import {
   copyFileSync,
@@ -32,7 +32,7 @@ const RESULTS = [
   "sweeps/finished/sweep.json",
 ].map((file) => join(STORED, file));
 
-test("a program of a project that links the package runs, opens old results, and finds in new ones what it found", async () => {
+test("a program of a project that links the package opens old results and finds its fields in new ones", async () => {
   mkdirSync(join(directory, "node_modules"));
   for (const name of ["bokisim", "fast-check"]) {
     symlinkSync(
@@ -55,7 +55,7 @@ test("a program of a project that links the package runs, opens old results, and
   expect(broken("0.1.0", "states", JSON.parse(states))).toEqual([]);
 });
 
-/** Of every command that reads a file, each option that it had. What is wrong is only that there is no such file, which is found last. */
+/** Every option of 0.1.0. A command parses its options before it notices that the file is missing. */
 const COMMAND_LINES = [
   `run nowhere.yaml --seed 2 --set duration=10ms --set warmup=1ms --variant slow --out a --history h.jsonl --trace perfetto
     --trace-sample 10 --trace-window 10ms..15ms --png --json --quiet --checked --details --jobs 1`,
@@ -95,7 +95,7 @@ describe("a command line is understood", () => {
 });
 
 /** Status 70, a defect, has a test with a defect of its own: test/cli/cli.test.ts. */
-describe("the exit status tells scripts", () => {
+describe("exit status", () => {
   test("0: everything held, also in a checkout", async () => {
     for (const command of [bokisim, bokisimOfCheckout]) {
       const { status, out } = await command(["run", TINY, "--json", "--quiet"]);

@@ -1,4 +1,4 @@
-/** Runs scenarios one after the other, and prints a line for each with its name and the digests of its runs: `node simulate.ts FILE...`. */
+/** `node simulate.ts FILE...` runs each scenario, and prints a line with its file name and digests. */
 
 import { simulate } from "bokisim";
 

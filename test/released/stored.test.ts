@@ -1,4 +1,4 @@
-/** What people stored with version 0.1.0 opens in this one and is answered, and within one version the answer never changes (docs/reference/compatibility.md). */
+/** Files that version 0.1.0 read or wrote still work (docs/reference/compatibility.md). */
 
 import { cpSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,7 +10,7 @@ import { expectRecordedDigests } from "./digests.ts";
 import { broken } from "./schemas.ts";
 
 const STORED = join(import.meta.dirname, "0.1.0");
-/** In one process, because most of the time of a small run is that of loading the program. */
+/** Runs all scenarios in one process, because start-up dominates a small run. */
 const SIMULATE = new URL("./simulate.ts", import.meta.url).pathname;
 
 const yamlFiles = (folder: string): string[] =>
@@ -23,7 +23,7 @@ const cases = yamlFiles("cases");
 /** The digests of all runs of a scenario or a case, by its file. */
 const runs = new Map<string, string>();
 
-test("every scenario, application and case is found right", async () => {
+test("every scenario, application and case is valid", async () => {
   const files = [...scenarios, ...yamlFiles("scenarios/apps"), ...cases];
   expect(await bokisim(["validate", ...files], { cwd: STORED })).toMatchObject({ status: 0, err: "" });
 });
@@ -55,7 +55,7 @@ test.each(Object.entries(verdicts))("histories/%s has the verdict it had", async
 });
 
 describe("the result of a run", () => {
-  // Where it was made, because the scenario in it names its application from there.
+  // A stored result names its application relative to this folder.
   const cwd = join(STORED, "scenarios");
 
   test.each([
@@ -72,7 +72,7 @@ describe("the result of a run", () => {
 });
 
 describe("a sweep", () => {
-  // A copy, because going on adds to the journal.
+  // A copy, because resuming appends to the journal.
   const directory = mkdtempSync(join(tmpdir(), "bokisim-stored-"));
   cpSync(join(STORED, "sweeps"), directory, { recursive: true });
   afterAll(() => rmSync(directory, { recursive: true }));
@@ -94,14 +94,14 @@ describe("a sweep", () => {
       { cwd: STORED },
     );
 
-  test("that was finished is reported, with no run anew", async () => {
+  test("that was finished is reported, without repeating a run", async () => {
     const { status, out } = await sweep("finished");
     const answer = JSON.parse(out);
     expect(broken("0.1.0", "sweep", answer)).toEqual([]);
     expect({ status, resumed: answer.resumed }).toEqual({ status: 0, resumed: 8 });
   });
 
-  test("that was not finished is continued, or reported and left as it is where this version simulates differently", async () => {
+  test("that was not finished is continued, or only reported if the model has changed", async () => {
     const { status, out } = await sweep("unfinished");
     const { resumed, notContinued, points } = JSON.parse(out);
     const runs = points.flatMap((point: { runs: unknown[] }) => point.runs);

@@ -7,7 +7,7 @@ import { type Address, ENCODING_ADVICE } from "./address.ts";
 /** Every key that bokisim stores on the server starts with this prefix and a colon. */
 export const PREFIX = "bokisim";
 
-/** A connection is reopened if a request gets no response for this long. It needs ioredis 5.4 or later. */
+/** A connection is reopened if a request gets no response for this long. It needs ioredis 5.4.2. */
 const SOCKET_TIMEOUT_MILLIS = 30_000;
 const CONNECT_TIMEOUT_MILLIS = 10_000;
 const RECONNECT_MILLIS = 1_000;
@@ -120,13 +120,14 @@ export const isConnected = async (connection: Connection): Promise<boolean> =>
 export const serverError = ({ shown }: Address, error: unknown): InputError =>
   new InputError(`${shown}: ${explain(error as Error)}`);
 
-const NO_RESPONSE = "the server did not respond. Check the address. If the server uses TLS, use rediss://.";
+const TLS_ADVICE = "Check the address: use rediss:// if the server uses TLS, and redis:// if it does not.";
+const NO_RESPONSE = `the server did not respond. ${TLS_ADVICE}`;
 
 function explain({ message, code = "" }: NodeJS.ErrnoException): string {
   if (code === "ECONNREFUSED")
     return "connection refused. Check the address, and that the server is running.";
-  if (code === "ECONNRESET" || code === "EPIPE")
-    return "the server closed the connection. If it uses TLS, use rediss://; otherwise use redis://.";
+  if (code === "ETIMEDOUT") return NO_RESPONSE;
+  if (code === "ECONNRESET" || code === "EPIPE") return `the server closed the connection. ${TLS_ADVICE}`;
   if (/SELF_SIGNED|UNABLE_TO_(VERIFY|GET_ISSUER)/.test(code))
     return `${message}. To trust a private certificate authority, set NODE_EXTRA_CA_CERTS to its PEM file.`;
   if (message.includes("READONLY"))

@@ -30,9 +30,9 @@ test("REDISS:// starts with a TLS handshake that names the server, and not with 
   expect(Buffer.concat(received).includes("sesame")).toBe(false);
 });
 
-test("the ioredis peer range starts at 5.4, which added socketTimeout, and the guide states the ranges", () => {
-  const [major, minor] = manifest.peerDependencies.ioredis.match(/\d+/g)!.map(Number);
-  expect(major! * 100 + minor!).toBeGreaterThanOrEqual(504);
+test("the ioredis peer range excludes versions without a working socketTimeout, and the guide states it", () => {
+  const [major, minor, patch] = manifest.peerDependencies.ioredis.match(/\d+/g)!.map(Number);
+  expect(major! * 10_000 + minor! * 100 + patch!).toBeGreaterThanOrEqual(5_04_02);
   const guide = readFileSync("docs/guides/distributed-runs.md", "utf8");
   for (const range of Object.values(manifest.peerDependencies)) expect(guide).toContain(range);
 });
