@@ -1,4 +1,4 @@
-/** `--load`: programs with systems or functions of one's own, for every command that runs or reads scenarios. */
+/** The `--load` option, and error messages that point at the loaded programs. */
 
 import type { Command } from "@commander-js/extra-typings";
 import { wordsOf } from "../scenarios/cases/describe-error.ts";
@@ -21,12 +21,12 @@ const COMMANDS = [
   "schema",
 ];
 
-/** As they were named. */
+/** The files as given on the command line. */
 let given: readonly string[] = [];
 
 export const programFiles = (): readonly string[] => given;
 
-export function takePrograms(program: Command): void {
+export function addLoadOption(program: Command): void {
   const collect = (file: string, before: readonly string[] = []): readonly string[] => [...before, file];
   for (const command of program.commands) {
     const isOfModels = command.name() === MODELS_COMMAND;
@@ -46,10 +46,10 @@ export function takePrograms(program: Command): void {
 }
 
 /**
- * What a program did wrong when it threw this, or called what did. Undefined: nobody can say that it was a program. Texts and other things that are
- * thrown have no place, and bokisim throws none.
+ * Describes an error that a loaded program caused, or returns undefined if it cannot be attributed to one. A thrown
+ * value that is not an Error has no stack, but bokisim never throws such values.
  */
-export function slipInProgram(error: unknown): string | undefined {
+export function describeProgramError(error: unknown): string | undefined {
   if (given.length === 0) return undefined;
   const names = given.join(" or ");
   if (!(error instanceof Error))
@@ -60,13 +60,13 @@ export function slipInProgram(error: unknown): string | undefined {
     const [, reason = ""] = /with the reason (.*)\.$/s.exec(error.message) ?? [];
     return `${names} rejects a promise that nobody waits for, with ${reason}`;
   }
-  // Calls without an end in the program itself have their place.
+  // Infinite recursion in the program itself has a stack frame there and was handled above.
   return error instanceof RangeError && error.message.startsWith("Maximum call stack")
     ? `${names} gives a value that contains itself, or is nested too deeply`
     : undefined;
 }
 
-/** Of work that waits for something that cannot come. That bokisim itself does so is a defect. */
+/** The error for a promise that can never settle. Without a loaded program, that is a bug in bokisim. */
 export const endlessWait = (): Error =>
   given.length === 0
     ? new Error("the work waits for something that never comes")

@@ -8,7 +8,7 @@ import { BOKISIM_VERSION } from "../scenarios/version.ts";
 import { COMMANDS } from "./commands/all.ts";
 import { EXIT_BUG, EXIT_CODES_HELP, EXIT_HELD, EXIT_INPUT_WRONG } from "./exit-codes.ts";
 import { outliveTerminal } from "./interrupt.ts";
-import { endlessWait, slipInProgram, takePrograms } from "./load-programs.ts";
+import { addLoadOption, describeProgramError, endlessWait } from "./load-programs.ts";
 import { print, printAside, removeEmptyDirectories, tolerateFullOutput } from "./output.ts";
 import type { Services } from "./services.ts";
 
@@ -51,7 +51,7 @@ export async function main(argv: readonly string[], services: Services): Promise
     .configureOutput({ writeErr: (text) => printAside(withoutPasswords(text)) })
     .addHelpText("after", HELP);
   for (const add of COMMANDS) add(program, services, finish);
-  takePrograms(program);
+  addLoadOption(program);
   try {
     // Help on a command that there is not would be all of the help, without a word of the slip.
     const [first, asked, ...rest] = argv;
@@ -114,7 +114,7 @@ function statusOf(error: unknown, argv: readonly string[]): number {
     printAside(`${error.message}${place === undefined ? "" : ` (${place})`}\n`);
     return EXIT_INPUT_WRONG;
   }
-  const slip = slipInProgram(error);
+  const slip = describeProgramError(error);
   if (slip !== undefined) {
     printAside(`bokisim: ${slip}\n`);
     return EXIT_INPUT_WRONG;

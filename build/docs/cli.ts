@@ -2,7 +2,7 @@
 
 import { Command } from "@commander-js/extra-typings";
 import { COMMANDS } from "../../cli/commands/all.ts";
-import { takePrograms } from "../../cli/load-programs.ts";
+import { addLoadOption } from "../../cli/load-programs.ts";
 import { scenarioServices } from "../../cli/scenarios.ts";
 import { anchorOf, type GeneratedFile, page, plain, table } from "./markdown.ts";
 
@@ -20,7 +20,7 @@ function cliPage(): string {
     getOutHasColors: () => false,
   });
   for (const add of COMMANDS) add(program, scenarioServices, () => {});
-  takePrograms(program);
+  addLoadOption(program);
   return page(
     "Command line",
     "the commands in cli/",

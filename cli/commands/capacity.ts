@@ -6,12 +6,12 @@ import { formatPerSecond } from "../../reports/render/format.ts";
 import { PRECISION, SEEDS } from "../../scenarios/format/defaults.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
-import { ahead } from "../ahead.ts";
 import { CAPACITY_EXIT_CODES_HELP, EXIT_FAILED, EXIT_INTERRUPTED } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
 import { invariantStatus } from "../invariants.ts";
-import { hasAllRuns, staysText } from "../opened.ts";
+import { hasAllRuns, staysText } from "../load-run.ts";
 import { prepareReport, print, printJson, printReport } from "../output.ts";
+import { preload } from "../preload.ts";
 import { openResultCache, writeBeside } from "../result-cache.ts";
 import { runLines } from "../run-lines.ts";
 import { scenarioFile } from "../scenario-file.ts";
@@ -125,7 +125,7 @@ async function capacity(services: Services, name: string, options: Options): Pro
 }
 
 /** The drawing libraries take a third of a second to load. */
-const loadReports = ahead(async () => {
+const loadReports = preload(async () => {
   const [{ renderCapacity }, { writeCapacity }] = await Promise.all([
     import("../../reports/documents/capacity.ts"),
     import("../../reports/documents/capacity-page.ts"),

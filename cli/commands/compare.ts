@@ -5,12 +5,12 @@ import type { ComparisonProgress, ComparisonResult } from "../../experiments/com
 import { PRECISION, REPLICATIONS } from "../../scenarios/format/defaults.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
-import { ahead } from "../ahead.ts";
 import { EXIT_INTERRUPTED, NUMBERS_EXIT_CODES_HELP } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
 import { invariantStatus } from "../invariants.ts";
-import { hasAllRuns, staysText, tellOfNamesake } from "../opened.ts";
+import { hasAllRuns, staysText, tellOfNamesake } from "../load-run.ts";
 import { checkPictures, defaultDirectory, prepareReport, print, printJson, printReport } from "../output.ts";
+import { preload } from "../preload.ts";
 import { openResultCache, writeBeside } from "../result-cache.ts";
 import { runLines } from "../run-lines.ts";
 import { scenarioFile } from "../scenario-file.ts";
@@ -151,7 +151,7 @@ async function compare(services: Services, names: readonly string[], options: Op
 }
 
 /** The drawing libraries take a third of a second to load. */
-const loadReports = ahead(async () => {
+const loadReports = preload(async () => {
   const [{ renderComparison }, { writeComparison }] = await Promise.all([
     import("../../reports/documents/comparison.ts"),
     import("../../reports/documents/comparison-page.ts"),

@@ -2,11 +2,11 @@
 
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import { InputError } from "../../scenarios/format/input-error.ts";
-import { ahead } from "../ahead.ts";
 import { EXIT_HELD, EXIT_INTERRUPTED, SHOWING_EXIT_CODES_HELP } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
-import { openRun, tellOfReportBeside, tellOfVersion } from "../opened.ts";
+import { openRun, tellOfReportBeside, tellOfVersion } from "../load-run.ts";
 import { checkPictures, prepareDirectory, print, printJson, printReport } from "../output.ts";
+import { preload } from "../preload.ts";
 import { progressDisplay, progressStyle } from "../progress.ts";
 import type { Services } from "../services.ts";
 import { collectSetting, parseDirectory, parseWhole } from "../values.ts";
@@ -120,7 +120,7 @@ async function explain(services: Services, name: string, options: Options): Prom
 }
 
 /** The drawing libraries take a third of a second to load. */
-const loadReports = ahead(async () => {
+const loadReports = preload(async () => {
   const [{ renderExplanation }, { explanationJson, writeExplanation }] = await Promise.all([
     import("../../reports/documents/explain.ts"),
     import("../../reports/documents/explain-page.ts"),

@@ -8,7 +8,7 @@ import { InputError } from "../../scenarios/format/input-error.ts";
 import { parseQuantity, TIME } from "../../scenarios/format/quantity.ts";
 import { EXIT_HELD, EXIT_INTERRUPTED, SHOWING_EXIT_CODES_HELP } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
-import { openRun, tellOfPrograms, tellOfVersion } from "../opened.ts";
+import { openRun, tellOfPrograms, tellOfVersion } from "../load-run.ts";
 import { print, printJson, printReport } from "../output.ts";
 import { progressDisplay, progressStyle } from "../progress.ts";
 import type { Services } from "../services.ts";

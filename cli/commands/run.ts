@@ -7,11 +7,10 @@ import { formatDuration } from "../../reports/render/format.ts";
 import { isCaseText } from "../../scenarios/cases/case-text.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
-import { ahead } from "../ahead.ts";
 import { EXIT_CODES_HELP, EXIT_FAILED, EXIT_HELD, EXIT_INTERRUPTED } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
 import { programFiles } from "../load-programs.ts";
-import { hasAllRuns, staysText, tellOfNamesake } from "../opened.ts";
+import { hasAllRuns, staysText, tellOfNamesake } from "../load-run.ts";
 import {
   checkPictures,
   defaultDirectory,
@@ -21,6 +20,7 @@ import {
   printJson,
   printReport,
 } from "../output.ts";
+import { preload } from "../preload.ts";
 import { heardOf, progressDisplay, progressStyle } from "../progress.ts";
 import { openResultCache, writeBeside } from "../result-cache.ts";
 import { scenarioFile } from "../scenario-file.ts";
@@ -259,7 +259,7 @@ async function writeFiles(result: ScenarioResult, traced: Trace | undefined, opt
 }
 
 /** What draws takes a tenth of a second to load, and most commands need none of it. */
-const loadReports = ahead(async () => {
+const loadReports = preload(async () => {
   const [{ renderTable }, { writeReport }] = await Promise.all([
     import("../../reports/render/table.ts"),
     import("../../reports/render/write.ts"),

@@ -2,11 +2,11 @@
 
 import type { Command } from "@commander-js/extra-typings";
 import { InputError } from "../../scenarios/format/input-error.ts";
-import { ahead } from "../ahead.ts";
 import { EXIT_HELD, EXIT_INTERRUPTED, SHOWING_EXIT_CODES_HELP } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
-import { openRun, tellOfReportBeside, tellOfVersion } from "../opened.ts";
+import { openRun, tellOfReportBeside, tellOfVersion } from "../load-run.ts";
 import { checkPictures, prepareDirectory, print, printJson } from "../output.ts";
+import { preload } from "../preload.ts";
 import { progressDisplay, progressStyle } from "../progress.ts";
 import type { Services } from "../services.ts";
 import { collectSetting, parseDirectory, parseWhole } from "../values.ts";
@@ -129,4 +129,4 @@ async function spaceTime(services: Services, name: string, options: Options): Pr
 }
 
 /** The drawing libraries take a third of a second to load. */
-const loadReports = ahead(() => import("../../reports/documents/space-time-page.ts"));
+const loadReports = preload(() => import("../../reports/documents/space-time-page.ts"));

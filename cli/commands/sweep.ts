@@ -10,11 +10,11 @@ import type { SweepProgress } from "../../experiments/sweep/sweep-types.ts";
 import { resultJson } from "../../reports/export/result-json.ts";
 import { SEEDS, SENSITIVITY } from "../../scenarios/format/defaults.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
-import { ahead } from "../ahead.ts";
 import { EXIT_INTERRUPTED, NUMBERS_EXIT_CODES_HELP } from "../exit-codes.ts";
 import { interruptSignal } from "../interrupt.ts";
 import { invariantStatus } from "../invariants.ts";
 import { prepareReport, print, printAside, printJson, printReport } from "../output.ts";
+import { preload } from "../preload.ts";
 import { runLines } from "../run-lines.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
@@ -179,7 +179,7 @@ async function sweep(services: Services, name: string, options: Options): Promis
   return result.stopped ? EXIT_INTERRUPTED : invariantStatus(result.points.flatMap(({ runs }) => runs));
 }
 
-const loadReports = ahead(async () => {
+const loadReports = preload(async () => {
   const [{ renderSweep }, { writeSweep }] = await Promise.all([
     import("../../reports/documents/sweep.ts"),
     import("../../reports/export/sweep-files.ts"),

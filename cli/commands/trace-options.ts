@@ -6,7 +6,7 @@ import { makeDirectory, writeWhole } from "../../scenarios/format/files/whole-fi
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { parseQuantity, parseShare, TIME } from "../../scenarios/format/quantity.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
-import { ahead } from "../ahead.ts";
+import { preload } from "../preload.ts";
 
 export const TRACE_FORMATS = ["perfetto", "otlp"] as const;
 export type TraceFormat = (typeof TRACE_FORMATS)[number];
@@ -42,7 +42,7 @@ export interface WrittenTrace {
   readonly note: string;
 }
 
-export const loadTraceWriters = ahead(async () => {
+export const loadTraceWriters = preload(async () => {
   const [{ perfettoJson }, { otlpJson }, { formatCount, formatDuration }] = await Promise.all([
     import("../../reports/export/trace-perfetto.ts"),
     import("../../reports/export/trace-otlp.ts"),

@@ -29,14 +29,14 @@ export interface SweepOptions {
   readonly set: readonly string[];
   /** Which variant, where the scenario has several. */
   readonly variant?: string | undefined;
-  /** What will be asked of the result, such as `append.p99`: a slip in it is found before anything runs. */
+  /** The metric that will be reported, such as `append.p99`. It is validated before anything runs. */
   readonly metric?: string | undefined;
   readonly jobs: number;
-  /** Who makes the runs; threads of this process unless somebody else does. @internal */
+  /** Executes the runs. Default: threads of this process. @internal */
   readonly workers?: Workers | undefined;
   /** Where finished runs are kept. */
   readonly journal: string;
-  /** What the journal has of another version or scenario is put aside, and made anew. */
+  /** Archives runs of another version or scenario and repeats them. */
   readonly renew?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Told of lines of the journal that cannot be read. What they held counts as not run. */

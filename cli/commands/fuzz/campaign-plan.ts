@@ -13,7 +13,7 @@ import { suggestion } from "../../../scenarios/format/problems.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { caseSyntaxOf } from "../../../scenarios/systems/syntax.ts";
 import { BOKISIM_VERSION } from "../../../scenarios/version.ts";
-import { ahead } from "../../ahead.ts";
+import { preload } from "../../preload.ts";
 import { commandOf, type FuzzOptions } from "./options.ts";
 import type { FindingFiles, FuzzPlan } from "./session.ts";
 
@@ -147,7 +147,7 @@ function resultJson(
 }
 
 /** The drawing libraries take a third of a second to load. */
-const loadReports = ahead(async () => {
+const loadReports = preload(async () => {
   const [{ renderCampaign }, { caseDiagram }, { drawSpaceTime }] = await Promise.all([
     import("../../../reports/documents/campaign.ts"),
     import("../../../scenarios/cases/diagram.ts"),

@@ -13,8 +13,8 @@ import { InputError } from "../../../scenarios/format/input-error.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { variantsOf } from "../../../scenarios/format/variants.ts";
 import { BOKISIM_VERSION } from "../../../scenarios/version.ts";
-import { ahead } from "../../ahead.ts";
 import { defaultDirectory } from "../../output.ts";
+import { preload } from "../../preload.ts";
 import { commandOf, type FuzzOptions } from "./options.ts";
 import type { FindingFiles, FuzzPlan } from "./session.ts";
 
@@ -108,4 +108,4 @@ function resultJson({ findings, ...rest }: FaultSearchResult, files: FindingFile
   };
 }
 
-const loadReport = ahead(() => import("../../../reports/documents/fault-search.ts"));
+const loadReport = preload(() => import("../../../reports/documents/fault-search.ts"));
