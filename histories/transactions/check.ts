@@ -1,26 +1,32 @@
 /**
- * Which isolation level a history of transactions has, after Elle (Kingsbury and Alvaro 2020): what was read tells which transaction came before
- * which; where some would each have to come before the others, there is no order, and what the circle is made of tells which levels forbid it.
+ * Checks a history of transactions against isolation levels, in two phases. The first follows Elle (Kingsbury
+ * and Alvaro 2020): it infers dependencies from the reads and classifies the cycles among them. The second
+ * searches for a commit order where the reads leave the order of writes open (search-levels.ts).
  */
 
 import type { AnomalyName } from "./anomalies.ts";
 import {
+  CONSISTENCY_MODELS,
+  type ConsistencyModel,
   consistencyModelOf,
+  implies,
   isForbidden,
   type Levels,
   levelsWith,
   needsTime,
   SEVERITY,
+  strongestOf,
 } from "./consistency-models.ts";
 import { findCycles } from "./cycles.ts";
 import { explainCycle, reasonsOf } from "./explain-cycle.ts";
 import { type Finding, Findings, word } from "./findings.ts";
-import { Edges } from "./graph.ts";
+import { Edges, PROCESS } from "./graph.ts";
 import { KeyedSteps } from "./keys.ts";
 import { addListOrder } from "./lists.ts";
 import { addRegisterOrder } from "./registers.ts";
+import { searchLevels } from "./search-levels.ts";
 import { TransactionTable } from "./table.ts";
-import { addProcessOrder, addRealtimeOrder } from "./time.ts";
+import { addRealtimeOrder, forEachSessionEdge } from "./time.ts";
 import type { Transaction } from "./transaction.ts";
 import { type VersionOrder, versionOrderOf } from "./version-order.ts";
 
@@ -50,11 +56,16 @@ export interface TransactionCase<Shown> extends Omit<Finding, "transactions"> {
 
 /** What a history of transactions shows. */
 export interface TransactionResult<Shown = Transaction> extends Levels {
-  /** `invalid`: an expected model is broken. `unknown`: the history says too little; `notes` has the reason. */
+  /**
+   * `invalid`: an expected level is violated. `valid`: no anomaly was found that an expected level forbids.
+   * `unknown`: the history says too little, and `notes` gives the reason.
+   */
   readonly verdict: "valid" | "invalid" | "unknown";
   /** The worst first, also those that no expected model forbids. */
   readonly anomalies: readonly TransactionAnomaly<Shown>[];
   readonly notes: readonly string[];
+  /** The strongest levels that the history is proven to satisfy. */
+  readonly proven: readonly ConsistencyModel[];
 }
 
 /**
@@ -94,24 +105,22 @@ export function judgeTable<Shown>(
   const keyed = new KeyedSteps(table);
   const edges = new Edges(table.count, 4 * table.count + 2 * table.stepCount);
   const places = table.write === "append" ? addListOrder(keyed, edges, findings) : undefined;
-  if (places === undefined)
-    addRegisterOrder(keyed, edges, findings, (options.versionOrders ?? []).map(versionOrderOf));
-  if (keyed.repeated !== undefined) {
-    return {
-      verdict: "unknown",
-      anomalies: [],
-      notes: [repeatedText(keyed, keyed.repeated)],
-      ...levelsWith([]),
-    };
-  }
+  const assumed = (options.versionOrders ?? []).map(versionOrderOf);
+  const initialValues = places === undefined ? addRegisterOrder(keyed, edges, findings, assumed) : new Map();
   const readsSay = edges.length > 0;
-  addProcessOrder(table, edges);
+  const hasSessions = forEachSessionEdge(table, (before, after) => edges.add(before, after, PROCESS));
   const timeSays = addRealtimeOrder(table, edges);
   const saysNothing = !readsSay && !(timeSays && models.some(needsTime));
   const reasons = reasonsOf(table, places);
   findCycles(edges.graph(), (cycle) =>
     findings.add(`${cycle.base}${cycle.time}`, () => explainCycle(cycle, reasons)),
   );
+  const isBroken = (model: ConsistencyModel): boolean =>
+    [...findings.counts.keys()].some((name) => isForbidden(name, model));
+  const decided = decidedByGraph(table.write).filter((model) => hasSessions || !needsTime(model));
+  // Reads that contradict each other leave the order of writes undefined, even for read uncommitted.
+  const proven = findings.counts.has("incompatible-order") ? [] : decided.filter((model) => !isBroken(model));
+  searchLevels(keyed, places, models, findings, proven);
   const anomalies = SEVERITY.filter((name) => findings.counts.has(name)).map((name) => ({
     name,
     harmless: !models.some((model) => isForbidden(name, model)),
@@ -122,18 +131,45 @@ export function judgeTable<Shown>(
       .toSorted((a, b) => a.transactions.length - b.transactions.length)
       .map(({ transactions, ...rest }) => ({ transactions: transactions.map(shown), ...rest })),
   }));
-  const isBroken = anomalies.some(({ harmless }) => !harmless);
+  const isAmbiguous = keyed.ambiguous.size > 0;
+  const isInvalid = models.some(isBroken);
+  const isSatisfied = (model: ConsistencyModel): boolean =>
+    !isAmbiguous && !isBroken(model) && proven.some((each) => implies(each, model));
   return {
-    verdict: isBroken ? "invalid" : saysNothing ? "unknown" : "valid",
+    verdict: isInvalid ? "invalid" : saysNothing || isAmbiguous ? "unknown" : "valid",
     anomalies,
-    notes: saysNothing && !isBroken ? ["No two transactions have anything to do with each other."] : [],
+    notes: [
+      ...(isAmbiguous ? [ambiguousText(keyed)] : []),
+      ...(saysNothing && !isInvalid && !isAmbiguous ? ["No transaction depends on another one."] : []),
+      ...(initialValues.size > 0 ? [initialText(table, initialValues)] : []),
+    ],
     ...levelsWith(anomalies.map(({ name }) => name)),
+    proven: strongestOf(CONSISTENCY_MODELS.filter(isSatisfied)),
   };
 }
 
-function repeatedText({ table, owners }: KeyedSteps, step: number): string {
+/**
+ * Returns the levels that hold whenever the graph has no cycle that they forbid. Any topological order of the
+ * graph then supplies the unknown order of writes. For serializability this needs the order that lists show.
+ */
+const decidedByGraph = (write: "w" | "append"): readonly ConsistencyModel[] =>
+  CONSISTENCY_MODELS.filter(
+    (model) =>
+      implies("strong-read-committed", model) || (write === "append" && implies(model, "serializable")),
+  );
+
+function ambiguousText({ table, owners, ambiguous }: KeyedSteps): string {
+  const [key, step] = ambiguous.entries().next().value!;
   const value = word(table.values[step]);
-  const key = word(table.keyNames[table.keys[step]!]);
+  const name = word(table.keyNames[key]);
   const index = table.indices[owners[step]!]!;
-  return `${value} was written to ${key} more than once, the last time by operation ${index}, so nobody can tell who wrote what was read. Every write of a key needs a value of its own.`;
+  const how = table.values[step] === null ? ", which is also its initial value" : " more than once";
+  const keys = ambiguous.size === 1 ? "this key" : `${ambiguous.size} such keys`;
+  return `${value} was written to ${name}${how} (operation ${index}), so a read does not identify its writer. Dependencies through ${keys} were not checked. Write each value to a key only once.`;
+}
+
+function initialText({ keyNames }: TransactionTable, initialValues: ReadonlyMap<number, unknown>): string {
+  const [key, value] = initialValues.entries().next().value!;
+  const others = initialValues.size === 1 ? "" : ` The same applies to ${initialValues.size - 1} more.`;
+  return `No transaction wrote ${word(value)} to key ${word(keyNames[key])}, so it was taken as the key's initial value.${others}`;
 }

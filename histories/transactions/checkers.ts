@@ -89,7 +89,14 @@ class TransactionPacker implements Packer {
       notes:
         verdict === "unknown"
           ? notes
-          : [...notes, levelsText(anomalies.map(({ name }) => name)), ...this.unseen(settings)],
+          : [
+              ...notes,
+              levelsText(
+                anomalies.map(({ name }) => name),
+                levels.proven,
+              ),
+              ...this.unseen(settings),
+            ],
       details: levels,
     };
   }

@@ -22,7 +22,8 @@ const IMPLIED = {
     "prefix",
   ],
   "update-serializable": ["forward-consistent-view"],
-  "view-serializable": [],
+  // Clients see no version order, so view and conflict serializability allow the same histories.
+  "view-serializable": ["repeatable-read"],
   "forward-consistent-view": ["consistent-view"],
   "consistent-view": ["cursor-stability", "monotonic-view"],
   "repeatable-read": ["cursor-stability", "monotonic-atomic-view"],
@@ -63,7 +64,7 @@ const ALIASES: Readonly<Record<string, ConsistencyModel>> = {
 export function consistencyModelOf(name: string): ConsistencyModel {
   const model = Object.hasOwn(IMPLIED, name) ? (name as ConsistencyModel) : ownOf(ALIASES, name);
   if (model !== undefined) return model;
-  throw new Error(`${word(name)} is no isolation level; there are ${CONSISTENCY_MODELS.join(", ")}`);
+  throw new Error(`${word(name)} is not an isolation level. Choose from ${CONSISTENCY_MODELS.join(", ")}`);
 }
 
 /** The weakest models that forbid an anomaly; the stronger ones do as well. */
@@ -78,21 +79,32 @@ const FORBIDDEN_BY: Readonly<Record<AnomalyName, readonly ConsistencyModel[]>> =
   "garbage-read": ["read-committed"],
   "incompatible-order": ["read-committed"],
   "future-read": ["read-committed"],
-  internal: ["read-atomic"],
+  internal: ["read-atomic", "consistent-view", "repeatable-read"],
   "lost-update": ["cursor-stability", "update-atomic"],
-  "G-single-item": ["consistent-view", "repeatable-read"],
+  "observed-transaction-vanishes": ["monotonic-atomic-view", "monotonic-view", "monotonic-snapshot-read"],
+  "fractured-read": ["read-atomic", "consistent-view", "repeatable-read"],
+  "causality-violation": ["causal-cerone", "consistent-view", "repeatable-read"],
+  "G-single-item": ["consistent-view", "parallel-snapshot-isolation", "repeatable-read"],
   "G-nonadjacent-item": ["snapshot-isolation", "repeatable-read"],
+  "no-prefix-order": ["prefix", "repeatable-read"],
+  "no-snapshot-order": ["snapshot-isolation", "repeatable-read"],
   "G2-item": ["repeatable-read"],
+  "no-update-order": ["update-serializable", "repeatable-read"],
+  "no-serial-order": ["repeatable-read"],
   "G0-process": ["strong-session-read-uncommitted"],
   "G1c-process": ["strong-session-read-committed"],
   "G-single-item-process": ["strong-session-snapshot-isolation"],
   "G-nonadjacent-item-process": ["strong-session-snapshot-isolation"],
+  "no-snapshot-order-process": ["strong-session-snapshot-isolation"],
   "G2-item-process": ["strong-session-serializable"],
+  "no-serial-order-process": ["strong-session-serializable"],
   "G0-realtime": ["strong-read-uncommitted"],
   "G1c-realtime": ["strong-read-committed"],
   "G-single-item-realtime": ["strong-snapshot-isolation"],
   "G-nonadjacent-item-realtime": ["strong-snapshot-isolation"],
+  "no-snapshot-order-realtime": ["strong-snapshot-isolation"],
   "G2-item-realtime": ["strict-serializable"],
+  "no-serial-order-realtime": ["strict-serializable"],
 };
 
 /** All anomalies, the worst first. */
@@ -108,35 +120,37 @@ function impliedBy(model: ConsistencyModel): ReadonlySet<ConsistencyModel> {
   return new Set([model, ...IMPLIED[model].flatMap((weaker) => [...impliedBy(weaker)])]);
 }
 
-const implies = (strong: ConsistencyModel, weak: ConsistencyModel): boolean =>
+export const implies = (strong: ConsistencyModel, weak: ConsistencyModel): boolean =>
   IMPLIED_BY_ALL.get(strong)!.has(weak);
 
 export function isForbidden(anomaly: AnomalyName, model: ConsistencyModel): boolean {
   return FORBIDDEN_BY[anomaly].some((weakest) => implies(model, weakest));
 }
 
-/** Implied by serializability, but nothing short of trying all orders speaks against it. */
-const UNDECIDED: ConsistencyModel = "view-serializable";
-
-/** What a history says of isolation levels. */
+/** The isolation levels that a history violates, and those that it may satisfy. */
 export interface Levels {
-  /** The strongest models that nothing speaks against. */
+  /** The strongest levels for which no anomaly was found. Only `TransactionResult.proven` is certain. */
   readonly holds: readonly ConsistencyModel[];
-  /** The weakest that are broken, and the stronger ones, which are broken with them. */
+  /** The weakest levels that are violated. */
   readonly not: readonly ConsistencyModel[];
+  /** The stronger levels, which are violated with them. */
   readonly alsoNot: readonly ConsistencyModel[];
 }
+
+/** Returns the models that no other model of the list implies. */
+export const strongestOf = (models: readonly ConsistencyModel[]): ConsistencyModel[] =>
+  models.filter((model) => !models.some((other) => other !== model && implies(other, model)));
 
 export function levelsWith(
   anomalies: readonly AnomalyName[],
   models: readonly ConsistencyModel[] = CONSISTENCY_MODELS,
 ): Levels {
   const broken = models.filter((model) => anomalies.some((name) => isForbidden(name, model)));
-  const held = models.filter((model) => !broken.includes(model) && model !== UNDECIDED);
+  const held = models.filter((model) => !broken.includes(model));
   const isWeakest = (model: ConsistencyModel): boolean =>
     !broken.some((other) => other !== model && implies(model, other));
   return {
-    holds: held.filter((model) => !held.some((other) => other !== model && implies(other, model))),
+    holds: strongestOf(held),
     not: broken.filter(isWeakest),
     alsoNot: broken.filter((model) => !isWeakest(model)),
   };
@@ -153,10 +167,19 @@ const USUAL: readonly ConsistencyModel[] = [
   "strict-serializable",
 ];
 
-/** What anomalies say of the usual levels, for a person. */
-export function levelsText(anomalies: readonly AnomalyName[]): string {
+/** Summarises the usual levels in a few sentences. */
+export function levelsText(anomalies: readonly AnomalyName[], proven: readonly ConsistencyModel[]): string {
   const { holds, not, alsoNot } = levelsWith(anomalies, USUAL);
-  const held = holds.length === 0 ? "No isolation level holds" : `The history allows ${holds.join(" and ")}`;
-  if (not.length === 0) return `${held}.`;
-  return `${held}. It breaks ${not.join(" and ")}${alsoNot.length === 0 ? "" : " and what is stronger"}.`;
+  const satisfied = USUAL.filter((model) => proven.some((each) => implies(each, model)));
+  const open = holds.filter((model) => !satisfied.includes(model));
+  const sentences: readonly (readonly [string, readonly string[], string])[] = [
+    ["Violated: ", not, alsoNot.length === 0 ? "." : ", and all stronger levels."],
+    ["Satisfied: ", strongestOf(satisfied), "."],
+    ["No anomaly found, but not proven: ", open, "."],
+  ];
+  return sentences
+    .flatMap(([before, models, after]) =>
+      models.length === 0 ? [] : `${before}${models.join(", ")}${after}`,
+    )
+    .join(" ");
 }

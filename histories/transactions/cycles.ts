@@ -70,7 +70,8 @@ function addFirst(
 ): readonly CycleName[] {
   for (const name of names) {
     const way = WAYS[name](part, time);
-    const cycle = way && cycleOf(part, time, way);
+    // A G0 cycle must not be renamed after a parallel wr edge: read uncommitted forbids only G0.
+    const cycle = way && cycleOf(part, (name === "G0" ? WW : WW | WR | RW) | time, way);
     if (cycle === undefined || !names.includes(cycle.base)) continue;
     found.push(cycle);
     return names.slice(0, names.indexOf(cycle.base));
@@ -108,11 +109,11 @@ function shortestThrough(graph: Graph, kinds: number, wanted: number): Way {
   return best;
 }
 
-/** Names a cycle by the plainest reasons that join its transactions, and by time only if asked for. It begins with the first of them in the history. */
-function cycleOf(part: Graph, time: number, way: readonly number[]): Cycle {
+/** Names a cycle by its plainest edges of the permitted kinds, starting at its earliest transaction. */
+function cycleOf(part: Graph, permitted: number, way: readonly number[]): Cycle {
   const first = way.indexOf(way.reduce((least, each) => Math.min(least, each)));
   const transactions = [...way.slice(first), ...way.slice(0, first)];
-  const allowed = KINDS.filter((kind) => (kind & (WW | WR | RW | time)) !== 0);
+  const allowed = KINDS.filter((kind) => (kind & permitted) !== 0);
   const steps = allowed.map((kind) => new PathFinder(part, kind));
   const kinds = transactions.map((from, place) => {
     const to = transactions[(place + 1) % transactions.length]!;

@@ -1,6 +1,6 @@
 /** Says of a cycle why each of its transactions has to come before the next, with the key and the values that prove it. */
 
-import { MEANINGS } from "./anomalies.ts";
+import { MEANINGS, TIME_MEANINGS } from "./anomalies.ts";
 import type { Cycle } from "./cycles.ts";
 import { type Finding, shownList, word } from "./findings.ts";
 import { PROCESS, REALTIME, RW, WR, WW } from "./graph.ts";
@@ -13,12 +13,6 @@ const KIND_NAMES = new Map([
   [PROCESS, "process"],
   [REALTIME, "realtime"],
 ]);
-
-const TIMES = {
-  "": "",
-  "-process": " It is wrong only because of the order in which a process did them.",
-  "-realtime": " It is wrong only because one had returned before another began.",
-} as const;
 
 /** Why one transaction of a history comes before another; `names` are what to call them. */
 export type Reasons = (from: number, to: number, kind: number, names: readonly [string, string]) => string;
@@ -38,7 +32,7 @@ export function explainCycle({ base, time, transactions, kinds }: Cycle, reasons
         : reasons(transactions[from]!, transactions[to]!, kinds[from]!, names);
     return `${first} is before ${second}: ${reason}.`;
   });
-  return { transactions, message: `${MEANINGS[base]}${TIMES[time]}`, proof, edges };
+  return { transactions, message: `${MEANINGS[base]}${TIME_MEANINGS[time]}`, proof, edges };
 }
 
 /** `places`: the place of each append in its list; registers have none. */
@@ -60,7 +54,7 @@ class Reason {
 
   of(from: number, to: number, kind: number): string {
     const [first, second] = this.names;
-    if (kind === PROCESS) return `process ${this.table.processes[from]} did ${second} after ${first}`;
+    if (kind === PROCESS) return `process ${this.table.processes[from]} ran ${second} after ${first}`;
     let best: { readonly distance: number; readonly text: string } | undefined;
     for (const a of this.stepsOf(from)) {
       for (const b of this.stepsOf(to)) {
@@ -69,7 +63,7 @@ class Reason {
         if (reason !== undefined && (best === undefined || reason.distance < best.distance)) best = reason;
       }
     }
-    return best?.text ?? `of what they wrote, that of ${first} was there first`;
+    return best?.text ?? `${first} wrote an earlier version of a key that ${second} wrote`;
   }
 
   private *stepsOf(transaction: number): Generator<number> {

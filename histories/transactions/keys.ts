@@ -1,6 +1,11 @@
-/** The steps of all transactions by their key, and who wrote what. */
+/** The steps of all transactions grouped by key, and the writer of each value. */
 
-import type { TransactionTable } from "./table.ts";
+import { FAILED, type TransactionTable } from "./table.ts";
+
+/** Stands for the initial version of a key, or for its writer. */
+export const INITIAL = -1;
+/** In `sources`: not a read of the initial state or of another transaction's write. */
+export const UNRESOLVED = -2;
 
 export class KeyedSteps {
   readonly table: TransactionTable;
@@ -8,8 +13,13 @@ export class KeyedSteps {
   readonly owners: Int32Array;
   /** Of each write, whether its transaction wrote the key again later. */
   readonly replaced: Uint8Array;
-  /** A write of a value that its key was given before: from there on nobody can tell who wrote what. */
-  repeated: number | undefined;
+  /** For each read, the transaction whose version it returned, `INITIAL` or `UNRESOLVED`. */
+  readonly sources: Int32Array;
+  /**
+   * Keys that were given a value twice, each with the write that repeats it. A read of such a key does not
+   * identify its writer, so the key contributes no dependencies.
+   */
+  readonly ambiguous = new Map<number, number>();
   /** Steps of one transaction stay together, in their order. */
   private readonly steps: Int32Array;
   private readonly starts: Int32Array;
@@ -19,6 +29,7 @@ export class KeyedSteps {
     this.table = table;
     this.owners = new Int32Array(stepCount);
     this.replaced = new Uint8Array(stepCount);
+    this.sources = new Int32Array(stepCount).fill(UNRESOLVED);
     for (let transaction = 0; transaction < count; transaction++) {
       this.owners.fill(transaction, firstSteps[transaction], firstSteps[transaction + 1]);
     }
@@ -34,18 +45,23 @@ export class KeyedSteps {
     return this.steps.subarray(this.starts[key], this.starts[key + 1]);
   }
 
-  /** Which step wrote each value of a key. */
+  /** Maps each value of a key to the step that wrote it. A retry takes the place of an aborted attempt. */
   writersOf(key: number): Map<unknown, number> {
     const { owners, replaced } = this;
-    const { writes, values } = this.table;
+    const { writes, values, outcomes } = this.table;
+    const hasFailed = (step: number): boolean => outcomes[owners[step]!] === FAILED;
     const writers = new Map<unknown, number>();
     let last = -1;
     for (const step of this.of(key)) {
       if (writes[step] === 0) continue;
       if (last >= 0 && owners[last] === owners[step]) replaced[last] = 1;
       last = step;
-      if (writers.has(values[step])) this.repeated ??= step;
-      else writers.set(values[step], step);
+      const other = writers.get(values[step]);
+      // Writing null to a register repeats its initial value.
+      const isRepeated =
+        (other !== undefined && !hasFailed(other)) || (values[step] === null && this.table.write === "w");
+      if (isRepeated && !hasFailed(step)) this.ambiguous.set(key, step);
+      if (other === undefined || hasFailed(other)) writers.set(values[step], step);
     }
     return writers;
   }

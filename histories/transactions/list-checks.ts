@@ -17,7 +17,9 @@ export class ListChecks {
     this.places = places;
     this.findings = findings;
     this.updaters = new Int32Array(key.longest.length + 1).fill(-1);
+    if (key.isAmbiguous) return;
     this.checkDirtyUpdate();
+    this.checkProgramOrder();
   }
 
   /** What a transaction that is ok did with the list, in its order. */
@@ -30,7 +32,7 @@ export class ListChecks {
       const length = this.key.lengthOf(step);
       if (length > 0) this.checkElements(owner, list, length);
       if (at > 0) this.checkInternal(owner, steps.subarray(0, at + 1));
-      if (at + 1 === steps.length || length > list.agreed) continue;
+      if (at + 1 === steps.length || length > list.agreed || this.key.isAmbiguous) continue;
       const later = steps.subarray(at + 1).filter((each) => writes[each] === 1);
       this.checkFuture(owner, list, length, later);
       if (at === 0 && later.length > 0) this.checkUpdate(owner, list, length);
@@ -52,7 +54,7 @@ export class ListChecks {
       const element = word(elements[failed]);
       this.find("G1a", [key.appenderOf(elements[failed]), owner], () => [
         `${this.saw("T2", list, length)}.`,
-        `T1 appended ${element}, but T1 failed, and nobody may see what a failed transaction wrote.`,
+        `T1 appended ${element} and then aborted.`,
       ]);
     }
     if (length > repeated) {
@@ -69,7 +71,7 @@ export class ListChecks {
     }
     if (length > agreed) this.findIncompatible(owner, list, length);
     const last = key.appends.get(elements[length - 1]);
-    if (last === undefined || key.keyed.replaced[last] === 0) return;
+    if (last === undefined || key.isAmbiguous || key.keyed.replaced[last] === 0) return;
     const appender = key.keyed.owners[last]!;
     if (appender === owner) return;
     this.find("G1b", [appender, owner], () => [
@@ -143,8 +145,27 @@ export class ListChecks {
     }
     this.find("lost-update", [other, owner], () => [
       `${this.saw("T1 and T2 both", list, length)}, and then appended to it.`,
-      "The one that came second had to see what the first appended.",
+      "Whichever committed second should have seen the other's append.",
     ]);
+  }
+
+  /** The appends of one transaction must appear in the order in which it made them, with none skipped. */
+  private checkProgramOrder(): void {
+    const { key, places } = this;
+    const { owners, table } = key.keyed;
+    let before = -1;
+    for (const step of key.steps) {
+      if (table.writes[step] === 0) continue;
+      const earlier = before;
+      before = step;
+      if (earlier < 0 || owners[earlier] !== owners[step] || places[step] === -1) continue;
+      if (places[earlier] !== -1 && places[earlier]! < places[step]!) continue;
+      const [first, second] = [word(table.values[earlier]), word(table.values[step])];
+      this.find("incompatible-order", [owners[step]!], () => [
+        `T1 appended ${first} and then ${second} to ${key.name}.`,
+        `A read returned ${shownList(key.longest.slice(0, places[step]! + 1))}, without ${first} before ${second}.`,
+      ]);
+    }
   }
 
   /** A committed element on top of one that failed. */

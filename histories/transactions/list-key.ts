@@ -20,6 +20,8 @@ export class ListKey {
   readonly keyed: KeyedSteps;
   readonly name: string;
   readonly steps: Int32Array;
+  /** An element was appended twice, so only checks that need no appender apply. */
+  readonly isAmbiguous: boolean;
   /** Which step appended an element. */
   readonly appends: Map<unknown, number>;
   /** The longest list that was read is the order of the versions. */
@@ -35,6 +37,7 @@ export class ListKey {
     this.name = word(table.keyNames[key]);
     this.steps = keyed.of(key);
     this.appends = keyed.writersOf(key);
+    this.isAmbiguous = keyed.ambiguous.has(key);
     const numbers = table.listsOfKeys[key]!;
     const read = numbers.map((number) => table.readLists[number]!.elements);
     this.longest = read.reduce((longest, list) => (list.length > longest.length ? list : longest), []);
@@ -42,6 +45,7 @@ export class ListKey {
       this.lists.set(numbers[i]!, this.looked(elements));
     });
     this.appenders = new Int32Array(this.longest.length).fill(-1);
+    if (this.isAmbiguous) return;
     this.longest.forEach((element, place) => {
       const append = this.appends.get(element);
       if (append === undefined || places[append] !== -1) return;
@@ -76,6 +80,7 @@ export class ListKey {
     for (let place = 0; place < length; place++) {
       const append = this.appends.get(elements[place]);
       if (append === undefined) list.unwritten = Math.min(list.unwritten, place);
+      else if (this.isAmbiguous) continue;
       else if (seen.size === seen.add(append).size) list.repeated = Math.min(list.repeated, place);
       else if (this.hasFailed(this.keyed.owners[append]!)) list.failed = Math.min(list.failed, place);
     }

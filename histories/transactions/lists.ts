@@ -8,7 +8,7 @@
 import type { AnomalyName } from "./anomalies.ts";
 import type { Findings } from "./findings.ts";
 import { type Edges, RW, WR, WW } from "./graph.ts";
-import type { KeyedSteps } from "./keys.ts";
+import { INITIAL, type KeyedSteps } from "./keys.ts";
 import { ListChecks } from "./list-checks.ts";
 import { ListKey } from "./list-key.ts";
 import { OK } from "./table.ts";
@@ -20,8 +20,11 @@ export function addListOrder(keyed: KeyedSteps, edges: Edges, findings: Findings
   for (let number = 0; number < table.keyNames.length; number++) {
     const key = new ListKey(keyed, number, places);
     const last: Last = { transactions: [], kinds: [] };
+    const checks = new ListChecks(key, places, findings);
+    forEachCommitted(key, (owner, steps) => checks.check(owner, steps));
+    if (key.isAmbiguous) continue;
     addAppends(key, edges, last);
-    addReads(key, edges, last, new ListChecks(key, places, findings));
+    addReads(key, edges, last);
     const unseen = key.steps.filter((step) => table.writes[step] === 1 && places[step] === -1);
     const appenders = new Set(Array.from(unseen, (step) => keyed.owners[step]!));
     edges.addAll(
@@ -51,33 +54,40 @@ function addAppends({ appenders }: ListKey, edges: Edges, last: Last): void {
   last.kinds.push(WW);
 }
 
-function addReads(key: ListKey, edges: Edges, last: Last, checks: ListChecks): void {
+/** Calls `visit` with the steps that each committed transaction ran on the key. */
+function forEachCommitted(
+  { steps, keyed }: ListKey,
+  visit: (owner: number, steps: Int32Array) => void,
+): void {
+  for (let from = 0, to = 0; from < steps.length; from = to) {
+    const owner = keyed.owners[steps[from]!]!;
+    while (to < steps.length && keyed.owners[steps[to]!] === owner) to++;
+    if (keyed.table.outcomes[owner] === OK) visit(owner, steps.subarray(from, to));
+  }
+}
+
+function addReads(key: ListKey, edges: Edges, last: Last): void {
   const { steps, keyed, appenders } = key;
-  const { outcomes, writes } = keyed.table;
   const next = new Int32Array(appenders.length + 1).fill(-1);
   for (let place = appenders.length - 1; place >= 0; place--) {
     next[place] = appenders[place] === -1 ? next[place + 1]! : appenders[place]!;
   }
-  for (let from = 0, to = 0; from < steps.length; from = to) {
-    const owner = keyed.owners[steps[from]!]!;
-    while (to < steps.length && keyed.owners[steps[to]!] === owner) to++;
-    if (outcomes[owner] !== OK) continue;
-    checks.check(owner, steps.subarray(from, to));
-    for (let at = from; at < to; at++) {
-      const step = steps[at]!;
-      if (writes[step] === 1) continue;
-      const { elements, agreed } = key.listOf(step);
-      const length = key.lengthOf(step);
-      if (length > 0 && key.appends.has(elements[length - 1])) {
-        const appender = key.appenderOf(elements[length - 1]);
-        if (!key.hasFailed(appender)) edges.add(appender, owner, WR);
-      }
-      if (length > agreed) continue;
-      if (next[length] !== -1) edges.add(owner, next[length]!, RW);
-      else {
-        last.transactions.push(owner);
-        last.kinds.push(RW);
-      }
+  for (const step of steps) {
+    if (keyed.table.writes[step] === 1) continue;
+    const owner = keyed.owners[step]!;
+    const { elements, agreed } = key.listOf(step);
+    const length = key.lengthOf(step);
+    if (length === 0) keyed.sources[step] = INITIAL;
+    else if (key.appends.has(elements[length - 1])) {
+      const appender = key.appenderOf(elements[length - 1]);
+      if (appender !== owner) keyed.sources[step] = appender;
+      if (!key.hasFailed(appender)) edges.add(appender, owner, WR);
+    }
+    if (length > agreed) continue;
+    if (next[length] !== -1) edges.add(owner, next[length]!, RW);
+    else {
+      last.transactions.push(owner);
+      last.kinds.push(RW);
     }
   }
 }

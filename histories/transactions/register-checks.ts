@@ -15,6 +15,8 @@ const ASSUMPTIONS: Readonly<Record<VersionOrder, string>> = {
 export class RegisterChecks {
   private readonly keyed: KeyedSteps;
   private readonly name: string;
+  /** A value was written twice, so only checks that need no writer apply. */
+  private readonly isAmbiguous: boolean;
   private readonly writers: ReadonlyMap<unknown, number>;
   private readonly initial: unknown;
   private readonly findings: Findings<AnomalyName>;
@@ -30,6 +32,7 @@ export class RegisterChecks {
   ) {
     this.keyed = keyed;
     this.name = word(keyed.table.keyNames[key]);
+    this.isAmbiguous = keyed.ambiguous.has(key);
     this.writers = writers;
     this.initial = initial;
     this.findings = findings;
@@ -45,7 +48,7 @@ export class RegisterChecks {
         this.findInternal(transaction, steps[at - 1]!, step);
       if (values[step] !== this.initial) this.checkValue(transaction, step);
     }
-    if (read === undefined || write === undefined) return;
+    if (read === undefined || write === undefined || this.isAmbiguous) return;
     const other = this.updaters.get(read);
     if (other === undefined) {
       this.updaters.set(read, transaction);
@@ -53,7 +56,7 @@ export class RegisterChecks {
     }
     this.find("lost-update", [other, transaction], () => [
       `T1 and T2 both read ${this.name} as ${word(values[steps[0]!])}, and then wrote it.`,
-      "The one that came second had to see what the first wrote.",
+      "Whichever committed second should have seen the other's write.",
     ]);
   }
 
@@ -88,6 +91,7 @@ export class RegisterChecks {
       ]);
       return;
     }
+    if (this.isAmbiguous) return;
     const writer = owners[write]!;
     if (writer === transaction) {
       if (write < read) return; // Its own, from before.
@@ -99,13 +103,13 @@ export class RegisterChecks {
     if (table.outcomes[writer] === FAILED) {
       this.find("G1a", [writer, transaction], () => [
         `T2 read ${this.name} as ${value}.`,
-        `T1 wrote ${value}, but T1 failed, and nobody may see what a failed transaction wrote.`,
+        `T1 wrote ${value} and then aborted.`,
       ]);
     }
     if (replaced[write] === 1) {
       this.find("G1b", [writer, transaction], () => [
         `T2 read ${this.name} as ${value}.`,
-        `T1 wrote ${value} and then another value, so nobody else may see the first.`,
+        `T1 wrote ${value} and overwrote it before committing.`,
       ]);
     }
   }

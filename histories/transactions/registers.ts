@@ -1,48 +1,55 @@
 /**
- * Transactions on registers. A read tells who wrote what it saw, but not what a write replaced. So versions have an order only as far as somebody
- * vouches for it: all come after the initial `null`, and version-order.ts has what else can be assumed of a system.
+ * Dependencies between transactions on registers. A read identifies the writer of its value, but a write does
+ * not show which version it replaced. Only two facts are certain: every version follows the initial one, and
+ * from read committed upwards, a write follows the version that its transaction read first (otherwise the two
+ * transactions form a G1c cycle). version-order.ts has further orders that a user may assume.
  */
 
 import type { AnomalyName } from "./anomalies.ts";
 import type { Findings } from "./findings.ts";
 import { type Edges, RW, WR, WW } from "./graph.ts";
-import type { KeyedSteps } from "./keys.ts";
+import { INITIAL, type KeyedSteps } from "./keys.ts";
 import { RegisterChecks } from "./register-checks.ts";
 import { FAILED, OK } from "./table.ts";
-import { type Access, INITIAL, successions, type VersionOrder } from "./version-order.ts";
+import { type Access, successions, type VersionOrder, withinTransactions } from "./version-order.ts";
 
-/** Adds what registers prove to `edges`. */
+/** Adds dependencies to `edges`. Returns the keys that are taken to start with a value other than null. */
 export function addRegisterOrder(
   keyed: KeyedSteps,
   edges: Edges,
   findings: Findings<AnomalyName>,
   assumed: readonly VersionOrder[],
-): void {
+): Map<number, unknown> {
   const { table, owners } = keyed;
+  const initialValues = new Map<number, unknown>();
   for (let key = 0; key < table.keyNames.length; key++) {
     const writers = keyed.writersOf(key);
     const initial = initialOf(keyed, key, writers);
+    if (initial !== null) initialValues.set(key, initial);
     const checks = new RegisterChecks(keyed, key, writers, initial, findings);
     const accesses = accessesOf(keyed, key, writers, initial, checks);
-    const readers = addReads(keyed, accesses, edges);
-    const following = new Map<number, Set<number>>();
-    const circular = checks.findCircle.bind(checks);
-    for (const [before, after] of successions(accesses, table, assumed, circular)) {
-      if (before === INITIAL) continue;
-      const writer = owners[after]!;
-      following.set(before, (following.get(before) ?? new Set()).add(writer));
-    }
+    if (keyed.ambiguous.has(key)) continue;
+    const readers = addReads(keyed, key, writers, initial, edges);
     const all = accesses.filter(({ write }) => write !== undefined).map(({ transaction }) => transaction);
     if (all.length > 0) addVersion([], readers.get(INITIAL) ?? [], all, edges);
+    const ordered = successions(accesses, table, assumed, checks.findCircle.bind(checks));
+    // Without an assumption there are no ww edges, since read uncommitted allows any order of the writes.
+    const isAssumed = ordered.length > 0;
+    const following = new Map<number, Set<number>>();
+    for (const [before, after] of isAssumed ? ordered : withinTransactions(accesses)) {
+      if (before === INITIAL) continue;
+      following.set(before, (following.get(before) ?? new Set()).add(owners[after]!));
+    }
     for (const [version, writersAfter] of following) {
       const writer = owners[version]!;
-      const sources = table.outcomes[writer] === FAILED ? [] : [writer];
+      const sources = isAssumed && table.outcomes[writer] !== FAILED ? [writer] : [];
       addVersion(sources, readers.get(version) ?? [], [...writersAfter], edges);
     }
   }
+  return initialValues;
 }
 
-/** Who wrote a version and who read it come before who wrote the next ones. */
+/** The writer and the readers of a version precede the writers of later versions. */
 function addVersion(
   writers: readonly number[],
   readers: readonly number[],
@@ -94,20 +101,29 @@ function accessesOf(
   return accesses;
 }
 
-/** Edges from who wrote a version to who read it. Returns the readers of each version. */
+/** Adds a wr edge for every read of another transaction's write. Returns the readers of each version. */
 function addReads(
-  { table, owners }: KeyedSteps,
-  accesses: readonly Access[],
+  keyed: KeyedSteps,
+  key: number,
+  writers: ReadonlyMap<unknown, number>,
+  initial: unknown,
   edges: Edges,
 ): Map<number, number[]> {
+  const { table, owners, sources } = keyed;
   const readers = new Map<number, number[]>();
-  for (const { transaction, read } of accesses) {
-    if (read === undefined) continue;
-    const others = readers.get(read);
-    if (others === undefined) readers.set(read, [transaction]);
-    else others.push(transaction);
-    if (read !== INITIAL && table.outcomes[owners[read]!] !== FAILED)
-      edges.add(owners[read]!, transaction, WR);
+  for (const step of keyed.of(key)) {
+    if (table.writes[step] === 1) continue;
+    const reader = owners[step]!;
+    const version = table.values[step] === initial ? INITIAL : writers.get(table.values[step]);
+    if (version === undefined) continue;
+    const writer = version === INITIAL ? INITIAL : owners[version]!;
+    if (writer === reader) continue;
+    sources[step] = writer;
+    const others = readers.get(version);
+    if (others === undefined) readers.set(version, [reader]);
+    else if (others.at(-1) === reader) continue;
+    else others.push(reader);
+    if (writer !== INITIAL && table.outcomes[writer] !== FAILED) edges.add(writer, reader, WR);
   }
   return readers;
 }

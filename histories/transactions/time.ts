@@ -1,27 +1,42 @@
-/** What time says of transactions: who was done before whom began. */
+/** Dependencies that follow from session order and from real-time order. */
 
-import { type Edges, PROCESS, REALTIME } from "./graph.ts";
-import { OK, type Spans, type TransactionTable } from "./table.ts";
+import { type Edges, REALTIME } from "./graph.ts";
+import { OK, type Spans } from "./table.ts";
 
-/** Each transaction that is ok, to the next one of its process. */
-export function addProcessOrder(table: TransactionTable, edges: Edges): void {
-  const { processes, outcomes, invoked, returned } = table;
-  const last = new Map<string | number, number>();
-  for (const transaction of inTurn(table)) {
-    if (outcomes[transaction] !== OK) continue;
-    const before = last.get(processes[transaction]!);
-    // Where the transactions of a process overlap, only those that do not have an order.
-    if (before !== undefined && returned[before]! > invoked[transaction]!) {
-      if (returned[before]! <= returned[transaction]!) continue;
-    } else if (before !== undefined) edges.add(before, transaction, PROCESS);
-    last.set(processes[transaction]!, transaction);
-  }
+interface Sessions {
+  readonly processes: readonly (string | number)[];
+  readonly invoked: Float64Array;
+  /** Infinite unless the transaction is known to have committed. */
+  readonly returned: Float64Array;
 }
 
-/** Numbers of transactions, those of each process in the order of their invocations. */
-function inTurn({ count, processes, invoked }: TransactionTable): Iterable<number> {
+/**
+ * Calls `add` for each transaction with the last one that its process committed before it. A transaction with
+ * an unknown outcome follows the earlier ones but precedes none, because it may commit at any later time.
+ * Returns false if committed transactions of one process overlap, in which case some edges may be missing.
+ */
+export function forEachSessionEdge(
+  sessions: Sessions,
+  add: (before: number, after: number) => void,
+): boolean {
+  const { processes, invoked, returned } = sessions;
   const last = new Map<string | number, number>();
-  for (let transaction = 0; transaction < count; transaction++) {
+  let isExact = true;
+  for (const transaction of inSessionOrder(sessions)) {
+    const before = last.get(processes[transaction]!);
+    if (before !== undefined && returned[before]! > invoked[transaction]!) {
+      isExact = false;
+      if (returned[before]! <= returned[transaction]!) continue;
+    } else if (before !== undefined) add(before, transaction);
+    if (Number.isFinite(returned[transaction])) last.set(processes[transaction]!, transaction);
+  }
+  return isExact;
+}
+
+/** Returns the transactions such that those of each process are in invocation order. */
+function inSessionOrder({ processes, invoked }: Sessions): Iterable<number> {
+  const last = new Map<string | number, number>();
+  for (let transaction = 0; transaction < invoked.length; transaction++) {
     const process = processes[transaction]!;
     if (invoked[transaction]! < (last.get(process) ?? Number.NEGATIVE_INFINITY)) return byInvocation(invoked);
     last.set(process, invoked[transaction]!);

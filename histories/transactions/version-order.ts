@@ -6,6 +6,7 @@
 import { componentsOf, membersOf } from "./components.ts";
 import { word } from "./findings.ts";
 import { Edges, WW } from "./graph.ts";
+import { INITIAL } from "./keys.ts";
 import { OK, type TransactionTable } from "./table.ts";
 import { byInvocation } from "./time.ts";
 
@@ -21,11 +22,8 @@ export type VersionOrder = "wfr-keys" | "sequential-keys" | "linearizable-keys";
 /** The order with a name. Throws an error when there is none. */
 export function versionOrderOf(name: string): VersionOrder {
   if (Object.hasOwn(SUCCESSIONS, name)) return name as VersionOrder;
-  throw new Error(`${word(name)} is no order of versions; there are ${Object.keys(SUCCESSIONS).join(", ")}`);
+  throw new Error(`${word(name)} is not a version order. Choose from ${Object.keys(SUCCESSIONS).join(", ")}`);
 }
-
-/** Versions are the steps that wrote them; the initial one is -1. */
-export const INITIAL = -1;
 
 /** What one transaction did with a register, as others see it: its first read, if it had not written before, and its last write. */
 export interface Access {
@@ -36,7 +34,7 @@ export interface Access {
   readonly write: number | undefined;
 }
 
-/** One version that comes before another. */
+/** One version that precedes another. A version is the step that wrote it, or `INITIAL`. */
 export type Succession = readonly [before: number, after: number];
 
 const SUCCESSIONS: Readonly<
@@ -64,7 +62,7 @@ export function successions(
   return all;
 }
 
-function withinTransactions(accesses: readonly Access[]): Succession[] {
+export function withinTransactions(accesses: readonly Access[]): Succession[] {
   return accesses.flatMap(({ read, write }) =>
     read === undefined || write === undefined ? [] : [[read, write] as const],
   );
@@ -81,17 +79,18 @@ function follows(found: Succession[], before: Access, after: Access): void {
 
 function bySession(
   accesses: readonly Access[],
-  { processes, outcomes, invoked }: TransactionTable,
+  { processes, outcomes, invoked, returned }: TransactionTable,
 ): Succession[] {
   const found = withinTransactions(accesses);
   const last = new Map<string | number, Access>();
   for (const place of byInvocation(Float64Array.from(accesses, ({ transaction }) => invoked[transaction]!))) {
     const access = accesses[place]!;
-    if (outcomes[access.transaction] !== OK) continue;
     const process = processes[access.transaction]!;
     const before = last.get(process);
-    if (before !== undefined) follows(found, before, access);
-    last.set(process, access);
+    if (before !== undefined && returned[before.transaction]! <= invoked[access.transaction]!) {
+      follows(found, before, access);
+    }
+    if (outcomes[access.transaction] === OK) last.set(process, access);
   }
   return found;
 }

@@ -78,14 +78,13 @@ describe("registers", () => {
 
   test("two transactions that read the same version and wrote lose an update", () => {
     const transactions = together([w("x", 1)], [r("x", 1), w("x", 2)], [r("x", 1), w("x", 3)]);
-    expect(namesIn(transactions)).toEqual(["lost-update"]);
-    expect(namesIn(transactions, { versionOrders: ["wfr-keys"] })).toEqual(["lost-update", "G2-item"]);
+    expect(namesIn(transactions)).toEqual(["lost-update", "G2-item"]);
   });
 
-  test("the order of versions is known only as far as somebody vouches for it", () => {
+  test("an assumed version order turns a real-time anomaly into one that serializability forbids", () => {
     const [first, ...rest] = together([w("x", 1)], [w("x", 2), w("y", 1)], [r("x", 1), r("y", 1)]);
     const transactions = [first!, ...rest.map((each) => ({ ...each, invoked: 2, returned: 3 }))];
-    expect(namesIn(transactions)).toEqual([]);
+    expect(namesIn(transactions)).toEqual(["no-snapshot-order-realtime"]);
     expect(namesIn(transactions, { versionOrders: ["linearizable-keys"] })).toEqual(["G-single-item"]);
   });
 
@@ -107,6 +106,140 @@ test("the verdict is that for what the system promises", () => {
   expect(checkTransactions(skew, { consistencyModels: ["snapshot-isolation"] }).verdict).toBe("valid");
 });
 
+const verdictAt = (model: string, transactions: readonly Transaction[]) =>
+  checkTransactions(transactions, { consistencyModels: [model] }).verdict;
+
+describe("the violated level, and the level below it:", () => {
+  const setUp = [w("x", 1), w("y", 1)];
+  const [read, timedOut] = inTurn([r("x", [1])], [append("x", 1)]).map((each) => ({ ...each, process: "a" }));
+  test.each<[string, string, string, readonly Transaction[]]>([
+    [
+      "non-repeatable read",
+      "repeatable-read",
+      "read-committed",
+      together([w("x", 1)], [w("x", 2)], [r("x", 1), r("x", 2)]),
+    ],
+    [
+      "G1c through a second read",
+      "read-committed",
+      "read-uncommitted",
+      together([r("x", null), r("x", 1), w("y", 1)], [r("y", 1), w("x", 1)]),
+    ],
+    [
+      "concurrent appends that nobody read",
+      "snapshot-isolation",
+      "prefix",
+      together([r("y", []), append("x", 1)], [r("x", []), append("x", 2), append("y", 1)]),
+    ],
+    [
+      "concurrent blind writes",
+      "snapshot-isolation",
+      "prefix",
+      together([r("x", null), w("y", 1), w("z", 1)], [r("y", null), w("x", 1), w("z", 2)]),
+    ],
+    [
+      "an unknown outcome in a session",
+      "strong-session-serializable",
+      "serializable",
+      [read!, ended("unknown", timedOut!)],
+    ],
+    [
+      "a stale read of a read-modify-write",
+      "strict-serializable",
+      "serializable",
+      inTurn([w("x", 1)], [r("x", 1), w("x", 2)], [r("x", 1)]),
+    ],
+    [
+      "a stale read of a blind write",
+      "strict-serializable",
+      "serializable",
+      inTurn([w("x", 1)], [w("x", 2)], [r("x", 1)]),
+    ],
+    [
+      "read skew on registers",
+      "monotonic-atomic-view",
+      "read-committed",
+      together(setUp, [w("x", 2), w("y", 2), w("z", 2)], [r("z", 2), r("x", 1), r("y", 2)]),
+    ],
+    ["a fractured read", "read-atomic", "monotonic-atomic-view", together(setUp, [r("x", null), r("y", 1)])],
+    [
+      "an effect without its cause",
+      "causal-cerone",
+      "read-atomic",
+      together([w("x", 1)], [r("x", 1), w("y", 1)], [r("y", 1), r("x", null)]),
+    ],
+    [
+      "a long fork",
+      "prefix",
+      "causal-cerone",
+      together([w("x", 1)], [w("y", 1)], [r("x", 1), r("y", null)], [r("x", null), r("y", 1)]),
+    ],
+    [
+      "write skew",
+      "update-serializable",
+      "snapshot-isolation",
+      together([r("x", null), w("y", 1)], [r("y", null), w("x", 1)]),
+    ],
+    [
+      "write skew",
+      "view-serializable",
+      "snapshot-isolation",
+      together([r("x", null), w("y", 1)], [r("y", null), w("x", 1)]),
+    ],
+    [
+      "a list without a transaction's first append",
+      "read-committed",
+      "read-uncommitted",
+      together([append("x", 1), append("x", 2)], [r("x", [2])]),
+    ],
+  ])("%s violates %s and satisfies %s", (_, violated, satisfied, transactions) => {
+    expect([verdictAt(violated, transactions), verdictAt(satisfied, transactions)]).toEqual([
+      "invalid",
+      "valid",
+    ]);
+  });
+});
+
+test("a stale read in a long history of registers is shown by its three transactions", () => {
+  const between = Array.from({ length: 3_000 }, (_, at) => [at % 2 === 0 ? w("y", at) : r("y", at - 1)]);
+  const transactions = inTurn([w("x", 1)], ...between.slice(0, 1_000), [w("x", 2)], ...between.slice(1_000), [
+    r("x", 1),
+  ]);
+  const [anomaly] = checkTransactions(transactions).anomalies;
+  expect(anomaly!.cases[0]!.transactions.map(({ operations }) => operations)).toEqual([
+    [w("x", 1)],
+    [w("x", 2)],
+    [r("x", 1)],
+  ]);
+});
+
+describe("a repeated value", () => {
+  const repeated = [[append("x", 1)], [append("x", 1)], [r("x", [1, 1])]];
+
+  test("is no anomaly, and proves no level", () => {
+    expect(checkTransactions(together(...repeated))).toMatchObject({
+      verdict: "unknown",
+      anomalies: [],
+      proven: [],
+    });
+    expect(checkTransactions(inTurn([w("x", 1)], [w("x", null)], [r("x", null)])).verdict).toBe("unknown");
+  });
+
+  test("hides neither anomalies on other keys nor a transaction that misses its own write", () => {
+    const skew = [
+      [r("y", []), append("z", 1)],
+      [r("z", []), append("y", 1)],
+    ];
+    expect(namesIn(together(...repeated, ...skew))).toEqual(["G2-item"]);
+    expect(namesIn(together(...repeated, [append("x", 2), r("x", [1])]))).toEqual(["internal"]);
+  });
+
+  test("is unambiguous if the other attempt aborted", () => {
+    const [aborted, ...rest] = inTurn([append("x", 1)], [append("x", 1)], [r("x", [1])]);
+    expect(checkTransactions([ended("failed", aborted!), ...rest]).verdict).toBe("valid");
+  });
+});
+
 test("a value that a key is given twice leaves it undecided", () => {
   const { verdict, notes } = checkTransactions(together([append("x", 1)], [append("x", 1)]));
   expect(verdict).toBe("unknown");
@@ -123,7 +256,7 @@ test("a cycle is told in few steps, however much a process did in between", () =
     ({ name }) => name === "G-single-item-process",
   );
   expect(stale!.cases[0]!.proof).toEqual([
-    "T1 is before T2: process 1 did T2 after T1.",
+    "T1 is before T2: process 1 ran T2 after T1.",
     "T2 is before T1: T2 read x as empty, without the 1 that T1 appended.",
   ]);
 });

@@ -86,21 +86,3 @@ export function run({ write, transactions, schedule, told }: Plan, level: Level)
   });
   return done.sort((a, b) => a.invoked - b.invoked);
 }
-
-/** Reads of lists as they were at some moment, the right one or not. */
-export function withOldReads(
-  transactions: readonly Transaction[],
-  cuts: readonly number[],
-): readonly Transaction[] {
-  let read = 0;
-  return transactions.map((transaction) => ({
-    ...transaction,
-    operations: transaction.operations.map((operation): MicroOperation => {
-      const [kind, key, value] = operation;
-      const cut = cuts[read % cuts.length]!;
-      if (kind !== "r" || !Array.isArray(value)) return operation;
-      read++;
-      return [kind, key, cut === 0 ? value : value.slice(0, Math.max(0, value.length - cut))];
-    }),
-  }));
-}
