@@ -12,11 +12,12 @@
  */
 
 import type { History, Operation } from "./history.ts";
+import type { Ignored } from "./ignored.ts";
 import type { Sample } from "./sample.ts";
 
 export type { Sample } from "./sample.ts";
 
-/** Rules that a whole history has to keep (docs/guides/histories.md, "A checker of your own"). */
+/** Rules that a whole history has to keep (docs/guides/histories.md, "Custom checkers"). */
 export interface Checker {
   /** As `--model` takes it: `set-full`. */
   readonly name: string;
@@ -63,6 +64,12 @@ export interface Judgement {
   readonly anomalies: readonly Anomaly[];
   /** Whole sentences: why the verdict is unknown, what was assumed, what a user may want to set. */
   readonly notes?: readonly string[];
+  /** Input that the checker did not use, counted next to the verdict. */
+  readonly ignored?: Ignored;
+  /** The guarantee that was checked, if the user can choose it: `snapshot-isolation`. */
+  readonly guarantee?: string;
+  /** The checker may have missed a violation, so `valid` only means that it found no anomaly. */
+  readonly isIncomplete?: boolean;
   /** Results that only this checker has, for the JSON: `{ not: ["serializable"] }`. */
   readonly details?: Readonly<Record<string, unknown>>;
 }

@@ -56,4 +56,6 @@ export interface History {
   readonly format?: Format | undefined;
   /** The file ends within an event or operation, which is left out. */
   readonly isCut?: true;
+  /** The log has the layout of the etcd logs in Porcupine, whose conventions differ from Jepsen's. */
+  readonly isEtcdLog?: true;
 }

@@ -3,6 +3,7 @@
 import type { Anomaly, AnomalyCase, Checker, Judgement, Settings } from "./checker.ts";
 import { CHECKERS } from "./checkers.ts";
 import type { History, Operation } from "./history.ts";
+import { totalIgnored } from "./ignored.ts";
 
 /**
  * Judges a history by the rules of a checker, which may be one of one's own or the name of one that ships. It is invalid if one of its objects is, else
@@ -32,7 +33,11 @@ export function judge(history: History, by: Checker | string, settings: Settings
     for (const note of judgement.notes ?? []) notes.add(`Key ${key}: ${note}`);
   }
   const has = (verdict: Judgement["verdict"]): boolean => judged.some(([, each]) => each.verdict === verdict);
+  const { guarantee } = judged[0]![1];
   return {
+    ...(guarantee !== undefined && { guarantee }),
+    isIncomplete: judged.some(([, each]) => each.isIncomplete),
+    ignored: judged.reduce((total, [, each]) => totalIgnored(total, each.ignored), {}),
     verdict: has("invalid") ? "invalid" : has("unknown") ? "unknown" : "valid",
     anomalies: [...anomalies.values()],
     notes: [...notes].slice(0, NOTES_MAX),

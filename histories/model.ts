@@ -1,4 +1,4 @@
-/** What an object is supposed to do, for the checker (docs/guides/histories.md, "A model of your own"). */
+/** What an object is supposed to do, for the checker (docs/guides/histories.md, "Custom models"). */
 
 import type { Operation } from "./history.ts";
 import type { Sample } from "./sample.ts";
@@ -42,8 +42,8 @@ export interface Model<State> {
    * most: what a system is free to choose must be in the output, or be found by `initial`.
    */
   step(state: State, operation: Operation): State | undefined;
-  /** Whether the operation, with the output it had, leaves every state as it is. Saying so where it is true saves much. */
-  isReadOnly(operation: Operation): boolean;
+  /** Whether the operation, given its output, leaves every state unchanged. This makes the search much faster. */
+  isReadOnly?(operation: Operation): boolean;
   /** The same for two states exactly when they are equal. */
   identify(state: State): string | number;
   /** A state, for a person. */
@@ -112,7 +112,7 @@ export function numbered<State>(
       const after = model.step(states[state]!, operations[operation]!);
       return after === undefined ? IMPOSSIBLE : numberOf(after);
     },
-    readOnly: Uint8Array.from(operations, (operation) => (model.isReadOnly(operation) ? 1 : 0)),
+    readOnly: Uint8Array.from(operations, (operation) => (model.isReadOnly?.(operation) ? 1 : 0)),
   };
   return { specification, states };
 }

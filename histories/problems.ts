@@ -31,7 +31,9 @@ export function formatProblems(file: string, problems: readonly HistoryProblem[]
     const what = [operation === undefined ? "" : `operation ${operation}`, field].filter(
       (part) => part !== "",
     );
-    return `${place}  ${what.length === 0 ? "" : `${what.join(", ")}: `}${message}`;
+    const text = `${place}  ${what.length === 0 ? "" : `${what.join(", ")}: `}${message}`;
+    // A field name or a quoted piece of the file may contain line breaks.
+    return text.replaceAll("\r", "\\r").replaceAll("\n", "\\n");
   });
   const more = problems.length - lines.length;
   return more > 0 ? `${lines.join("\n")}\n... and ${more} more` : lines.join("\n");

@@ -50,7 +50,7 @@ function tracesOf<State>(
 ): readonly Trace[] {
   return (
     model.traces?.(operations, given) ??
-    operations.map((operation) => ({ writes: model.isReadOnly(operation) ? [] : [FIXED], reads: [] }))
+    operations.map((operation) => ({ writes: model.isReadOnly?.(operation) ? [] : [FIXED], reads: [] }))
   );
 }
 

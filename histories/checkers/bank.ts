@@ -8,6 +8,7 @@ import type { AnomalyCase, Checker } from "../checker.ts";
 import type { Operation } from "../history.ts";
 import { hasOnly, isMap, returnedBy } from "../sample.ts";
 import { anomaly, CASES_MAX, withChanges } from "./anomalies.ts";
+import { unusableReads } from "./reads.ts";
 
 /** In the order in which a read is held against them; the first that holds is what is wrong with it. */
 const KINDS = ["unexpected-key", "nil-balance", "wrong-total", "negative-value"] as const;
@@ -35,7 +36,7 @@ export const bank: Checker = {
       parse: (text) => text.split(","),
     },
     { name: "totalAmount", value: "number", about: "what all balances add up to", parse: parseAmount },
-    { name: "negativeBalances", about: "an account may have less than nothing" },
+    { name: "negativeBalances", about: "allow negative balances" },
   ],
 
   check({ operations }, { accounts, totalAmount, negativeBalances = false }) {
@@ -45,7 +46,7 @@ export const bank: Checker = {
     );
     const [first] = reads;
     if (first === undefined) {
-      return { verdict: "unknown", anomalies: [], notes: ["No read says what the accounts have."] };
+      return { verdict: "unknown", anomalies: [], notes: ["No read returned balances."] };
     }
     const expected: Expected = {
       accounts: new Set((accounts as readonly string[] | undefined) ?? Object.keys(first.output as object)),
@@ -66,9 +67,10 @@ export const bank: Checker = {
     return {
       verdict: anomalies.length > 0 ? "invalid" : "valid",
       anomalies,
+      ignored: unusableReads(operations, reads),
       ...(isGuessed && {
         notes: [
-          `The first read says which accounts there are and that they have ${expected.total} together. If it is the wrong one, give --accounts and --total-amount.`,
+          `The accounts and their total of ${expected.total} were taken from the first read. If that read is wrong, pass --accounts and --total-amount.`,
         ],
       }),
     };
@@ -87,7 +89,7 @@ function problemOf(
   const balances = balancesOf(read);
   const stranger = balances.find(([account]) => !accounts.has(account));
   if (stranger !== undefined) {
-    return { kind: "unexpected-key", message: `A read has the account ${stranger[0]}, which there is not.` };
+    return { kind: "unexpected-key", message: `A read returned the unknown account ${stranger[0]}.` };
   }
   const unknown = balances.find(([, balance]) => typeof balance !== "number");
   if (unknown !== undefined) {
@@ -96,16 +98,19 @@ function problemOf(
   }
   const sum = totalOf(read);
   if (sum !== total) {
-    const message = `All accounts of a read have ${sum} together; no transfer changes that it is ${total}.`;
+    const message = `The balances of a read add up to ${sum} instead of ${total}.`;
     return { kind: "wrong-total", message };
   }
   const negative = balances.find(([, balance]) => (balance as number) < 0);
   if (negative === undefined || mayBeNegative) return undefined;
-  return { kind: "negative-value", message: `Account ${negative[0]} has ${negative[1]}, less than nothing.` };
+  return {
+    kind: "negative-value",
+    message: `Account ${negative[0]} has a negative balance of ${negative[1]}.`,
+  };
 }
 
 function parseAmount(text: string): number {
   const amount = Number(text);
-  if (text.trim() === "" || !Number.isFinite(amount)) throw new Error("A number is wanted.");
+  if (text.trim() === "" || !Number.isFinite(amount)) throw new Error("Expected a number.");
   return amount;
 }

@@ -10,6 +10,7 @@ import type { AnomalyCase, Checker, Judgement } from "../checker.ts";
 import type { Operation } from "../history.ts";
 import { hasOnly, returnedBy } from "../sample.ts";
 import { anomaly, CASES_MAX, withChanges } from "./anomalies.ts";
+import { isFinal, lacksFinalRead, NO_FINAL_READ, unusableReads } from "./reads.ts";
 
 const OPERATIONS = ["add", "read"];
 
@@ -29,11 +30,18 @@ export const counter: Checker = {
       return { verdict: "unknown", anomalies: [], notes: ["No read returned a number."] };
     const odd = adds.find(({ input }) => typeof input !== "number");
     if (odd !== undefined) {
-      const notes = [`Operation ${odd.index} adds ${JSON.stringify(odd.input)}, which is no number.`];
+      const notes = [`Operation ${odd.index} adds ${JSON.stringify(odd.input)}, which is not a number.`];
       return { verdict: "unknown", anomalies: [], notes };
     }
-    const last = reads.filter(({ fields }) => fields?.["final?"] === true);
-    return last.length > 0 ? judgeLast(last, adds) : judgeAll(reads, adds);
+    if (lacksFinalRead(operations, reads))
+      return { verdict: "unknown", anomalies: [], notes: [NO_FINAL_READ] };
+    const ignored = unusableReads(operations, reads);
+    const last = reads.filter(isFinal);
+    if (last.length === 0) return { ...judgeAll(reads, adds), ignored };
+    return {
+      ...judgeLast(last, adds),
+      ignored: { ...ignored, "non-final read(s)": reads.length - last.length },
+    };
   },
 };
 
@@ -60,8 +68,8 @@ function judgeAll(reads: readonly Operation[], adds: readonly Operation[]): Judg
     const upper = possible.more + certain.less;
     const value = read.output as number;
     if (value >= lower && value <= upper) return [];
-    const allowed = lower === upper ? `${lower}` : `from ${lower} to ${upper}`;
-    const message = `A read returned ${value}; with what was added by then, ${allowed} would be right.`;
+    const allowed = lower === upper ? `${lower}` : `${lower} to ${upper}`;
+    const message = `A read returned ${value}, but the adds up to then allow only ${allowed}.`;
     const operations = found++ < CASES_MAX ? withChanges(read, adds) : [read];
     return [{ message, operations, value: [lower, value, upper] }];
   });
@@ -116,8 +124,8 @@ function judgeLast(reads: readonly Operation[], adds: readonly Operation[]): Jud
     const value = read.output as number;
     if (possible.has(value)) return [];
     const others = possible.size === 1 ? "" : ", or that and some of the adds whose outcome is unknown";
-    const message = `A last read returned ${value}; the sum of all adds is ${certain}${others}.`;
+    const message = `A final read returned ${value}; the sum of all adds is ${certain}${others}.`;
     return [{ message, operations: [read], value }];
   });
-  return judgement(errors, ["Only reads marked as final were judged."]);
+  return judgement(errors, ["Only reads marked as final were checked."]);
 }

@@ -13,6 +13,7 @@ import type { AnomalyCase, Checker } from "../checker.ts";
 import type { Clock, Operation } from "../history.ts";
 import { anomaly } from "./anomalies.ts";
 import { elementKey, isAdd, isSet, SET_OPERATIONS } from "./elements.ts";
+import { lacksFinalRead, NO_FINAL_READ, unusableReads } from "./reads.ts";
 
 interface Element {
   readonly value: unknown;
@@ -30,7 +31,7 @@ const STALE_NANOS = 1_000_000;
 
 export const setFull: Checker = {
   name: "set-full",
-  summary: "a set that grows; what was there once must not be gone in the end",
+  summary: "a grow-only set; checks every read for lost and stale elements",
   operations: SET_OPERATIONS,
   recognises: isSet,
   options: [{ name: "linearizable", about: "stale reads are errors as well" }],
@@ -40,7 +41,8 @@ export const setFull: Checker = {
       ({ name, outcome, output }) => name === "read" && outcome === "ok" && Array.isArray(output),
     );
     const elements = elementsOf(operations);
-    const duplicated = findPresent(reads, elements);
+    const strangers = new Set<unknown>();
+    const duplicated = findPresent(reads, elements, strangers);
     findAbsent(reads, [...elements.values()]);
     const lost: AnomalyCase[] = [];
     const stale: { readonly lag: number; readonly of: Element }[] = [];
@@ -56,9 +58,17 @@ export const setFull: Checker = {
       }
     }
     const staleCases = stale.sort((a, b) => b.lag - a.lag).map(({ of }) => staleCase(of));
+    const ignored = {
+      ...unusableReads(operations, reads),
+      "element(s) read but never added": strangers.size,
+    };
+    if (lost.length > 0 && linearizable !== true && lacksFinalRead(operations, reads)) {
+      return { verdict: "unknown", anomalies: [], notes: [NO_FINAL_READ], ignored };
+    }
     const isWrong = lost.length > 0 || (linearizable === true && stale.length > 0);
     return {
       verdict: isWrong ? "invalid" : stable > 0 ? "valid" : "unknown",
+      ignored,
       anomalies: [
         ...anomaly("lost", lost),
         ...anomaly("stale", staleCases, linearizable !== true),
@@ -91,16 +101,20 @@ function elementsOf(operations: readonly Operation[]): Map<unknown, Element> {
 const earlier = (a: Operation | undefined, b: Operation): Operation =>
   a === undefined || b.returned < a.returned ? b : a;
 
-/** Returns reads that have an element twice. */
+/** Returns the reads that have an element twice. Collects elements that no client added in `strangers`. */
 function findPresent(
   reads: readonly Operation[],
   elements: ReadonlyMap<unknown, Element>,
+  strangers: Set<unknown>,
 ): readonly AnomalyCase[] {
   const duplicated: AnomalyCase[] = [];
   reads.forEach((read, number) => {
     for (const value of read.output as readonly unknown[]) {
       const element = elements.get(elementKey(value));
-      if (element === undefined) continue;
+      if (element === undefined) {
+        strangers.add(elementKey(value));
+        continue;
+      }
       if (element.seenIn === number) {
         duplicated.push({ message: `A read has ${canonical(value)} twice.`, operations: [read], value });
       }

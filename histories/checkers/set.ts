@@ -8,10 +8,11 @@ import type { AnomalyCase, Checker } from "../checker.ts";
 import type { Operation } from "../history.ts";
 import { anomaly } from "./anomalies.ts";
 import { elementKey, isAdd, SET_OPERATIONS } from "./elements.ts";
+import { lacksFinalRead, NO_FINAL_READ } from "./reads.ts";
 
 export const set: Checker = {
   name: "set",
-  summary: "a set that grows; its last read has to have all that was added",
+  summary: "a grow-only set; checks only the last read",
   // Histories of sets are for set-full, which finds more.
   operations: SET_OPERATIONS,
   recognises: () => false,
@@ -19,7 +20,7 @@ export const set: Checker = {
   check({ operations }) {
     const read = lastRead(operations);
     if (read === undefined) {
-      return { verdict: "unknown", anomalies: [], notes: ["No read says what is in the set."] };
+      return { verdict: "unknown", anomalies: [], notes: ["No read returned a set."] };
     }
     const adds = new Map<unknown, Operation>();
     for (const operation of operations) {
@@ -33,10 +34,17 @@ export const set: Checker = {
     );
     const lost: AnomalyCase[] = [];
     const recovered: AnomalyCase[] = [];
+    // If the last reads timed out, the last successful one may be older than some adds.
+    const isStale = lacksFinalRead(
+      operations,
+      operations.filter(({ outcome }) => outcome === "ok"),
+    );
+    let unchecked = 0;
     for (const [key, add] of adds) {
       const { input: value, outcome } = add;
       const common = { operations: [add, read], value };
-      if (outcome === "ok" && !there.has(key)) {
+      if (outcome === "ok" && !there.has(key) && (isStale || add.returned > read.invoked)) unchecked++;
+      else if (outcome === "ok" && !there.has(key)) {
         lost.push({
           message: `${canonical(value)} was added, and the last read does not have it.`,
           ...common,
@@ -49,11 +57,13 @@ export const set: Checker = {
     }
     const unexpected = [...there].flatMap(([key, value]): AnomalyCase[] => {
       if (adds.has(key)) return [];
-      const message = `${canonical(value)} is in the last read, and nobody tried to add it.`;
+      const message = `${canonical(value)} is in the last read, and no client tried to add it.`;
       return [{ message, operations: [read], value }];
     });
+    const reason = isStale ? NO_FINAL_READ : "The last successful read began before some adds had returned.";
     return {
-      verdict: lost.length + unexpected.length > 0 ? "invalid" : "valid",
+      verdict: lost.length + unexpected.length > 0 ? "invalid" : unchecked > 0 ? "unknown" : "valid",
+      ...(unchecked > 0 && { notes: [reason], ignored: { "add(s) that no read confirms": unchecked } }),
       anomalies: [
         ...anomaly("lost", lost),
         ...anomaly("unexpected", unexpected),

@@ -21,7 +21,7 @@ const OPERATIONS = ["enqueue", "dequeue", "drain"];
 
 export const totalQueue: Checker = {
   name: "total-queue",
-  summary: "a queue that is emptied at the end; all that went in came out",
+  summary: "a queue that is drained at the end; every enqueued value is dequeued",
   operations: OPERATIONS,
   recognises: (sample) => hasOnly(sample, OPERATIONS) && sample.names.has("drain"),
 
@@ -29,7 +29,7 @@ export const totalQueue: Checker = {
     const crashed = operations.find(({ name, outcome }) => name === "drain" && outcome === "unknown");
     if (crashed !== undefined) {
       const notes = [
-        `The drain of operation ${crashed.index} has an unknown outcome: nobody knows what it took.`,
+        `The drain of operation ${crashed.index} has an unknown outcome, so it may have removed any value.`,
       ];
       return { verdict: "unknown", anomalies: [], notes };
     }
@@ -43,7 +43,7 @@ export const totalQueue: Checker = {
       const all = [...added, ...tried, ...taken];
       const times = taken.length === 1 ? "once" : `${taken.length} times`;
       if (all.length === taken.length) {
-        unexpected.push({ message: `${text} came out, and nobody put it in.`, operations: taken, value });
+        unexpected.push({ message: `${text} was dequeued but never enqueued.`, operations: taken, value });
       } else if (taken.length > added.length + tried.length) {
         const put = added.length + tried.length === 1 ? "once" : `${added.length + tried.length} times`;
         duplicated.push({
@@ -52,7 +52,7 @@ export const totalQueue: Checker = {
           value,
         });
       } else if (taken.length > added.length) {
-        const message = `${text} came out, though nobody was told that it had gone in.`;
+        const message = `${text} was dequeued, although its enqueue was not acknowledged.`;
         recovered.push({ message, operations: all, value });
       }
       if (taken.length < added.length) {
@@ -62,6 +62,15 @@ export const totalQueue: Checker = {
             : `${text} was put in ${added.length} times and came out ${times}.`;
         lost.push({ message, operations: all, value });
       }
+    }
+    const drains = operations.filter(({ name }) => name === "drain");
+    const takers = drains.length > 0 ? drains : operations.filter(({ name }) => name === "dequeue");
+    if (lost.length > 0 && !takers.some(({ outcome }) => outcome === "ok")) {
+      return {
+        verdict: unexpected.length > 0 ? "invalid" : "unknown",
+        anomalies: anomaly("unexpected", unexpected),
+        notes: ["The queue was never drained, so the missing values may still be in it."],
+      };
     }
     const swallowing = operations.filter(
       ({ name, outcome }) => name === "dequeue" && outcome === "unknown",

@@ -15,7 +15,7 @@ export const uniqueIds: Checker = {
   check({ operations }) {
     const givenTo = new Map<string, Operation[]>();
     for (const operation of operations) {
-      if (operation.outcome !== "ok") continue;
+      if (operation.outcome !== "ok" || operation.name !== "generate") continue;
       const id = canonical(operation.output);
       const others = givenTo.get(id);
       if (others === undefined) givenTo.set(id, [operation]);

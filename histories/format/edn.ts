@@ -1,6 +1,7 @@
 /**
- * Reads EDN, the notation of Jepsen's histories, as far as they use it: maps, vectors, lists, sets, keywords, symbols, text, characters,
- * numbers, nil, booleans, tags (ignored), comments, and what Clojure prints of objects that it cannot. Keywords become text without the colon.
+ * Reads EDN, the notation of Jepsen's histories, and Clojure's notation for objects that it cannot print as EDN.
+ * Maps become objects. Vectors, lists and sets become arrays. Keywords become strings (keywords.ts). Tags are
+ * ignored.
  *
  * Hot code, guarded by bench/histories.ts: files have millions of lines.
  */
@@ -8,6 +9,7 @@
 import { canonical } from "../canonical.ts";
 import { HistoryError } from "../problems.ts";
 import { DEPTH_MAX } from "./items.ts";
+import { Keywords } from "./keywords.ts";
 
 export interface EdnValue {
   readonly value: unknown;
@@ -16,8 +18,8 @@ export interface EdnValue {
 }
 
 /** All values of a text, one after the other; when it is a single list or vector, its elements. */
-export function* parseEdn(text: string): Generator<EdnValue> {
-  const reader = new EdnReader(text);
+export function* parseEdn(text: string, keywords: Keywords): Generator<EdnValue> {
+  const reader = new EdnReader(text, 0, keywords);
   const opening = reader.peek();
   const start = reader.line;
   const isList = opening === BRACKET || opening === PARENTHESIS;
@@ -39,6 +41,7 @@ const LINE_END = codeOf("\n");
 const QUOTE = codeOf('"');
 const BACKSLASH = codeOf("\\");
 const HASH = codeOf("#");
+const UNDERSCORE = codeOf("_");
 const COLON = codeOf(":");
 const SEMICOLON = codeOf(";");
 const MINUS = codeOf("-");
@@ -64,6 +67,10 @@ const SAFE_DIGITS = 15;
 
 const TOKENS_MASK = 255;
 
+/** The fields of an event that hold the data of the system under test. */
+const isDataField = (name: string): boolean =>
+  name === "value" || name === "input" || name === "output" || name === "key";
+
 /** Reads value by value from a place in a text. */
 export class EdnReader {
   at: number;
@@ -75,14 +82,18 @@ export class EdnReader {
   /** The last token of each hash: the same few are read millions of times, and need not be made anew. */
   private readonly tokens: string[] = new Array(TOKENS_MASK + 1).fill("");
   private readonly text: string;
+  private readonly keywords: Keywords;
+  /** Whether the reader is inside a value of the system under test, where keywords and strings must differ. */
+  private isInData = false;
 
-  constructor(text: string, at = 0) {
+  constructor(text: string, at = 0, keywords = new Keywords()) {
+    this.keywords = keywords;
     this.text = text;
     this.at = at;
   }
 
   fail(message: string, line = this.line): never {
-    throw new HistoryError([{ line, field: "", message: `is no EDN: it ${message}` }]);
+    throw new HistoryError([{ line, field: "", message: `is not valid EDN: it ${message}` }]);
   }
 
   /** The code of the next character that means something, or -1 at the end. */
@@ -96,6 +107,13 @@ export class EdnReader {
       else if (code === SEMICOLON) {
         at = text.indexOf("\n", at) - 1;
         if (at < 0) at = length;
+      } else if (code === HASH && text.charCodeAt(at + 1) === UNDERSCORE) {
+        // `#_` discards the next value wherever whitespace is allowed.
+        this.at = at + 1;
+        this.enter();
+        this.value();
+        this.depth--;
+        at = this.at - 1;
       } else if (KINDS[code] !== SPACE) {
         this.at = at;
         return code;
@@ -105,14 +123,23 @@ export class EdnReader {
     return END;
   }
 
-  /** The value that begins here. */
-  value(): unknown {
+  /** Reads a value of the system under test. */
+  data(): unknown {
+    const { isInData } = this;
+    this.isInData = true;
+    const value = this.value();
+    this.isInData = isInData;
+    return value;
+  }
+
+  /** Reads the next value. `mayBeLabel`: it starts a vector or is the key of a map. */
+  value(mayBeLabel = false): unknown {
     const first = this.peek();
     if (first >= ZERO && first <= ZERO + 9) return this.number();
     switch (first) {
       case COLON:
         this.at++;
-        return this.token();
+        return this.name(":", this.token(), mayBeLabel);
       case BRACKET:
         return this.list(BRACKET_END);
       case BRACE:
@@ -126,17 +153,22 @@ export class EdnReader {
       case BACKSLASH: {
         const character = this.text.charAt(++this.at);
         this.at++;
-        return character + this.token();
+        return this.name("\\", character + this.token(), false);
       }
       case MINUS:
       case PLUS:
         return this.number();
       case END:
-        return this.fail("ends where a value is wanted");
+        return this.fail("ends where a value is expected");
     }
     const token = this.token();
-    if (token === "") this.fail(`has ${String.fromCharCode(first)} where a value is wanted`);
-    return token === "nil" ? null : token === "true" ? true : token === "false" ? false : token;
+    if (token === "") this.fail(`has ${String.fromCharCode(first)} where a value is expected`);
+    if (token === "nil") return null;
+    return token === "true" || token === "false" ? token === "true" : this.name("'", token, mayBeLabel);
+  }
+
+  private name(prefix: string, name: string, mayBeLabel: boolean): string {
+    return this.isInData ? this.keywords.spell(prefix, name, mayBeLabel) : name;
   }
 
   private enter(): void {
@@ -150,7 +182,7 @@ export class EdnReader {
     const start = this.elementCount;
     for (let next = this.peek(); next !== closing; next = this.peek()) {
       if (next === END) this.fail(`ends without ${String.fromCharCode(closing)}`);
-      const value = this.value();
+      const value = this.value(this.elementCount === start && closing !== BRACE_END);
       elements[this.elementCount++] = value;
     }
     this.at++;
@@ -160,25 +192,43 @@ export class EdnReader {
     return values;
   }
 
-  private map(): Record<string, unknown> {
+  /** `namespace`: the default namespace of the keys, in a map written as `#:namespace{...}`. */
+  private map(namespace?: string): Record<string, unknown> {
     const { line } = this;
     this.enter();
     const map: Record<string, unknown> = {};
     for (let next = this.peek(); next !== BRACE_END; next = this.peek()) {
       if (next === END) this.fail("ends without }");
-      const key = this.value();
+      const key = namespace !== undefined && next === COLON ? this.qualified(namespace) : this.value(true);
       if (this.peek() === BRACE_END) this.fail("has a map with a key that has no value", line);
-      map[typeof key === "string" ? key : JSON.stringify(key)] = this.value();
+      const name = typeof key === "string" ? key : canonical(key);
+      const value = isDataField(name) ? this.data() : this.value();
+      if (map[name] === undefined) map[name] = value;
+      else if (Object.hasOwn(map, name)) this.fail(`has a map with the key ${name} twice`, line);
+      // Assigning to an inherited name such as __proto__ would not create a member.
+      else Object.defineProperty(map, name, { value, enumerable: true, writable: true, configurable: true });
     }
     this.at++;
     this.depth--;
     return map;
   }
 
-  /** Its elements come in any order, and two sets that are equal have to look it. */
+  private qualified(namespace: string): string {
+    this.at++;
+    const key = this.token();
+    const name = key.startsWith("_/") ? key.slice(2) : key.includes("/") ? key : `${namespace}/${key}`;
+    return this.name(":", name, true);
+  }
+
+  /** Sorts the elements, so that equal sets become equal arrays. */
   private set(): unknown[] {
     const elements = this.list(BRACE_END);
-    return elements.length <= COMPARED_MAX ? elements.sort(byValue) : elements;
+    // The reads of a set workload hold thousands of numbers, which a typed array sorts much faster.
+    if (elements.every((each) => typeof each === "number")) return [...Float64Array.from(elements).sort()];
+    return elements
+      .map((element) => ({ element, text: canonical(element) }))
+      .sort((a, b) => (a.text < b.text ? -1 : a.text === b.text ? 0 : 1))
+      .map(({ element }) => element);
   }
 
   private dispatch(): unknown {
@@ -186,16 +236,14 @@ export class EdnReader {
     if (second === "{") return this.set();
     if (second === '"') return this.string();
     if (second === "<") return this.unreadable();
-    if (++this.depth > DEPTH_MAX) this.fail(`has values that are nested more than ${DEPTH_MAX} deep`);
-    if (second === "_") {
-      this.at++;
-      this.value();
-    } else if (second === "#") {
-      this.depth--;
+    if (second === "#") {
       this.at++;
       // ##Inf, ##NaN
       return this.token();
-    } else this.token();
+    }
+    const tag = this.token();
+    if (second === ":" && this.peek() === BRACE) return this.map(tag.slice(1));
+    if (++this.depth > DEPTH_MAX) this.fail(`has values that are nested more than ${DEPTH_MAX} deep`);
     const value = this.value();
     this.depth--;
     return value;
@@ -230,7 +278,7 @@ export class EdnReader {
         return this.escapedString(text.slice(start, at));
       }
     }
-    return this.fail("has a text that does not end");
+    return this.fail("has an unterminated string");
   }
 
   private escapedString(before: string): string {
@@ -251,7 +299,7 @@ export class EdnReader {
         result += ESCAPES[escaped] ?? escaped;
       }
     }
-    return this.fail("has a text that does not end");
+    return this.fail("has an unterminated string");
   }
 
   private token(): string {
@@ -290,15 +338,6 @@ export class EdnReader {
     }
     return numberOf(this.token());
   }
-}
-
-/** Longer sets are not values of a register but all that was added to a set, whose order no checker minds. To sort them takes as long as to read them. */
-const COMPARED_MAX = 100;
-
-function byValue(a: unknown, b: unknown): number {
-  if (typeof a === "number" && typeof b === "number") return a - b;
-  const [first, second] = [canonical(a), canonical(b)];
-  return first < second ? -1 : first === second ? 0 : 1;
 }
 
 /** Anything that begins like a number: fractions, long integers, symbols such as `-` and ratios, which stay text. */

@@ -1,10 +1,11 @@
 /**
- * Histories as lists of invocations and completions, as Jepsen and Porcupine have them (docs/guides/histories.md, "Events"). Events are read one by one
- * and not kept, because files have millions.
+ * Histories as lists of invocations and completions (docs/reference/history-formats.md, "Events"). Events are
+ * paired as they are read and not kept, because a file may have millions.
  */
 
 import type { Packer } from "../checker.ts";
 import type { Clock, Ending, Operation } from "../history.ts";
+import type { Ignored } from "../ignored.ts";
 import { Complaints, type Item, isIdentity, isTime, shown, timeIn } from "./items.ts";
 import { Places } from "./places.ts";
 
@@ -21,11 +22,13 @@ const FIELDS = [
   "time",
   "timeNanos",
 ];
+/** In order of precedence. */
+const TIME_FIELDS = ["timeNanos", "time", "timestamp", "ts"];
 /** Fields that are not for the operation: those above, and the place in the list. */
 const OWN_FIELDS: ReadonlySet<string> = new Set([...FIELDS, "index"]);
 
 /** What an event says of its operation; an invocation says nothing yet. */
-const ENDINGS: Readonly<Record<string, Ending | "invoke">> = {
+const ENDINGS: Readonly<Record<string, Ending | "invoke">> = Object.assign(Object.create(null), {
   invoke: "invoke",
   call: "invoke",
   ok: "ok",
@@ -34,7 +37,7 @@ const ENDINGS: Readonly<Record<string, Ending | "invoke">> = {
   failed: "failed",
   info: "unknown",
   unknown: "unknown",
-};
+});
 
 /** Keywords that became text may have kept their colon. */
 const withoutColon = (name: unknown): string => String(name).replace(/^:/, "");
@@ -82,6 +85,9 @@ export class EventReader {
   /** Lists of transactions may have their ends alone. Each began when the one before it of its process had ended, or later. */
   private endsOnly: boolean | undefined;
   private readonly lastEnds = new Map<unknown, number>();
+  /** Whether the first event has no process. Each invocation is then paired with the next completion. */
+  private isAnonymous: boolean | undefined;
+  private readonly skipped = { nemesis: 0, unpaired: 0, times: 0 };
   private packer: Packer | undefined;
   private readonly packerFor: PackerFor | undefined;
 
@@ -95,45 +101,72 @@ export class EventReader {
   read(item: Item): void {
     const place = this.count++;
     const { fields } = item;
-    const { process, type, operation } = fields;
-    if (process === NEMESIS) return;
+    const { process, type } = fields;
+    if (process === NEMESIS || process === `:${NEMESIS}`) {
+      this.skipped.nemesis++;
+      return;
+    }
     this.places.add(place, item);
     if (this.isStrict) this.complaints.checkNames(item, place, FIELDS);
     const ending = ENDINGS[type as string] ?? ENDINGS[withoutColon(type)];
     this.endsOnly ??= ending !== "invoke" && isSteps(fields.value);
+    this.isAnonymous ??= process === undefined;
+    if (ending === "ok" && this.isStrict)
+      this.complaints.checkSuccess(item, place, 'set "type" to fail or info, or remove the field');
     if (ending === undefined) {
-      this.wrong(item, place, "type", `one of ${Object.keys(ENDINGS).join(", ")} is wanted`);
+      this.wrong(item, place, "type", `expected one of ${Object.keys(ENDINGS).join(", ")}`);
     } else if (this.endsOnly && ending !== "invoke") {
       this.add({ item: isIdentity(process) ? item : withProcess(item, place), place }, ending, item, place);
-      this.times[place] = this.timeOf(item);
+      this.times[place] = this.timeOf(item, place);
       if (isIdentity(process)) this.lastEnds.set(process, place);
     } else if (this.endsOnly) {
-      this.wrong(item, place, "type", "the events before it are ends without an invocation");
-    } else if (!isIdentity(process)) {
-      this.wrong(item, place, "process", "a number or a text is wanted");
+      this.wrong(item, place, "type", "the events before it are completions without an invocation");
+    } else if (this.isAnonymous && process !== undefined) {
+      this.wrong(item, place, "process", "the first event has no process, so no event may have one");
+    } else if (!this.isAnonymous && !isIdentity(process)) {
+      this.wrong(item, place, "process", "expected a number or a string");
+    } else this.pair(item, place, ending);
+  }
+
+  private pair(item: Item, place: number, ending: Ending | "invoke"): void {
+    const { process, type, operation } = item.fields;
+    const isNumbered = typeof operation === "number";
+    const open: Map<unknown, Begun> = isNumbered ? this.openByNumber : this.openByProcess;
+    const identity = isNumbered ? operation : process;
+    const begun = open.get(identity);
+    if (ending === "invoke") {
+      if (begun !== undefined) {
+        const why = this.isAnonymous
+          ? "concurrent operations need a process, and"
+          : "the process invokes while";
+        this.wrong(item, place, "process", `${why} the operation of event ${begun.place} is still open`);
+      }
+      // Operations without a process belong to no session, so each gets a separate process.
+      open.set(identity, { item: this.isAnonymous ? withProcess(item, place) : item, place });
+    } else if (begun !== undefined) {
+      open.delete(identity);
+      const [invoked, completed] = [nameOf(begun.item.fields), nameOf(item.fields)];
+      if (completed !== invoked && completed !== "" && invoked !== "" && ending !== "unknown") {
+        const message = `completes a ${completed}, but event ${begun.place} invoked a ${invoked}; events may be missing`;
+        this.complaints.add(item, place, "", message);
+      }
+      this.add(begun, ending, item, place);
+    } else if (ending !== "unknown") {
+      this.wrong(item, place, "process", `it has no open operation that could be ${type}`);
     } else {
-      const isNumbered = typeof operation === "number";
-      const open: Map<unknown, Begun> = isNumbered ? this.openByNumber : this.openByProcess;
-      const identity = isNumbered ? operation : process;
-      const begun = open.get(identity);
-      if (ending === "invoke") {
-        if (begun !== undefined) {
-          this.wrong(
-            item,
-            place,
-            "process",
-            `it invokes while its operation of event ${begun.place} is open`,
-          );
-        }
-        open.set(identity, { item, place });
-      } else if (begun !== undefined) {
-        open.delete(identity);
-        this.add(begun, ending, item, place);
-      } else if (ending !== "unknown") {
-        this.wrong(item, place, "process", `it has no open operation that could be ${type}`);
-      } else return;
-      this.times[place] = this.timeOf(item);
+      this.skipped.unpaired++;
+      return;
     }
+    this.times[place] = this.timeOf(item, place);
+  }
+
+  ignored(): Ignored {
+    return {
+      "nemesis event(s)": this.skipped.nemesis,
+      "info event(s) without an invocation": this.skipped.unpaired,
+      "out-of-order time(s)": this.skipped.times,
+      ...this.complaints.unknownFields([...FIELDS, ...TIME_FIELDS]),
+    };
   }
 
   finish(): { readonly operations: readonly Operation[]; readonly clock: Clock } {
@@ -184,8 +217,9 @@ export class EventReader {
   /** Puts times in the place of places, if every event has one. */
   private clock(): Clock {
     const { times, operations } = this;
-    // Without a completion in the file nothing was written there.
-    for (let place = 0; place < times.length; place++) if (Number.isNaN(times[place])) return "events";
+    const isPartial = times.some(Number.isNaN);
+    if (isPartial || this.inOrder) this.checkListOrder();
+    if (isPartial) return "events";
     if (times.length === 0) return "nanos";
     if (this.inOrder) {
       let last = Number.NEGATIVE_INFINITY;
@@ -203,7 +237,7 @@ export class EventReader {
       if (outcome === "ok") operation.returned = ended;
       else if (outcome === "failed") operation.ended = ended;
       if (ended < invoked) {
-        const allowed = `a time not before that of the invocation, event ${index}, is wanted`;
+        const allowed = `expected a time not before that of the invocation, event ${index}`;
         const message = `is ${times[endedAt]}; ${allowed}`;
         this.complaints.add(this.places.lineOf(endedAt), endedAt, this.timeField, message);
       }
@@ -211,11 +245,34 @@ export class EventReader {
     return "nanos";
   }
 
-  private timeOf({ fields }: Item): number {
-    const time = timeIn(fields.timeNanos ?? fields.time);
-    if (fields.timeNanos !== undefined) this.timeField = "timeNanos";
+  /** The order of the list applies. Times that contradict it are counted in Jepsen's files, and errors elsewhere. */
+  private checkListOrder(): void {
+    let last = Number.NEGATIVE_INFINITY;
+    this.times.forEach((time, place) => {
+      if (time >= last) last = time;
+      else if (Number.isNaN(time)) return;
+      else if (this.inOrder) this.skipped.times++;
+      else {
+        const untimed = this.times.findIndex(Number.isNaN);
+        const message = `is earlier than a time above it, but event ${untimed} has no time; give every event a time, or sort the events`;
+        this.complaints.add(this.places.lineOf(place), place, this.timeField, message);
+      }
+    });
+  }
+
+  /** Returns NaN for an event without a time. */
+  private timeOf(item: Item, place: number): number {
+    const { fields } = item;
+    const field = TIME_FIELDS.find((name) => (fields[name] ?? null) !== null);
+    if (field === undefined) return Number.NaN;
+    const given = fields[field];
     // Jepsen writes -1 where it has no time.
-    return !isTime(time) || (time === -1 && fields.timeNanos === undefined) ? Number.NaN : time;
+    if (given === -1 && field === "time") return Number.NaN;
+    this.timeField = field;
+    const time = typeof given === "string" && /^-?\d+(\.\d+)?$/.test(given) ? Number(given) : timeIn(given);
+    if (isTime(time)) return time;
+    if (!this.inOrder) this.wrong(item, place, field, "expected a number or an ISO 8601 time");
+    return Number.NaN;
   }
 
   private wrong(item: Item, place: number, field: string, allowed: string): void {

@@ -1,6 +1,7 @@
 /** The operations or events of a history file, before they are read, and what is wrong with them. */
 
 import { closest, distance } from "fastest-levenshtein";
+import type { Ignored } from "../ignored.ts";
 import type { Model } from "../model.ts";
 import { HistoryError, type HistoryProblem } from "../problems.ts";
 
@@ -23,14 +24,30 @@ export class Complaints {
     this.problems.push({ ...(line !== undefined && { line }), operation, field, message });
   }
 
-  /** Fields that are not known may be there, unless one looks like one that was meant. */
+  /** Unknown fields are ignored and counted, unless one looks like a misspelling of a known one. */
   checkNames(item: Item, operation: number, known: readonly string[]): void {
     for (const name in item.fields) {
       let meant = this.meant.get(name);
       if (meant === undefined) this.meant.set(name, (meant = meantBy(name, known)));
       if (meant === NOTHING || meant in item.fields) continue;
-      this.add(item, operation, name, `is no field; did you mean "${meant}"?`);
+      this.add(item, operation, name, `is not a known field; did you mean "${meant}"?`);
     }
+  }
+
+  /** Rejects an operation that counts as successful although a field that is not part of the format disagrees. */
+  checkSuccess(item: Item, operation: number, remedy: string): void {
+    for (const name in item.fields) {
+      if (!FAILURE_SIGNS.get(name)?.(item.fields[name])) continue;
+      const message = `is ${shown(item.fields[name])}, but this field is not read and the operation would count as successful; ${remedy}`;
+      this.add(item, operation, name, message);
+    }
+  }
+
+  /** Returns the number of unknown field names that `checkNames` has seen, with the first few in the kind. */
+  unknownFields(known: readonly string[]): Ignored {
+    const names = [...this.meant.keys()].filter((name) => !known.includes(name) && !FOREIGN.includes(name));
+    const listed = `${names.slice(0, 5).join(", ")}${names.length > 5 ? ", ..." : ""}`;
+    return { [`unknown field(s) [${listed}]`]: names.length };
   }
 
   throwIfAny(): void {
@@ -38,9 +55,36 @@ export class Complaints {
   }
 }
 
-/** Jepsen's own, which look like others of ours. */
-const FOREIGN = ["node", "keys"];
+/** Fields that Jepsen writes. They are neither misspellings nor worth a mention. */
+const FOREIGN = ["node", "keys", "index", "error", "final?", "rebalance-log", "seek-to-beginning?"];
 const NOTHING = "";
+
+const isSet = (value: unknown): boolean => Boolean(value) && value !== "false";
+const isFalse = (value: unknown): boolean => value === false || value === "false" || value === 0;
+const isBadStatus = (value: unknown): boolean =>
+  value !== null &&
+  !/^:?(ok|success(ful)?|succeeded|done|completed?|committed|true|0|2\d\d|)$/i.test(String(value));
+const isFailureWord = (value: unknown): boolean =>
+  typeof value === "string" && /^:?(fail|err|abort|time.?(d.?)?out|unknown|info$)/i.test(value);
+
+/** Fields with which other loggers report the outcome, each with a test for "did not succeed". */
+const FAILURE_SIGNS = new Map<string, (value: unknown) => boolean>([
+  ["status", isBadStatus],
+  ["outcome", isBadStatus],
+  ["result", isFailureWord],
+  ["state", isFailureWord],
+  ["ok", isFalse],
+  ["success", isFalse],
+  ["succeeded", isFalse],
+  ["committed", isFalse],
+  ["failed", isSet],
+  ["aborted", isSet],
+  ["error", isSet],
+  ["err", isSet],
+  ["exception", isSet],
+  ["timedOut", isSet],
+  ["timeout", (value) => value === true],
+]);
 
 function meantBy(name: string, known: readonly string[]): string {
   if (known.includes(name) || FOREIGN.includes(name) || name.length < 4) return NOTHING;
@@ -68,11 +112,21 @@ export function shown(value: unknown): string {
 export const isIdentity = (value: unknown): value is string | number =>
   typeof value === "string" || typeof value === "number";
 
-/** Readers leave integers that a double does not hold as text, and programs have such from `process.hrtime.bigint()`. Times may lose digits: that makes two of them concurrent, and never reverses them. */
-export const timeIn = (value: unknown): unknown =>
-  typeof value === "bigint" || (typeof value === "string" && /^-?\d{16,}$/.test(value))
-    ? Number(value)
-    : value;
+const ISO_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d+))? ?(Z|[+-]\d\d:?\d\d)?$/i;
+
+/**
+ * Converts bigints, long integers that were read as strings, and ISO 8601 times (UTC by default) to
+ * nanoseconds. Rounding can make two times equal, and so concurrent, but never reverses them.
+ */
+export function timeIn(value: unknown): unknown {
+  if (typeof value === "bigint") return Number(value);
+  if (value instanceof Date) return value.getTime() * 1e6;
+  if (typeof value !== "string") return value;
+  if (/^-?\d{16,}$/.test(value)) return Number(value);
+  const [, day, time, fraction = "0", zone = "Z"] = ISO_TIME.exec(value) ?? [];
+  if (day === undefined) return value;
+  return Date.parse(`${day}T${time}${zone.toUpperCase()}`) * 1e6 + Number(`0.${fraction}`) * 1e9;
+}
 
 export const isTime = (value: unknown): value is number =>
   typeof value === "number" && Number.isFinite(value);

@@ -1,54 +1,82 @@
 /**
- * What the events of a history mean, where that depends on who wrote them.
+ * The meaning of events, where it depends on the tool that wrote them.
  *
- * - Jepsen's tests complete a read with nil when its result is not known. In logs of etcd, and for a map, nil is "no value".
- * - A compare-and-set that failed is no operation to Jepsen. The tests of etcd fail one only when the value was another, which says more.
- * - Values may be pairs with a key (independent.ts).
+ * - Jepsen completes a read with nil when its result is unknown. In Porcupine's etcd logs, nil is "no value".
+ * - To Jepsen, a failed cas did not happen. In the etcd logs, it also shows that the value was different.
+ * - Knossos takes the value of an operation from its completion.
+ * - Values may be tuples with a key (independent.ts).
  */
 
-import type { Format, History, Operation } from "../history.ts";
+import { canonical } from "../canonical.ts";
+import type { History, Operation } from "../history.ts";
 import { isIndependent, withKeys } from "./independent.ts";
 
-/** How a user wants a history to be understood; by default its format decides. */
+/** How to interpret a history. By default, its format decides. */
 export interface Meaning {
   readonly independent?: boolean | undefined;
   readonly nilReads?: "unknown" | "value" | undefined;
   readonly failedCas?: "nothing" | "mismatch" | undefined;
 }
 
-/** With operations told apart by their keys. */
-export function keyed(history: History, { independent }: Meaning): History {
-  const { operations, format } = history;
-  const mayBe = format !== "operations" && format !== "porcupine-kv";
-  const isSo = independent ?? (mayBe && isIndependent(operations));
-  return isSo ? { ...history, operations: withKeys(operations) } : history;
+const isJepsen = ({ format }: History): boolean => format === "jepsen" || format === "jepsen-log";
+
+/** Splits tuples into keys and values, and fills in values from completions. Returns `history` if nothing changes. */
+export function normalized(history: History, { independent }: Meaning): History {
+  const { format } = history;
+  const mayBeSplit = format !== "operations" && format !== "porcupine-kv";
+  const isSplit = independent ?? (mayBeSplit && isIndependent(history.operations));
+  const operations = isSplit ? withKeys(history.operations) : history.operations;
+  const isReplaced = (operation: Operation): boolean => takesCompletion(operation, isJepsen(history));
+  if (!mayBeSplit || !operations.some(isReplaced)) return isSplit ? { ...history, operations } : history;
+  return {
+    ...history,
+    operations: operations.map((each) => (isReplaced(each) ? { ...each, input: each.output } : each)),
+  };
 }
 
-/** Models in whose histories a nil that was read may stand for a result that is not known. */
+const WRITES = new Set(["write", "cas", "put", "add", "enqueue"]);
+
+/** Whether the completion holds the value that was written, and not the same value or a mere acknowledgement. */
+function takesCompletion({ name, input, output }: Operation, isKnossos: boolean): boolean {
+  if (output === undefined || output === null || output === input || !WRITES.has(name)) return false;
+  const isRegister = name === "write" || name === "cas";
+  if (output === "ok") return false;
+  if (input === undefined || input === null) return (isKnossos || isRegister) && typeof output !== "boolean";
+  if (!isKnossos || !isRegister) return false;
+  const isSameKind = typeof output === typeof input && Array.isArray(output) === Array.isArray(input);
+  return isSameKind && canonical(output) !== canonical(input);
+}
+
+/** Models in whose histories a read of nil may stand for an unknown result. */
 const WITH_UNKNOWN_READS = ["register", "multi-register"];
 
-/** Whether it is a step of a transaction that read nil. */
 const isNilRead = (step: unknown): boolean => Array.isArray(step) && step[0] === "read" && step[2] === null;
 
-const nilReadsOf = (format: Format | undefined, { nilReads }: Meaning): "unknown" | "value" =>
-  nilReads ?? (format === "jepsen" ? "unknown" : "value");
+/** A cas that failed with any other error, such as "not the leader", only did not happen. */
+function isMismatch({ name, outcome, told, fields }: Operation): boolean {
+  if (name !== "cas" || outcome !== "failed") return false;
+  // A keyword such as :timed-out may stand in place of the value.
+  const error = fields?.error ?? (typeof told === "string" ? told : undefined);
+  return error === undefined || error === null || /precondition|mismatch/i.test(canonical(error));
+}
 
 /**
- * What a history says of a model with that name; `excused`: how many reads say nothing, because they returned nil; `mismatched`: how many failed
- * compare-and-sets say that the value was another.
+ * Interprets a history for the model with the given name. `excused` counts the reads of nil that prove nothing,
+ * and `mismatched` the failed compare-and-sets that are taken to have found a different value.
  */
 export function meant(
   history: History,
   model: string,
   meaning: Meaning,
 ): { readonly history: History; readonly excused: number; readonly mismatched: number } {
-  const { format } = history;
-  const failedCas = meaning.failedCas ?? (format === "jepsen-log" ? "mismatch" : "nothing");
-  const mayExcuse = WITH_UNKNOWN_READS.includes(model) && nilReadsOf(format, meaning) === "unknown";
+  const isEtcd = history.isEtcdLog === true;
+  const failedCas = meaning.failedCas ?? (isEtcd ? "mismatch" : "nothing");
+  const nilReads = meaning.nilReads ?? (isJepsen(history) && !isEtcd ? "unknown" : "value");
+  const mayExcuse = WITH_UNKNOWN_READS.includes(model) && nilReads === "unknown";
   let excused = 0;
   let mismatched = 0;
   const operations = history.operations.map((operation): Operation => {
-    const { name, outcome, output, told, ended } = operation;
+    const { name, outcome, output, ended } = operation;
     if (mayExcuse && name === "read" && outcome === "ok" && output === null) {
       excused++;
       return { ...operation, outcome: "unknown", output: undefined, returned: Number.POSITIVE_INFINITY };
@@ -58,9 +86,7 @@ export function meant(
       excused += output.length - known.length;
       return { ...operation, output: known };
     }
-    // A word in the place of the value, such as :timed-out, says that it was something else.
-    const isMismatch = name === "cas" && outcome === "failed" && typeof told !== "string";
-    if (failedCas === "mismatch" && isMismatch && ended !== undefined) {
+    if (failedCas === "mismatch" && ended !== undefined && isMismatch(operation)) {
       mismatched++;
       return { ...operation, outcome: "ok", output: false, returned: ended };
     }

@@ -1,6 +1,7 @@
-/** Histories as lists of whole operations (docs/guides/histories.md, "Operations"). */
+/** Histories as lists of whole operations (docs/reference/history-formats.md, "Operations"). */
 
 import type { Clock, Ending, Operation } from "../history.ts";
+import type { Ignored } from "../ignored.ts";
 import { Complaints, type Item, isIdentity, isTime, shown, timeIn } from "./items.ts";
 import { Places } from "./places.ts";
 
@@ -34,16 +35,19 @@ export class OperationReader {
     const key = fields.key ?? undefined;
     const invokedNanos = timeIn(fields.invokedNanos);
     const returnedNanos = timeIn(fields.returnedNanos);
-    if (!isIdentity(process)) wrong("process", "a number or a text is wanted");
-    if (key !== undefined && !isIdentity(key)) wrong("key", "a number or a text is wanted, or nothing");
-    if (!isTime(invokedNanos)) wrong("invokedNanos", "a time in nanoseconds is wanted");
+    if (!isIdentity(process)) wrong("process", "expected a number or a string");
+    if (key !== undefined && !isIdentity(key)) wrong("key", "expected a number, a string or no key");
+    if (!isTime(invokedNanos)) wrong("invokedNanos", "expected a time in nanoseconds or in ISO 8601");
     const hasReturn = returnedNanos !== undefined && returnedNanos !== null;
     const outcome = (fields.outcome ?? (hasReturn ? "ok" : "unknown")) as Ending;
-    if (!OUTCOMES.includes(outcome)) wrong("outcome", `one of ${OUTCOMES.join(", ")} is wanted`);
+    if (!OUTCOMES.includes(outcome)) wrong("outcome", `expected one of ${OUTCOMES.join(", ")}`);
     else if (outcome === "ok" && !isTime(returnedNanos)) {
       wrong("returnedNanos", "an operation that is ok has the time of its return in nanoseconds");
     } else if (outcome === "ok" && (returnedNanos as number) < (invokedNanos as number)) {
-      wrong("returnedNanos", `a time not before invokedNanos (${invokedNanos}) is wanted`);
+      wrong("returnedNanos", `expected a time not before invokedNanos (${invokedNanos})`);
+    }
+    if (outcome === "ok" && fields.outcome !== "ok") {
+      this.complaints.checkSuccess(item, index, `set "outcome" to ${OUTCOMES.join(", ")}`);
     }
     const name = fields.operation ?? fields.f;
     this.operations.push({
@@ -58,6 +62,10 @@ export class OperationReader {
       returned: outcome === "ok" ? (returnedNanos as number) : Number.POSITIVE_INFINITY,
       told: output,
     });
+  }
+
+  ignored(): Ignored {
+    return this.complaints.unknownFields(FIELDS);
   }
 
   finish(): { readonly operations: readonly Operation[]; readonly clock: Clock } {

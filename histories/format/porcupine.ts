@@ -3,6 +3,8 @@
  * quote of its field. A key that was never put reads as "".
  */
 
+import { HistoryError } from "../problems.ts";
+import { isMap } from "../sample.ts";
 import { EdnReader } from "./edn.ts";
 import type { Item } from "./items.ts";
 
@@ -24,7 +26,23 @@ export function* parsePorcupineLog(text: string): Generator<Item> {
   for (const content of text.split("\n")) {
     line++;
     if (content.trim() === "") continue;
-    const fields = eventIn(content) ?? (new EdnReader(content).value() as Item["fields"]);
-    yield { fields, line };
+    const fields = eventIn(content);
+    if (fields !== undefined) yield { fields, line };
+    else yield* otherEvents(content, line);
+  }
+}
+
+/** Any other line is plain EDN: a comment, a nemesis event, or an event with further fields. */
+function* otherEvents(content: string, line: number): Generator<Item> {
+  try {
+    const reader = new EdnReader(content);
+    while (reader.peek() >= 0) {
+      const fields = reader.value();
+      if (!isMap(fields)) reader.fail("has a value that is not an event");
+      yield { fields: fields as Item["fields"], line };
+    }
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
+    throw new HistoryError(error.problems.map((problem) => ({ ...problem, line })));
   }
 }

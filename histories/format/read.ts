@@ -1,23 +1,23 @@
-/**
- * Reads a history from text: operations or events, as JSON, JSON Lines, EDN or the columns of a log (docs/guides/histories.md, "The format").
- */
+/** Reads a history from JSON, JSON Lines, EDN or a log (docs/reference/history-formats.md, "Formats"). */
 
 import type { Format, History } from "../history.ts";
+import { type Ignored, totalIgnored } from "../ignored.ts";
 import { HistoryError } from "../problems.ts";
-import { hasColumns, isLog, parseColumns } from "./columns.ts";
+import { hasColumns, isEtcdLog, isLog, parseColumns } from "./columns.ts";
 import { parseEdn } from "./edn.ts";
 import { EventReader, type PackerFor } from "./events.ts";
 import { Complaints, DEPTH_MAX, type Item, isTooDeep, shown, type Vocabulary } from "./items.ts";
 import { parseJson } from "./json.ts";
-import { keyed, type Meaning, meant } from "./meaning.ts";
+import { Keywords } from "./keywords.ts";
+import { type Meaning, meant, normalized } from "./meaning.ts";
 import { OperationReader } from "./operations.ts";
 import type { Places } from "./places.ts";
 import { isPorcupineLog, parsePorcupineLog } from "./porcupine.ts";
 
 /**
- * Reads a history from the text of a file, in any format that `bokisim check` takes (docs/guides/histories.md, "The format").
- * `text`: all of it, or, where that is longer than a text can be, its parts in their order, each of which begins with a line that begins a record.
- * `model`: whose operations they are; without one they may be any. Throws a `HistoryError` with everything that is wrong.
+ * Reads a history in any format that `bokisim check` accepts. `text` is the whole file, or its parts in order,
+ * each starting with a record. If `model` is given, the operations must be that model's. Throws a `HistoryError`
+ * that lists all problems.
  */
 export function parseHistory(
   text: string | Iterable<string>,
@@ -28,8 +28,8 @@ export function parseHistory(
 }
 
 /**
- * The same of values that a program has: objects with the fields of a file's operations, or of its events (docs/guides/histories.md, "The format").
- * What a simulation has recorded (`simulation.recorder.history`) is such a list. Throws a `HistoryError` with everything that is wrong.
+ * Builds a history from objects with the fields of operations or events, such as `simulation.recorder.history`.
+ * Throws a `HistoryError` that lists all problems.
  *
  *     const history = historyOf(
  *       [
@@ -51,17 +51,18 @@ export function historyOf(values: readonly object[], model?: Vocabulary): Histor
 export interface Recording {
   readonly history: History;
   readonly places: Places;
+  readonly ignored: Ignored;
 }
 
 function forModel({ history, places }: Recording, model: Vocabulary | undefined, meaning: Meaning): History {
-  const whole = keyed(history, meaning);
+  const whole = normalized(history, meaning);
   if (model === undefined) return whole;
   checkOperations({ history: whole, places }, model);
   return meant(whole, model.name, meaning).history;
 }
 
 /** Throws when a model does not have the operations of a history, or others than they are. */
-export function checkOperations({ history, places }: Recording, model: Vocabulary): void {
+export function checkOperations({ history, places }: Omit<Recording, "ignored">, model: Vocabulary): void {
   const complaints = new Complaints();
   places.check(history.operations, model, complaints);
   complaints.throwIfAny();
@@ -70,7 +71,11 @@ export function checkOperations({ history, places }: Recording, model: Vocabular
 /** Takes records of either kind; the first one says of which. */
 class RecordReader {
   format: Format | undefined;
-  isCut = false;
+  isEtcdLog = false;
+  /** Whether the file is text in columns. A later part of a long log may begin with any kind of line. */
+  hasColumns = false;
+  readonly skipped = { lines: 0, isCut: false };
+  readonly keywords = new Keywords();
   private reader: EventReader | OperationReader | undefined;
   private readonly packerFor: PackerFor | undefined;
 
@@ -93,8 +98,17 @@ class RecordReader {
   finish(): Recording {
     const reader = this.reader ?? new OperationReader();
     return {
-      history: { ...reader.finish(), format: this.format, ...(this.isCut && { isCut: true }) },
+      history: {
+        ...reader.finish(),
+        format: this.format,
+        ...(this.skipped.isCut && { isCut: true }),
+        ...(this.isEtcdLog && { isEtcdLog: true }),
+      },
       places: reader.places,
+      ignored: totalIgnored(
+        { "truncated last line": Number(this.skipped.isCut), "non-event line(s)": this.skipped.lines },
+        reader.ignored(),
+      ),
     };
   }
 }
@@ -123,30 +137,41 @@ export function readText(text: string | Iterable<string>, packerFor?: PackerFor)
 }
 
 /** A map whose first key is a keyword, perhaps in a list, after comments. */
-const EDN_BEGINNING = /^(?:\s|;[^\n]*\n|[[(])*(?:#[\w./-]+\s*)?\{\s*:/;
+const EDN_BEGINNING = /^(?:\s|;[^\n]*\n|[[(]|#_)*(?:#[\w./-]+\s*)?\{\s*:/;
+
+/** The escape sequences that colour a log which was captured from a terminal. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the escape character is what it looks for.
+const COLOUR = /\x1b\[[\d;]*[mK]/g;
 
 /** The records of a text, and what it is written in for the reader to know. `before`: how many there were in earlier parts. */
 function itemsOf(given: string, reader: RecordReader, before: number): Iterable<Item> {
-  const end = endOfWhole(given);
-  if (end < given.length) reader.isCut = true;
   // Node keeps the byte-order mark of a file that a program reads as UTF-8.
-  const text = given.slice(0, end).replace(/^\ufeff/, "");
+  const plain = (given.includes("\x1b") ? given.replaceAll(COLOUR, "") : given).replace(/^\ufeff/, "");
+  // A lone carriage return ends a line too. Reading such a file as one line would drop all events but the first.
+  const whole = plain.includes("\n") ? plain : plain.replaceAll("\r", "\n");
+  const text = whole.slice(0, endOfWhole(whole));
+  if (text.length < whole.length) reader.skipped.isCut = true;
+  reader.keywords.enter(text);
   const start = text.trimStart();
+  if (reader.hasColumns) return parseColumns(text, reader.keywords, reader.skipped);
   if (reader.format === "porcupine-kv" || isPorcupineLog(start)) {
     reader.format = "porcupine-kv";
     return parsePorcupineLog(text);
   }
   if (EDN_BEGINNING.test(start)) {
     reader.format ??= "jepsen";
-    return itemsOfEdn(text, before);
+    return itemsOfEdn(text, reader.keywords, before);
   }
-  if (!/^[[{]/.test(start) && hasColumns(start)) {
+  // A log line may begin with a date in brackets.
+  if (!/^(?:\{|\[\s*[[\]{])/.test(start) && hasColumns(start)) {
     reader.format ??= isLog(start) ? "jepsen-log" : "jepsen";
-    return parseColumns(text);
+    reader.isEtcdLog = isEtcdLog(start);
+    reader.hasColumns = true;
+    return parseColumns(text, reader.keywords, reader.skipped);
   }
   if (!/^[[{]/.test(start)) {
-    const found = start === "" ? "is empty" : "is no history that is known here";
-    const message = `${found}; JSON, JSON Lines, EDN or lines of a Jepsen log are wanted`;
+    const found = start === "" ? "is empty" : "is not in a known history format";
+    const message = `${found}; expected JSON, JSON Lines, EDN or a Jepsen log`;
     throw new HistoryError([{ field: "", message }]);
   }
   let document: unknown;
@@ -167,9 +192,9 @@ function endOfWhole(text: string): number {
   return isCut && /^[\s\ufeff]*[{#;]/.test(text) ? start : text.length;
 }
 
-function* itemsOfEdn(text: string, before: number): Generator<Item> {
+function* itemsOfEdn(text: string, keywords: Keywords, before: number): Generator<Item> {
   let place = before;
-  for (const { value, line } of parseEdn(text)) yield itemOf(value, line, place++, true);
+  for (const { value, line } of parseEdn(text, keywords)) yield itemOf(value, line, place++, true);
 }
 
 function listIn(document: unknown): readonly unknown[] {
@@ -178,14 +203,19 @@ function listIn(document: unknown): readonly unknown[] {
     string,
     unknown
   >;
-  for (const name of ["operations", "events", "history"]) {
-    if (Array.isArray(fields[name])) return fields[name];
+  const lists = ["operations", "events", "history"].filter((name) => Array.isArray(fields[name]));
+  const [list, other] = lists.filter((name) => (fields[name] as unknown[]).length > 0);
+  if (other !== undefined) {
+    throw new HistoryError([
+      { field: "", message: `has both "${list}" and "${other}"; keep only one of the lists` },
+    ]);
   }
+  if (lists.length > 0) return fields[list ?? lists[0]!] as unknown[];
   if ("process" in fields) return [document];
   throw new HistoryError([
     {
       field: "",
-      message: 'is no history: a list is wanted, or an object with the list "operations" or "events"',
+      message: 'is not a history; expected a list, or an object with the list "operations" or "events"',
     },
   ]);
 }
@@ -222,8 +252,8 @@ function itemOf(value: unknown, line: number | undefined, place: number, isShall
   if (typeof value === "object" && value !== null && !Array.isArray(value)) {
     return { fields: value as Record<string, unknown>, line };
   }
-  return refuse(`is ${shown(value)}; an object with fields is wanted`);
+  return refuse(`is ${shown(value)}; expected an object`);
 }
 
 const syntaxMessage = (error: unknown): string =>
-  `is no JSON: ${error instanceof Error ? error.message : String(error)}`;
+  `is not valid JSON: ${error instanceof Error ? error.message : String(error)}`;

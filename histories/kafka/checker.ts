@@ -9,7 +9,7 @@ import { checkCycles } from "./cycles.ts";
 import { type ErrorName, Errors } from "./errors.ts";
 import { checkLogs } from "./log-checks.ts";
 import { readLogs } from "./logs.ts";
-import { isSteps } from "./operations.ts";
+import { isPoll, isSteps } from "./operations.ts";
 import { checkOrder } from "./order-checks.ts";
 
 export const kafka: Checker = {
@@ -31,7 +31,7 @@ function check({ operations }: History, { wwDeps = false }: Settings): Judgement
   checkLogs(logs, exchanges, errors);
   checkOrder(logs, exchanges, errors);
   checkCycles(logs, exchanges, wwDeps === true, errors);
-  const subscribes = operations.some(({ name }) => name === "subscribe");
+  const subscribes = operations.some(({ name, outcome }) => name === "subscribe" && outcome !== "failed");
   const isHarmless = (name: ErrorName): boolean =>
     // Transactions of others may send in between.
     name === "int-send-skip" ||
@@ -52,12 +52,16 @@ function check({ operations }: History, { wwDeps = false }: Settings): Judgement
     };
   }
   const bad = anomalies.filter(({ harmless }) => harmless !== true).map(({ name }) => name);
+  const hasPolled = operations.some((operation) => operation.outcome === "ok" && isPoll(operation));
+  if (!hasPolled && bad.every((name) => name === "unseen")) {
+    return { verdict: "unknown", anomalies: [], notes: ["No poll succeeded, so no message could be seen."] };
+  }
   return {
     verdict: bad.length > 0 ? "invalid" : "valid",
     anomalies,
     notes: errors.has("unseen")
       ? [
-          "Messages count as unseen also where the history has no last round of polls that reads every log to its end.",
+          "Messages are also reported as unseen if the history lacks a final round of polls that reads every log to its end.",
         ]
       : [],
     details: { "error-types": anomalies.map(({ name }) => name), "bad-error-types": bad },

@@ -49,6 +49,9 @@ export function isSteps(value: unknown): value is readonly (readonly unknown[])[
   );
 }
 
+export const isPoll = ({ input, output }: Operation): boolean =>
+  [output, input].find(isSteps)?.some(([kind]) => kind === "poll") ?? false;
+
 /** A message is `[offset, value]`, or its value alone where nobody said the offset. */
 function stepOf(key: string, message: unknown): Step {
   if (

@@ -12,7 +12,7 @@ import { unorderedQueue } from "./unordered-queue.ts";
 /** Their names. */
 export type ModelName = "register" | "kv" | "log" | "queue" | "unordered-queue" | "mutex" | "multi-register";
 
-/** The models that ship (docs/guides/histories.md, "Models"). */
+/** The models that ship (docs/reference/history-formats.md, "Linearizability models"). */
 export const MODELS: Readonly<Record<ModelName, Model<unknown>>> = {
   register,
   kv,

@@ -3,7 +3,7 @@
 import type { Checker, CheckerOption, Judgement, Packer, Sample, Settings } from "../checker.ts";
 import type { History, Operation } from "../history.ts";
 import { judgeTable, type TransactionOptions } from "./check.ts";
-import { consistencyModelOf, levelsText } from "./consistency-models.ts";
+import { consistencyModelOf, implies, levelsText } from "./consistency-models.ts";
 import { kindOf, TransactionTable } from "./table.ts";
 import type { MicroOperation } from "./transaction.ts";
 import { versionOrderOf } from "./version-order.ts";
@@ -11,15 +11,14 @@ import { versionOrderOf } from "./version-order.ts";
 const CONSISTENCY_MODELS: CheckerOption = {
   name: "consistencyModels",
   value: "names",
-  about: "isolation levels that the system promises, with commas between them (default: strict-serializable)",
+  about: "isolation levels that the system guarantees, separated by commas (default: strict-serializable)",
   parse: (text) => text.split(",").map((name) => consistencyModelOf(name.trim())),
 };
 
 const VERSION_ORDERS: CheckerOption = {
   name: "versionOrders",
   value: "names",
-  about:
-    "in which order registers got their values, as far as the system vouches for it: wfr-keys, sequential-keys, linearizable-keys",
+  about: "version orders to assume for registers: wfr-keys, sequential-keys, linearizable-keys",
   parse: (text) => text.split(",").map((name) => versionOrderOf(name.trim())),
 };
 
@@ -76,8 +75,13 @@ class TransactionPacker implements Packer {
       settings as TransactionOptions,
       (transaction) => this.unpacked(operations, transaction),
     );
+    const { consistencyModels = ["strict-serializable"] } = settings as TransactionOptions;
+    const expected = consistencyModels.map(consistencyModelOf);
+    const isIncomplete = !expected.every((model) => levels.proven.some((each) => implies(each, model)));
     return {
       verdict,
+      guarantee: expected.join(" and "),
+      isIncomplete,
       anomalies: anomalies.map(({ cases, ...anomaly }) => ({
         ...anomaly,
         cases: cases.map(({ transactions, ...rest }) => ({
@@ -94,19 +98,20 @@ class TransactionPacker implements Packer {
               levelsText(
                 anomalies.map(({ name }) => name),
                 levels.proven,
+                expected,
               ),
-              ...this.unseen(settings),
+              ...(verdict === "valid" && isIncomplete ? [this.incompleteNote(settings)] : []),
             ],
       details: levels,
     };
   }
 
-  /** Who wrote over whom is in lists, and registers do not tell. */
-  private unseen({ versionOrders }: TransactionOptions): readonly string[] {
-    if (this.table.write === "append" || versionOrders !== undefined) return [];
-    return [
-      "Registers do not tell in which order they got their values, so stale reads may be missing here; --version-orders finds more.",
-    ];
+  private incompleteNote({ versionOrders }: TransactionOptions): string {
+    const note = "The check is not exhaustive for this history and level, so a violation may remain.";
+    const isOrdered = this.table.write === "append" || versionOrders !== undefined;
+    return isOrdered
+      ? note
+      : `${note} If the system guarantees an order of writes, --version-orders finds more.`;
   }
 
   private unpacked(operations: readonly Operation[], transaction: number): Operation {

@@ -167,10 +167,15 @@ const USUAL: readonly ConsistencyModel[] = [
   "strict-serializable",
 ];
 
-/** Summarises the usual levels in a few sentences. */
-export function levelsText(anomalies: readonly AnomalyName[], proven: readonly ConsistencyModel[]): string {
-  const { holds, not, alsoNot } = levelsWith(anomalies, USUAL);
-  const satisfied = USUAL.filter((model) => proven.some((each) => implies(each, model)));
+/** Summarises the usual levels and the expected ones in a few sentences. */
+export function levelsText(
+  anomalies: readonly AnomalyName[],
+  proven: readonly ConsistencyModel[],
+  expected: readonly ConsistencyModel[],
+): string {
+  const shown = [...new Set([...USUAL, ...expected])];
+  const { holds, not, alsoNot } = levelsWith(anomalies, shown);
+  const satisfied = shown.filter((model) => proven.some((each) => implies(each, model)));
   const open = holds.filter((model) => !satisfied.includes(model));
   const sentences: readonly (readonly [string, readonly string[], string])[] = [
     ["Violated: ", not, alsoNot.length === 0 ? "." : ", and all stronger levels."],

@@ -7,6 +7,10 @@ import { formatCount, nanosUnit } from "../render/format.ts";
 export const counted = (count: number, noun: string): string =>
   `${formatCount(count)} ${noun}${count === 1 ? "" : "s"}`;
 
+/** Escapes line breaks and tabs, so that a key or a name from a history cannot pose as a line of output. */
+export const oneLine = (text: string): string =>
+  text.replaceAll(/[\t\n\r]/g, (character) => JSON.stringify(character).slice(1, -1));
+
 export const LINES_MAX = 30;
 export const more = (lines: readonly string[]): string[] =>
   lines.length > LINES_MAX ? [`  ... and ${formatCount(lines.length - LINES_MAX)} more`] : [];
@@ -51,7 +55,10 @@ export function operationsTable(
       texts?.[before + place] ?? callText(operation),
     ];
   });
-  const table = aligned([["operation", "process", "invoked", "returned", "", ""], ...rows]);
+  const table = aligned([
+    ["operation", "process", "invoked", "returned", "", ""],
+    ...rows.map((row) => row.map(oneLine)),
+  ]);
   return before > 0
     ? [...table.slice(0, 1), `  (${formatCount(before)} before these)`, ...table.slice(1)]
     : table;

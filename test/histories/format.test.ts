@@ -173,7 +173,7 @@ describe("events", () => {
       { process: 7, invoked: 1, returned: 2 },
     ]);
     expect(() => readText(`${ends}\n{:process 5, :type :invoke, :value [[:r :x nil]]}`)).toThrow(
-      /ends without an invocation/,
+      /completions without an invocation/,
     );
   });
 
@@ -198,13 +198,13 @@ describe("what is wrong is named with its place, what was found and what is allo
     Object.fromEntries(Object.entries(from).filter(([name]) => name !== field));
   const invoke = { process: 0, type: "invoke", f: "write", value: 1 };
   test.each<[string, unknown, string, ModelName?]>([
-    ["no JSON", "{", "h.json  is no JSON: "],
+    ["no JSON", "{", "h.json  is not valid JSON: "],
     [
       "no list",
       '{"ops": []}',
-      'is no history: a list is wanted, or an object with the list "operations" or "events"',
+      'is not a history; expected a list, or an object with the list "operations" or "events"',
     ],
-    ["no object", [1], "h.json  operation 0: is 1; an object with fields is wanted"],
+    ["no object", [1], "h.json  operation 0: is 1; expected an object"],
     [
       "an operation the model has not",
       [{ ...write, operation: "put" }],
@@ -213,22 +213,22 @@ describe("what is wrong is named with its place, what was found and what is allo
     [
       "no process",
       [write, without(read, "process")],
-      "operation 1, process: is missing; a number or a text is wanted",
+      "operation 1, process: is missing; expected a number or a string",
     ],
     [
       "no invocation",
       [without(write, "invokedNanos")],
-      "invokedNanos: is missing; a time in nanoseconds is wanted",
+      "invokedNanos: is missing; expected a time in nanoseconds",
     ],
     [
       "an invocation that is text",
       [{ ...write, invokedNanos: "5" }],
-      'invokedNanos: is "5"; a time in nanoseconds is wanted',
+      'invokedNanos: is "5"; expected a time in nanoseconds',
     ],
     [
       "a return before the invocation",
       [{ ...write, returnedNanos: -1 }],
-      "returnedNanos: is -1; a time not before invokedNanos (0) is wanted",
+      "returnedNanos: is -1; expected a time not before invokedNanos (0)",
     ],
     [
       "ok without a return",
@@ -238,12 +238,12 @@ describe("what is wrong is named with its place, what was found and what is allo
     [
       "an outcome there is not",
       [{ ...write, outcome: "fail" }],
-      'outcome: is "fail"; one of ok, failed, unknown is wanted',
+      'outcome: is "fail"; expected one of ok, failed, unknown',
     ],
     [
       "a field misspelt",
       [{ ...without(read, "output"), outptu: 1 }],
-      'operation 0, outptu: is no field; did you mean "output"?',
+      'operation 0, outptu: is not a known field; did you mean "output"?',
     ],
     [
       "a read without its value",
@@ -305,12 +305,12 @@ describe("what is wrong is named with its place, what was found and what is allo
     [
       "an event of no type there is",
       [invoke, { ...invoke, type: "done" }],
-      'operation 1, type: is "done"; one of invoke, call, ok',
+      'operation 1, type: is "done"; expected one of invoke, call, ok',
     ],
     [
       "two invocations of a process",
       [invoke, invoke],
-      "operation 1, process: is 0; it invokes while its operation of event 0 is open",
+      "operation 1, process: is 0; the process invokes while the operation of event 0",
     ],
     [
       "a completion of nothing",
@@ -336,9 +336,9 @@ describe("what is wrong is named with its place, what was found and what is allo
         { ...invoke, time: 5 },
         { ...invoke, type: "ok", time: 4 },
       ],
-      "operation 1, time: is 4; a time not before that of the invocation",
+      "operation 1, time: is 4; expected a time not before that of the invocation",
     ],
-    ["EDN that ends early", "{:process 0, :type :invoke", "h.json:1  is no EDN: it ends without }"],
+    ["EDN that ends early", "{:process 0, :type :invoke", "h.json:1  is not valid EDN: it ends without }"],
   ])("%s", (_what, content, message, model) => {
     const text = typeof content === "string" ? content : JSON.stringify(content);
     expect(messageOf(text, model)).toContain(message);
@@ -346,8 +346,8 @@ describe("what is wrong is named with its place, what was found and what is allo
 
   test("with its line in JSON Lines and in EDN", () => {
     const lines = [write, read, { ...read, process: null }].map((each) => JSON.stringify(each)).join("\n");
-    expect(messageOf(lines)).toBe("h.json:3  operation 2, process: is null; a number or a text is wanted");
-    expect(messageOf(`${JSON.stringify(write)}\n{"process": }`)).toMatch(/^h\.json:2 {2}is no JSON: /);
+    expect(messageOf(lines)).toBe("h.json:3  operation 2, process: is null; expected a number or a string");
+    expect(messageOf(`${JSON.stringify(write)}\n{"process": }`)).toMatch(/^h\.json:2 {2}is not valid JSON: /);
     const edn = "{:process 0, :type :invoke, :f :read}\n\n{:process 0, :type :okay, :f :read}";
     expect(messageOf(edn)).toContain('h.json:3  operation 1, type: is "okay"');
   });

@@ -1,4 +1,4 @@
-/** `bokisim check`: whether histories are right, and if not, why. */
+/** `bokisim check`: checks histories against a consistency model and explains violations. */
 
 import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import { parseJson } from "../../../histories/format/json.ts";
@@ -26,30 +26,32 @@ interface Options extends Meaning {
 }
 
 const HELP = `
-A file holds what clients asked and were told: Jepsen's history.edn, history.txt or log, Porcupine's key-value logs, or operations or events as
-JSON, JSON Lines or EDN. A folder stands for the history of the run in it, "-" for standard input. What the operations are called tells the
-model; docs/guides/histories.md describes formats and models.
+A history records the operations of clients and their results. The command reads Jepsen's history.edn,
+history.txt and jepsen.log, Porcupine's key-value logs, and operations or events as JSON, JSON Lines or EDN.
+A folder stands for the history in it, and "-" for standard input. The model is recognised from the operations.
+See docs/guides/histories.md and docs/reference/history-formats.md.
 
 Models:
 ${JUDGES.map(modelLine).join("\n")}
 
-If a history is wrong, the answer names what cannot be explained, what would have been right, and a small part of the history that proves it.
-Of several histories each gets a line.
+The first line gives the verdict and counts any input that was ignored. For a single history, a violation is
+explained with a small set of operations that proves it.
 
 Examples:
   bokisim check store/latest
   bokisim check docs/histories/register-stale-read.json
   bokisim check store/*/*/history.edn --model set-full
   bokisim check history.edn --model register --initial 0
+  bokisim check history.edn --consistency-models snapshot-isolation
   jq -c '.[]' history.json | bokisim check - --json
 
-Exit status, of several histories the first of these that one of them has:
-  1    wrong: not linearizable, or invalid
+Exit status (for several histories, the first of these that applies to one of them):
+  1    a violation: not linearizable, or invalid
   2    the command line or a history could not be read
-  3    undecided: the limit was reached, or the history does not tell
-  4    nothing was tested, because no operation succeeded
-  0    right
-  70   a defect of bokisim`;
+  3    undecided: the search reached its limit, or the history is ambiguous
+  4    nothing was tested: all writes or all reads failed or timed out
+  0    linearizable, valid, or no anomaly found
+  70   an internal error in bokisim`;
 
 const LIMIT_HELP =
   "stop after this many configurations per object (default: a million, plus ten per operation)";
@@ -62,26 +64,26 @@ function modelLine(judge: Judge): string {
 export function addCheck(program: Command, _: Services, finish: (status: number) => void): void {
   const command = program
     .command("check")
-    .summary("check whether histories of any system are right")
+    .summary("check histories from any system for consistency violations")
     .description(
-      "Check whether histories are linearizable, or right by the rules of their model, and explain why if not.",
+      "Check histories for linearizability, isolation levels or the rules of another model, and explain violations.",
     )
     .argument("<file...>", "histories, folders with one, or - for standard input")
-    .option("--model <name>", "what the operations are done to (default: as the history looks)")
+    .option("--model <name>", "the model to check against (default: recognised from the operations)")
     .option("--initial <json>", "initial value of every object, as JSON", parseInitial)
     .option("--limit <number>", LIMIT_HELP, parseLimit)
-    .option("--independent", "values are pairs of a key and the value (jepsen.independent)")
-    .option("--no-independent", "values are what they are, pairs too")
+    .option("--independent", "treat values as [key, value] pairs (jepsen.independent)")
+    .option("--no-independent", "treat two-element values as plain values, not as [key, value] pairs")
     .addOption(
       new Option(
         "--nil-reads <meaning>",
-        "what a register's read of nil says: nothing, or that it had no value",
+        "whether a register's read of nil is an unknown result or the absence of a value",
       ).choices(["unknown", "value"] as const),
     )
     .addOption(
       new Option(
         "--failed-cas <meaning>",
-        "what a failed compare-and-set says: nothing, or that the value was another",
+        "whether a failed cas proves nothing or shows that the value was different",
       ).choices(["nothing", "mismatch"] as const),
     )
     .option(
@@ -90,7 +92,7 @@ export function addCheck(program: Command, _: Services, finish: (status: number)
       parseDirectory,
     )
     .option("--png", "write the diagram as PNG as well")
-    .option("--json", "print the result as JSON; of several histories a line each")
+    .option("--json", "print the result as JSON, one line per history if there are several")
     .addHelpText("after", HELP);
   for (const option of checkerOptions()) command.addOption(option);
   command.action(async (files, options) => finish(await checkFiles(files, options as Options)));
@@ -99,7 +101,7 @@ export function addCheck(program: Command, _: Services, finish: (status: number)
 async function checkFiles(files: readonly string[], options: Options): Promise<number> {
   const loaded = await loadModels(options.load ?? []);
   const named = options.model === undefined ? undefined : judgeNamed(options.model, [...loaded, ...JUDGES]);
-  // A model that somebody brings is the one that is meant.
+  // A single loaded model needs no --model.
   const judge = named ?? (loaded.length === 1 ? loaded[0] : undefined);
   if (options.initial !== undefined && judge !== undefined) checkInitial(judge, options.initial);
   const { initial, limit } = options;
@@ -113,7 +115,7 @@ async function checkFiles(files: readonly string[], options: Options): Promise<n
   };
   const [file] = files;
   if (files.length > 1) {
-    if (options.out !== undefined) throw new InputError("--out: a page is about one history");
+    if (options.out !== undefined) throw new InputError("--out needs a single history");
     return checkMany(files, settings, options);
   }
   checkPictures(options);
@@ -155,11 +157,11 @@ async function checkMany(
 
 /** The worst first. */
 const OUTCOMES: readonly (readonly [status: number, words: string])[] = [
-  [EXIT_FAILED, "wrong"],
-  [EXIT_INPUT_WRONG, "not read"],
+  [EXIT_FAILED, "failed"],
+  [EXIT_INPUT_WRONG, "unreadable"],
   [EXIT_UNDECIDED, "undecided"],
-  [EXIT_UNTESTED, "without a test"],
-  [EXIT_HELD, "right"],
+  [EXIT_UNTESTED, "untested"],
+  [EXIT_HELD, "passed"],
 ];
 
 const STATUS = {
@@ -170,8 +172,10 @@ const STATUS = {
   unknown: EXIT_UNDECIDED,
 } as const;
 
-function statusOf({ isTested, found }: Checked): number {
-  return isTested ? STATUS[isJudged(found) ? found.judgement.verdict : found.result.verdict] : EXIT_UNTESTED;
+function statusOf({ missing, found }: Checked): number {
+  return missing === undefined
+    ? STATUS[isJudged(found) ? found.judgement.verdict : found.result.verdict]
+    : EXIT_UNTESTED;
 }
 
 function judgeNamed(name: string, judges: readonly Judge[]): Judge {
@@ -182,7 +186,7 @@ function judgeNamed(name: string, judges: readonly Judge[]): Judge {
 }
 
 function checkInitial(judge: Judge, initial: unknown): void {
-  if (isChecker(judge)) throw new InputError(`--initial: ${judge.name} begins with nothing`);
+  if (isChecker(judge)) throw new InputError(`--initial: ${judge.name} does not take an initial value`);
   const problem = judge.initialProblem?.(initial);
   if (problem !== undefined) throw new InputError(`--initial: ${problem}`);
 }
@@ -191,14 +195,14 @@ function parseInitial(text: string): unknown {
   try {
     return parseJson(text);
   } catch {
-    throw new InvalidArgumentError("JSON is wanted, such as 0, null or '\"text\"'.");
+    throw new InvalidArgumentError("Expected JSON, such as 0, null or '\"text\"'.");
   }
 }
 
 function parseLimit(text: string): number {
   const value = Number(text);
   if (!/^\d+$/.test(text) || !Number.isSafeInteger(value) || value < 1) {
-    throw new InvalidArgumentError("A whole number from 1 on is wanted.");
+    throw new InvalidArgumentError("Expected a positive integer.");
   }
   return value;
 }

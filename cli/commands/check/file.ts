@@ -1,25 +1,29 @@
-/** What `bokisim check` does with one history: reads it, finds out what it is, and decides it. */
+/** Reads one history, chooses its model and checks it. */
 
 import { type CheckResult, check, objectsOf } from "../../../histories/check.ts";
 import type { Checker, Judgement, Packer, Settings } from "../../../histories/checker.ts";
+import { Evidence, type Missing } from "../../../histories/evidence.ts";
 import { type Explanation, explain } from "../../../histories/explain.ts";
-import { keyed, type Meaning, meant } from "../../../histories/format/meaning.ts";
+import { type Meaning, meant, normalized } from "../../../histories/format/meaning.ts";
 import { checkOperations, type Recording, readText } from "../../../histories/format/read.ts";
 import type { History, Operation } from "../../../histories/history.ts";
+import { type Ignored, totalIgnored } from "../../../histories/ignored.ts";
 import { judge } from "../../../histories/judge.ts";
 import type { Model } from "../../../histories/model.ts";
+import { isStructuredRead } from "../../../histories/models/register.ts";
 import { formatProblems, HistoryError } from "../../../histories/problems.ts";
 import { isChecker, type Judge, recognise } from "../../../histories/recognise.ts";
 import { hasOnly, sampleOf } from "../../../histories/sample.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import { readHistory } from "./history-parts.ts";
-import { historyIn } from "./history-place.ts";
-import { unwrittenNote } from "./initial-value-hint.ts";
+import { historyIn, isInMaelstromRun } from "./history-place.ts";
+import { initialValueHint } from "./initial-value-hint.ts";
+import { flagOf } from "./options.ts";
 
 export interface CheckSettings {
-  /** Undefined: as the history looks. */
+  /** If undefined, the model is recognised from the history. */
   readonly judge: Judge | undefined;
-  /** Models of the user, for which a history may be taken as well. */
+  /** The user's models, which take part in recognition. */
   readonly own: readonly Judge[];
   readonly meaning: Meaning;
   readonly initial?: unknown;
@@ -27,35 +31,38 @@ export interface CheckSettings {
   readonly settings: Settings;
 }
 
-/** What was found, for the ways of showing it. */
+/** The result for one history. */
 export interface Checked {
   readonly file: string;
   readonly model: string;
   /** The model was not named but recognised. */
   readonly isRecognised: boolean;
   readonly history: History;
-  /** Some operation succeeded; without one nothing can be wrong. */
-  readonly isTested: boolean;
-  /** What was assumed, and what the user may want to know. */
+  /** Set if nothing was tested: no violation was found, and no operation of this kind succeeded. */
+  readonly missing: Missing | undefined;
+  /** Set if the history has no operation of this kind at all. */
+  readonly absent: "write" | "read" | undefined;
+  readonly ignored: Ignored;
+  /** Assumptions and advice, as sentences. */
   readonly notes: readonly string[];
   readonly found: Decided | Judged;
 }
 
-/** Held against a model. */
+/** The result of a linearizability check. */
 export interface Decided {
   readonly result: CheckResult;
   /** The first object that is not linearizable, and why. */
   readonly violation: { readonly key: string | undefined; readonly explanation: Explanation } | undefined;
 }
 
-/** Judged by a checker. */
+/** The result of a checker. */
 export interface Judged {
   readonly judgement: Judgement;
 }
 
 export const isJudged = (found: Decided | Judged): found is Judged => "judgement" in found;
 
-/** `isExplained`: say why, which takes longer. */
+/** `isExplained`: also shrink and explain a violation, which takes longer. */
 export async function checkFile(
   given: string,
   settings: CheckSettings,
@@ -63,13 +70,35 @@ export async function checkFile(
 ): Promise<Checked> {
   const file = await historyIn(given);
   const content = await contentOf(file);
+  const isMaelstrom = await isInMaelstromRun(file);
   try {
     const packing = packingFor(settings);
     const recording = readText(content, packing.packerFor);
     const { packed } = packing;
-    return packed === undefined
-      ? checkRecording(file, recording, settings, isExplained)
-      : checkPacked(file, recording.history, packed, settings);
+    const history =
+      packed === undefined ? normalized(recording.history, settings.meaning) : recording.history;
+    const chosen = packed?.checker ?? settings.judge ?? recognise(history, settings.own);
+    if (chosen === undefined) throw new InputError(`${file}: ${unknownKind(history)}`);
+    const result = isChecker(chosen)
+      ? runChecker(file, history, chosen, settings.settings, isMaelstrom, packed?.packer)
+      : runModel(file, { ...recording, history }, chosen, settings, isExplained);
+    const evidence =
+      packed?.evidence ?? new Evidence(chosen, isChecker(chosen) ? undefined : settings.initial);
+    if (packed === undefined) for (const operation of result.history.operations) evidence.add(operation);
+    const { verdict } = isJudged(result.found) ? result.found.judgement : result.found.result;
+    const missing = verdict === "invalid" || verdict === "violated" ? undefined : evidence.missing();
+    // A checker's notes describe a verdict that is not reported if nothing was tested.
+    const notes = missing !== undefined && isChecker(chosen) ? [] : result.notes;
+    return {
+      ...result,
+      file,
+      model: chosen.name,
+      isRecognised: settings.judge === undefined,
+      missing,
+      absent: evidence.absent(),
+      ignored: totalIgnored(recording.ignored, result.ignored, unusedOptions(chosen, settings)),
+      notes: [...(history.isCut ? [CUT_NOTE] : []), ...notes],
+    };
   } catch (error) {
     if (error instanceof HistoryError) throw new InputError(formatProblems(file, error.problems));
     throw error;
@@ -79,79 +108,86 @@ export async function checkFile(
 interface Packed {
   readonly checker: Checker;
   readonly packer: Packer;
+  readonly evidence: Evidence;
 }
 
-/** Finds out from the first operations who judges a history, while it is read; `packed` is undefined where it must be kept whole. */
+/** Chooses the checker from the first operations, while the file is read. `packed` stays undefined if it cannot. */
 function packingFor({ judge: chosen, own, meaning }: CheckSettings) {
   const packing = {
     packed: undefined as Packed | undefined,
     packerFor(operations: readonly Operation[]): Packer | undefined {
       const first: History = { operations, clock: "events", format: "jepsen" };
-      if (keyed(first, meaning) !== first) return undefined;
+      if (normalized(first, meaning) !== first || operations.some(({ key }) => key !== undefined))
+        return undefined;
       const checker = chosen ?? recognise(first, own);
       if (checker === undefined || !isChecker(checker)) return undefined;
       const packer = checker.packer?.();
-      if (packer !== undefined) packing.packed = { checker, packer };
-      return packer;
+      if (packer === undefined) return undefined;
+      const evidence = new Evidence(checker, undefined);
+      packing.packed = { checker, packer, evidence };
+      return {
+        pack(operation) {
+          evidence.add(operation);
+          packer.pack(operation);
+        },
+        check: (history, settings) => packer.check(history, settings),
+      };
     },
   };
   return packing;
 }
 
-function checkPacked(
+type Result = Pick<Checked, "history" | "found" | "notes" | "ignored">;
+
+function runChecker(
   file: string,
   history: History,
-  { checker, packer }: Packed,
-  { judge: chosen, settings }: CheckSettings,
-): Checked {
-  const judgement = packer.check(history, settings);
+  checker: Checker,
+  given: Settings,
+  isMaelstrom: boolean,
+  packer: Packer | undefined,
+): Result {
+  refuseForeign(file, history, checker);
+  const assumesOrder = isMaelstrom && checker.name === "rw-register" && given.versionOrders === undefined;
+  const settings = assumesOrder ? { ...given, versionOrders: ["wfr-keys"] } : given;
+  const judgement = packer?.check(history, settings) ?? judge(history, checker, settings);
+  const foreign = history.operations.filter(({ name }) => checker.operations?.includes(name) === false);
+  const names = namesText(new Set(foreign.map(({ name }) => name)));
   return {
-    file,
-    model: checker.name,
-    isRecognised: chosen === undefined,
     history,
-    isTested: isTested(history),
-    notes: [...cutNote(history), ...(judgement.notes ?? [])],
     found: { judgement },
+    notes: [...(assumesOrder ? [MAELSTROM_NOTE] : []), ...(judgement.notes ?? [])],
+    ignored: totalIgnored({ [`unknown operation(s) [${names}]`]: foreign.length }, judgement.ignored),
   };
 }
 
-const isTested = ({ operations }: History): boolean => operations.some(({ outcome }) => outcome === "ok");
-
-function checkRecording(
+function runModel(
   file: string,
   recording: Recording,
+  model: Model<unknown>,
   settings: CheckSettings,
   isExplained: boolean,
-): Checked {
-  const history = keyed(recording.history, settings.meaning);
-  const chosen = settings.judge ?? recognise(history, settings.own);
-  if (chosen === undefined) throw new InputError(`${file}: ${unknownKind(history)}`);
-  const common = {
-    file,
-    model: chosen.name,
-    isRecognised: settings.judge === undefined,
-    isTested: isTested(history),
-  };
-  if (isChecker(chosen)) {
-    refuseForeign(file, history, chosen);
-    const judgement = judge(history, chosen, settings.settings);
-    const notes = [...cutNote(history), ...(judgement.notes ?? [])];
-    return { ...common, history, notes, found: { judgement } };
-  }
-  checkOperations({ ...recording, history }, chosen);
-  if (settings.judge !== undefined) refuseOther(file, history, settings);
-  const { history: read, excused, mismatched } = meant(history, chosen.name, settings.meaning);
-  const found = decide(read, chosen, settings, isExplained);
+): Result {
+  checkOperations(recording, model);
+  if (settings.judge !== undefined) refuseOther(file, recording.history, settings);
+  const { history, excused, mismatched } = meant(recording.history, model.name, settings.meaning);
+  const found = decide(history, model, settings, isExplained);
   const notes = [
-    ...cutNote(history),
-    ...(excused === 0 ? [] : [excusedNote(excused)]),
+    ...(excused === 0 ? [] : [NIL_NOTE]),
     ...(mismatched === 0 || found.result.verdict !== "violated" ? [] : [MISMATCH_NOTE]),
     ...(settings.initial === undefined && found.violation !== undefined
-      ? unwrittenNote(read, found.violation.explanation.operation)
+      ? initialValueHint(history, model.name, found.violation.explanation.operation)
       : []),
   ];
-  return { ...common, history: read, notes, found };
+  return { history, found, notes, ignored: { "read(s) of nil": excused } };
+}
+
+/** One command may check histories of several models, so an option that a recognised model lacks is no error. */
+function unusedOptions(chosen: Judge, { settings, initial }: CheckSettings): Ignored {
+  const declared = isChecker(chosen) ? (chosen.options ?? []).map(({ name }) => name) : ["initial"];
+  const given = [...Object.keys(settings), ...(initial === undefined ? [] : ["initial"])];
+  const unused = given.filter((name) => !declared.includes(name)).map(flagOf);
+  return { [`inapplicable option(s) [${unused.join(", ")}]`]: unused.length };
 }
 
 function decide(
@@ -160,7 +196,7 @@ function decide(
   { initial, limit }: CheckSettings,
   isExplained: boolean,
 ): Decided {
-  const start = initial ?? (history.format === "porcupine-kv" ? "" : undefined);
+  const start = initial === undefined && history.format === "porcupine-kv" ? "" : initial;
   const settings = { initial: start, visitedMax: limit ?? defaultLimit(history) };
   const result = check(history, model, settings);
   const violated = result.objects.find(({ verdict }) => verdict === "violated");
@@ -172,14 +208,17 @@ function decide(
 /** Far above what a history takes that can be decided at all, and within memory. */
 const defaultLimit = ({ operations }: History): number => 1_000_000 + 10 * operations.length;
 
-const cutNote = ({ isCut }: History): string[] =>
-  isCut ? ["The file ends in the middle of its last line, which was left out."] : [];
+const CUT_NOTE =
+  "The last line has no line break and appears to be truncated, so it was left out. If it is complete, add a line break.";
 
-const excusedNote = (count: number): string =>
-  `${count === 1 ? "A read that returned nil was" : `${count} reads that returned nil were`} taken as reads whose result is not known, as Jepsen means them. With --nil-reads value, nil is "no value".`;
+const NIL_NOTE =
+  'Reads of nil were treated as reads with an unknown result, as Knossos does. Pass --nil-reads value if nil means "no value".';
 
 const MISMATCH_NOTE =
-  "A compare-and-set that failed was taken as one that found another value, as the tests of etcd mean it. With --failed-cas nothing it proves nothing.";
+  "A failed cas without an error was treated as having found a different value. Pass --failed-cas nothing if it only means that the cas did not happen.";
+
+const MAELSTROM_NOTE =
+  "This is a Maelstrom run, so --version-orders wfr-keys was assumed, as Maelstrom does.";
 
 /** Reads alone fit any model, and a verdict on the wrong one would mislead. */
 function refuseOther(file: string, history: History, { own, initial }: CheckSettings): void {
@@ -187,24 +226,29 @@ function refuseOther(file: string, history: History, { own, initial }: CheckSett
   const other = recognise(history, own);
   if (other === undefined || !isChecker(other)) return;
   throw new InputError(
-    `${file}: there are only reads, and what they returned looks like a history for --model ${other.name}; with --initial it is checked as you say`,
+    `${file}: the history has only reads, and their values suggest --model ${other.name}. Pass --initial to check it with the chosen model anyway.`,
   );
 }
 
-/** Without what changed an object, what was read of it would look wrong. */
+/** If a checker skipped all writes, every read would look wrong. */
 function refuseForeign(file: string, history: History, { name, operations }: Checker): void {
   const { names } = sampleOf(history);
   if (operations === undefined || [...names].every((each) => operations.includes(each))) return;
   if (operations.some((each) => each !== "read" && names.has(each))) return;
   throw new InputError(
-    `${file}: --model ${name} judges ${operations.join(", ")}, and the operations here are ${namesText(names)}`,
+    `${file}: --model ${name} checks ${operations.join(", ")}, but the history has ${namesText(names)}`,
   );
 }
 
 function unknownKind(history: History): string {
   const { names } = sampleOf(history);
-  if (names.size === 0) return "there is no operation in it";
-  return `no model is known by these operations alone: ${namesText(names)}. Choose one with --model, or bring your own with --load`;
+  if (names.size === 0) return "the history has no operations";
+  const structured = history.operations.find(isStructuredRead);
+  const reason =
+    structured === undefined
+      ? `no model matches the operations ${namesText(names)}`
+      : `unknown model: operation ${structured.index} invokes a read with ${JSON.stringify(structured.input)}, so its values have parts such as a version or a key`;
+  return `${reason}. Choose a model with --model, or define one and pass it with --load.`;
 }
 
 function namesText(names: ReadonlySet<string>): string {

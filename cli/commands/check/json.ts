@@ -1,4 +1,4 @@
-/** The result of `bokisim check` as data (docs/guides/histories.md, "The result as data"). */
+/** The result of `bokisim check` as data (docs/reference/history-formats.md, "JSON output"). */
 
 import type { AnomalyCase, Judgement } from "../../../histories/checker.ts";
 import type { Operation } from "../../../histories/history.ts";
@@ -15,9 +15,10 @@ const VALID = {
 
 /** `isLine`: without line ends within, as one of many. */
 export function checkJson(checked: Checked, isLine = false): string {
-  const { file, model, history, isTested, notes, found } = checked;
+  const { file, model, history, missing, ignored, notes, found } = checked;
   const { clock, format } = history;
   const judged = isJudged(found) ? found.judgement : found.result;
+  const isTested = missing === undefined;
   const verdict = isTested ? judged.verdict : "unknown";
   const result = {
     format: "bokisim-check-1",
@@ -29,6 +30,7 @@ export function checkJson(checked: Checked, isLine = false): string {
     tested: isTested,
     clock,
     operations: history.operations.length,
+    ignored: Object.entries(ignored).map(([kind, count]) => ({ what: kind.replace("(s)", "s"), count })),
     notes,
     ...(isJudged(found) ? judgementJson(found.judgement) : decidedJson(found)),
   };
@@ -52,8 +54,9 @@ function decidedJson({ result: { visited, objects }, violation }: Decided) {
   };
 }
 
-function judgementJson({ anomalies, details }: Judgement) {
+function judgementJson({ anomalies, isIncomplete = false, details }: Judgement) {
   return {
+    incomplete: isIncomplete,
     anomalies: anomalies.map(({ name, count, harmless = false, cases }) => ({
       name,
       count,

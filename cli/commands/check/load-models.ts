@@ -1,4 +1,4 @@
-/** Models and checkers of one's own, for `bokisim check --load` (docs/guides/histories.md, "A model of your own"). */
+/** Models and checkers of one's own, for `bokisim check --load` (docs/guides/histories.md, "Custom models"). */
 
 import type { Checker } from "../../../histories/checker.ts";
 import type { Model } from "../../../histories/model.ts";
@@ -24,16 +24,17 @@ export async function loadModels(files: readonly string[]): Promise<readonly Jud
 
 /** What types would have said, for programs that nobody has checked them in. */
 function problemOf(given: unknown): string | undefined {
-  if (typeof given !== "object" || given === null) return `its default export is no model; it needs ${FORM}`;
+  if (typeof given !== "object" || given === null)
+    return `its default export is not a model; it needs ${FORM}`;
   const { name, check, operations, initial, step, identify, isReadOnly } = given as Partial<
     Model<unknown> & Checker
   >;
-  if (typeof name !== "string" || name === "") return "a model has a name";
+  if (typeof name !== "string" || name === "") return "a model needs a name";
   if (check !== undefined)
     return typeof check === "function" ? undefined : `${name}: the check of a checker is a function`;
   if (!Array.isArray(operations)) return `${name}: the operations of a model are a list of names`;
-  const functions = { initial, step, identify, isReadOnly };
+  const functions = { initial, step, identify, ...(isReadOnly !== undefined && { isReadOnly }) };
   const missing = Object.entries(functions).filter(([, each]) => typeof each !== "function");
   if (missing.length === 0) return undefined;
-  return `${name}: a model has the functions ${Object.keys(functions).join(", ")}; ${missing.map(([each]) => each).join(" and ")} ${missing.length === 1 ? "is" : "are"} missing`;
+  return `${name}: a model needs the functions ${Object.keys(functions).join(", ")}; ${missing.map(([each]) => each).join(" and ")} ${missing.length === 1 ? "is" : "are"} missing`;
 }

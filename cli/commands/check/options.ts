@@ -1,4 +1,4 @@
-/** Options of `bokisim check` that belong to checkers: each says what it has (histories/checker.ts). */
+/** The options of `bokisim check` that checkers declare (histories/checker.ts). */
 
 import { InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import type { CheckerOption, Settings } from "../../../histories/checker.ts";
@@ -10,7 +10,7 @@ import { InputError } from "../../../scenarios/format/input-error.ts";
 const byName = (): Map<string, CheckerOption> =>
   new Map(CHECKERS.flatMap(({ options = [] }) => options.map((option) => [option.name, option])));
 
-const flagOf = (name: string): string =>
+export const flagOf = (name: string): string =>
   `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
 export const checkerOptions = (): Option[] =>
@@ -30,7 +30,7 @@ function parsed(parse: (text: string) => unknown, text: string): unknown {
   }
 }
 
-/** What was given of them. One that the chosen model does not have is a slip. */
+/** Returns the checker options that were given. Rejects one that the chosen model does not have. */
 export function settingsOf(options: object, judge: Judge | undefined): Settings {
   const given = Object.entries(options).filter(([name, value]) => value !== undefined && byName().has(name));
   const [stray] =

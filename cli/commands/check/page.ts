@@ -5,11 +5,11 @@ import { anomalyStory, type Story, violationStory, wholeStory } from "../../../r
 import type { PictureOptions } from "../../../reports/render/pictures.ts";
 import { type Checked, isJudged } from "./file.ts";
 import { checkJson } from "./json.ts";
-import { summaryLine } from "./text.ts";
+import { verdictText } from "./text.ts";
 
 export function writeCheck(checked: Checked, directory: string, pictures: PictureOptions): Promise<string> {
   const { file, history, notes } = checked;
-  const verdict = summaryLine(checked).slice(`${file}: `.length);
+  const verdict = verdictText(checked);
   const report = { file, verdict, clock: history.clock, stories: storiesOf(checked, verdict), notes };
   return writeHistoryReport({ ...report, json: checkJson(checked) }, directory, pictures);
 }

@@ -8,6 +8,7 @@ import {
   counted,
   LINES_MAX,
   more,
+  oneLine,
   operationsTable,
   tells,
   timeFormat,
@@ -20,34 +21,55 @@ const VERDICTS = {
   linearizable: "linearizable",
   violated: "not linearizable",
   unknown: "undecided, the limit was reached",
-  valid: "valid",
-  invalid: "invalid",
 } as const;
-const JUDGED_UNKNOWN = "unknown";
-const UNTESTED = "nothing was tested, because no operation succeeded";
 
 const FORMATS: Readonly<Record<Format, string>> = {
   operations: "operations",
   events: "events",
-  jepsen: "history of Jepsen",
-  "jepsen-log": "log of Jepsen",
-  "porcupine-kv": "key-value log of Porcupine",
+  jepsen: "Jepsen history",
+  "jepsen-log": "Jepsen log",
+  "porcupine-kv": "Porcupine log",
 };
 
-/** The verdict in a line. */
-export function summaryLine({ file, model, isRecognised, history, isTested, found }: Checked): string {
-  const facts = [model, sizeText(history, found)];
-  // What the user did not say is said first.
-  if (isRecognised && history.format !== undefined) facts.unshift(FORMATS[history.format]);
-  if (!isTested) return `${file}: ${UNTESTED} (${facts.join(", ")})`;
-  if (!isJudged(found)) {
-    const { verdict, visited } = found.result;
-    return `${file}: ${VERDICTS[verdict]} (${facts.join(", ")}, ${counted(visited, "configuration")} visited)`;
+export const summaryLine = (checked: Checked): string => oneLine(`${checked.file}: ${verdictText(checked)}`);
+
+/** The verdict, what was checked, and what was ignored. */
+export function verdictText(checked: Checked): string {
+  const { model, isRecognised, history, missing, ignored, found } = checked;
+  const facts = [
+    isRecognised && history.format !== undefined ? FORMATS[history.format] : undefined,
+    model,
+    isJudged(found) ? found.judgement.guarantee : undefined,
+    sizeText(history, found),
+    isJudged(found) || missing !== undefined
+      ? undefined
+      : `${counted(found.result.visited, "configuration")} visited`,
+  ];
+  const counts = Object.entries(ignored).map(
+    ([kind, count]) => `${formatCount(count)} ${kind.replace("(s)", count === 1 ? "" : "s")}`,
+  );
+  const rest = counts.length === 0 ? "" : `; ignored: ${counts.join(", ")}`;
+  return `${outcomeText(checked)} (${facts.filter((fact) => fact !== undefined).join(", ")})${rest}`;
+}
+
+function outcomeText({ missing, absent, ignored, found }: Checked): string {
+  if (missing !== undefined) {
+    const hasNilReads = "read(s) of nil" in ignored;
+    const reason =
+      missing === "write" || !hasNilReads
+        ? `no ${missing} succeeded`
+        : `${missing === "read" ? "" : "no write succeeded and "}no read returned a value`;
+    return `nothing was tested, because ${reason}`;
   }
-  const { verdict, anomalies } = found.judgement;
+  const caveat = absent === undefined ? "" : `, but the history has no ${absent}s`;
+  if (!isJudged(found)) {
+    const { verdict } = found.result;
+    return `${VERDICTS[verdict]}${verdict === "linearizable" ? caveat : ""}`;
+  }
+  const { verdict, anomalies, isIncomplete } = found.judgement;
+  if (verdict === "valid") return `${isIncomplete ? "no anomaly found" : verdict}${caveat}`;
   const names = anomalies.filter(({ harmless }) => !harmless).map(({ name }) => name);
-  const why = names.length === 0 ? "" : `: ${names.join(", ")}`;
-  return `${file}: ${verdict === "unknown" ? JUDGED_UNKNOWN : VERDICTS[verdict]}${why} (${facts.join(", ")})`;
+  return names.length === 0 ? verdict : `${verdict}: ${names.join(", ")}`;
 }
 
 function sizeText({ operations }: History, found: Decided | Judged): string {
@@ -62,21 +84,21 @@ function sizeText({ operations }: History, found: Decided | Judged): string {
 
 /** All that there is to say about one history. */
 export function checkText(checked: Checked): string {
-  const { isTested, isRecognised, model, notes, found } = checked;
+  const { missing, isRecognised, model, notes, found } = checked;
   const summary = `${summaryLine(checked)}\n`;
-  const why = !isTested
-    ? ""
-    : isJudged(found)
-      ? judgementText(found.judgement, checked.history.clock)
-      : violationText(checked, found);
+  const why =
+    missing !== undefined
+      ? ""
+      : isJudged(found)
+        ? judgementText(found.judgement, checked.history.clock)
+        : violationText(checked, found);
   const hint = isRecognised ? [`Recognised as ${model}; --model chooses another.`] : [];
-  const remarks = [...(isTested ? notes : []), ...hint].map((note) => `${note}\n`).join("");
+  const remarks = [...notes, ...hint].map((note) => `${oneLine(note)}\n`).join("");
   return `${summary}${why}${why === "" || remarks === "" ? "" : "\n"}${remarks}`;
 }
 
-/** What makes a history hard is how much of it is possible. */
 const ADVICE =
-  "A higher --limit searches longer. What a test can do: write every value only once, let fewer clients work on a key, and have fewer time-outs.";
+  "Raise --limit to search longer. A history is easier to check if it writes each value once, has few clients per key and has few timeouts.";
 
 function violationText({ model, history }: Checked, { result, violation }: Decided): string {
   const { objects } = result;
@@ -97,7 +119,7 @@ function violationText({ model, history }: Checked, { result, violation }: Decid
 const KEYS_MAX = 10;
 
 function keysText(keys: readonly (string | undefined)[]): string {
-  const shown = keys.slice(0, KEYS_MAX).join(", ");
+  const shown = oneLine(keys.slice(0, KEYS_MAX).join(", "));
   return keys.length > KEYS_MAX
     ? `keys ${shown} and ${keys.length - KEYS_MAX} more`
     : `${keys.length === 1 ? "key" : "keys"} ${shown}`;
@@ -121,12 +143,14 @@ function explanationText(what: string, explanation: Explanation, clock: Clock): 
     part.length === 1
       ? "This operation alone proves it."
       : isPartLarge
-        ? `These ${counted(part.length, "operation")} prove it. A smaller part may do, but the history is too hard to look for it.`
-        : `These ${counted(part.length, "operation")} prove it. Without any one of them, and the reads of it, the rest has a valid order.`,
+        ? `These ${counted(part.length, "operation")} prove it. The history is too hard to shrink further.`
+        : `These ${counted(part.length, "operation")} prove it. Removing any one of them, with the reads of its value, leaves a valid order.`,
     "",
     ...operationsTable(part, clock),
     "",
-  ].join("\n");
+  ]
+    .map(oneLine)
+    .join("\n");
 }
 
 /** What the operation returned and what it could have returned. */

@@ -1,15 +1,15 @@
-/** What a checker found (histories/checker.ts), for a person. */
+/** Prints the anomalies that a checker found (histories/checker.ts). */
 
 import type { Anomaly, Judgement } from "../../../histories/checker.ts";
 import type { Clock } from "../../../histories/history.ts";
-import { operationsTable } from "../../../reports/histories/text.ts";
+import { oneLine, operationsTable } from "../../../reports/histories/text.ts";
 import { formatCount } from "../../../reports/render/format.ts";
 
 export const judgementText = ({ anomalies }: Judgement, clock: Clock): string =>
-  anomalies.map((anomaly) => `\n${anomalyLines(anomaly, clock).join("\n")}\n`).join("");
+  anomalies.map((anomaly) => `\n${anomalyLines(anomaly, clock).map(oneLine).join("\n")}\n`).join("");
 
 function anomalyLines({ name, count, harmless, cases }: Anomaly, clock: Clock): string[] {
-  const title = `${name}${harmless ? " (no error)" : ""}`;
+  const title = `${name}${harmless ? " (allowed)" : ""}`;
   const [first] = cases;
   if (first === undefined) return [`${title}: ${formatCount(count)}`];
   const { message, operations, proof = [] } = first;

@@ -63,7 +63,7 @@ describe("bank:", () => {
   });
 
   test("accounts and total are those of the first read, unless the user says more", () => {
-    expect(judge({ a: 5, b: 15 }).notes![0]).toContain("20 together");
+    expect(judge({ a: 5, b: 15 }).notes![0]).toContain("20");
     expect(judge({ a: 5, b: 15 }, { totalAmount: 30 }).verdict).toBe("invalid");
     expect(judge({ a: -5, b: 25 }, { negativeBalances: true }).verdict).toBe("valid");
   });

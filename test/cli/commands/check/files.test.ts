@@ -70,15 +70,15 @@ test("each of several histories gets a line, and the worst of them the exit stat
   ];
   const { status, out, err } = await check(...files);
   expect(out.split("\n")).toEqual([
-    expect.stringMatching(/^fine\.edn: linearizable \(history of Jepsen, register, 3 operations/),
+    expect.stringMatching(/^fine\.edn: linearizable \(Jepsen history, register, 3 operations/),
     expect.stringMatching(/^keys\.edn: linearizable \(.*3 operations on 2 keys/),
     expect.stringMatching(/^nothing\.edn: nothing was tested, because no operation succeeded/),
     expect.stringMatching(/^stale\.edn: not linearizable/),
     "",
-    "5 histories: 1 wrong, 1 not read, 1 without a test, 2 right.",
+    "5 histories: 1 failed, 1 unreadable, 1 untested, 2 passed.",
     "",
   ]);
-  expect(err).toContain("odd.edn: no model is known by these operations alone: juggle");
+  expect(err).toContain("odd.edn: no model matches the operations juggle");
   expect(status).toBe(1);
   const json = await check(files[0]!, files[2]!, "--json");
   expect(
@@ -106,16 +106,22 @@ test("a folder of a run stands for its history, and so does the one above", asyn
 });
 
 test("what a nil that was read and a failed compare-and-set say can be chosen", async () => {
-  const nil = put("nil.edn", edn(["write", "1", "1"], ["read", "nil", "nil"]));
+  const nil = put("nil.edn", edn(["write", "1", "1"], ["read", "nil", "1"], ["read", "nil", "nil"]));
   expect(await check(nil)).toMatchObject({
     status: 0,
-    out: expect.stringContaining("A read that returned nil"),
+    out: expect.stringContaining("ignored: 1 read of nil"),
   });
   expect((await check(nil, "--nil-reads", "value")).status).toBe(1);
-  const cas = put("cas.edn", edn(["write", "1", "1"], ["cas", "[1 2]", "[1 2]", "fail"]));
+  const cas = put(
+    "cas.edn",
+    edn(["write", "1", "1"], ["cas", "[1 2]", "[1 2]", "fail"], ["read", "nil", "1"]),
+  );
   expect((await check(cas)).status).toBe(0);
   expect((await check(cas, "--failed-cas", "mismatch")).status).toBe(1);
-  const late = put("late.edn", edn(["write", "1", "1"], ["cas", "[1 2]", ":timed-out", "fail"]));
+  const late = put(
+    "late.edn",
+    edn(["write", "1", "1"], ["cas", "[1 2]", ":timed-out", "fail"], ["read", "nil", "1"]),
+  );
   expect((await check(late, "--failed-cas", "mismatch")).status).toBe(0);
 });
 
@@ -134,7 +140,7 @@ test("a set that was read is the one that was written, whatever their orders", a
 
 test("a value that nobody wrote may be what was there before, and the answer says how to tell", async () => {
   const file = put("before.edn", edn(["read", "nil", "0"], ["write", "1", "1"]));
-  expect(await check(file)).toMatchObject({ status: 1, out: expect.stringContaining("--initial '0'") });
+  expect(await check(file)).toMatchObject({ status: 1, out: expect.stringContaining("--initial 0") });
   expect((await check(file, "--initial", "0")).status).toBe(0);
   const several = put(
     "several.edn",
@@ -161,7 +167,7 @@ test("in Porcupine's logs a key begins as an empty text, and texts are not escap
   ]);
   expect(await check(file)).toMatchObject({
     status: 0,
-    out: expect.stringContaining("log of Porcupine, kv"),
+    out: expect.stringContaining("Porcupine log, kv"),
   });
 });
 
@@ -180,9 +186,7 @@ test("a model and a checker of one's own come from a program", async () => {
     "export default [toggle, quiet];",
   ]);
   const flips = put("flips.edn", edn(["flip", "nil", "true"], ["flip", "nil", "true"]));
-  expect((await check(flips, "--load", "own.mjs")).out).toContain(
-    "not linearizable (history of Jepsen, toggle",
-  );
+  expect((await check(flips, "--load", "own.mjs")).out).toContain("not linearizable (Jepsen history, toggle");
   const shouts = put("shouts.edn", edn(["shout", "nil", "nil"]));
   expect((await check(shouts, "--load", "own.mjs")).out).toContain("loud: It was loud.");
   put("wrong.mjs", ["export default { name: 'half', operations: ['x'], step() {} };"]);
@@ -227,9 +231,9 @@ test("a read of very many values is drawn as soon as one of few", async () => {
 
 test.each([
   ["", "is empty"],
-  ["Dear diary", "is no history that is known here"],
-  ['[{"process": 1', "is no JSON"],
-  ["{:process 1, :type :invoke", "is no EDN"],
+  ["Dear diary", "is not in a known history format"],
+  ['[{"process": 1', "is not valid JSON"],
+  ["{:process 1, :type :invoke", "is not valid EDN"],
 ])("%j is refused, and what is wanted is said", async (text, message) => {
   const { status, err } = await check(put("odd.txt", [text]));
   expect({ status, err }).toMatchObject({ status: 2, err: expect.stringContaining(message) });
@@ -238,7 +242,7 @@ test.each([
 test("rules for other operations are not held against what is left of a history", async () => {
   const file = put("clicks.edn", edn(["increment", "1", "1"], ["read", "nil", "1"]));
   const { status, err } = await check(file, "--model", "counter");
-  expect(err).toContain("--model counter judges add, read, and the operations here are increment, read");
+  expect(err).toContain("--model counter checks add, read, but the history has increment, read");
   expect(status).toBe(2);
   const more = put("more.edn", edn(["add", "1", "1"], ["flush", "nil", "nil"], ["read", "nil", "1"]));
   expect((await check(more, "--model", "counter")).status).toBe(0);
@@ -247,9 +251,9 @@ test("rules for other operations are not held against what is left of a history"
 test.each([
   [["--model", "stack"], 'there is no "stack". Allowed choices are register, kv, log, queue'],
   [["--model", "register", "--accounts", "a,b"], "--accounts: register has no such option"],
-  [["--model", "set-full", "--initial", "1"], "--initial: set-full begins with nothing"],
-  [["--total-amount", "much"], "A number is wanted."],
-  [["--out", "drawn", "other.edn"], "--out: a page is about one history"],
+  [["--model", "set-full", "--initial", "1"], "--initial: set-full does not take"],
+  [["--total-amount", "much"], "Expected a number."],
+  [["--out", "drawn", "other.edn"], "--out needs a single history"],
 ])("%j ends with 2 and says what is wrong", async (args, message) => {
   const { status, out, err } = await check(put("any.edn", stale), ...args);
   expect({ status, out }).toEqual({ status: 2, out: "" });
