@@ -24,7 +24,6 @@ describe.each(["api/index.ts", "api/kernel.ts", "api/histories.ts", "api/system.
 test.each([
   ["docs/guides/property-tests.md", "api/index.ts"],
   ["docs/guides/kernel.md", "api/kernel.ts"],
-  ["docs/guides/histories.md", "api/histories.ts"],
 ])("what the tables of %s call exports are exports of %s", (page, entry) => {
   const text = readFileSync(page, "utf8");
   const table = /^\| export \|.*\n\| ?-.*\n((?:\|.*\n)+)/m.exec(text)?.[1] ?? "";

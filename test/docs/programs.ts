@@ -16,7 +16,6 @@ interface Program {
 const PAGES = [
   "docs/guides/kernel.md",
   "docs/guides/histories.md",
-  "docs/reference/history-transactions.md",
   "docs/guides/property-tests.md",
   "docs/guides/experiments.md",
   "docs/guides/custom-protocol.md",

@@ -95,7 +95,7 @@ describe("registers", () => {
 });
 
 test("the page names every anomaly and every level that one breaks", () => {
-  const page = readFileSync("docs/reference/history-transactions.md", "utf8");
+  const page = readFileSync("docs/reference/history-formats.md", "utf8");
   for (const name of Object.keys(MEANINGS)) expect(page).toContain(`| ${name} |`);
   for (const name of SEVERITY) for (const model of levelsWith([name]).not) expect(page).toContain(model);
 });

@@ -28,7 +28,7 @@ const bokisim = (
     child.stdin!.end(input);
   });
 
-const PAGE = ["guides/histories", "reference/history-transactions", "reference/history-kafka"]
+const PAGE = ["guides/histories", "reference/history-formats"]
   .map((page) => readFileSync(`docs/${page}.md`, "utf8"))
   .join("\n");
 
@@ -49,7 +49,7 @@ describe("bokisim check", () => {
     const { status, out } = await bokisim(["check", "-", "--model", "register"], text);
     expect({ status, out }).toEqual({
       status: 0,
-      out: "-: linearizable (register, 5 operations, 2 configurations visited)\n",
+      out: "-: linearizable (register, 5 operations, 2 configurations visited); ignored: 1 nemesis event\n",
     });
   });
 
@@ -123,8 +123,8 @@ describe("bokisim check", () => {
   test.each([
     [["check", "nowhere.json", "--model", "kv"], "nowhere.json: no such file"],
     [["check", "-", "--model", "stack"], "Allowed choices are register, kv, log, queue"],
-    [["check", "-", "--model", "kv", "--initial", "{"], "JSON is wanted"],
-    [["check", "-", "--model", "kv", "--limit", "0"], "A whole number from 1 on is wanted."],
+    [["check", "-", "--model", "kv", "--initial", "{"], "Expected JSON"],
+    [["check", "-", "--model", "kv", "--limit", "0"], "Expected a positive integer."],
     [["check", "-", "--model", "queue", "--initial", "3"], "--initial: a list of values is wanted"],
     [["check", "-", "--model", "log", "--initial", '[{"seqnum": 2}]'], "--initial: a list of {"],
     [
@@ -164,7 +164,10 @@ describe("the page about histories", () => {
   });
 
   test("names the operations of every model", () => {
-    const section = PAGE.slice(PAGE.indexOf("\n## Models"), PAGE.indexOf("\n**Other promises.**"));
+    const section = PAGE.slice(
+      PAGE.indexOf("\n## Linearizability models"),
+      PAGE.indexOf("\n## Other models"),
+    );
     const found = new Map<string, string[]>();
     let model = "";
     for (const [, name, operation] of section.matchAll(/^\| ([\w-]*) ?\| `(\w+)` \|/gm)) {
@@ -177,7 +180,7 @@ describe("the page about histories", () => {
   });
 
   test("names every model with rules of its own", () => {
-    const section = PAGE.slice(PAGE.indexOf("\n**Other promises.**"), PAGE.indexOf("\n## Examples"));
+    const section = PAGE.slice(PAGE.indexOf("\n## Other models"), PAGE.indexOf("\n## Transactions"));
     const names = [...section.matchAll(/^\| ([\w-]+(?:, [\w-]+)*) \| /gm)].flatMap(([, each]) =>
       each!.split(", "),
     );
