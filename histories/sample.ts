@@ -27,3 +27,10 @@ export function returnedBy({ operations }: Sample, name: string): unknown {
 /** Whether it is what EDN and JSON make of a map. */
 export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
+
+/**
+ * Whether a read is invoked with a template such as `[nil nil]`. The values then have parts with a meaning,
+ * such as a version number, and comparing them as a whole would report false violations.
+ */
+export const isStructuredRead = ({ name, input }: Operation): boolean =>
+  name === "read" && Array.isArray(input) && input.at(-1) === null;

@@ -13,6 +13,8 @@ import type { Keywords } from "./keywords.ts";
 const EVENT = /(?:^|\s)(\d+|:(?!type\b)[\w.-]+)\s+:(invoke|ok|fail|info)\s+(:?[^\s:][^\s]*)(?:[ \t]+|\r?$)/;
 /** The beginning of a client's event. Skipping such a line could change the verdict. */
 const EVENT_BEGINNING = /(?:^|jepsen\.(?:util|print)\s*[-:])\s*\d+\s+(?::\w|(?:invoke|ok|fail|info)\s+:)/;
+/** The middle of an event whose process is damaged. */
+const EVENT_MIDDLE = /:(?:invoke|ok|fail)\t:\w/;
 const LOGGER = /\sjepsen\.[\w.]+\s*[-:]\s/;
 /** The layout of the etcd logs that ship with Porcupine. Later versions of Jepsen put a date first. */
 const ETCD_LOGGER = /^INFO\s+jepsen\.util\s+-\s/m;
@@ -74,7 +76,7 @@ function mayBeCut(last: string, before: string): boolean {
 function eventIn(text: string, line: number, keywords: Keywords): Item["fields"] | undefined {
   const event = EVENT.exec(text);
   if (event === null) {
-    if (!EVENT_BEGINNING.test(text)) return undefined;
+    if (!EVENT_BEGINNING.test(text) && !EVENT_MIDDLE.test(text)) return undefined;
     const message =
       "is a damaged event; expected a process, one of :invoke, :ok, :fail and :info, an operation and a value";
     throw new HistoryError([{ line, field: "", message }]);

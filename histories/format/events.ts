@@ -147,7 +147,7 @@ export class EventReader {
       open.delete(identity);
       const [invoked, completed] = [nameOf(begun.item.fields), nameOf(item.fields)];
       if (completed !== invoked && completed !== "" && invoked !== "" && ending !== "unknown") {
-        const message = `completes a ${completed}, but event ${begun.place} invoked a ${invoked}; events may be missing`;
+        const message = `completes ${shown(completed)}, but event ${begun.place} invoked ${shown(invoked)}; events may be missing`;
         this.complaints.add(item, place, "", message);
       }
       this.add(begun, ending, item, place);

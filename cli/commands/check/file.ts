@@ -8,16 +8,15 @@ import { type Meaning, meant, normalized } from "../../../histories/format/meani
 import { checkOperations, type Recording, readText } from "../../../histories/format/read.ts";
 import type { History, Operation } from "../../../histories/history.ts";
 import { type Ignored, totalIgnored } from "../../../histories/ignored.ts";
+import { initialValueHint } from "../../../histories/initial-value-hint.ts";
 import { judge } from "../../../histories/judge.ts";
 import type { Model } from "../../../histories/model.ts";
-import { isStructuredRead } from "../../../histories/models/register.ts";
 import { formatProblems, HistoryError } from "../../../histories/problems.ts";
 import { isChecker, type Judge, recognise } from "../../../histories/recognise.ts";
-import { hasOnly, sampleOf } from "../../../histories/sample.ts";
+import { hasOnly, isStructuredRead, sampleOf } from "../../../histories/sample.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import { readHistory } from "./history-parts.ts";
 import { historyIn, isInMaelstromRun } from "./history-place.ts";
-import { initialValueHint } from "./initial-value-hint.ts";
 import { flagOf } from "./options.ts";
 
 export interface CheckSettings {

@@ -166,6 +166,7 @@ describe("input is understood, rejected or counted:", () => {
     ],
     ["a whole last line without a line break", VIOLATED, stale.trimEnd()],
     ["a damaged event", REJECTED, stale.replace("2\t:ok", "2\t:o")],
+    ["a damaged process", REJECTED, stale.replace("2\t:ok", "n/a\t:ok")],
     ["a read without its value", REJECTED, stale.replace(":read\t4", ":read")],
     ["two events on one line", REJECTED, stale.replace("5\n2", "5 2")],
     ["a completion of another operation", REJECTED, stale.replace(":ok\t:read", ":ok\t:write")],

@@ -1,8 +1,8 @@
 /** A history does not record the initial state, so a read of an initial value looks like a violation. */
 
-import { canonical } from "../../../histories/canonical.ts";
-import type { History, Operation } from "../../../histories/history.ts";
-import { expectationOf } from "../../../histories/models/cell-operations.ts";
+import { canonical } from "./canonical.ts";
+import type { History, Operation } from "./history.ts";
+import { expectationOf } from "./models/cell-operations.ts";
 
 /** Suggests `--initial` if the violating operation saw a value that nothing had written by then. */
 export function initialValueHint({ operations }: History, model: string, violating: Operation): string[] {
