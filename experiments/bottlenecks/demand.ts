@@ -1,7 +1,7 @@
 /** When clients are at work and how much they ask for, operation by operation: what was measured is held against it. */
 
 import { systemOf } from "../../models/registry.ts";
-import type { OfferedLoad } from "../../models/system/offered-load.ts";
+import type { OfferedLoad } from "../../models/system/run/offered-load.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 

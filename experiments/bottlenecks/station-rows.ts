@@ -1,6 +1,6 @@
 /** How busy everything was where work queues, as rows of a result: pools, single processes, cores, lines, disks. */
 
-import type { Running } from "../../models/system/running.ts";
+import type { Running } from "../../models/system/run/running.ts";
 import { type Host, stationMeans } from "../../sim/simulation.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 

@@ -1,6 +1,6 @@
 /** What a replication with faults leaves behind: each fault and what it did, the ends of views, and close-ups. */
 
-import type { ViewChange } from "../../models/system/result-sections.ts";
+import type { ViewChange } from "../../models/system/run/result-sections.ts";
 import { formatQuantity, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";

@@ -5,7 +5,7 @@
 import { systemOf } from "../../models/registry.ts";
 import { wasStruck } from "../../models/system/fuzz/settling.ts";
 import type { PlaceTraits } from "../../models/system/resource-pools.ts";
-import type { Running } from "../../models/system/running.ts";
+import type { Running } from "../../models/system/run/running.ts";
 import type { System } from "../../models/system/system.ts";
 import { installZones } from "../../scenarios/format/faults/zones.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";

@@ -1,6 +1,6 @@
 /** What of a scenario its runs depend on. */
 
-import { isHandler } from "../../models/system/operation-names.ts";
+import { isHandler } from "../../models/system/run/operation-names.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 
 /** What is only said or asked of the runs, which people add to once they have seen them, and how many runs there are otherwise. */

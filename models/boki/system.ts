@@ -1,8 +1,8 @@
 /** Boki's shared log as a `System`. The roles are in the folders next to this file (docs/models/boki.md). */
 
 import type { Arrival } from "../system/arrivals.ts";
-import { loadOf } from "../system/offered-load.ts";
-import { operationsOfClients } from "../system/operation-names.ts";
+import { loadOf } from "../system/run/offered-load.ts";
+import { operationsOfClients } from "../system/run/operation-names.ts";
 import type { FuzzTarget, Scaling } from "../system/system.ts";
 import type { WorkloadConfig } from "../workloads/config.ts";
 import { OPERATIONS } from "../workloads/operations.ts";

@@ -18,7 +18,7 @@ import { loopingSince } from "../nightcore/worker/loops.ts";
 import type { DiskConfig } from "../system/hardware.ts";
 import type { Observer } from "../system/invariants.ts";
 import { type Checker, monitorInvariants, observerOf, type Reporter } from "../system/invariants.ts";
-import type { Running, RunOptions } from "../system/running.ts";
+import type { Running, RunOptions } from "../system/run/running.ts";
 import { injectsFaults } from "../system/scenario.ts";
 import type { StackDeploymentConfig } from "./cluster.ts";
 import { createStack, type StackDeployment, stackStartUpOf } from "./cluster.ts";

@@ -13,9 +13,9 @@ import type { Bug } from "./bugs.ts";
 import type { Conflict } from "./definition.ts";
 import type { Case } from "./fuzz/case.ts";
 import type { Fuzzing } from "./fuzz/fuzzing.ts";
-import type { OfferedLoad } from "./offered-load.ts";
 import type { Phases } from "./phases.ts";
-import type { Running, RunOptions } from "./running.ts";
+import type { OfferedLoad } from "./run/offered-load.ts";
+import type { Running, RunOptions } from "./run/running.ts";
 import type { Scenario, SettingValues } from "./scenario.ts";
 import type { Settings } from "./settings.ts";
 

@@ -1,9 +1,9 @@
-/** The workload, the chart and the command of docs/contributing.md work in a copy of the repository to which they are added as it says. */
+/** The system, workload, chart and command of docs/contributing.md work in a copy of the repository to which they are added as it says. */
 
-import { execFileSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { chartSvg } from "../../reports/render/svg.ts";
 import { quickstartResult } from "../reports/fixture.ts";
@@ -30,6 +30,7 @@ for (const name of [
 symlinkSync(resolve("node_modules"), join(copy, "node_modules"));
 for (const { kind, file, text } of changes) {
   const path = join(copy, file);
+  mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, kind === "new" ? text : patched(readFileSync(path, "utf8"), text));
 }
 
@@ -44,11 +45,6 @@ function patched(text: string, hunks: string): string {
 
 const node = (...args: readonly string[]): string =>
   execFileSync(process.execPath, args, { cwd: copy, encoding: "utf8" });
-
-test("each takes two files at the most", () => {
-  const sections = page.split(/^## /m).map((section) => [...section.matchAll(CODE)].length);
-  expect(sections.filter((files) => files > 0)).toEqual([2, 2, 2]);
-});
 
 test("the code compiles as the rest does", () => {
   const files = changes.map(({ file }) => file).filter((file) => file.endsWith(".ts"));
@@ -70,4 +66,17 @@ test("the workload runs, and the chart shows it", async () => {
   // Of what is only warned about in a run, a test makes errors.
   const { load } = await import(join(copy, "reports/charts/load.ts"));
   expect(await chartSvg(load(quickstartResult().variants[0]))).toContain(">append<");
+});
+
+test("the system can be fuzzed, and its mutation is found", () => {
+  const fuzz = (...more: string[]) => {
+    const args = ["cli/bokisim.ts", "fuzz", "--system", "tickets", "--runs", "20", "--jobs", "1", "--json"];
+    const { status, stdout } = spawnSync(process.execPath, [...args, ...more], {
+      cwd: copy,
+      encoding: "utf8",
+    });
+    return [status, JSON.parse(stdout).findings.map(({ name }: { name: string }) => name)];
+  };
+  expect(fuzz()).toEqual([0, []]);
+  expect(fuzz("--mutation", "noIncrement")).toEqual([1, ["unique"]]);
 });

@@ -11,7 +11,7 @@ import { ATTACKED } from "../../models/libraries/workflows/attacked.ts";
 import { checkEffects } from "../../models/libraries/workflows/attacked-checks.ts";
 import { workflow } from "../../models/libraries/workflows/workflow.ts";
 import type { DynamodbState } from "../../models/stores/dynamodb.ts";
-import type { Running } from "../../models/system/running.ts";
+import type { Running } from "../../models/system/run/running.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
 const METHODS = Object.entries(ATTACKED);

@@ -1,7 +1,7 @@
 /** The operations that runs of an application can measure. */
 
 import { knownFunctions } from "../../functions/registry.ts";
-import { ALL_REQUESTS, handlerOperation } from "../../system/operation-names.ts";
+import { ALL_REQUESTS, handlerOperation } from "../../system/run/operation-names.ts";
 import { type Application, LOG_OPERATIONS } from "../application.ts";
 
 export interface HostFeatures {

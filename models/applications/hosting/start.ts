@@ -3,7 +3,7 @@
 import type { Simulation } from "../../../sim/simulation.ts";
 import { functionPrograms } from "../../functions/registry.ts";
 import type { Places } from "../../system/resource-pools.ts";
-import type { Running, RunOptions } from "../../system/running.ts";
+import type { Running, RunOptions } from "../../system/run/running.ts";
 import type { Application } from "../application.ts";
 import type { DeploymentConfig } from "../deployment.ts";
 import { applicationPlacesOf } from "../places.ts";

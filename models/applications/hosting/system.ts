@@ -1,7 +1,7 @@
 /** The members of `System` that are the same for every system that hosts applications. */
 
-import type { OfferedLoad } from "../../system/offered-load.ts";
-import { ALL_REQUESTS, isHandler } from "../../system/operation-names.ts";
+import type { OfferedLoad } from "../../system/run/offered-load.ts";
+import { ALL_REQUESTS, isHandler } from "../../system/run/operation-names.ts";
 import type { Scaling, System, UntimedFault } from "../../system/system.ts";
 import type { Application } from "../application.ts";
 import { COSTS } from "../costs.ts";

@@ -1,7 +1,7 @@
 /** Builds the deployment for one run of a scenario of Boki's log. */
 
 import { observerOf } from "../../system/invariants.ts";
-import type { Running, RunOptions } from "../../system/running.ts";
+import type { Running, RunOptions } from "../../system/run/running.ts";
 import { injectsFaults } from "../../system/scenario.ts";
 import { createInvariants } from "../invariants/invariants.ts";
 import type { BokiScenario } from "../scenario.ts";

@@ -8,7 +8,7 @@
 
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { ViewChange } from "../../system/result-sections.ts";
+import type { ViewChange } from "../../system/run/result-sections.ts";
 import { viewOf } from "../protocol/identifiers.ts";
 import type { Observation } from "../protocol/observations.ts";
 

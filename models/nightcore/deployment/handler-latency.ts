@@ -3,7 +3,7 @@
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { ApplicationScenario } from "../../applications/hosting/scenario.ts";
 import type { Observer } from "../../system/invariants.ts";
-import { handlerOperation } from "../../system/operation-names.ts";
+import { handlerOperation } from "../../system/run/operation-names.ts";
 import type { Observation } from "../protocol/observations.ts";
 
 /** Returns undefined unless a measurement or an expectation names a handler. */

@@ -1,6 +1,6 @@
 /** The pools of workers as they are at a moment. Reading changes nothing: a run with a look at them has the digest of one without. */
 
-import type { PoolSize } from "../../system/result-sections.ts";
+import type { PoolSize } from "../../system/run/result-sections.ts";
 import type { EngineState } from "../engine/state.ts";
 import { pendingCount } from "../gateway/pending-calls.ts";
 import type { NodesSeen } from "./role-selectors.ts";

@@ -3,7 +3,7 @@
 import type { ApplicationScenario } from "../../applications/hosting/scenario.ts";
 import { deploymentOf, runningApplication } from "../../applications/hosting/start.ts";
 import { observerOf } from "../../system/invariants.ts";
-import type { Running, RunOptions } from "../../system/running.ts";
+import type { Running, RunOptions } from "../../system/run/running.ts";
 import { createRuntimeInvariants } from "../invariants/invariants.ts";
 import type { NightcoreConfig } from "../protocol/config.ts";
 import { loopingSince } from "../worker/loops.ts";

@@ -3,7 +3,7 @@
 import { FOREVER } from "../../../sim/units.ts";
 import type { AnyDefinition } from "../definition.ts";
 import { createSystem } from "../deployment.ts";
-import type { Running, RunOptions } from "../running.ts";
+import type { Running, RunOptions } from "../run/running.ts";
 import type { StandardScenario } from "../scenario.ts";
 
 export function startDefined(

@@ -3,9 +3,9 @@
 import type { Tagged } from "../../../sim/machine.ts";
 import type { AnyDefinition } from "../definition.ts";
 import { HOST_NETWORK_SETTINGS } from "../hardware.ts";
-import { loadOf } from "../offered-load.ts";
-import { operationsOfClients } from "../operation-names.ts";
 import { createPhases } from "../phases.ts";
+import { loadOf } from "../run/offered-load.ts";
+import { operationsOfClients } from "../run/operation-names.ts";
 import type { StandardScenario } from "../scenario.ts";
 import type { FuzzTarget } from "../system.ts";
 import { onOneLine } from "../user-code-error.ts";

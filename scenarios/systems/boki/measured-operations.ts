@@ -1,6 +1,6 @@
 /** What runs of the log measure. */
 
-import { operationsOfClients } from "../../../models/system/operation-names.ts";
+import { operationsOfClients } from "../../../models/system/run/operation-names.ts";
 import type { ScenarioFields } from "./schema.ts";
 
 /** The operations that a run of these workloads measures. */

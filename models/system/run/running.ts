@@ -1,10 +1,10 @@
 /** A deployment that a system has built for one run of a scenario. */
 
-import type { Address, OperationId } from "../../sim/machine.ts";
-import type { Simulation } from "../../sim/simulation.ts";
-import type { Nanos } from "../../sim/units.ts";
-import type { InvariantMonitor } from "./invariants.ts";
-import type { Places } from "./resource-pools.ts";
+import type { Address, OperationId } from "../../../sim/machine.ts";
+import type { Simulation } from "../../../sim/simulation.ts";
+import type { Nanos } from "../../../sim/units.ts";
+import type { InvariantMonitor } from "../invariants.ts";
+import type { Places } from "../resource-pools.ts";
 import type { ResultSections } from "./result-sections.ts";
 
 export interface RunOptions {

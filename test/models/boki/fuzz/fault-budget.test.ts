@@ -1,12 +1,8 @@
 /** What counts as lost for good, and how much of it a case may lose. */
 
 import { describe, expect, test } from "vitest";
-import {
-  type Case,
-  EMPTY_CASE,
-  isWithinBudget,
-} from "../../../../../scenarios/systems/boki/released-cases.ts";
-import type { DiskRule, Fault } from "../../../../../sim/faults/fault.ts";
+import { type Case, EMPTY_CASE, isWithinBudget } from "../../../../scenarios/systems/boki/released-cases.ts";
+import type { DiskRule, Fault } from "../../../../sim/faults/fault.ts";
 
 /** Three of each role, everything on three replicas: two storage nodes may lose what they hold. */
 function within(faults: readonly Fault[], changes: Partial<Case> = {}): boolean {

@@ -1,15 +1,15 @@
 /** A case as a file: written and read it is the same case; what is wrong with one is said with its place. */
 
 import { describe, expect, test } from "vitest";
-import { isCaseText } from "../../../../../scenarios/cases/case-text.ts";
-import { ScenarioError } from "../../../../../scenarios/format/problems.ts";
+import { isCaseText } from "../../../../scenarios/cases/case-text.ts";
+import { ScenarioError } from "../../../../scenarios/format/problems.ts";
 import {
   EMPTY_CASE,
   formatCase,
   generateCase,
   parseCase,
   simulateCase,
-} from "../../../../../scenarios/systems/boki/released-cases.ts";
+} from "../../../../scenarios/systems/boki/released-cases.ts";
 
 const VERDICT = simulateCase(EMPTY_CASE);
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { EMPTY_LOG_CASE, type LogCase } from "../../../../../models/boki/fuzz/case.ts";
-import { boki as LOG } from "../../../../../models/boki/system.ts";
-import type { Happening } from "../../../../../models/system/fuzz/happening.ts";
-import { renderTimeline } from "../../../../../reports/documents/timeline.ts";
-import { runCase } from "../../../../../scenarios/cases/run-case.ts";
-import { tellCase } from "../../../../../scenarios/cases/timeline.ts";
+import { EMPTY_LOG_CASE, type LogCase } from "../../../../models/boki/fuzz/case.ts";
+import { boki as LOG } from "../../../../models/boki/system.ts";
+import type { Happening } from "../../../../models/system/fuzz/happening.ts";
+import { renderTimeline } from "../../../../reports/documents/timeline.ts";
+import { runCase } from "../../../../scenarios/cases/run-case.ts";
+import { tellCase } from "../../../../scenarios/cases/timeline.ts";
 
 function timelineOfRun(subject: LogCase): readonly Happening[] {
   const { verdict, timeline } = tellCase(LOG, subject);

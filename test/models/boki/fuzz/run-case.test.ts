@@ -1,13 +1,13 @@
 /** One case: the same every time, watched by every checker, judged by whether it settles. */
 
 import { describe, expect, test } from "vitest";
-import { EMPTY_LOG_CASE, type LogCase } from "../../../../../models/boki/fuzz/case.ts";
-import { boki as LOG } from "../../../../../models/boki/system.ts";
-import { caseDiagram } from "../../../../../scenarios/cases/diagram.ts";
-import { drawCase } from "../../../../../scenarios/cases/draw-case.ts";
-import { runCase as run } from "../../../../../scenarios/cases/run-case.ts";
-import { openCase } from "../../../../../scenarios/systems/open-case.ts";
-import { MILLISECOND, SECOND } from "../../../../../sim/units.ts";
+import { EMPTY_LOG_CASE, type LogCase } from "../../../../models/boki/fuzz/case.ts";
+import { boki as LOG } from "../../../../models/boki/system.ts";
+import { caseDiagram } from "../../../../scenarios/cases/diagram.ts";
+import { drawCase } from "../../../../scenarios/cases/draw-case.ts";
+import { runCase as run } from "../../../../scenarios/cases/run-case.ts";
+import { openCase } from "../../../../scenarios/systems/open-case.ts";
+import { MILLISECOND, SECOND } from "../../../../sim/units.ts";
 
 const runCase = (subject: LogCase) => run(LOG, subject);
 const CAMPAIGN = { system: "boki", seed: 1, mutation: "none", calm: false, given: {} };

@@ -1,13 +1,13 @@
 /** The history of a run, as the checker of linearizability reads it. */
 
 import { expect, test } from "vitest";
-import { runReplication } from "../../../experiments/run/replication.ts";
-import { parseHistory } from "../../../histories/format/read.ts";
-import { log } from "../../../histories/models/log.ts";
-import { historyLines } from "../../../models/boki/client/history-lines.ts";
-import { loadAny } from "../../../scenarios/systems/load.ts";
-import type { Outcome } from "../../../sim/machine.ts";
-import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
+import { runReplication } from "../../../../experiments/run/replication.ts";
+import { parseHistory } from "../../../../histories/format/read.ts";
+import { log } from "../../../../histories/models/log.ts";
+import { historyLines } from "../../../../models/boki/client/history-lines.ts";
+import { loadAny } from "../../../../scenarios/systems/load.ts";
+import type { Outcome } from "../../../../sim/machine.ts";
+import type { HistoryEvent } from "../../../../sim/metrics/recorder.ts";
 
 /** What the checker reads of one operation: begun at 10 ns of a clock that starts at 3, and perhaps ended at 20. */
 function readBack(name: string, asked: object, ended?: { type: Outcome; value: unknown }) {

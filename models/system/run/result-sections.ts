@@ -3,7 +3,7 @@
  * are filled. The shapes are declared here because they are part of the released result format.
  */
 
-import type { Nanos } from "../../sim/units.ts";
+import type { Nanos } from "../../../sim/units.ts";
 
 export interface ResultSections {
   /** Reconfigurations, in the order of their views. The list grows during the run. */

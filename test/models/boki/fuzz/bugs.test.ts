@@ -4,13 +4,13 @@
  */
 
 import { describe, expect, test } from "vitest";
-import { runBatch } from "../../../../../experiments/fuzz/batch.ts";
-import { hunt } from "../../../../../experiments/fuzz/hunt.ts";
-import { MARKS } from "../../../../../models/boki/fuzz/marks.ts";
-import { MUTATIONS } from "../../../../../models/boki/protocol/mutations.ts";
-import type { Bug } from "../../../../../models/system/bugs.ts";
-import type { Campaign } from "../../../../../models/system/fuzz/case.ts";
-import { describeFailure } from "../../../../../models/system/fuzz/verdict.ts";
+import { runBatch } from "../../../../experiments/fuzz/batch.ts";
+import { hunt } from "../../../../experiments/fuzz/hunt.ts";
+import { MARKS } from "../../../../models/boki/fuzz/marks.ts";
+import { MUTATIONS } from "../../../../models/boki/protocol/mutations.ts";
+import type { Bug } from "../../../../models/system/bugs.ts";
+import type { Campaign } from "../../../../models/system/fuzz/case.ts";
+import { describeFailure } from "../../../../models/system/fuzz/verdict.ts";
 
 const DESIGNED: Campaign = { system: "boki", seed: 1, mutation: "none", calm: false, given: {} };
 const RUNS = 500;

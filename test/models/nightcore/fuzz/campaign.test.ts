@@ -1,18 +1,18 @@
 /** A slice of the runtime's campaign: the design keeps every promise, and what breaks one is found and made small. */
 
 import { describe, expect, test } from "vitest";
-import { runBatch } from "../../../../../experiments/fuzz/batch.ts";
-import { hunt } from "../../../../../experiments/fuzz/hunt.ts";
-import { applicationOf, type RuntimeCase } from "../../../../../models/nightcore/fuzz/case.ts";
-import { RUNTIME_MARKS } from "../../../../../models/nightcore/fuzz/marks.ts";
-import { nightcore as RUNTIME } from "../../../../../models/nightcore/system.ts";
-import { formatCase } from "../../../../../scenarios/cases/case-file.ts";
-import { caseDiagram } from "../../../../../scenarios/cases/diagram.ts";
-import { drawCase } from "../../../../../scenarios/cases/draw-case.ts";
-import { runCase as run } from "../../../../../scenarios/cases/run-case.ts";
-import { shrinkCase } from "../../../../../scenarios/cases/shrink.ts";
-import { ScenarioError } from "../../../../../scenarios/format/problems.ts";
-import { openCase } from "../../../../../scenarios/systems/open-case.ts";
+import { runBatch } from "../../../../experiments/fuzz/batch.ts";
+import { hunt } from "../../../../experiments/fuzz/hunt.ts";
+import { applicationOf, type RuntimeCase } from "../../../../models/nightcore/fuzz/case.ts";
+import { RUNTIME_MARKS } from "../../../../models/nightcore/fuzz/marks.ts";
+import { nightcore as RUNTIME } from "../../../../models/nightcore/system.ts";
+import { formatCase } from "../../../../scenarios/cases/case-file.ts";
+import { caseDiagram } from "../../../../scenarios/cases/diagram.ts";
+import { drawCase } from "../../../../scenarios/cases/draw-case.ts";
+import { runCase as run } from "../../../../scenarios/cases/run-case.ts";
+import { shrinkCase } from "../../../../scenarios/cases/shrink.ts";
+import { ScenarioError } from "../../../../scenarios/format/problems.ts";
+import { openCase } from "../../../../scenarios/systems/open-case.ts";
 
 const INTENDED = { system: "nightcore", seed: 7, mutation: "none", calm: false, given: {} };
 const runCase = (subject: RuntimeCase) => run(RUNTIME, subject);

@@ -1,9 +1,9 @@
 /** What a campaign draws: the same for a seed and a run number, possible, varied, and within what the protocol promises. */
 
 import { describe, expect, test } from "vitest";
-import type { Operation } from "../../../../../models/boki/fuzz/case.ts";
-import { leavesEnough } from "../../../../../models/boki/fuzz/fault-budget.ts";
-import { hasFaults } from "../../../../../models/system/fuzz/case.ts";
+import type { Operation } from "../../../../models/boki/fuzz/case.ts";
+import { leavesEnough } from "../../../../models/boki/fuzz/fault-budget.ts";
+import { hasFaults } from "../../../../models/system/fuzz/case.ts";
 import {
   type Campaign,
   type Case,
@@ -14,8 +14,8 @@ import {
   parseCase,
   simulateCase,
   sizeOf,
-} from "../../../../../scenarios/systems/boki/released-cases.ts";
-import type { Fault, FaultKind } from "../../../../../sim/faults/fault.ts";
+} from "../../../../scenarios/systems/boki/released-cases.ts";
+import type { Fault, FaultKind } from "../../../../sim/faults/fault.ts";
 
 const CAMPAIGN: Campaign = { seed: 1, mutation: 0, defects: [] };
 const CASES = Array.from({ length: 400 }, (_, run) => generateCase(CAMPAIGN, run));
