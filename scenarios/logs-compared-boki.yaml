@@ -1,7 +1,11 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Where does Boki stand among the logs of logs-compared? Under the same load its appends take 0.9 ms, like Scalog's, and stop for 1.5 s when the primary
-# sequencer is lost. Three copies of a record are in memory, and a session of ZooKeeper lasts a second.
+# Boki under the workload and the fault of logs-compared, as a separate scenario. Each record has three
+# replicas in memory, and a ZooKeeper session expires after one second. The scenario measures the latency of
+# appends and the outage after the primary sequencer crashes.
+#
+# `bokisim run logs-compared` shows the same run next to Raft, CORFU, Scalog and Erwin. Unlike Boki's model,
+# the models of those logs are not calibrated.
 name: logs-compared-boki
 summary: "Boki under the load of logs-compared: latency of appends, and the loss of the primary sequencer"
 seed: 1

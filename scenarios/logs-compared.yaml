@@ -1,10 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Which log acknowledges an append first, and what does the loss of the ordering node cost? Erwin responds after
-# 0.08 ms, but takes 0.8 ms to return a position. Raft takes 0.2 ms, CORFU 0.3 ms, Scalog 0.8 ms and Boki 0.9 ms.
-# After the crash, CORFU and Erwin stop appending for little more than the second that failure detection takes.
-# The others also wait for an election or a session timeout. Every log keeps three replicas of a record in memory,
-# and all have the same hardware and load.
+# Which shared log acknowledges an append soonest, and how long do appends stop when the node that orders them
+# crashes? All variants get the same workload, and keep three replicas of a record in memory. Erwin
+# acknowledges an append before it has ordered it, so a second Erwin variant waits for the position.
+#
+# Boki's appends are measured by a function that runs on an engine's host, so they do not include the call
+# through the gateway. The other logs' appends are measured by a client on its own host.
+#
+# The models of Raft, CORFU, Scalog and Erwin are not calibrated against measurements. They use Boki's costs
+# per message, so their results compare protocols and do not predict the latency of an implementation.
 name: logs-compared
 summary: "Shared logs side by side: append latency, and the loss of the ordering node"
 system: corfu

@@ -49,6 +49,14 @@ function createTest(arrival: Arrival, { giveUpNanos = GIVE_UP_NANOS as Nanos | u
 
 const LOOPS: Arrival = { kind: "closedLoop", clients: 3, think: { kind: "constant", value: 0 } };
 
+test("a client that restarts after its load has started resumes immediately", () => {
+  const out = fakeEffects({ now: SECOND });
+  const workload = { ...WORKLOAD, arrival: LOOPS };
+  const programs = { once: "once", loop: "loop" };
+  client.start({ gateway: GATEWAY, workload, readyNanos: 0, giveUpNanos: undefined, programs }, out);
+  expect(out.timers.get("arrival")).toEqual({ afterNanos: 0 });
+});
+
 describe("a loop", () => {
   test.each(["lost", "cancelled"])(
     "whose call ends with %s is begun anew after a pause, and counted",
