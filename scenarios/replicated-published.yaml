@@ -7,7 +7,7 @@
 #
 # The CORFU model is not calibrated, and the simulated hosts are newer than those of the papers.
 name: replicated-published
-summary: Commands and reads a second of copies on CORFU's log, beside published figures
+summary: Commands and reads per second of replicas on CORFU, in the setups of two papers
 system: replicated-counter
 seed: 1
 duration: 200ms

@@ -6,7 +6,7 @@
 #
 # The log is Raft, whose model is not calibrated.
 name: replicated-recovery
-summary: Recovery of a server with copies of a store, by the age of the last snapshot
+summary: Recovery time of a replica, by the age of the last snapshot
 system: replicated-kv
 seed: 1
 duration: 4500ms

@@ -5,7 +5,7 @@
 #
 # The log is CORFU, whose model is not calibrated.
 name: replicated-scaling
-summary: More servers with copies of a store, more storage of its log, and both
+summary: Throughput of a replicated store with more servers, more log storage, or both
 system: replicated-kv
 seed: 1
 duration: 200ms

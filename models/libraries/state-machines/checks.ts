@@ -1,8 +1,9 @@
 /**
- * What copies of state machines promise, checked on what servers take in and on what clients are told.
+ * Checks the invariants of replicated state machines, using the servers' observations and the client history.
  *
- * The check plays the log itself, as servers show what they read there: that is what every copy has to be like. A client's answer says up to which position it
- * shows the log, so the order of the log must fit the times of all operations; short histories are also searched for any order at all that explains them.
+ * The checker replays the records that servers report on a reference replica, which every other replica must
+ * match. Each response names the log position that it reflects, so the order of the log must be consistent
+ * with the real-time order of the operations. Short histories are also checked with a linearizability search.
  */
 
 import { check } from "../../../histories/check.ts";
@@ -33,7 +34,10 @@ type Seen =
   | { readonly kind: "kept"; readonly machine: number; readonly next: number; readonly digest: number }
   | { readonly kind: "trims"; readonly below: number };
 
-/** Longer histories are held against the order of the log alone: a search of theirs could take for ever. */
+/**
+ * Longer histories are checked only against the order of the log, because the search may take exponential
+ * time.
+ */
 const SEARCHED_MAX = 500;
 const VISITED_MAX = 20_000;
 
@@ -41,11 +45,11 @@ interface Effect {
   readonly position: number;
   readonly command: Command;
   readonly result: unknown;
-  /** Of the state after it. */
+  /** The digest of the state after the command. */
   readonly digest: number;
 }
 
-/** A state machine as the log makes it: its states by the positions behind the records that have changed it. */
+/** The reference replica. Its state has `digests[i]` from the position `from[i]` on. */
 interface Expected {
   readonly copy: Copy;
   readonly from: number[];
@@ -57,10 +61,10 @@ export function machineChecks(machine: AnyStateMachine, machines: number, broken
     const copy = emptyCopy(machine);
     return { copy, from: [0], digests: [digestOf(copy.state)] };
   });
-  /** By command: where it took effect, and what the state was then. */
+  /** Where each command took effect, by its id. */
   const effects = new Map<number, Effect>();
   const kept = new Array<number>(machines).fill(0);
-  /** Servers that have lost their memory before. */
+  /** Servers that have restarted. */
   const returned = new Set<Address>();
   /** Maps the first position of each gap in the log to its end. */
   const gaps = new Map<number, number>();
@@ -79,7 +83,7 @@ export function machineChecks(machine: AnyStateMachine, machines: number, broken
     }
   }
 
-  /** Of a state machine when all before a position has been played. */
+  /** Returns the digest of a state machine after all records below `next`. */
   function digestAt(number: number, next: number): number {
     const { from, digests } = expected[number]!;
     return digests[from.findLastIndex((each) => each <= next)]!;
@@ -146,7 +150,7 @@ export function machineChecks(machine: AnyStateMachine, machines: number, broken
   };
 }
 
-/** What clients asked for that must be fresh. */
+/** Returns the operations that must be linearizable, which excludes stale queries. */
 function operationsIn(
   { commands, queries = {} }: AnyStateMachine,
   history: readonly HistoryEvent[],
@@ -177,7 +181,7 @@ function operationsIn(
   return operations;
 }
 
-/** The log has commands as their clients gave them, and clients are told what became of them there. */
+/** Checks that the log has each command unchanged, and that its client got the result it had there. */
 function checkEffects(
   { commands }: AnyStateMachine,
   operations: readonly Operation[],
@@ -203,7 +207,7 @@ function checkEffects(
   }
 }
 
-/** Whoever asks after somebody was told something is told at least as much of the log. */
+/** Checks that a response reflects at least as much of the log as any response before its request. */
 function checkOrder(operations: readonly Operation[], broken: Broken): void {
   const moments = operations
     .filter(({ outcome }) => outcome === "ok")
@@ -211,7 +215,7 @@ function checkOrder(operations: readonly Operation[], broken: Broken): void {
       { operation, nanos: operation.invoked, isEnd: false },
       { operation, nanos: operation.returned, isEnd: true },
     ])
-    // What begins at the moment when another ends does not follow it.
+    // An operation that starts at the instant when another ends is concurrent with it.
     .sort((a, b) => a.nanos - b.nanos || Number(a.isEnd) - Number(b.isEnd));
   const highest = new Map<string | undefined, number>();
   const atLeast = new Map<Operation, number>();
@@ -230,7 +234,7 @@ function checkOrder(operations: readonly Operation[], broken: Broken): void {
   }
 }
 
-/** The state machine as the search knows it. */
+/** Returns the state machine as a model for the linearizability search. */
 const modelOf = ({ name, initial, commands, queries = {} }: AnyStateMachine): Model<unknown> => ({
   name,
   operations: [...Object.keys(commands), ...Object.keys(queries)],
@@ -245,6 +249,6 @@ const modelOf = ({ name, initial, commands, queries = {} }: AnyStateMachine): Mo
     return outcome !== "ok" || stateEquals(result, (output as Output).result) ? after : undefined;
   },
   isReadOnly: ({ name: operation }) => operation in queries,
-  // Of 53 bits: 32 alone would confuse a pair among some ten thousand states.
+  // 53 bits, because 32 would produce a collision among some ten thousand states.
   identify: (state) => stateDigest(state) * 2 ** 21 + (stateDigest(state, 1) >>> 11),
 });

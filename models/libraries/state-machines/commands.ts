@@ -1,6 +1,6 @@
 /**
- * What a copy of a state machine is on a server, and how a command changes it. All of it follows from the log: where copies have played the same part of
- * that, they are the same.
+ * A replica of a state machine, and how commands change it. A replica is a function of the prefix of the log
+ * that it has replayed.
  */
 
 import { cloneState, stateDigest } from "../../../sim/structures/clone.ts";
@@ -8,9 +8,9 @@ import { entries, type GrowMap, get, growMap, has, set } from "../../../sim/stru
 import type { Nanos } from "../../../sim/units.ts";
 import { type AnyStateMachine, told } from "./state-machine.ts";
 
-/** A command, as records of the log have it. */
+/** A command as it is stored in the log. */
 export interface Command {
-  /** Whoever asks again gives the same. */
+  /** A retry has the same id. */
   readonly id: number;
   /** Which of the state machines on the log it is for. */
   readonly machine: number;
@@ -20,15 +20,15 @@ export interface Command {
 
 export interface Copy {
   state: unknown;
-  /** It comes from a snapshot that has all before this position. */
+  /** The replica was restored from a snapshot of the log below this position. */
   readonly next: number;
-  /** What became of commands, by their ids: whoever asks again is told the same. */
+  /** The results of commands by id, so that a retry gets the same result. */
   results: GrowMap<number, unknown>;
-  /** The same of those before. Both are dropped in turn, at the same command on all servers. */
+  /** The previous generation of results. All servers drop it at the same command. */
   olderResults: GrowMap<number, unknown>;
 }
 
-/** A copy at a position, for those that have to begin with it. */
+/** A replica's state after all records below `next`. */
 export interface Snapshot {
   readonly machine: number;
   readonly next: number;
@@ -37,18 +37,18 @@ export interface Snapshot {
   readonly olderResults: readonly (readonly [number, unknown])[];
 }
 
-/** Up to where the newest snapshot of a state machine has it, and since when there is one; -1: there is none. */
+/** The position of a state machine's latest snapshot and the time it was saved, or -1 if there is none. */
 export interface Saved {
   readonly next: number;
   readonly atNanos: Nanos;
 }
 export const UNSAVED: Saved = { next: 0, atNanos: -1 };
 
-/** What records of the log have. */
+/** An entry of a log record. */
 export type Item = Command | Snapshot;
 export const isSnapshot = (item: Item): item is Snapshot => "next" in item;
 
-/** At least so many commands are known by their ids. Who repeats an older one changes the state again. */
+/** At least this many recent commands are deduplicated. A retry of an older command is applied again. */
 const RESULTS_MIN = 50_000;
 
 export const emptyCopy = (machine: AnyStateMachine): Copy => ({
@@ -58,7 +58,7 @@ export const emptyCopy = (machine: AnyStateMachine): Copy => ({
   olderResults: growMap(),
 });
 
-/** Whether the command took effect now; it does once. */
+/** Applies a command unless it is a duplicate. Returns whether it took effect. */
 export function apply(machine: AnyStateMachine, copy: Copy, { id, name, input }: Command): boolean {
   if (has(copy.results, id) || has(copy.olderResults, id)) return false;
   const result = told(machine.commands[name]!.apply(copy.state, input), name);
@@ -70,13 +70,13 @@ export function apply(machine: AnyStateMachine, copy: Copy, { id, name, input }:
   return true;
 }
 
-/** What became of a command; undefined: this copy does not know it. */
+/** Returns a command's result, or undefined if the replica does not know the command. */
 export function resultOf(copy: Copy, id: number): { readonly result: unknown } | undefined {
   const known = [copy.results, copy.olderResults].find((results) => has(results, id));
   return known && { result: get(known, id) };
 }
 
-/** `next`: what the copy has is all that the log has before this position. */
+/** Takes a snapshot of a replica that has applied all records below `next`. */
 export const snapshotOf = (
   machine: number,
   { state, results, olderResults }: Copy,
@@ -96,5 +96,5 @@ export const copyOf = ({ state, next, results, olderResults }: Snapshot): Copy =
   olderResults: growMap(olderResults),
 });
 
-/** For checks: the same for equal states. */
+/** Equal states have equal digests. */
 export const digestOf = (state: unknown): number => stateDigest(state);

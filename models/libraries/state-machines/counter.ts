@@ -1,14 +1,14 @@
-/** A counter with copies, on a shared log. */
+/** A counter that is replicated through a shared log. */
 
 import { defineStateMachine } from "./system.ts";
 
 export const counter = defineStateMachine({
   name: "replicated-counter",
-  summary: "A counter with copies on several servers, on a shared log",
+  summary: "A counter replicated through a shared log",
   initial: () => ({ total: 0 }),
   commands: {
     add: {
-      says: "Add a number from 1 to 9, and learn the sum.",
+      says: "Add a number from 1 to 9 and return the total.",
       input: ({ choose }) => 1 + choose(9),
       apply(state, by: number) {
         state.total += by;
@@ -16,5 +16,5 @@ export const counter = defineStateMachine({
       },
     },
   },
-  queries: { read: { says: "Read it.", answer: ({ total }) => total } },
+  queries: { read: { says: "Return the total.", answer: ({ total }) => total } },
 });

@@ -1,13 +1,15 @@
 /**
- * Snapshots that are records of the log itself. No other store is needed, but every server reads them, and the log is kept until the next ones are in it.
+ * Snapshots that are stored as records of the log. They need no separate store, but every server has to read
+ * them.
  *
- * Where a server lacks what was trimmed the log begins with enough: after the last snapshot of each state machine comes all that it does not have.
+ * A server that needs trimmed records can always recover from the rest of the log: it contains the latest
+ * snapshot of each state machine and all later commands.
  */
 
 import { digestOf, type Item, isSnapshot, type Snapshot } from "./commands.ts";
 import type { Out, ServerState } from "./server-state.ts";
 
-/** The log has this snapshot. */
+/** Notes a snapshot that the server has found while replaying. */
 export function noteSaved({ inLog: { saved } }: ServerState, snapshot: Snapshot, out: Out): void {
   const { machine, next, state } = snapshot;
   if (next <= (saved.get(machine)?.next ?? 0)) return;
@@ -15,17 +17,19 @@ export function noteSaved({ inLog: { saved } }: ServerState, snapshot: Snapshot,
   out.observe?.({ kind: "kept", machine, next, digest: digestOf(state) });
 }
 
-/** All that the log has before this position is in its snapshots. */
+/** Returns the position below which the log is covered by its snapshots. */
 export const coveredBelow = ({ config, inLog: { saved } }: ServerState): number =>
   saved.size < config.machinesOnLog ? 0 : Math.min(...[...saved.values()].map(({ next }) => next));
 
-/** The log begins at this position, and what follows may have been read before. */
+/**
+ * Notes where the trimmed log starts, extended by the records just before that the server has already read.
+ */
 export function beginAt({ inLog, early }: ServerState, position: number): void {
   inLog.first = position;
   while (early.has(inLog.first - 1)) inLog.first--;
 }
 
-/** Looks for snapshots in a record, and gives those to begin with once there is one of each state machine. */
+/** Collects the snapshots in a record. Returns them once there is a usable one for each replica. */
 export function find(
   { inLog, copies }: ServerState,
   items: readonly Item[],

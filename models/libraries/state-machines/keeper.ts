@@ -1,20 +1,20 @@
 /**
- * What a server does about snapshots: it saves them, trims the log below them, and looks for them where it lacks what was before. It saves one at a time,
- * however often that is due: on a slow log they would pile up.
+ * A server's snapshot tasks: saving snapshots, trimming the log below them, and restoring from them. A server
+ * runs one save at a time, because saves would otherwise pile up on a slow log.
  */
 
 import { type Item, type Saved, type Snapshot, snapshotOf, UNSAVED } from "./commands.ts";
 import type { Restoring, Saving } from "./saving.ts";
 import type { Out, ServerState, Task } from "./server-state.ts";
 
-/** `begin`: starts a program of the server. `appendRecord`: appends what a record is to have. */
+/** `begin` starts a coroutine of the server, and `appendRecord` appends one record. */
 export function createKeeper(
   begin: (state: ServerState, task: Task, input: unknown, out: Out) => void,
   appendRecord: (state: ServerState, items: readonly Item[], out: Out) => void,
 ) {
   return { look, save, append, trim, restore };
 
-  /** It is time to see whether something has to be saved. */
+  /** Checks whether a snapshot is due. */
   function look(state: ServerState, out: Out): void {
     const { config, played, inLog, isSaving } = state;
     const { snapshots: store, patienceNanos } = config;
@@ -25,8 +25,9 @@ export function createKeeper(
   }
 
   /**
-   * Saves what nobody has saved for a while, if there were commands since. A state machine without any is saved as well, or it would hold up the trimming of
-   * the log; but snapshots in the log are no reason for others.
+   * Saves each replica that no server has saved recently, if the log has had any command since. That includes
+   * idle state machines, which would otherwise prevent trimming. Snapshots in the log do not count as
+   * commands.
    */
   function save(
     state: ServerState,
@@ -52,13 +53,16 @@ export function createKeeper(
     else begin(state, { kind: "save" }, { store, patienceNanos, snapshots, bytes } satisfies Saving, out);
   }
 
-  /** One record after the other, as commands go on meanwhile. The last one has the snapshots, and the others take their room. */
+  /**
+   * Appends the records of a snapshot one at a time, so that commands can go in between. The last record
+   * contains the data; the others only account for its size.
+   */
   function append(state: ServerState, parts: number, snapshots: readonly Snapshot[], out: Out): void {
     if (parts <= 1) appendRecord(state, snapshots, out);
     else begin(state, { kind: "appendPart", partsLeft: parts - 1, snapshots }, { value: [] }, out);
   }
 
-  /** All that the log has before a position is in snapshots: it is given up, and saving is over. */
+  /** Trims the log below the position that snapshots cover, which ends the save. */
   function trim(state: ServerState, covered: number, out: Out): void {
     const below = state.config.mutation === "trimsPlayed" ? state.played : covered;
     if (below <= state.trimmed) {
@@ -70,7 +74,7 @@ export function createKeeper(
     begin(state, { kind: "trim" }, below, out);
   }
 
-  /** What this server lacks is gone: it needs snapshots, and finds those in the log behind where that begins. */
+  /** Starts restoring from snapshots. Snapshots in the log are searched from the start of the log. */
   function restore(state: ServerState, out: Out): void {
     const { config, inLog, isRestoring, restoredAt, played } = state;
     const { snapshots: store, machines, patienceNanos } = config;
@@ -81,7 +85,7 @@ export function createKeeper(
       return;
     }
     state.isRestoring = true;
-    // Where the last ones were not enough others may be about to come.
+    // If the last snapshots did not help, wait for newer ones.
     const afterNanos = restoredAt === played ? patienceNanos : 0;
     begin(
       state,

@@ -1,4 +1,4 @@
-/** A key-value store with copies, on a shared log. */
+/** A key-value store that is replicated through a shared log. */
 
 import type { InputDraw } from "../../system/definition.ts";
 import { MUTATIONS_OF_LISTS } from "./mutations.ts";
@@ -15,16 +15,16 @@ interface Entry {
 export const keyValues = defineStateMachine(
   {
     name: "replicated-kv",
-    summary: "A key-value store with copies on several servers, on a shared log",
+    summary: "A key-value store replicated through a shared log",
     initial: () => new Map<number, number>(),
     commands: {
       put: {
-        says: "Put a value for a key, and learn which it had.",
+        says: "Set a key and return its previous value.",
         input: (draw): Entry => ({ key: someKey(draw), value: draw.id }),
         apply: putOne,
       },
       putTwo: {
-        says: "The same for two keys at one moment.",
+        says: "Set two keys atomically and return their previous values.",
         input: (draw): readonly Entry[] => [1, 2].map(() => ({ key: someKey(draw), value: draw.id })),
         apply: (values, entries: readonly Entry[]) => entries.map((entry) => putOne(values, entry)),
       },

@@ -1,4 +1,4 @@
-/** Messages of state machines on a log. Whoever asks gives a `request`, by which it knows the answer. */
+/** The messages between clients, servers and the snapshot store. */
 
 import type { Bytes } from "../../../sim/units.ts";
 import type { Command, Saved, Snapshot } from "./commands.ts";
@@ -11,19 +11,19 @@ export type ServerMessage =
       readonly machine: number;
       readonly name: string;
       readonly input: unknown;
-      /** What the server has just now is good enough. */
+      /** The server may answer from its current state. */
       readonly mayBeStale: boolean;
       readonly bytes: Bytes;
     }
-  /** `next`: the position behind the last that the answer shows. */
+  /** The result reflects the log below the position `next`. */
   | { readonly kind: "answer"; readonly result: unknown; readonly next: number; readonly bytes: Bytes };
 
 export type SnapshotMessage =
-  /** What is there of each state machine? */
+  /** Requests the position of each state machine's latest snapshot. */
   | { readonly kind: "askSaved" }
   | { readonly kind: "saved"; readonly saved: readonly Saved[] }
   | { readonly kind: "save"; readonly snapshots: readonly Snapshot[]; readonly bytes: Bytes }
-  /** `below`: all that the log has before this position is in snapshots. */
+  /** Snapshots cover the log below the position `below`. */
   | { readonly kind: "kept"; readonly below: number }
   | { readonly kind: "load"; readonly machines: readonly number[] }
   | { readonly kind: "loaded"; readonly snapshots: readonly Snapshot[]; readonly bytes: Bytes };

@@ -1,4 +1,4 @@
-/** What clients of state machines do: ask a server that has a copy, and another when that is silent. */
+/** The client operations. A client contacts a server that has a replica, and another one after a timeout. */
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
@@ -20,23 +20,23 @@ import type { Message, ServerMessage } from "./messages.ts";
 import { type AnyStateMachine, staleName } from "./state-machine.ts";
 
 export interface Places {
-  /** By the number of a state machine, the servers that have copies of it. */
+  /** The servers that replicate each state machine. */
   readonly hosts: readonly (readonly Address[])[];
   readonly commandBytes: Bytes;
-  /** For the first answer. */
+  /** The timeout of the first attempt. */
   readonly patienceNanos: Nanos;
   readonly giveUpNanos: Nanos;
 }
 
-/** What an operation is of, and what its client gives with it. */
+/** The input of an operation. */
 export interface Given {
-  /** Of a command, as the log has it. */
+  /** The id of the command in the log. */
   readonly id: number;
   readonly machine: number;
   readonly input?: unknown;
 }
 
-/** What a client is told. `next`: the position behind the last that it shows. */
+/** The output of an operation. The result reflects the log below the position `next`. */
 export interface Output {
   readonly result: unknown;
   readonly next: number;
@@ -107,7 +107,7 @@ function* askServer(
     if (answer !== undefined) return ok({ result: answer.result, next: answer.next } satisfies Output);
     const others = (yield* recall<Silent>()) ?? [];
     yield* remember(withSilent(others, to, yield* now(), places.patienceNanos));
-    // On a slow network no answer would ever be in time.
+    // A fixed timeout could be too short for a slow network.
     patienceNanos *= 2;
   }
   return otherwise;

@@ -1,4 +1,4 @@
-/** How a server takes in what it has read of the log, and answers those who have waited for that. */
+/** Replays the log on a server, and answers the clients that waited for it. */
 
 import { type Asker, reply } from "../../logs/asker.ts";
 import {
@@ -16,7 +16,7 @@ import type { ServerMessage } from "./messages.ts";
 import type { Asking, Out, ServerState } from "./server-state.ts";
 import { type AnyStateMachine, told } from "./state-machine.ts";
 
-/** Takes the place of what it lacks. */
+/** Restores replicas from those snapshots that are ahead of them. */
 export function beginWith(state: ServerState, snapshots: readonly Snapshot[]): void {
   const { copies, early } = state;
   for (const snapshot of snapshots) {
@@ -31,7 +31,7 @@ export function beginWith(state: ServerState, snapshots: readonly Snapshot[]): v
   state.isRestoring = false;
 }
 
-/** Takes in all that follows what was played before, and answers queries that had to see it. */
+/** Applies every record that is next in the log, and answers the queries whose tail has been reached. */
 export function play(machine: AnyStateMachine, state: ServerState, out: Out): void {
   const { early } = state;
   for (;;) {
@@ -51,7 +51,7 @@ export function play(machine: AnyStateMachine, state: ServerState, out: Out): vo
     for (const query of queries) answerQuery(machine, state, query, out);
   }
   if (state.lackingNanos === undefined) return;
-  // Shows in results how long it takes to have lost copies again.
+  // The operation `comeBack` reports the recovery time.
   out.complete(out.begin("comeBack", undefined, state.lackingNanos), "ok");
   state.lackingNanos = undefined;
 }
@@ -74,7 +74,7 @@ function skipGap(state: ServerState, out: Out): void {
   for (const position of gaps.keys()) if (position < end) gaps.delete(position);
 }
 
-/** A record with its commands, each of which is for one state machine, or with snapshots. */
+/** Applies one record, which contains either commands or snapshots. */
 function takeIn(machine: AnyStateMachine, state: ServerState, items: readonly Item[], out: Out): void {
   for (const snapshot of items) if (isSnapshot(snapshot)) noteSaved(state, snapshot, out);
   const commands = items.filter((item): item is Command => !isSnapshot(item));
@@ -84,7 +84,7 @@ function takeIn(machine: AnyStateMachine, state: ServerState, items: readonly It
   let applied = 0;
   for (const command of commands) {
     const copy = copies.get(command.machine);
-    // A snapshot may have it already.
+    // A replica that was restored from a snapshot may already include the command.
     if (copy === undefined || copy.next > played) continue;
     const input = config.mutation === "drawsWhenApplied" ? drawn(machine, command, out) : command.input;
     const isEffective = apply(machine, copy, { ...command, input });
@@ -112,7 +112,7 @@ export function answerQuery(
   tell(state, asker, result, Math.max(state.played, copy.next), out);
 }
 
-/** `next`: the position behind the last that the result shows. */
+/** Answers a client. The result reflects the log below the position `next`. */
 export function tell(
   { config }: ServerState,
   asker: Asker,

@@ -1,4 +1,4 @@
-/** What servers and the store of snapshots say to each other, as programs of a server. */
+/** A server's requests to the snapshot store. */
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
@@ -24,7 +24,7 @@ export interface Saving extends Store {
 
 const LONGER_MAX = 64;
 
-/** The newest snapshots that there are. Without them a server does not know where to begin, so it asks until it has them. */
+/** Loads the latest snapshots. The server cannot continue without them, so it retries forever. */
 export function* restore({ input }: ClientArgs<unknown>): Step<Ended> {
   const { store, patienceNanos, machines, afterNanos } = input as Restoring;
   if (afterNanos > 0) yield* sleep(afterNanos);
@@ -35,7 +35,7 @@ export function* restore({ input }: ClientArgs<unknown>): Step<Ended> {
   }
 }
 
-/** What there is of each state machine. */
+/** Returns the position and the time of each state machine's latest snapshot. */
 export function* look({ input }: ClientArgs<unknown>): Step<Ended> {
   const { store, patienceNanos } = input as Store;
   const message = { kind: "askSaved" } satisfies SnapshotMessage;
@@ -43,7 +43,7 @@ export function* look({ input }: ClientArgs<unknown>): Step<Ended> {
   return saved === undefined ? failed() : ok(saved.saved);
 }
 
-/** Gives the position up to which the log is not needed any more. */
+/** Saves snapshots, and returns the position below which the log can be trimmed. */
 export function* save({ input }: ClientArgs<unknown>): Step<Ended> {
   const { store, patienceNanos, snapshots, bytes } = input as Saving;
   const message = { kind: "save", snapshots, bytes } satisfies SnapshotMessage;

@@ -1,4 +1,4 @@
-/** The state of a server that has copies of state machines, and what it is told. */
+/** The configuration and the state of a server. */
 
 import type { Address, Effects, Tagged } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
@@ -9,26 +9,26 @@ import type { Message } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";
 
 export interface ServerConfig {
-  /** What clients of the log know of it. */
+  /** The addresses and timeouts that the log's client needs. */
   readonly log: unknown;
   /** When the log has started up. */
   readonly readyNanos: Nanos;
-  /** The state machines that this server has copies of. */
+  /** The state machines that this server replicates. */
   readonly machines: readonly number[];
-  /** How many there are on the log. */
+  /** The number of state machines on the log. */
   readonly machinesOnLog: number;
-  /** Who keeps snapshots, if it is not the log itself; undefined: there are none. */
+  /** The snapshot store, or `"log"` if snapshots are log records. Undefined if snapshots are off. */
   readonly snapshots: Address | "log" | undefined;
   readonly snapshotEveryNanos: Nanos;
   readonly snapshotBytes: Bytes;
   readonly patienceNanos: Nanos;
-  /** How often it asks where the log ends, so that stale answers are no older. */
+  /** How often the server polls the log's tail. This bounds the age of stale reads. */
   readonly followEveryNanos: Nanos;
-  /** Processor time of a command. */
+  /** The CPU time to apply one command. */
   readonly applyNanos: Nanos;
   readonly recordBytes: Bytes;
   readonly commandBytes: Bytes;
-  /** So many fit into a record. */
+  /** The batch size limit. */
   readonly commandsPerRecord: number;
   readonly appendsAtOnce: number;
   readonly readsAtOnce: number;
@@ -40,83 +40,83 @@ export interface Asking {
   readonly query: Message<"query">;
 }
 
-/** The log ended there at some moment. Who had asked by then is answered when all before it has been played. */
+/** A tail of the log, and the queries that can be answered once the server has replayed up to it. */
 export interface Check {
   readonly end: number;
   readonly queries: readonly Asking[];
 }
 
-/** What the server has begun a program for. */
+/** The purpose of one of the server's coroutines. */
 export type Task =
   | { readonly kind: "append"; readonly items: readonly Item[] }
-  /** It appends snapshots, which take so many records more. */
+  /** Appends snapshots that need `partsLeft` more records. */
   | { readonly kind: "appendPart"; readonly partsLeft: number; readonly snapshots: readonly Snapshot[] }
   | { readonly kind: "read"; readonly position: number }
   | ({ readonly kind: "tail" } & Omit<Check, "end">)
   | { readonly kind: "restore" }
-  /** It looks where the log begins, because of what it lacks something was trimmed. */
+  /** Finds the start of the log, after a read has hit a trimmed position. */
   | { readonly kind: "seek" }
-  /** It looks what has to be saved. `played`: how far it was when it began to. */
+  /** Asks the store which snapshots it has. `played` is the server's position when it asked. */
   | { readonly kind: "look"; readonly played: number }
   | { readonly kind: "save" }
   | { readonly kind: "trim" };
 
-/** What a server knows of snapshots that are in the log itself. */
+/** A server's knowledge of the snapshots that are stored in the log. */
 export interface InLog {
-  /** By state machine: up to where the newest has it, and since when. */
+  /** The latest snapshot of each state machine. */
   readonly saved: Map<number, Saved>;
   isSeeking: boolean;
-  /** It lacks what was before this position, and that is gone. */
+  /** The server needs snapshots that reach this position, because the log is trimmed below it. */
   first: number;
-  /** Of its state machines, what it has found to begin with. */
+  /** The snapshots that the server has found so far to restore from. */
   readonly found: Map<number, Snapshot>;
 }
 
 export interface ServerState extends Coroutines<Task> {
   readonly config: ServerConfig;
-  /** By the number of the state machine. */
+  /** The replicas, by the number of their state machine. */
   readonly copies: Map<number, Copy>;
   readonly inLog: InLog;
-  /** It saves snapshots, or trims the log below them. */
+  /** Whether the server is saving snapshots or trimming the log below them. */
   isSaving: boolean;
-  /** It has trimmed the log below this position. */
+  /** The server has trimmed the log below this position. */
   trimmed: number;
-  /** It waits for snapshots, and plays nothing meanwhile. */
+  /** Whether the server is waiting for snapshots. It replays nothing meanwhile. */
   isRestoring: boolean;
-  /** Where it last went on from snapshots; -1: it has not. */
+  /** The position of the last restore from snapshots, or -1. */
   restoredAt: number;
-  /** Its copies have all that is below this position, */
+  /** The replicas include every record below this position. */
   played: number;
-  /** the last command that it has played was before this one, */
+  /** The position after the last record that contained a command. */
   changed: number;
-  /** it has asked for all that is below this one, */
+  /** Reads have been issued for all positions below this one. */
   read: number;
-  /** and knows that the log goes up to here. */
+  /** The highest known tail of the log. */
   end: number;
   reading: number;
-  /** What has been read by position, where something before it is missing. */
+  /** Records that have been read but not yet applied, by position. */
   readonly early: Map<number, readonly Item[]>;
   /** Gaps in the log at or after `played`: maps an unused position to that of the next record. */
   readonly gaps: Map<number, number>;
   /** Commands that wait for a record. */
   commands: Command[];
   appending: number;
-  /** By command: who is to be told what became of it. */
+  /** The client that waits for each command's result. */
   readonly askers: Map<number, Asker>;
-  /** Queries that came after it had last asked where the log ends. */
+  /** Queries that arrived after the server last requested the tail. */
   queries: Asking[];
   isChecking: boolean;
   checks: Check[];
-  /** Its copies have been as the log made them at some moment of its life. */
+  /** Whether this incarnation has replayed up to a linearizable tail. Stale queries wait for that. */
   hasCaughtUp: boolean;
-  /** Since when it has been without the copies that it had lost; undefined: it has them. */
+  /** When the server restarted, until it has rebuilt its replicas. */
   lackingNanos: Nanos | undefined;
 }
 
 export type Timer = "follow" | "snapshot" | number;
 export type Out = Effects<Tagged, Timer>;
 
-/** A server that knows nothing yet. */
+/** Returns the state of a server that has just booted. */
 export const newState = (config: ServerConfig, copies: Map<number, Copy>, nowNanos: Nanos): ServerState => ({
   ...noCoroutines(nowNanos),
   config,

@@ -1,11 +1,13 @@
 /**
- * A server with copies of state machines. It is a client of the log: what clients want changed it appends, and all servers take in what the log has, in
- * its order. So copies are the same wherever the same part of the log was played, and whoever has lost them plays it again.
+ * A server that holds replicas of state machines. It appends its clients' commands to the log, and applies
+ * all records of the log in order. Replicas that have replayed the same prefix are therefore equal, and a
+ * server that has crashed rebuilds its replicas by replaying.
  *
- * An update is answered with what it came to at its position. A query first asks where the log ends, and is answered when all before that has been played;
- * one that may be stale is answered at once.
+ * The server answers an update with the result that the command had at its position in the log. For a query,
+ * it gets the log's tail and answers once it has replayed the log up to there. It answers a stale query
+ * immediately.
  *
- * It is one thread, because commands are applied one after the other.
+ * A server has one thread, because it applies commands sequentially.
  */
 
 import type { Machine, Tagged } from "../../../sim/machine.ts";
@@ -39,7 +41,7 @@ import {
 } from "./server-state.ts";
 import type { AnyStateMachine } from "./state-machine.ts";
 
-/** No two processes give records the same id. */
+/** Record ids include the server's address modulo this number, which keeps them unique. */
 const PROCESSES_MAX = 1_024;
 
 export function createServer(
@@ -61,7 +63,7 @@ export function createServer(
       const { machines, followEveryNanos, snapshotEveryNanos, snapshots, mutation } = config;
       const copies = machines.map((each) => [each, emptyCopy(machine)] as const);
       const state = newState(config, new Map(copies), out.now);
-      // It has nothing to do with the log where there are fewer copies than servers.
+      // A server without replicas does not use the log.
       if (machines.length === 0) return state;
       if (out.now > 0) {
         state.lackingNanos = out.now;
@@ -69,7 +71,7 @@ export function createServer(
       }
       const waitNanos = Math.max(0, config.readyNanos - out.now);
       out.setTimer("follow", waitNanos > 0 ? waitNanos : followEveryNanos);
-      // Each has its own rhythm, so that seldom two save the same.
+      // A random phase makes it unlikely that two servers save the same snapshot.
       if (snapshots !== undefined)
         out.setTimer(
           "snapshot",
@@ -136,7 +138,9 @@ export function createServer(
     appendNext(state, out);
   }
 
-  /** What comes while as many records are under way as may be goes into the next. */
+  /**
+   * Batches commands: those that arrive while `appendsAtOnce` appends are in flight share the next record.
+   */
   function appendNext(state: ServerState, out: Out): void {
     const { commandsPerRecord, appendsAtOnce } = state.config;
     while (state.commands.length > 0 && state.appending < appendsAtOnce) {
@@ -151,7 +155,7 @@ export function createServer(
     begin(state, { kind: "append", items }, { value: items }, out);
   }
 
-  /** Asks where the log ends, once for all who wait for that. */
+  /** Requests the log's tail, once for all waiting queries. */
   function check(state: ServerState, out: Out): void {
     if (state.isChecking) return;
     const { queries } = state;
@@ -249,7 +253,8 @@ export function createServer(
     } else if (found.content === "trimmed") {
       keeper.restore(state, out);
     } else if (found.content === undefined) {
-      // The log has lost a record that it had counted and never acknowledged: who waits for all before its end has to ask anew.
+      // The log has lost an unacknowledged record that an earlier tail included. Queries that wait for that
+      // tail need a new one.
       state.end = Math.min(state.end, position);
       state.read = Math.min(state.read, position);
       const { checks } = state;

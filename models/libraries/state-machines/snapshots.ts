@@ -1,7 +1,8 @@
 /**
- * Where snapshots are kept: the newest of each state machine, on disk before anybody is told. So what the log has before the oldest of them is not needed any more.
+ * The snapshot store. It keeps the latest snapshot of each state machine, and acknowledges a save once it is
+ * on disk. The log is no longer needed below the oldest of these snapshots.
  *
- * One process stands for a store that several machines keep, such as a replicated file system or a bucket.
+ * One process stands for a replicated store, such as a distributed file system or an object store.
  */
 
 import { damageOf } from "../../../sim/faults/damage.ts";
@@ -14,11 +15,11 @@ import type { SnapshotMessage } from "./messages.ts";
 
 export interface SnapshotsConfig {
   readonly machines: number;
-  /** What one takes on disk and in messages. */
+  /** The size of a snapshot on disk and in messages. */
   readonly snapshotBytes: Bytes;
 }
 
-/** What was saved, and who waits for it. */
+/** A save that waits for the disk. */
 interface Due {
   readonly asker: Asker;
   readonly snapshots: readonly Snapshot[];
@@ -26,7 +27,7 @@ interface Due {
 
 export interface SnapshotsState extends Syncing<Due> {
   readonly config: SnapshotsConfig;
-  /** Of each state machine, as far as it is durable. */
+  /** The latest durable snapshot of each state machine. */
   readonly kept: Saved[];
 }
 
@@ -39,7 +40,7 @@ export const snapshots: Machine<SnapshotsConfig, SnapshotsState, SnapshotMessage
       const found = load(machine, out);
       return found === undefined ? UNSAVED : { next: found.next, atNanos: out.now };
     });
-    // What the operating system still had is made durable before anybody relies on it.
+    // Writes from before a process crash may still be in the page cache.
     out.sync("synced");
     return { config, kept, syncing: [], waiting: [] };
   },
@@ -56,7 +57,7 @@ export const snapshots: Machine<SnapshotsConfig, SnapshotsState, SnapshotMessage
           const { machine, next } = snapshot;
           const there = load(machine, out);
           if (there !== undefined && there.next >= next) continue;
-          // A disk that refuses is a store that does not answer.
+          // If the write fails, the store does not respond.
           if (!out.put(SNAPSHOTS, machine, snapshot, config.snapshotBytes)) return;
         }
         whenSynced(state, { asker, snapshots: message.snapshots }, out);

@@ -1,34 +1,34 @@
 /**
- * A state machine, as its author writes it: a state, and what commands make of it. All copies of it take the same commands in the same order, so all
- * that `apply` does must follow from the state and the input.
+ * The definition of a state machine. All replicas apply the same commands in the same order, so `apply` must
+ * depend only on the state and the input.
  */
 
 import { cloneState } from "../../../sim/structures/clone.ts";
 import type { InputDraw } from "../../system/definition.ts";
 import { slip } from "../../system/user-code-error.ts";
 
-/** What `defineStateMachine` is given. */
+/** The argument of `defineStateMachine`. */
 export interface StateMachine<State> {
-  /** As scenarios say it in `system:`; lower case, digits and hyphens. */
+  /** The name for a scenario's `system` field: lower-case letters, digits and hyphens. */
   readonly name: string;
-  /** What it is, in a line. */
+  /** A one-line description. */
   readonly summary: string;
-  /** What it begins with: an object, an array or a Map of plain data. */
+  /** Returns the initial state: an object, an array or a Map of plain data. */
   initial(): State;
-  /** What changes it, by the names that `mix` has for it. */
+  /** The operations that change the state, by their names in a workload's `mix`. */
   readonly commands: Readonly<Record<string, Command<State>>>;
-  /** What only looks at it. Each has a second operation, `getStale` beside `get`, that takes what the server has just now. */
+  /** The read-only operations. Each also has a form that may return stale data: `getStale` for `get`. */
   readonly queries?: Readonly<Record<string, Query<State>>>;
 }
 
 interface Asked {
   readonly says: string;
-  /** What clients give with it; drawn when they begin. */
+  /** Generates the input of an operation. */
   input?(draw: InputDraw): unknown;
 }
 
 export interface Command<State> extends Asked {
-  /** Changes the state and returns what the client is told. */
+  /** Changes the state, and returns the result for the client. */
   // biome-ignore lint/suspicious/noExplicitAny: inputs of every kind side by side.
   apply(state: State, input: any): unknown;
 }
@@ -41,7 +41,7 @@ export interface Query<State> extends Asked {
 // biome-ignore lint/suspicious/noExplicitAny: machines with states of every kind side by side.
 export type AnyStateMachine = StateMachine<any>;
 
-/** What a client is told of a state: nothing that later commands change. `by`: the command or query that says it. */
+/** Copies a result, so that later commands cannot change it. `by` names the command or query. */
 export function told<Value>(value: Value, by: string): Value {
   if (typeof value !== "object" || value === null) return value;
   try {
@@ -51,7 +51,7 @@ export function told<Value>(value: Value, by: string): Value {
   }
 }
 
-/** Throws where a state machine could not do what its author expects. */
+/** Validates a definition. */
 export function expectMachine({ name, initial, commands, queries = {} }: AnyStateMachine): void {
   if (Object.keys(commands ?? {}).length === 0) throw slip(`the state machine ${name} has no commands`);
   const both = Object.keys(queries).find((query) => query in commands || staleName(query) in commands);
@@ -63,5 +63,5 @@ export function expectMachine({ name, initial, commands, queries = {} }: AnyStat
     );
 }
 
-/** The second operation of a query. */
+/** Returns the name of a query's stale form. */
 export const staleName = (query: string): string => `${query}Stale`;

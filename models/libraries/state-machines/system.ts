@@ -1,7 +1,4 @@
-/**
- * State machines on a shared log: each is a few lines of its own (state-machine.ts), and becomes a system with servers that have copies of it, on a log that
- * the scenario chooses.
- */
+/** Turns the definition of a state machine into a system: servers that replicate it through a shared log. */
 
 import type { Address } from "../../../sim/machine.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
@@ -19,7 +16,7 @@ import { snapshots } from "./snapshots.ts";
 import { expectMachine, type StateMachine } from "./state-machine.ts";
 
 const OWN_SETTINGS = {
-  servers: count(3, "Servers with copies of state machines, beside those of the log.", {
+  servers: count(3, "Servers that hold replicas, in addition to the log's nodes.", {
     least: 1,
     most: 1_000,
     drawn: [1, 2, 3],
@@ -29,27 +26,31 @@ const OWN_SETTINGS = {
     most: 10_000,
     drawn: [1, 2, 5],
   }),
-  copies: count(3, "Copies of each state machine, on different servers; no more than there are servers.", {
+  copies: count(3, "Replicas of each state machine, each on a different server.", {
     least: 1,
     drawn: [1, 2, 3],
   }),
-  commandSize: size(512, "What a command takes in messages and in records. A record has as many as fit.", {
-    least: 1,
-    source: "CORFU, NSDI'12: commands of 512 B",
-  }),
-  applyCost: cost(1 * MICROSECOND, "Processor time that a command takes on each server with a copy."),
+  commandSize: size(
+    512,
+    "Size of a command in messages and records. A record holds as many commands as fit.",
+    {
+      least: 1,
+      source: "CORFU, NSDI'12: commands of 512 B",
+    },
+  ),
+  applyCost: cost(1 * MICROSECOND, "CPU time to apply a command on each replica."),
   appendsAtOnce: count(
     2,
-    "Records that a server appends at a time. Commands that come meanwhile go together with the next.",
+    "Appends that a server has in flight at most. Further commands are batched into the next record.",
     {
       least: 1,
       drawn: [1, 2, 8],
     },
   ),
-  readsAtOnce: count(64, "Records that a server reads at a time.", { least: 1, drawn: [1, 8] }),
+  readsAtOnce: count(64, "Reads that a server has in flight at most.", { least: 1, drawn: [1, 8] }),
   followEvery: time(
     10 * MILLISECOND,
-    "How often a server asks where the log ends: stale answers are about so old.",
+    "How often a server polls the log's tail, which bounds the age of stale reads.",
     {
       least: 1_000,
       drawn: [10 * MILLISECOND, 100 * MILLISECOND],
@@ -57,15 +58,15 @@ const OWN_SETTINGS = {
   ),
   snapshotEvery: time(
     SECOND,
-    "How often a snapshot of each state machine is stored, and the log trimmed where it can be; 0s: never, and who has lost its copies plays the whole log.",
+    "How often each state machine is snapshotted and the log trimmed. With 0s there are no snapshots, and a restarted server replays the whole log.",
     { drawn: [0, 5 * MILLISECOND, 50 * MILLISECOND] },
   ),
   snapshotsIn: word(
     ["store", "log"],
-    "Where they are: in a store beside the log, or in records of the log, which every server reads.",
+    "Where snapshots are kept: in a separate store, or in the log, where every server reads them.",
     { drawn: ["store", "log"] },
   ),
-  snapshotSize: size(65_536, "What a snapshot of a state machine takes in messages and on disk."),
+  snapshotSize: size(65_536, "Size of a snapshot in messages and on disk."),
 };
 
 const { log, ...others } = LOG_SETTINGS;
@@ -84,7 +85,7 @@ const phases: PhaseTable = {
 };
 
 /**
- * A system of copies of this state machine on a shared log, to be run, compared and attacked like any other (docs/guides/state-machines.md):
+ * Returns a system that replicates a state machine through a shared log (docs/guides/state-machines.md).
  *
  *     export default defineStateMachine({
  *       name: "counter",
@@ -94,7 +95,7 @@ const phases: PhaseTable = {
  *       queries: { read: { says: "Read it.", answer: (state) => state.total } },
  *     });
  *
- * `mutations`: bugs of servers that can be switched on.
+ * `mutations` lists the server bugs that can be injected.
  */
 export function defineStateMachine<State extends object>(
   machine: StateMachine<State>,
@@ -149,7 +150,7 @@ export function defineStateMachine<State extends object>(
       } as const;
       const server = createServer(machine, log.client);
       for (let index = 0; index < servers; index++) {
-        // Copies go round the servers, those of one state machine to different ones.
+        // Replicas are placed round-robin, so those of one state machine are on different servers.
         const own = hosts.flatMap((_, number) =>
           (index - ((number * copies) % servers) + servers) % servers < copies ? [number] : [],
         );

@@ -105,6 +105,13 @@ describe("a state machine on Boki's log", () => {
     expect(result.servers[0].restoredAt).toBeGreaterThan(0);
   });
 
+  test("does not answer a query from an engine whose index lags", () => {
+    const from = { names: ["sequencer-1"] };
+    const faults = [fault("partition", "engine-1", 20, 150, { shape: "symmetric", from })];
+    const readers = { ...client("b", { read: 1 }), arrival: { kind: "constantRate", perSecond: 1_000 } };
+    expectConverged(run({ faults, clients: [client("a", { add: 1 }), readers] }));
+  });
+
   test("has the same digest in checked mode", () => {
     const options = {
       faults: [fault("crash", "sequencer-1", 5)],
