@@ -81,7 +81,7 @@ export function operationsOf({
       [
         staleName(name),
         {
-          says: `${says} What a server has just nowNanos is good enough.`,
+          says: `${says} The result may be stale.`,
           input: inputOf(input),
           run: query(name, true),
         },
