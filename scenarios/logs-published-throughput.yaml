@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Do the simulated logs carry as much as the published ones? Where whoever gives the order is the limit, they do: CORFU 182 k/s (published: 180), Erwin 816 k/s
-# (about a million). But its speed is a setting from the same papers, so this shows only that nothing else is full before. Where storage servers are the
-# limit they are faster than published: a shard of Scalog 47.7 k/s (18.7), 17 shards 415 k/s (255), a chain of CORFU beside them 41.1 k/s (13.9).
+# Compares the throughput of the Scalog, CORFU and Erwin models with their papers (docs/results/studies.md).
+#
+# These models are not calibrated. Where storage servers are the bottleneck, they are up to three times too fast. Where
+# the sequencer is the bottleneck they agree, but only because its speed was taken from the same papers.
 name: logs-published-throughput
 summary: Appends a second of Scalog, CORFU and Erwin, in the deployments of their papers
 system: scalog

@@ -1,7 +1,10 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Are the simulated logs as fast as the published ones? With many clients the replicated leader is, within a fifth. With a single client both logs are faster
-# than published: those figures include what a simulated log does not have, etcd's store and slower disks, and the RPC stack of Scalog's release.
+# Compares the latency of the Raft and Scalog models with figures reported for etcd and Scalog. We know those figures
+# only from secondary sources.
+#
+# Neither model is calibrated, and both are too fast (docs/results/studies.md). The reported latencies include etcd's
+# store and slower disks, and the RPC stack of Scalog's release, none of which is modelled.
 name: logs-published
 summary: A replicated leader and Scalog beside published figures of etcd and Scalog
 system: raft

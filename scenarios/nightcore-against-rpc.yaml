@@ -1,10 +1,11 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# SocialNetwork when most requests read, on one worker server of 8 processors: as functions of Nightcore, and as a Thrift server for each
-# function in a container of its own on the same machine, with the same web servers, stores and clients.
+# SocialNetwork when most requests read, on one worker server of 8 vCPUs. It runs as functions on Nightcore, and as one
+# Thrift server per function in containers, with the same web servers, stores and clients.
 #
-# Meant for `bokisim capacity nightcore-against-rpc --slo "p99<20ms"`, which finds the highest load that each carries with a 99th
-# percentile of 20 ms. Published for several applications: Nightcore carries 1.36 to 2.93 times as much.
+# `bokisim capacity nightcore-against-rpc --slo "p99<20ms"` finds the highest load that each sustains with a p99 of
+# 20 ms. The model of RPC servers is not validated, and we have no published figure for this set-up
+# (docs/results/studies.md).
 name: nightcore-against-rpc
 summary: SocialNetwork on Nightcore and on RPC servers in containers, on the same machines
 system: nightcore

@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What a system itself takes for a call: a warm function that does nothing, called by one client at a time, on Nightcore from outside and
-# from another function, and on what it was compared with.
+# The overhead of a call: one client calls a warm function that does nothing. Nightcore is called from outside and
+# from another function, and is compared with OpenFaaS, Lambda and RPC servers.
 #
-# Nightcore's numbers follow from the costs of its steps, four crossings of the network and nine wake-ups. In the other two one delay
-# is fitted to the published numbers, so that they agree there says nothing; docs/models/baselines.md has what is assumed. A call
-# from another function is measured where it is made: as the time of `Caller`'s handler, which does nothing else.
+# These are calibration points, so their agreement is a fit and not a prediction. Nightcore's network delay, wake-up
+# latency and ingress delay were fitted to them, and so was one delay each of OpenFaaS and Lambda.
+#
+# An internal call is measured as the time of `Caller`'s handler, which does nothing else.
 name: noop
 summary: A warm call that does nothing, on Nightcore, OpenFaaS and Lambda
 system: nightcore

@@ -1,11 +1,13 @@
 # yaml-language-server: $schema=./scenario.schema.json
-# SocialNetwork under a mix of reads and writes on four worker servers of 4 cores each, with the flags of its
-# authors. How often reads find their posts, and where, follows from how much had been written by then.
 #
-# A prediction: no latency of such a run was looked at when costs were chosen, and pools grow by themselves, as they do in the release.
-# docs/results/calibration-nightcore.md has what comes of it.
+# SocialNetwork under a mix of reads and writes on four worker servers of 4 cores each, with the flags of its
+# authors. How often reads find their posts, and where, follows from how much had been written by then. Worker pools
+# grow by themselves, as they do in the release.
+#
+# No measurement of this set-up was used for tuning. The one at 8,000/s is in
+# validation-socialnetwork-mixed-4node-8000.
 name: published-socialnetwork-mixed-4nodes
-summary: SocialNetwork, mixed, on four nodes, with the published set-up, as a prediction
+summary: SocialNetwork, mixed, on four nodes, with the published set-up
 system: nightcore
 profile: published
 application: apps/socialnetwork.yaml

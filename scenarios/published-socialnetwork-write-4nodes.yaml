@@ -1,12 +1,13 @@
 # yaml-language-server: $schema=./scenario.schema.json
-# SocialNetwork when every request is a new post, on four worker servers of 4 cores each. Its authors have shipped no such run: the flags
-# are those of their mix on four nodes, with half as many calls per node as on one node of 8 cores. The documents of users grow with every
-# post: `posts` is their mean for the number of posts that a run of theirs makes.
 #
-# A prediction: no latency of such a run was looked at when costs were chosen, and pools grow by themselves, as they do in the release.
-# docs/results/calibration-nightcore.md has what comes of it.
+# SocialNetwork when every request is a new post, on four worker servers of 4 cores each. The authors published no
+# such run, so the results cannot be compared with a measurement.
+#
+# The flags are those of their mixed workload on four nodes, with half as many calls per node as on one node of 8
+# cores. A user's document grows with every post, and `posts` is its mean length over a run. Worker pools grow by
+# themselves, as they do in the release.
 name: published-socialnetwork-write-4nodes
-summary: SocialNetwork, writes only, on four nodes, as a prediction
+summary: SocialNetwork, writes only, on four nodes; no measurement exists
 system: nightcore
 profile: published
 application: apps/socialnetwork.yaml

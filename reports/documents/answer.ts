@@ -1,5 +1,9 @@
 /** What a run says first, in the terminal and on the page: whether it held, what faults cost, and what limits the load. */
 
+import {
+  exceedsValidatedLoad,
+  VALIDATED_UTILIZATION_MAX,
+} from "../../experiments/bottlenecks/validated-load.ts";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { failureText } from "./failure-text.ts";
 import { faultSentences, longestOutageText } from "./fault-costs.ts";
@@ -43,6 +47,7 @@ export function answerOf(result: ScenarioResult): Answer {
       : others.length === 0
         ? [...faultSentences(only.faults, result.warmupNanos), only.bottleneck]
         : [longestOutageText(result), ...shortfalls(result)].filter((each) => each !== undefined);
+  found.push(...accuracyCaveat(result));
   const text = verdictText(result, verdict);
   return {
     verdict,
@@ -83,6 +88,17 @@ function shortfalls({ variants }: ScenarioResult): string[] {
     .map(({ variant, bottleneck }) => `${variant}: ${bottleneck}`);
   const more = short.length - shown.length;
   return more === 0 ? shown : [...shown, `${more} more variants did not serve all requests offered.`];
+}
+
+/** Warns that the latencies of heavily loaded variants are outside the validated range. */
+function accuracyCaveat({ variants }: ScenarioResult): string[] {
+  const loaded = variants.filter(({ stations }) => exceedsValidatedLoad(stations));
+  if (loaded.length === 0) return [];
+  const where = variants.length === 1 ? "" : ` in ${namesOf(loaded)}`;
+  const limit = `${Math.round(100 * VALIDATED_UTILIZATION_MAX)}%`;
+  return [
+    `Latencies${where} are a rough estimate: the bottleneck's utilization exceeds ${limit}, the highest at which bokisim has been validated.`,
+  ];
 }
 
 function namesOf(variants: readonly VariantResult[]): string {

@@ -63,7 +63,7 @@ export function closeness<Each extends Compared>(
   });
 }
 
-function isClose({ metric, difference }: Compared): boolean {
+export function isClose({ metric, difference }: Compared): boolean {
   const { share } = KINDS.find(({ metrics }) => metrics.some((each) => each === metric))!;
   return Math.abs(difference) <= share;
 }

@@ -3,7 +3,6 @@ import type { ScenarioResult } from "../../../experiments/run/result.ts";
 import type { Chart } from "../../../reports/charts/common/chart.ts";
 import { latencyCdf, latencyCdfByVariant } from "../../../reports/charts/latency-cdf.ts";
 import { measuredBesides, percentiles } from "../../../reports/charts/percentiles.ts";
-import { predictionsChart } from "../../../reports/charts/predictions.ts";
 import { measurementSummary, measurementsTable } from "../../../reports/documents/measurements.ts";
 import { renderHtml } from "../../../reports/render/html.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
@@ -86,19 +85,5 @@ describe("published measurements", () => {
     expect(ofMeasured(measuredBesides(two)!).map(({ row }) => row)).toEqual(
       ["base", "base", "other", "other"].map((variant) => `${variant} · ${operation}`),
     );
-  });
-
-  test("of many scenarios are points, by how far the simulated ones are from them", async () => {
-    const of = (what: string, isTail: boolean, simulatedNanos: number) => ({
-      group: "BokiFlow, Beldi",
-      what,
-      isTail,
-      simulatedNanos,
-      measuredNanos: 2_000_000,
-    });
-    const chart = predictionsChart([of("a median", false, 2_500_000), of("a tail", true, 1_000_000)]);
-    expect(chart.rows.map(({ difference }) => difference)).toEqual([0.25, -0.5]);
-    const svg = await chartSvg(chart);
-    for (const text of ["BokiFlow, Beldi", "median", "99th percentile", "−40%"]) expect(svg).toContain(text);
   });
 });

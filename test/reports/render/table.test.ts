@@ -116,7 +116,7 @@ describe("the report on the terminal", () => {
     const easy = { ...result, invariantsChecked: false, variants: [{ ...variants[0]!, expectations: [] }] };
     const table = renderTable(easy, PLAIN);
     expect(table).toMatch(
-      /• The I\/O threads .*\n.*\n +Nothing was tested: the scenario expects nothing\. Invariant checks are off/,
+      /• The I\/O threads .*\n(.*\n)+ +Nothing was tested: the scenario expects nothing\. Invariant checks are off/,
     );
     expect(renderTable({ ...easy, withoutInvariants: true }, PLAIN)).toContain(
       "The system has no invariants to check.",

@@ -1,0 +1,57 @@
+/** A point is one system at one load for which the authors published latencies. */
+
+import { bottleneckUtilization } from "../../experiments/bottlenecks/validated-load.ts";
+import type { MeasurementResult, ScenarioResult } from "../../experiments/run/result.ts";
+import { isClose } from "../../reports/documents/measurements.ts";
+
+/** Validation points were withheld from tuning. Calibration points were visible while the model was tuned. */
+export const SETS = ["validation", "calibration"] as const;
+export type PointSet = (typeof SETS)[number];
+
+export const GROUPS = ["Nightcore", "Boki's libraries", "baselines"] as const;
+export type Group = (typeof GROUPS)[number];
+
+/** The percentiles that every point has. Only the no-op calls have a p99.9, so it is not counted. */
+export const METRICS = ["p50", "p99"] as const;
+
+export interface Point {
+  readonly set: PointSet;
+  readonly group: Group;
+  readonly scenario: string;
+  readonly variant: string;
+  /** Utilization of the busiest station in the simulation, from 0 to 1. */
+  readonly utilization: number;
+  /** The p50 and the p99 of each measured operation. */
+  readonly latencies: readonly MeasurementResult[];
+}
+
+export const setOf = (scenario: string): PointSet =>
+  scenario.startsWith("validation-") ? "validation" : "calibration";
+
+/** In a scenario that compares systems, each variant's name starts with its system. */
+function groupOf(variant: string): Group {
+  if (/^(OpenFaaS|Lambda|Beldi|MongoDB|Pulsar|SQS)\b/.test(variant)) return "baselines";
+  return variant.startsWith("Boki") ? "Boki's libraries" : "Nightcore";
+}
+
+export function pointsOf({ scenario, variants }: ScenarioResult): Point[] {
+  return variants
+    .map(({ variant, stations, measurements = [] }) => ({
+      set: setOf(scenario),
+      group: groupOf(variant),
+      scenario,
+      variant,
+      utilization: bottleneckUtilization(stations),
+      latencies: measurements.filter(({ metric }) => METRICS.some((each) => each === metric)),
+    }))
+    .filter(({ latencies }) => latencies.length > 0);
+}
+
+/** A point is accurate if every p50 is within 10% of the measurement and every p99 within 25%. */
+export const isAccurate = ({ latencies }: Point): boolean => latencies.every(isClose);
+
+/** Formats a relative error: 0.031 is `+3%`. */
+export function formatError(error: number): string {
+  const percent = Math.round(100 * error);
+  return `${percent > 0 ? "+" : ""}${percent}%`;
+}

@@ -1,0 +1,16 @@
+/** Decides whether a run is more heavily loaded than the points that bokisim is known to predict well. */
+
+import type { StationResult } from "../run/result.ts";
+
+/**
+ * The highest bottleneck utilization among the accurate validation points, rounded up to a whole percent
+ * (docs/results/validation.md, "The rough-estimate warning"). A test compares it with the table on that page.
+ */
+export const VALIDATED_UTILIZATION_MAX = 0.72;
+
+/** Returns the mean utilization of the busiest station, from 0 to 1. */
+export const bottleneckUtilization = (stations: readonly StationResult[]): number =>
+  stations.reduce((highest, { utilisation }) => Math.max(highest, utilisation.mean), 0);
+
+export const exceedsValidatedLoad = (stations: readonly StationResult[]): boolean =>
+  bottleneckUtilization(stations) > VALIDATED_UTILIZATION_MAX;

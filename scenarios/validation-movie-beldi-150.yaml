@@ -1,0 +1,38 @@
+# yaml-language-server: $schema=./scenario.schema.json
+#
+# A validation point (docs/results/validation.md). No constant or mechanism was tuned on it, and none may be.
+# The set-up is that of published-movie, at the load of this measurement.
+#
+# The measurement is from the authors' artifact, https://github.com/ut-osa/boki-benchmarks.
+name: validation-movie-beldi-150
+summary: "Validation point: movie reviews on Beldi at 150 requests/s"
+system: nightcore-boki
+application: apps/movie.yaml
+warmup: 1s
+duration: 20s
+cluster: { nodes: 8, coresPerNode: 8 }
+nightcore:
+  engineThreads: 4
+  gatewayThreads: 2
+  balancing: roundRobin
+  rateExponent: 0.8
+log: { storages: 3, sequencers: 3 }
+boki:
+  localCut: 300us
+  globalCut: 300us
+  metalogReplicas: 3
+  userlogReplicas: 3
+  indexReplicas: 8
+  storageThreads: 2
+  sequencerThreads: 2
+  engineCache: on
+  propagateAuxData: on
+workload:
+  - name: wrk2
+    arrival: { constantRate: { rate: 50/s } }
+variants:
+  - name: Beldi, 150/s
+    set:
+      workflows.library: beldi
+      workload.wrk2.arrival.constantRate.rate: 150/s
+      measured: { request.p50: 104.75ms, request.p99: 1760.33ms }
