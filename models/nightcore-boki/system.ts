@@ -1,4 +1,4 @@
-/** Nightcore with Boki's log as a `System`: the whole of Boki as its authors deployed it (docs/models/stack.md). */
+/** Nightcore with Boki's log as a `System`: the whole of Boki as its authors deployed it (docs/models/nightcore-boki.md). */
 
 import { COSTS as APPLICATION_COSTS } from "../applications/costs.ts";
 import { hostsApplications, storeFaults } from "../applications/hosting/system.ts";

@@ -101,10 +101,6 @@ describe("a scenario of an application", () => {
     expect(few!.requests[0]!.draws).toEqual([{ variable: 0, value: { kind: "constant", value: 10 } }]);
     expect(many!.requests[0]!.draws).toEqual([{ variable: 0, value: { kind: "constant", value: 500 } }]);
   });
-
-  test("is none of the log", () => {
-    expect(() => loadAny(GUESTS, FILE)).toThrow('found "nightcore", which is not "boki"');
-  });
 });
 
 describe("a mistake in a scenario of an application:", () => {

@@ -1,4 +1,4 @@
-/** What cases of a system that is described in one value add to those of all systems. */
+/** The fuzz cases of a `defineSystem` value. */
 
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import type { Nanos } from "../../../sim/units.ts";

@@ -1,4 +1,4 @@
-/** Builds the deployment of a case of a system that is described in one value, with its own checks. */
+/** Builds the deployment of a case of a `defineSystem` value, with its checks. */
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import { FOREVER, type Nanos, SECOND } from "../../../sim/units.ts";

@@ -1,4 +1,4 @@
-/** Draws cases of a system that is described in one value, from what it says of itself. */
+/** Generates cases and faults for a `defineSystem` value, from its declarations. */
 
 import type { Selector } from "../../../sim/faults/fault.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";

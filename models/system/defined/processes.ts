@@ -5,7 +5,7 @@ import { createSystem } from "../deployment.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../hardware.ts";
 import { SLIP } from "../user-code-error.ts";
 
-/** Names of processes by their role, without clients. What the system throws when it is built comes out of this. */
+/** Returns the names of the processes by role, without clients. Errors thrown by `build` pass through. */
 export function rolesIn(
   system: AnyDefinition,
   settings: Readonly<Record<string, unknown>>,

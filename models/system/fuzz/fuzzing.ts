@@ -65,34 +65,34 @@ export interface Fuzzing<Subject extends Case = Case> extends Simpler<Subject> {
   ordersIn?(subject: Subject): readonly Happening[];
 }
 
-/** What a system is told of a case that it draws its own parts of. */
+/** The context in which a system generates its parts of a case. */
 export interface Drawing {
   streamOf(part: string): Draw;
-  /** Within which about everything happens. */
+  /** The approximate length of the case. */
   readonly spanNanos: Nanos;
-  /** Whether anything will go wrong. */
+  /** Whether faults will be injected. */
   readonly isFaulty: boolean;
   readonly calm: boolean;
   readonly costs: boolean;
   readonly given: Given;
 }
 
-/** A method, so that what a system has for its own cases is taken for cases of all. */
+/** Declared as a method, so that a system's own case type is accepted where `Case` is expected. */
 interface Simplify<Subject> {
   values(value: never, of: Subject): readonly unknown[];
 }
 
-/** What shrinking (shrink.ts) has to know of a system. */
+/** The information about a system that shrinking needs. */
 export interface Simpler<Subject extends Case = Case> {
-  /** How many there are of each kind of process, and how many there must be. */
+  /** The default and the minimum number of each kind of process. */
   readonly population: Readonly<Record<string, { readonly usual: number; readonly least: number }>>;
-  /** Lists that can be shorter, the most important first; default: the requests. */
+  /** The lists that may be shortened, the most important first. Default: the requests. */
   readonly lists?: readonly string[];
-  /** By the names of fields in lists and settings: simpler values to try in the place of one. */
+  /** Simpler values to try, by the name of a field in the lists or settings. */
   readonly simpler: Readonly<Record<string, Simplify<Subject>["values"]>>;
   /** Processes that faults may name. */
   namesIn(subject: Subject): readonly string[];
-  /** Mends what no longer fits where something was left out; undefined: it cannot be left out. */
+  /** Repairs a case after a part was removed. Returns undefined if the part cannot be removed. */
   mended?(subject: Subject, before: Subject): Subject | undefined;
 }
 
@@ -102,31 +102,31 @@ export interface Mistake {
   readonly message: string;
 }
 
-/** What building a deployment is told of the run that it is for. */
+/** The run for which the deployment of a case is built. */
 export interface RunOfCase {
-  /** When everything is whole and asked for. */
+  /** When all faults have healed and all requests have been issued. */
   readonly wholeNanos: Nanos;
-  /** Whether what clients saw is wanted. */
+  /** Whether to record the clients' history. */
   readonly history: boolean;
   /** The faults that have happened so far. */
   periods(): readonly FaultPeriod[];
-  /** Says that a promise is broken. */
+  /** Reports one of `Fuzzing.failures`. */
   fail(name: string, nowNanos: Nanos, message: string): void;
 }
 
 export interface Deployed {
   readonly simulation: Simulation;
-  /** The processes that play a part now, for faults. */
+  /** Returns the processes that currently hold a role that faults can name. */
   resolve(part: string): readonly Address[];
   readonly invariants: InvariantMonitor;
-  /** Everything must have ended so long after everything was whole. */
+  /** The case must settle within this time after `wholeNanos`. */
   readonly settleNanos: Nanos;
-  /** Whether it has; default: when no operation of a client is open that is still there. */
+  /** Whether the case has settled. Default: no live client has an operation in flight. */
   hasSettled?(): boolean;
-  /** How soon after it was looked at is it looked at again; default: a quarter later each time. */
+  /** The interval at which `hasSettled` is polled. Default: each poll is 25% later than the last. */
   readonly lookNanos?: Nanos;
-  /** Until when the run goes on after it has; default: no longer. */
+  /** Returns when the run ends. Default: as soon as it has settled. */
   lastNanos?(settledNanos: Nanos): Nanos;
-  /** Marks that were reached, with how often. */
+  /** Returns how often each coverage mark was reached. */
   marks(periods: readonly FaultPeriod[], requests: Ended): Readonly<Record<string, number>>;
 }
