@@ -33,7 +33,7 @@ const EMPTY = new Set(["null", "[]", "{}", '""', "0"]);
 export class Evidence {
   private readonly judge: Judge;
   private readonly isBuiltIn: boolean;
-  /** What a read returns before any write, as canonical JSON. */
+  /** The initial value, as canonical JSON. */
   private unchanged: string | undefined;
   private hasSuccess = false;
   private hasRead = false;

@@ -1,4 +1,4 @@
-/** What an object is supposed to do, for the checker (docs/guides/histories.md, "Custom models"). */
+/** The sequential specification of an object (docs/guides/histories.md, "Custom models"). */
 
 import type { Operation } from "./history.ts";
 import type { Sample } from "./sample.ts";

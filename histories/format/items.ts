@@ -87,7 +87,10 @@ const FAILURE_SIGNS = new Map<string, (value: unknown) => boolean>([
 ]);
 
 function meantBy(name: string, known: readonly string[]): string {
-  if (known.includes(name) || FOREIGN.includes(name) || name.length < 4) return NOTHING;
+  if (known.includes(name) || FOREIGN.includes(name)) return NOTHING;
+  // Almost any short name is two edits away from "f" or "key", so only swapped letters count.
+  const letters = (word: string): string => [...word].sort().join("");
+  if (name.length < 4) return known.find((each) => letters(each) === letters(name)) ?? NOTHING;
   const nearest = closest(name, known);
   return distance(name, nearest) > 2 ? NOTHING : nearest;
 }

@@ -37,6 +37,14 @@ export const multiRegister: Model<Registers> = {
     if (!Array.isArray(input) || !input.every(isStep)) {
       return { field: "input", message: `is ${canonical(input)}; ${wanted}` };
     }
+    const isUnanswered =
+      (output ?? null) === null && input.some(([kind, , value]) => kind === "read" && value === null);
+    if (outcome === "ok" && isUnanswered) {
+      return {
+        field: "output",
+        message: "is missing; expected the list of steps with the values that were read",
+      };
+    }
     if (outcome !== "ok" || (output ?? null) === null) return undefined;
     if (Array.isArray(output) && output.every(isStep)) return undefined;
     return { field: "output", message: `is ${canonical(output)}; ${wanted}` };

@@ -1,7 +1,9 @@
 /** Transactions for `bokisim check`, as Jepsen's workloads list-append and rw-register record them. */
 
 import type { Checker, CheckerOption, Judgement, Packer, Sample, Settings } from "../checker.ts";
+import { shown } from "../format/items.ts";
 import type { History, Operation } from "../history.ts";
+import { HistoryError } from "../problems.ts";
 import { judgeTable, type TransactionOptions } from "./check.ts";
 import { consistencyModelOf, implies, levelsText } from "./consistency-models.ts";
 import { kindOf, TransactionTable } from "./table.ts";
@@ -59,6 +61,9 @@ function check(history: History, write: "w" | "append", settings: Settings): Jud
 /** Keeps the steps of transactions in a table, where they take a tenth of the room. */
 class TransactionPacker implements Packer {
   private readonly table: TransactionTable;
+  /** The first committed transaction that reads but has no output. Its input may hold the results instead. */
+  private withoutOutput: number | undefined;
+  private hasResultsInInput = false;
 
   constructor(write: "w" | "append") {
     this.table = new TransactionTable(write);
@@ -66,10 +71,21 @@ class TransactionPacker implements Packer {
 
   pack(operation: Operation): void {
     const { index, process, outcome, invoked, returned } = operation;
-    this.table.add({ index, process, outcome, invoked, returned, operations: stepsOf(operation) });
+    const operations = stepsOf(operation);
+    this.table.add({ index, process, outcome, invoked, returned, operations });
+    if (outcome !== "ok" || Array.isArray(operation.output)) return;
+    const reads = operations.filter(([kind]) => kindOf(kind) === "r");
+    if (reads.length > 0) this.withoutOutput ??= index;
+    this.hasResultsInInput ||= reads.some(([, , value]) => (value ?? null) !== null);
   }
 
   check({ operations }: History, settings: Settings): Judgement {
+    if (this.withoutOutput !== undefined && !this.hasResultsInInput) {
+      reject(
+        this.withoutOutput,
+        "committed, but its result does not list its steps with the values that it read",
+      );
+    }
     const { verdict, anomalies, notes, ...levels } = judgeTable(
       this.table,
       settings as TransactionOptions,
@@ -133,8 +149,18 @@ function operationAt(operations: readonly Operation[], index: number): Operation
   return operations[low]!;
 }
 
-/** Only the completion says what was read. Where it says nothing, what was asked is all there is. */
-function stepsOf({ outcome, input, output }: Operation): readonly MicroOperation[] {
-  const steps = outcome === "ok" && output !== undefined && output !== null ? output : input;
-  return Array.isArray(steps) ? steps : [];
+/** Only the completion has the values that were read. Without one, the invocation supplies the steps. */
+function stepsOf({ index, outcome, input, output }: Operation): readonly MicroOperation[] {
+  const steps = outcome === "ok" && Array.isArray(output) ? output : (input ?? []);
+  if (!Array.isArray(steps) || !steps.every(Array.isArray)) {
+    reject(index, `has the value ${shown(steps)}; expected a list of steps such as ["r", key, value]`);
+  }
+  if (Array.isArray(input) && steps.length < input.length) {
+    reject(index, `was invoked with ${input.length} steps but completed with ${steps.length}`);
+  }
+  return steps as unknown as readonly MicroOperation[];
+}
+
+function reject(operation: number, message: string): never {
+  throw new HistoryError([{ operation, field: "", message }]);
 }

@@ -10,7 +10,7 @@ import { INITIAL } from "./keys.ts";
 import { forEachSessionEdge } from "./time.ts";
 
 /**
- * What a transaction must see, from the weakest rule to the strongest (Biswas and Enea, OOPSLA 2019):
+ * The writes that a transaction must see, from the weakest rule to the strongest:
  *
  * - `monotonic`: all writes of the transactions that its earlier reads saw.
  * - `atomic`: all writes of the transactions that any of its reads saw.

@@ -2,7 +2,7 @@
  * Searches for an order of snapshots and commits that explains every read. A dependency graph cannot decide
  * this when the order of two writes is unknown, as it is for registers and for appends that no read shows.
  *
- * The search is depth-first and builds the order from its beginning (Biswas and Enea, OOPSLA 2019). A
+ * The search is depth-first and builds the order from its beginning. A
  * transaction may commit once every read of the versions that it replaces has happened. Whether an order can
  * be completed then depends only on the set of events so far, so each dead end is remembered by that set.
  * The problem is NP-complete, so the search gives up when it stops making progress.

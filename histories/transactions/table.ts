@@ -121,7 +121,7 @@ export class TransactionTable implements Spans {
   private addStep([given, name, value]: MicroOperation, isOk: boolean): void {
     const kind = kindOf(given);
     if (kind !== "r" && kind !== this.write)
-      this.refuse(`is ${canonical(kind)}; "r" or "${this.write}" is wanted`);
+      this.refuse(`is ${canonical(kind)}; expected "r" or "${this.write}"`);
     if (kind === "r" && !isOk) return; // Nobody was told what it read.
     if (this.stepCount === this.writes.length) this.makeRoomForSteps(2 * this.stepCount);
     const step = this.stepCount++;
@@ -135,7 +135,7 @@ export class TransactionTable implements Spans {
     }
     const elements = value ?? [];
     if (!Array.isArray(elements)) {
-      this.refuse(`read ${canonical(value)}; of a key that is appended to, a list is wanted`);
+      this.refuse(`read ${canonical(value)}; expected a list`);
     }
     this.values.push(elements.length);
     this.lists[step] = elements.length === 0 ? EMPTY_LIST : this.listNumber(key, elements);

@@ -108,10 +108,23 @@ const isSteps = (value: unknown): value is readonly (readonly unknown[])[] =>
 const wordOf = (part: unknown, place: number): string =>
   typeof part === "string" && place < 2 ? part : canonical(part);
 
+/** Times between the years 2001 and 2096, counted from 1970, are taken to come from a wall clock. */
+const DATE_MIN_NANOS = 1e18;
+const DATE_MAX_NANOS = 4e18;
+
+/** Formats a wall-clock time in UTC, to the microsecond. */
+function timeOfDay(moment: number): string {
+  const micros = Math.round(moment / 1e3);
+  const time = new Date(Math.floor(micros / 1e3)).toISOString().slice(11, -1);
+  return `${time}${String(micros % 1e3).padStart(3, "0")}`;
+}
+
 /** All times of an explanation in one unit, with the digits to tell them apart. */
 export function timeFormat(operations: readonly Operation[], clock: Clock): (moment: number) => string {
   if (clock === "events") return (moment) => `event ${moment}`;
   const moments = operations.flatMap(({ invoked, returned }) => [invoked, returned]).filter(Number.isFinite);
+  if (moments.length > 0 && moments.every((moment) => moment >= DATE_MIN_NANOS && moment < DATE_MAX_NANOS))
+    return timeOfDay;
   const { size, symbol } = nanosUnit(Math.max(...moments) - Math.min(...moments));
   return (moment) => `${(moment / size).toFixed(size === 1 ? 0 : 3)} ${symbol}`;
 }

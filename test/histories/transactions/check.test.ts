@@ -126,7 +126,7 @@ describe("the violated level, and the level below it:", () => {
       together([r("x", null), r("x", 1), w("y", 1)], [r("y", 1), w("x", 1)]),
     ],
     [
-      "concurrent appends that nobody read",
+      "concurrent appends that no read shows",
       "snapshot-isolation",
       "prefix",
       together([r("y", []), append("x", 1)], [r("x", []), append("x", 2), append("y", 1)]),

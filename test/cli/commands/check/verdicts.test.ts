@@ -170,6 +170,19 @@ describe("input is understood, rejected or counted:", () => {
     ["a read without its value", REJECTED, stale.replace(":read\t4", ":read")],
     ["two events on one line", REJECTED, stale.replace("5\n2", "5 2")],
     ["a completion of another operation", REJECTED, stale.replace(":ok\t:read", ":ok\t:write")],
+    ["a short field name with swapped letters", REJECTED, operations({ kye: "x" })],
+    [
+      "a transaction without its results",
+      REJECTED,
+      edn(["txn", "[[:w 1 4]]"], ["txn", "[[:r 1 nil]]", "true"]),
+    ],
+    ["results without their steps", REJECTED, edn(["txn", "[[:w 1 4]]"], ["txn", "[[:r 1 nil]]", "[4]"])],
+    ["a completion that lacks a step", REJECTED, edn(["txn", "[[:r 1 nil] [:w 1 4]]", "[[:r 1 nil]]"])],
+    [
+      "a multi-register read without its result",
+      REJECTED,
+      edn(["txn", "[[:write 1 4] [:read 1 nil]]", "nil"]),
+    ],
     ["two lists", REJECTED, `{"operations": [${operations({}).split("\n")[0]}], "events": [{}]}`],
   ])("%s: exit status %i", async (_, status, text) => {
     expect(await statusOf(text)).toBe(status);
