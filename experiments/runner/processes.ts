@@ -73,7 +73,10 @@ export function processes(): Processes {
         if (signal?.aborted) return stop();
         signal?.addEventListener("abort", stop);
         const order: Order = { module: module.href, task, code: builtVersion(), programs: loadedPrograms() };
-        child.send(order, (error) => error && fail(error));
+        child.send(order, (error) => {
+          // The process was killed before its exit event arrived.
+          if (error) fail(new ProcessLost("its process ended before it received the task"));
+        });
       }),
     close() {
       for (const child of waiting.splice(0)) if (child.connected) child.disconnect();

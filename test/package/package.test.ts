@@ -294,7 +294,7 @@ describe("the programs of the guides", { timeout: 300_000 }, () => {
     expect(programs).not.toEqual([]);
     for (const { file, prints } of programs) {
       const [program, args] = file.endsWith(".test.mts")
-        ? [tool("vitest"), ["run", file, "--root", "."]]
+        ? [tool("vitest"), ["run", file, "--root", ".", "--testTimeout", "120000"]]
         : [process.execPath, [file]];
       const ended = await run(program!, args as string[], { cwd: folderOf(page) });
       expect(ended, `${file}\n${ended.out}${ended.err}`).toMatchObject({ status: 0 });

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { processes } from "../../../../experiments/runner/processes.ts";
+import { ProcessLost, processes } from "../../../../experiments/runner/processes.ts";
 import { unpack } from "../../../../experiments/runner/queue/parcel.ts";
 import { temporaryDirectory } from "./server.ts";
 
@@ -36,4 +36,12 @@ test("an idle child that was killed is replaced", async () => {
   process.kill(pid, "SIGKILL");
   await vi.waitFor(() => expect(() => process.kill(pid, 0)).toThrow(), { timeout: 60_000 });
   expect(await run(0)).not.toBe(pid);
+});
+
+test("a child that dies just before it receives a task counts as lost, so the job can be retried", async () => {
+  const run = signallingJob();
+  process.kill(await run(0), "SIGKILL");
+  // Block the event loop, so that the exit is noticed only when the task is sent.
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 500);
+  await expect(run(0)).rejects.toThrow(ProcessLost);
 });
