@@ -4,6 +4,8 @@
 # seven in Scalog, eight in CORFU. At half a millisecond, as between zones, that is nearly all of its latency.
 #
 # Where does the rest go? `npx bokisim explain logs-apart --op append --variant "CORFU, way=100us"` says it: to three writes to disk, one after the other.
+#
+# These models are not calibrated. Use them to compare designs, not implementations (docs/results/studies.md).
 name: logs-apart
 summary: "Latency of appends to four shared logs on one rack, in one zone, and across zones"
 system: corfu

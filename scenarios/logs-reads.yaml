@@ -5,6 +5,8 @@
 # whose clients do not know which shard has them (0.13 ms).
 #
 # When writers die in the middle of their appends, only CORFU's readers notice: they wait up to 100 ms at the hole that is left, then fill it.
+#
+# These models are not calibrated. Use them to compare designs, not implementations (docs/results/studies.md).
 name: logs-reads
 summary: "Reads of the newest and of older records in four shared logs, also when writers die"
 system: corfu

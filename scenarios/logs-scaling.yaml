@@ -5,6 +5,8 @@
 # the first replica hands all records on. A replicated leader carries less with more nodes: 51 k/s with 3 of them, 41 k/s with 12.
 #
 # 10 clients that think for 1 ms show the latency, 3,000 how much there is room for. All have three copies in memory, Raft as many as it has nodes.
+#
+# These models are not calibrated. Use them to compare designs, not implementations (docs/results/studies.md).
 name: logs-scaling
 summary: "Four shared logs on 3, 12 and 48 storage nodes: latency of appends, and how many a second they carry"
 system: corfu

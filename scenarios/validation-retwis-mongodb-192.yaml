@@ -6,10 +6,10 @@
 # The measurement is from the authors' artifact, https://github.com/ut-osa/boki-benchmarks.
 name: validation-retwis-mongodb-192
 summary: "Validation point: Retwis on MongoDB with 192 clients"
-system: nightcore-boki
-application: apps/retwis.yaml
+system: nightcore
+application: apps/retwis-mongodb.yaml
 warmup: 6s
-duration: 3s
+duration: 10s
 variables: { users: 2000, posts: 4000, received: 27 }
 cluster: { nodes: 8, coresPerNode: 8, gatewayCores: 8, serviceCores: 16 }
 nightcore:
@@ -18,18 +18,6 @@ nightcore:
   balancing: roundRobin
   rateExponent: 0.8
   goSlotsPerThread: 4
-log: { storages: 3, sequencers: 3 }
-boki:
-  localCut: 300us
-  globalCut: 300us
-  metalogReplicas: 3
-  userlogReplicas: 3
-  indexReplicas: 8
-  storageThreads: 2
-  sequencerThreads: 2
-  engineCache: on
-  propagateAuxData: on
-  storageAuxCacheSize: 4096MiB
 workload:
   - name: before
     arrival: { closedLoop: { clients: 32 } }
@@ -41,9 +29,6 @@ workload:
 variants:
   - name: MongoDB, 192 clients
     set:
-      system: nightcore
-      application: apps/retwis-mongodb.yaml
-      duration: 10s
       workload.people.arrival.closedLoop.clients: 192
       variables.received: 44
       measured:
