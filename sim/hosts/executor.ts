@@ -73,6 +73,12 @@ export class Executor {
   private readonly transport: Transport;
   private readonly timers: Timers;
   private readonly step: StepEffects;
+  /**
+   * The running job's CPU time factor, and the time at which its own work begins. V8 would allocate these
+   * numbers on the heap for every job if they were arguments of `runStep` and `runIo`.
+   */
+  private factor = 1;
+  private worksNanos: Nanos = 0;
   tracer: Tracer | undefined = undefined;
 
   constructor(
@@ -335,20 +341,24 @@ export class Executor {
     const spin = spinNanos(process);
     const slept = idleNanos > spin;
     const starts = slept && !waitedForCore ? now + wakeLatencyNanos(process) : now;
-    const factor = slowdown(process, core, now);
+    let factor = cpuFactor(process);
+    if (host.neighbours !== undefined) factor *= host.neighbours.factorAt(now);
+    if (host.siblingSlowdown !== undefined)
+      factor *= hyperthreadFactor(cores, core, host.siblingSlowdown, now);
     let resumeNanos = slept ? runtimeWakeNanos(process) : 0;
     // A reader touches little besides the message, so cold caches do not slow it.
     const reads = kind === JOB_IO && payload !== undefined;
     if (host.coldCachesNanos > 0 && spinning < 0 && !reads)
       resumeNanos += cacheRefillNanos(host, core, station.lastCore(server), idleNanos, now);
-    const works = starts + toNanos(resumeNanos * factor);
+    this.factor = factor;
+    this.worksNanos = starts + toNanos(resumeNanos * factor);
 
     this.tracer?.begins(traceOfJob(job), thread, server, now, starts);
     if (!reads) this.transport.stepNumber++;
     const isStep = kind === JOB_MESSAGE || kind === JOB_TIMER;
     const ends = isStep
-      ? this.runStep(process, thread, kind, source, payload, factor, works)
-      : this.runIo(process, thread, kind, source, payload, factor, works);
+      ? this.runStep(process, thread, kind, source, payload)
+      : this.runIo(process, thread, kind, source, payload);
 
     // A thread that waits for the disk stays occupied, but releases its core.
     const blocked = isStep ? this.step.blockedNanos : 0;
@@ -358,21 +368,13 @@ export class Executor {
     if (process.idle?.shared === true) cores.endsLooking(core);
   }
 
-  /** Gives a message or timer to the state machine, starting at time `works`. Returns when the job ends. */
-  private runStep(
-    process: Process,
-    thread: number,
-    kind: number,
-    source: Address,
-    payload: unknown,
-    factor: number,
-    works: Nanos,
-  ): Nanos {
-    const { step } = this;
+  /** Gives a message or timer to the state machine. Returns when the job ends. */
+  private runStep(process: Process, thread: number, kind: number, source: Address, payload: unknown): Nanos {
+    const { step, factor } = this;
     const costs = process.costs!;
     step.thread = thread < process.ioThreadCount ? thread : 0;
     step.factor = factor;
-    let taken = works;
+    let taken = this.worksNanos;
     if (kind === JOB_TIMER) {
       const entry = payload as TimerEntry;
       const { name } = entry;
@@ -399,16 +401,8 @@ export class Executor {
   }
 
   /** Sends a handed-off message, reads a message or writes the outbox. Returns when the job ends. */
-  private runIo(
-    process: Process,
-    thread: number,
-    kind: number,
-    source: Address,
-    payload: unknown,
-    factor: number,
-    works: Nanos,
-  ): Nanos {
-    const { transport } = this;
+  private runIo(process: Process, thread: number, kind: number, source: Address, payload: unknown): Nanos {
+    const { transport, factor, worksNanos: works } = this;
     const costs = process.costs!;
     const now = this.clock.nowNanos;
     if (kind === JOB_HAND_OFF) {
@@ -446,15 +440,6 @@ function spread(address: Address): number {
 /** Whose job waits for a core: `owner` is the address and the thread in one number. */
 function ownerAddress(owner: number): Address {
   return Math.floor(owner / THREADS_MAX);
-}
-
-/** Returns the factor on the CPU time of a job that begins now: jitter, noisy neighbours and hyperthreads. */
-function slowdown(process: Process, core: number, now: Nanos): number {
-  const { cores, neighbours, siblingSlowdown } = process.host;
-  let factor = cpuFactor(process);
-  if (neighbours !== undefined) factor *= neighbours.factorAt(now);
-  if (siblingSlowdown !== undefined) factor *= hyperthreadFactor(cores, core, siblingSlowdown, now);
-  return factor;
 }
 
 /** What a step's nominal CPU time is multiplied by: one draw for all of the step. */
