@@ -8,7 +8,7 @@ import { runScenario } from "../../../../experiments/run/run.ts";
 import { ScenarioError } from "../../../../scenarios/format/problems.ts";
 import { loadAny } from "../../../../scenarios/systems/load.ts";
 
-const FILE = join(import.meta.dirname, "../../../scenarios/zones.yaml");
+const FILE = join(import.meta.dirname, "../../../../scenarios/zones.yaml");
 const MILLISECOND = 1_000_000;
 
 const LOG = [
