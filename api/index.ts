@@ -5,6 +5,8 @@
 
 import type { SweepResult as Swept } from "../experiments/sweep/sweep.ts";
 import { INVARIANTS as ofTheLog } from "../models/boki/invariants/violations.ts";
+import type { GeneratedCluster } from "../scenarios/systems/boki/arbitraries.ts";
+import { describeInvariant } from "../scenarios/systems/boki/released-cases.ts";
 
 export { CapacityError, type CapacityResult } from "../experiments/capacity/capacity.ts";
 export { ComparisonError, type ComparisonResult } from "../experiments/compare/comparison.ts";
@@ -31,10 +33,10 @@ export {
   type ClusterOptions,
   cases,
   clusters,
-  type DrawnCluster,
   FAULT_KINDS,
   type FaultOptions,
   faultSchedules,
+  type GeneratedCluster,
   latencies,
   type WorkloadOptions,
   workloads,
@@ -42,6 +44,7 @@ export {
 export {
   type Campaign,
   type Case,
+  describeInvariant,
   EMPTY_CASE,
   type Failure,
   type FailureName,
@@ -49,7 +52,6 @@ export {
   generateCase,
   isWithinBudget,
   parseCase,
-  promiseOf,
   shrink,
   sizeOf,
   type Verdict,
@@ -64,3 +66,8 @@ export const INVARIANTS: typeof ofTheLog = ofTheLog;
 
 /** What was measured at each point of a sweep, seed by seed. */
 export type SweepResult = Swept;
+
+/** @deprecated Use `describeInvariant`. */
+export const promiseOf = describeInvariant;
+/** @deprecated Use `GeneratedCluster`. */
+export type DrawnCluster = GeneratedCluster;

@@ -2,6 +2,10 @@
  * What a model of your own needs, as `bokisim/kernel`: the simulation, the contract of a machine, and what surrounds it (docs/guides/kernel.md).
  */
 
+import type { Snapshottable } from "../sim/keepers.ts";
+import { createInFlight } from "../sim/structures/in-flight.ts";
+import type { CausalDependency, CausalDependencyOf } from "../sim/trace/search.ts";
+
 export { type Damage, type Damaged, damageOf } from "../sim/faults/damage.ts";
 export type {
   DiskRule,
@@ -18,7 +22,7 @@ export { type FaultLog, type FaultOptions, installFaults, numbered } from "../si
 export type { Disk, DiskProfile } from "../sim/hosts/disk.ts";
 export type { StationCounts } from "../sim/hosts/station.ts";
 export { type SeriesOfStation, type StationRow, stationMeans } from "../sim/hosts/station-report.ts";
-export type { Keeper } from "../sim/keepers.ts";
+export type { Snapshottable } from "../sim/keepers.ts";
 export {
   type Address,
   CLOSED,
@@ -77,10 +81,10 @@ export {
 } from "../sim/structures/grow-map.ts";
 export {
   add as inFlightAdd,
+  createInFlight,
   find as inFlightFind,
   has as inFlightHas,
   type InFlight,
-  nothingInFlight,
   numbersOf as inFlightNumbers,
   oldestFirst as inFlightOldestFirst,
   remove as inFlightRemove,
@@ -128,7 +132,7 @@ export {
   type TracedOperation,
   type TraceOptions,
 } from "../sim/trace/records.ts";
-export type { TakesUp, TakesUpOf } from "../sim/trace/search.ts";
+export type { CausalDependency, CausalDependencyOf } from "../sim/trace/search.ts";
 export type { Tracer } from "../sim/trace/tracer.ts";
 export {
   type Bytes,
@@ -140,3 +144,12 @@ export {
   SECOND,
   toNanos,
 } from "../sim/units.ts";
+
+/** @deprecated Use `createInFlight`. */
+export const nothingInFlight = createInFlight;
+/** @deprecated Use `Snapshottable`. */
+export type Keeper = Snapshottable;
+/** @deprecated Use `CausalDependency`. */
+export type TakesUp = CausalDependency;
+/** @deprecated Use `CausalDependencyOf`. */
+export type TakesUpOf = CausalDependencyOf;

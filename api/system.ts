@@ -1,45 +1,47 @@
-/** What describing a system of your own needs beside `bokisim/kernel`, as `bokisim/system` (docs/guides/custom-protocol.md). */
+/**
+ * `bokisim/system`: defines a custom system, together with `bokisim/kernel` (docs/guides/custom-protocol.md).
+ */
 
+import { fraction, oneOf, type ProcessSpec } from "../models/deprecated.ts";
+import type { InputContext } from "../models/system/definition.ts";
 import { starred } from "../models/system/missing-yield.ts";
 import * as requests from "../models/system/requests.ts";
+import type { Tagged } from "../sim/machine.ts";
 
-export type { StateMachine } from "../models/libraries/state-machines/state-machine.ts";
-export { defineStateMachine } from "../models/libraries/state-machines/system.ts";
 export {
-  type Checks,
   type ClientArgs,
   type Conflict,
-  type Deployment,
-  defineSystem,
-  type InputDraw,
-  type Operation,
-  type Part,
-  type SystemDefinition as System,
-  type WatchedRun,
-} from "../models/system/definition.ts";
-export {
-  answer,
-  type ClientRequest,
-  type Ended,
-  failed,
-  ok,
-  type Question,
-  type Step,
-  unknown,
-} from "../models/system/requests.ts";
-export {
   count,
+  type Deployment,
+  defineStateMachine,
+  defineSystem,
+  fraction,
+  type Operation,
+  oneOf,
   onOff,
+  type ProcessSpec,
   type Range,
   type Setting,
   type SettingDetails,
   type Settings,
-  share,
+  type StateMachine,
+  type System,
   size,
   time,
   type ValuesOf,
-  word,
-} from "../models/system/settings.ts";
+  type WatchedRun,
+} from "../models/deprecated.ts";
+export type { Checks, InputContext } from "../models/system/definition.ts";
+export {
+  type ClientRequest,
+  failed,
+  type OperationResult,
+  ok,
+  type RpcRequest,
+  replyTo,
+  type Step,
+  unknown,
+} from "../models/system/requests.ts";
 
 /** The requests of an operation. Call each with `yield*`. */
 export const { ask, askAll, choose, now, recall, remember, sample, sleep } = starred(requests);
@@ -49,3 +51,17 @@ const aliases = starred({ clock: requests.now, pause: requests.sleep });
 export const clock = aliases.clock;
 /** @deprecated Use `sleep`. */
 export const pause = aliases.pause;
+/** @deprecated Use `replyTo`. */
+export const answer = requests.replyTo;
+/** @deprecated Use `fraction`. */
+export const share = fraction;
+/** @deprecated Use `oneOf`. */
+export const word = oneOf;
+/** @deprecated Use `OperationResult`. */
+export type Ended = requests.OperationResult;
+/** @deprecated Use `InputContext`. */
+export type InputDraw = InputContext;
+/** @deprecated Use `ProcessSpec`. */
+export type Part<Config, State, Message extends Tagged> = ProcessSpec<Config, State, Message>;
+/** @deprecated Use `RpcRequest`. */
+export type Question = requests.RpcRequest;

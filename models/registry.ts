@@ -62,7 +62,7 @@ function errorIn(system: unknown): string | undefined {
     settings,
     build,
     operations,
-    promises = {},
+    invariants = {},
     mutations = {},
   } = system as AnyDefinition;
   if (typeof name !== "string" || !NAME.test(name))
@@ -75,7 +75,7 @@ function errorIn(system: unknown): string | undefined {
   if (typeof build !== "function") return `${name} needs build(deployment), which adds its processes`;
   if (typeof operations !== "object" || operations === null || Object.keys(operations).length === 0)
     return `${name} needs operations: what clients can do, one at least`;
-  const odd = [operations, settings, promises, mutations]
+  const odd = [operations, settings, invariants, mutations]
     .flatMap((each) => Object.keys(each))
     .find((each) => !WORD.test(each));
   return odd === undefined

@@ -1,16 +1,16 @@
 /** What belongs to a run and is no part of its simulation, such as a plan of faults or a checker: saved and restored with it. */
 
 /** Something beside the simulation whose state belongs into its snapshots, as plain data. */
-export interface Keeper {
+export interface Snapshottable {
   save(): object;
   restore(saved: object): void;
 }
 
 /** @internal */
 export class Keepers {
-  private readonly byName = new Map<string, Keeper>();
+  private readonly byName = new Map<string, Snapshottable>();
 
-  add(name: string, keeper: Keeper): void {
+  add(name: string, keeper: Snapshottable): void {
     if (this.byName.has(name)) throw new Error(`two things are kept as ${name}`);
     this.byName.set(name, keeper);
   }

@@ -12,7 +12,7 @@
 
 import type { ProgramCache, Programs } from "./machine.ts";
 import type { Mode } from "./processes/interpreter.ts";
-import { add, find, nothingInFlight, remove, removeAll } from "./structures/in-flight.ts";
+import { add, createInFlight, find, remove, removeAll } from "./structures/in-flight.ts";
 
 /**
  * A generator function that yields requests and is resumed with their results. It is run again from its beginning whenever its generator is
@@ -31,7 +31,7 @@ export interface ProgramRun<Args, Result> {
 /** The live generators of a process's programs; in checked mode none, so that only what is in its state counts. @internal */
 export class Generators implements ProgramCache {
   readonly known: Programs | undefined;
-  private readonly running = nothingInFlight<Generator>();
+  private readonly running = createInFlight<Generator>();
 
   private readonly keeps: boolean;
 

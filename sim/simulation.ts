@@ -28,7 +28,7 @@ import type { TimerEntry } from "./events/timer-entry.ts";
 import { Timers } from "./events/timers.ts";
 import { Executor, JOB_HAND_OFF, JOB_MESSAGE, jobOf } from "./hosts/executor.ts";
 import { type SeriesOfStation, StationReport, type StationRow } from "./hosts/station-report.ts";
-import { type Keeper, Keepers } from "./keepers.ts";
+import { Keepers, type Snapshottable } from "./keepers.ts";
 import type { Address, Tagged, TimerName } from "./machine.ts";
 import { Digest } from "./metrics/digest.ts";
 import { Recorder } from "./metrics/recorder.ts";
@@ -545,7 +545,7 @@ export class Simulation {
   }
 
   /** Puts the state of something that belongs to this run into its snapshots. To be done before a restore as well. */
-  keep(name: string, keeper: Keeper): void {
+  keep(name: string, keeper: Snapshottable): void {
     this.keepers.add(name, keeper);
   }
 

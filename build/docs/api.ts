@@ -22,6 +22,7 @@ doc comment. The package includes type declarations, so an editor shows the sign
       table(
         ["export", "kind", "description"],
         exportsOf(file)
+          .filter(({ comment }) => !comment.includes("@deprecated"))
           .sort((a, b) => a.name.localeCompare(b.name, "en"))
           .map(({ name, kind, comment }) => [code(name), kind, firstParagraph(comment)]),
       ),

@@ -147,7 +147,7 @@ time on an AWS c5 instance.`,
           .map(({ name, setting }) => [
             code(name),
             valueText(setting),
-            setting.says,
+            setting.description,
             setting.provenance!,
             setting.source ?? "",
           ]),

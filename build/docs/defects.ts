@@ -28,7 +28,12 @@ The last column names the [invariants](invariants.md#boki) that the defect can v
 also the [fuzzing results](mutations.md#defects-of-boki).`,
     table(
       ["ID", "name", "defect", "violates"],
-      defects.map(({ id, name, says, breaks }) => [id, code(name), plain(says), breaks.join(" ") || "none"]),
+      defects.map(({ id, name, description, breaks }) => [
+        id,
+        code(name),
+        plain(description),
+        breaks.join(" ") || "none",
+      ]),
     ),
     "The fuzzer cannot find a defect that violates no invariant on its own. A unit test shows each of those instead:",
     table(
@@ -53,13 +58,17 @@ function profileTable(settings: Settings, profiles: Readonly<Record<string, obje
   const overrides = Object.values(profiles) as Readonly<Record<string, unknown>>[];
   const rows = Object.entries(settings)
     .filter(([name]) => overrides.some((override) => name in override))
-    .map(([name, { kind, byDefault, says }]) => {
+    .map(([name, { kind, byDefault, description }]) => {
       const shown = (value: unknown): string => {
         if (kind === "onOff") return value ? "on" : "off";
         return kind === "time" ? `${Number(value) / SECOND}s` : String(value);
       };
       const values = [byDefault, ...overrides.map((override) => override[name] ?? byDefault)];
-      return [code(name.replace(/Nanos$/, "")), ...values.map((value) => code(shown(value))), plain(says)];
+      return [
+        code(name.replace(/Nanos$/, "")),
+        ...values.map((value) => code(shown(value))),
+        plain(description),
+      ];
     });
   return table(["field", "design", ...Object.keys(profiles), "meaning"], rows);
 }

@@ -87,13 +87,13 @@ function sectionOf(system: string): string[] {
     ({ key, breaks }) => !results[key]!.violated.some((each) => breaks.includes(each)),
   );
 
-  const rowOf = ({ id, key, name, says, breaks }: ListedBug): string[] => {
+  const rowOf = ({ id, key, name, description, breaks }: ListedBug): string[] => {
     const result = results[key];
     const outcome =
       result === undefined
         ? ["not run yet", "", ""]
         : [result.violated.join(" ") || "none", result.runs.toLocaleString("en-US"), result.shrunk ?? ""];
-    return [id, code(name), plain(says), breaks.join(" ") || "none", ...outcome];
+    return [id, code(name), plain(description), breaks.join(" ") || "none", ...outcome];
   };
   const tableOf = (rows: readonly ListedBug[]): string =>
     table(["ID", "name", "change", "expected", "violated", "runs", "shrunk case"], rows.map(rowOf));

@@ -2,7 +2,7 @@
 
 import { setTimeout } from "node:timers/promises";
 import type { MessagePort } from "node:worker_threads";
-import { slip } from "../../models/system/user-code-error.ts";
+import { userCodeError } from "../../models/system/user-code-error.ts";
 import { guardAgainstPrograms } from "../../scenarios/programs/program-guards.ts";
 import { expectSamePrograms, type LoadedPrograms } from "../../scenarios/programs/programs.ts";
 import { loadSystems } from "../../scenarios/systems/load-systems.ts";
@@ -42,7 +42,7 @@ async function loadOnThisThread(programs: LoadedPrograms): Promise<void> {
   if (programs.files.length === 0) return;
   guardAgainstPrograms();
   await loadSystems(programs.files).catch(({ message }: Error) => {
-    throw slip(message);
+    throw userCodeError(message);
   });
   expectSamePrograms(programs);
 }

@@ -8,29 +8,29 @@ import type { Application, RequestSpec } from "./application.ts";
 import type { Load } from "./load.ts";
 import type { NetworkConfig } from "./network.ts";
 
-const CORES = { least: 1, most: 1_024 };
+const CORES = { min: 1, max: 1_024 };
 
 /** Machines and what is kept between them; the published machines of one worker server. */
 export const CLUSTER_SETTINGS = {
-  nodes: count(1, "Worker servers; each runs every function.", { least: 1, most: 1_000 }),
+  nodes: count(1, "Worker servers; each runs every function.", { min: 1, max: 1_000 }),
   coresPerNode: count(8, "Processor cores of a worker server.", { source: "c5.2xlarge", ...CORES }),
   ...PROCESSORS,
   gatewayCores: count(8, "Processor cores of the gateway's machine, which web servers share.", CORES),
   serviceCores: count(8, "Processor cores of the machines of stores and queues.", CORES),
   machineCores: counts({}, "Cores of single machines of the application, by their names.", CORES),
-  webServers: count(4, "Processes of the web server, with one thread each.", { least: 1, most: 1_024 }),
+  webServers: count(4, "Processes of the web server, with one thread each.", { min: 1, max: 1_024 }),
   gatewayConnections: count(
     512,
     "Connections that a web server's process and a queue's consumer keep to the gateway.",
-    { least: 1, most: 65_536 },
+    { min: 1, max: 65_536 },
   ),
   storeConnections: count(64, "Connections that a process keeps to each store and queue.", {
-    least: 1,
-    most: 65_536,
+    min: 1,
+    max: 65_536,
   }),
   prefetch: count(64, "Messages that a queue's consumer may have without having acknowledged them.", {
-    least: 1,
-    most: 1_000_000,
+    min: 1,
+    max: 1_000_000,
   }),
 };
 

@@ -14,16 +14,16 @@
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
 import {
   add,
+  createInFlight,
   find,
   has,
   type InFlight,
-  nothingInFlight,
   numbersOf,
   remove,
 } from "../../sim/structures/in-flight.ts";
 import { type Bytes, MICROSECOND, type Nanos } from "../../sim/units.ts";
 import type { Reply } from "../boki/client/log-api.ts";
-import { slip } from "../system/user-code-error.ts";
+import { userCodeError } from "../system/user-code-error.ts";
 import type { Amount, Code, StoreKind } from "./application.ts";
 import {
   breakConnections,
@@ -164,8 +164,8 @@ export const frontEnd: Machine<FrontEndConfig, FrontEndState, ApplicationMessage
     return {
       config,
       peers: new Map(),
-      runs: nothingInFlight(),
-      asks: nothingInFlight(),
+      runs: createInFlight(),
+      asks: createInFlight(),
       backlog: emptyFifo(),
       seen: new Set(),
       calls: new Map(),
@@ -344,7 +344,7 @@ const HOST: ExecutionHost<FrontEndState> = {
   },
 
   operate(_state, _execution, _task, { op }) {
-    throw slip(`a function asks for ${op}, and this system has no log; nightcore-boki has`);
+    throw userCodeError(`a function asks for ${op}, and this system has no log; nightcore-boki has`);
   },
 
   call(state, { request, variables }, task, method, inputBytes, async, out, value) {

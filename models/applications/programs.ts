@@ -10,7 +10,7 @@ import { type Reply, RequestError, type RequestResult } from "../boki/client/log
 import { answerAtOnce } from "../boki/client/log-client.ts";
 import { Again, type RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
-import { expectNumbers, SLIP, slip } from "../system/user-code-error.ts";
+import { expectNumbers, SLIP, userCodeError } from "../system/user-code-error.ts";
 import { COMMANDS, CPU_TIME, WORKS } from "./costs.ts";
 import type { ExecutionHost } from "./execution-host.ts";
 import type { RunningProgram } from "./tasks.ts";
@@ -109,7 +109,9 @@ function follow<Context>(place: Place<Context>, first: () => Progress<FunctionRe
     if (progress.done) {
       if (progress.answer instanceof Again) {
         if (++rounds > ROUNDS_AT_ONCE_MAX)
-          throw slip(`${step.program} begins again and again without asking for anything that takes time`);
+          throw userCodeError(
+            `${step.program} begins again and again without asking for anything that takes time`,
+          );
         const args = { ...run.args, value: progress.answer.value };
         at.program = waitingProgram({ id: host.nextRun(context), args, results: [] }, out.now);
         run = at.program.run;
@@ -198,7 +200,9 @@ function ask<Context>(
       const { command, units, requestBytes, replyBytes, question } = request;
       const { number, kind } = found(names.stores, request.store, `${program} asks`, "store");
       if (!(COMMANDS[kind] as readonly string[]).includes(command))
-        throw slip(`${program} asks ${request.store} for ${command}, which a ${kind} store does not have`);
+        throw userCodeError(
+          `${program} asks ${request.store} for ${command}, which a ${kind} store does not have`,
+        );
       const sizes = { units, requestBytes, replyBytes };
       const asked =
         question === undefined ? { store: number, command } : { store: number, command, question };
@@ -214,7 +218,8 @@ function ask<Context>(
       host.sleep(context, execution, task, request.nanos, out);
       return undefined;
     case "work":
-      if (!(request.work in WORKS)) throw slip(`${program} does the work ${request.work}, and there is none`);
+      if (!(request.work in WORKS))
+        throw userCodeError(`${program} does the work ${request.work}, and there is none`);
       out.work(request.work, request.amount);
       return DONE;
     case "cpu":
@@ -228,7 +233,7 @@ function ask<Context>(
     case "sample":
       return answerAtOnce(request, host.place(context), out);
     default:
-      throw slip(
+      throw userCodeError(
         `${program} yields what is no request; is it "yield* call(...)" that was meant, with a star?`,
       );
   }
@@ -243,6 +248,7 @@ function found<Value>(
   who: string,
   what: string,
 ): Value {
-  if (!Object.hasOwn(known, name)) throw slip(`${who} ${name}, and the application has no such ${what}`);
+  if (!Object.hasOwn(known, name))
+    throw userCodeError(`${who} ${name}, and the application has no such ${what}`);
   return known[name]!;
 }

@@ -14,8 +14,8 @@ export const RPC_SETTINGS = {
   // Those of the other languages have no such bound.
   handlers: count(16, "Handler threads of a server of C++ functions. Each runs one call at a time.", {
     ...fromSource(SETTINGS_FILE),
-    least: 1,
-    most: 10_000,
+    min: 1,
+    max: 10_000,
   }),
   // The file has 1 for most services and 2 for those that are called most.
   ioThreads: count(
@@ -23,14 +23,14 @@ export const RPC_SETTINGS = {
     "Threads of a server of C++ functions that read requests and write answers for its handlers.",
     {
       ...fromSource(SETTINGS_FILE),
-      least: 1,
-      most: 1_000,
+      min: 1,
+      max: 1_000,
     },
   ),
   connections: count(128, "Connections from each process to each server.", {
     ...fromSource(SETTINGS_FILE),
-    least: 1,
-    most: 65_536,
+    min: 1,
+    max: 65_536,
   }),
 };
 export type RpcConfig = ValuesOf<typeof RPC_SETTINGS>;

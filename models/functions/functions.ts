@@ -26,8 +26,10 @@ export const again = (value: unknown): unknown => new Again(value);
 
 /** Code of a function, with what applications are told of it. */
 export interface FunctionProgram<Given extends Arguments = Arguments> {
-  /** What it does, in a sentence. */
-  readonly says: string;
+  /** A description in one sentence. Required. */
+  readonly description?: string;
+  /** @deprecated Use `description`. */
+  readonly says?: string;
   readonly arguments?: Given;
   /** Operations that it measures itself (`measured`), for scenarios to expect something of. */
   readonly measures?: readonly string[];

@@ -25,8 +25,8 @@ export function useFunctions(functions: Functions): void {
   for (const [name, each] of Object.entries(functions)) {
     if (!WORD.test(name))
       throw new TypeError(`"${name}" is not a name of letters, digits, dashes and underscores`);
-    if (typeof each?.says !== "string")
-      throw new TypeError(`${name} needs says: what it does, in a sentence`);
+    if (typeof each?.description !== "string")
+      throw new TypeError(`${name} needs a description: one sentence about what it does`);
     if (typeof each.run !== "function") throw new TypeError(`${name} needs *run(): what it does`);
     const odd = Object.entries(each.arguments ?? {}).find(([, value]) => !Number.isFinite(value));
     if (odd !== undefined)

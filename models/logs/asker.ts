@@ -1,7 +1,7 @@
 /** Whoever has asked something that is answered later. */
 
 import type { Address, Effects, Tagged } from "../../sim/machine.ts";
-import { answer } from "../system/requests.ts";
+import { replyTo } from "../system/requests.ts";
 
 export interface Asker {
   readonly to: Address;
@@ -17,4 +17,4 @@ export const reply = <Message extends Tagged>(
   { to, request }: Asker,
   message: Message,
   out: Pick<Effects<Message>, "send">,
-): void => out.send(to, answer({ kind: "", request } as Tagged, message));
+): void => out.send(to, replyTo({ kind: "", request } as Tagged, message));

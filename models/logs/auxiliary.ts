@@ -5,7 +5,7 @@
  */
 
 import type { Machine } from "../../sim/machine.ts";
-import { answer } from "../system/requests.ts";
+import { replyTo } from "../system/requests.ts";
 
 interface OfEpoch {
   readonly epoch: number;
@@ -40,17 +40,17 @@ export const auxiliaryOf = <Projection extends OfEpoch>(): Machine<
   receive({ projections, replaces }, from, message, out) {
     switch (message.kind) {
       case "getProjection":
-        out.send(from, answer(message, { kind: "projection", projection: projections.at(-1)! }));
+        out.send(from, replyTo(message, { kind: "projection", projection: projections.at(-1)! }));
         return;
       case "putProjection": {
         const { projection } = message;
         if (projection.epoch < projections.length && !replaces) {
-          out.send(from, answer(message, { kind: "exists" }));
+          out.send(from, replyTo(message, { kind: "exists" }));
           return;
         }
         projections[projection.epoch] = projection;
         out.observe?.({ kind: "projection", projection });
-        out.send(from, answer(message, { kind: "put" }));
+        out.send(from, replyTo(message, { kind: "put" }));
       }
     }
   },

@@ -2,17 +2,17 @@
 
 import type { Address } from "../../sim/machine.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { askAll, type Question, type Step } from "../system/requests.ts";
+import { askAll, type RpcRequest, type Step } from "../system/requests.ts";
 
 /** Questions are asked so often within the time after which somebody has failed. */
 export const ATTEMPTS = 3;
 
-export const questions = (to: readonly Address[], message: Question["message"]): Question[] =>
+export const questions = (to: readonly Address[], message: RpcRequest["message"]): RpcRequest[] =>
   to.map((each) => ({ to: each, message }));
 
 /** Asks those again who do not answer. */
-export function* insist<Answer extends Question["message"]>(
-  asked: readonly Question[],
+export function* insist<Answer extends RpcRequest["message"]>(
+  asked: readonly RpcRequest[],
   withinNanos: Nanos,
 ): Step<(Answer | undefined)[]> {
   const answers: (Answer | undefined)[] = asked.map(() => undefined);

@@ -2,7 +2,7 @@
 
 import type { Address } from "../../sim/machine.ts";
 import type { Nanos } from "../../sim/units.ts";
-import type { InputDraw } from "../system/definition.ts";
+import type { InputContext } from "../system/definition.ts";
 import type { Step } from "../system/requests.ts";
 
 /** What a client knows of the log. It only grows. */
@@ -14,12 +14,12 @@ export interface Reading {
 }
 
 /** The next position that this client has not read, or any that it knows of. */
-export const readInput = ({ choose }: InputDraw): "next" | number =>
+export const readInput = ({ choose }: InputContext): "next" | number =>
   choose(2) === 0 ? "next" : choose(POSITIONS_MAX);
 const POSITIONS_MAX = 2 ** 30;
 
 /** Any position that this client knows of. */
-export const trimInput = ({ choose }: InputDraw): number => choose(POSITIONS_MAX);
+export const trimInput = ({ choose }: InputContext): number => choose(POSITIONS_MAX);
 
 /** The last position of the log. */
 export const latestInput = (): "latest" => "latest";

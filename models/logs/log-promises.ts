@@ -30,7 +30,7 @@ interface Begun {
 
 export function checkLog(
   history: readonly HistoryEvent[],
-  broken: (promise: keyof typeof LOG_PROMISES, message: string) => void,
+  reportViolation: (promise: keyof typeof LOG_PROMISES, message: string) => void,
 ): void {
   const begun = new Map<number, Begun>();
   const appended = new Set<unknown>();
@@ -53,54 +53,69 @@ export function checkLog(
       const { position = found.get(start.id) } = value as { position?: number };
       if (position === undefined) continue;
       if (position <= start.highest) {
-        broken(
+        reportViolation(
           "ordered",
           `record ${start.id} came to ${position}, after one was acknowledged at ${start.highest}`,
         );
       }
       const other = acknowledged.get(position);
       if (other !== undefined) {
-        broken("readable", `records ${other.id} and ${start.id} were both acknowledged at ${position}`);
+        reportViolation(
+          "readable",
+          `records ${other.id} and ${start.id} were both acknowledged at ${position}`,
+        );
       }
       const read = contents.get(position);
       if (read !== undefined && read !== start.id) {
-        broken("readable", `record ${start.id} was acknowledged at ${position}, which had held ${read}`);
+        reportViolation(
+          "readable",
+          `record ${start.id} was acknowledged at ${position}, which had held ${read}`,
+        );
       }
       acknowledged.set(position, { id: start.id, line });
       highest = Math.max(highest, position);
     } else if (name === "tail") {
       const { next } = value as { next: number };
       if (next <= start.highest) {
-        broken("tail", `the tail was ${next}, after a record was acknowledged at ${start.highest}`);
+        reportViolation("tail", `the tail was ${next}, after a record was acknowledged at ${start.highest}`);
       }
     } else if (isRead(name)) {
       const { position, content } = value as { position: number; content?: unknown };
       if (content === undefined) {
         if (position <= start.highest) {
-          broken("tail", `the log ended at ${position}, after a record was acknowledged at ${start.highest}`);
+          reportViolation(
+            "tail",
+            `the log ended at ${position}, after a record was acknowledged at ${start.highest}`,
+          );
         }
         continue;
       }
       if (name === "latest" && position < start.highest) {
-        broken("tail", `${position} was the latest, after a record was acknowledged at ${start.highest}`);
+        reportViolation(
+          "tail",
+          `${position} was the latest, after a record was acknowledged at ${start.highest}`,
+        );
       }
       if (content === "trimmed") {
         if (!trims.some((trim) => trim.line < line && trim.below > position)) {
-          broken("readable", `${position} was gone, though nobody had trimmed it`);
+          reportViolation("readable", `${position} was gone, though nobody had trimmed it`);
         }
         continue;
       }
       const known = acknowledged.get(position);
       if (known !== undefined && known.line < start.line && known.id !== content) {
-        broken("readable", `${position} held ${content}, after record ${known.id} was acknowledged there`);
+        reportViolation(
+          "readable",
+          `${position} held ${content}, after record ${known.id} was acknowledged there`,
+        );
       }
       const before = contents.get(position);
       if (before !== undefined && before !== content) {
-        broken("agreed", `${position} held ${content}, and ${before} before`);
+        reportViolation("agreed", `${position} held ${content}, and ${before} before`);
       }
       contents.set(position, content);
       if (typeof content === "number" && !appended.has(content)) {
-        broken("appended", `${position} held ${content}, which nobody has appended`);
+        reportViolation("appended", `${position} held ${content}, which nobody has appended`);
       }
     }
   }
@@ -165,14 +180,14 @@ export interface Told {
 
 export function checkOnce(
   history: readonly HistoryEvent[],
-  broken: (promise: keyof typeof ONCE, message: string) => void,
+  reportViolation: (promise: keyof typeof ONCE, message: string) => void,
 ): void {
   const positions = new Map<unknown, number>();
   for (const { position, content } of contentsTold(history)) {
     if (typeof content !== "number") continue;
     const before = positions.get(content);
     if (before !== undefined && before !== position) {
-      broken("once", `record ${content} is at ${position}, and at ${before}`);
+      reportViolation("once", `record ${content} is at ${position}, and at ${before}`);
     }
     positions.set(content, position);
   }

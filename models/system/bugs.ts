@@ -5,7 +5,7 @@
 
 export interface Bug<Promise extends string = string> {
   /** What is wrong, in a sentence. */
-  readonly says: string;
+  readonly description: string;
   /** The promises that the slip breaks by reasoning: a run that shows it breaks one of these. None: it breaks nothing in any run. */
   readonly breaks: readonly Promise[];
   /** Of a bug that breaks nothing by itself: why not, and the test that shows what it does. */

@@ -16,11 +16,11 @@ import {
 import type { Arrival, Script } from "./arrivals.ts";
 import { type Coroutines, coroutineDriver, noCoroutines } from "./coroutines.ts";
 import type { ClientArgs, Operation } from "./definition.ts";
-import type { Ended } from "./requests.ts";
-import { expectSteps, slip } from "./user-code-error.ts";
+import type { OperationResult } from "./requests.ts";
+import { expectSteps, userCodeError } from "./user-code-error.ts";
 
 export interface ClientConfig {
-  readonly places: unknown;
+  readonly topology: unknown;
   readonly arrival: Arrival | Script;
   /** The weight of each operation. */
   readonly mix: Readonly<Record<string, number>>;
@@ -54,7 +54,7 @@ const describe = (name: string): string => `the operation ${name}`;
 export function createClient(
   operations: Readonly<Record<string, Operation<unknown>>>,
 ): Machine<ClientConfig, ClientState, Tagged, ClientTimer> {
-  const driver = coroutineDriver<InFlightOperation, ClientState, Ended>({
+  const driver = coroutineDriver<InFlightOperation, ClientState, OperationResult>({
     programs: Object.fromEntries(
       Object.entries(operations).map(([name, { run }]) => [
         name,
@@ -101,7 +101,7 @@ export function createClient(
   };
 
   function begin(state: ClientState, name: string, lane: number, due: Nanos | undefined, out: ClientEffects) {
-    const { places } = state.config;
+    const { topology } = state.config;
     const number = state.next++;
     // The client's address makes the id unique among all clients of a run.
     const id = number * CLIENTS_MAX + (out.self % CLIENTS_MAX);
@@ -109,20 +109,22 @@ export function createClient(
     const input =
       sampleInput === undefined
         ? { id }
-        : sampleInput({ id, places, choose: (options) => out.choose(options) });
+        : sampleInput({ id, topology, choose: (options) => out.choose(options) });
     const operation = out.begin(name, input, due);
-    driver.start(state, number, name, { places, id, input }, { operation, lane }, out);
+    driver.start(state, number, name, { topology, id, input }, { operation, lane }, out);
   }
 
   function complete(
     state: ClientState,
     { operation, lane }: InFlightOperation,
-    result: Ended,
+    result: OperationResult,
     name: string,
     out: ClientEffects,
   ): void {
     if (result?.outcome === undefined)
-      throw slip(`${describe(name)} returned no outcome; it must return ok(), failed() or unknown()`);
+      throw userCodeError(
+        `${describe(name)} returned no outcome; it must return ok(), failed() or unknown()`,
+      );
     out.complete(operation, result.outcome, result.output);
     const { schedule } = state;
     if (lane === NO_LANE || hasStopped(schedule, out.now)) return;

@@ -9,7 +9,7 @@
 
 import type { Effects, Machine, Tagged, TimerName } from "../../sim/machine.ts";
 import { type ProgramRun, type Progress, resumeProgram, startProgram } from "../../sim/program.ts";
-import { add, find, type InFlight, nothingInFlight, remove } from "../../sim/structures/in-flight.ts";
+import { add, createInFlight, find, type InFlight, remove } from "../../sim/structures/in-flight.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { firstNumber } from "./first-number.ts";
 import type { AnyMessage, ClientRequest, Step } from "./requests.ts";
@@ -41,8 +41,8 @@ export interface Coroutines<Context> {
 export function noCoroutines<Context>(nowNanos: Nanos): Coroutines<Context> {
   return {
     next: firstNumber(nowNanos),
-    open: nothingInFlight(),
-    asked: nothingInFlight(),
+    open: createInFlight(),
+    asked: createInFlight(),
     memory: undefined,
   };
 }

@@ -11,11 +11,11 @@ import type { Nanos } from "../../sim/units.ts";
 import type { Bug } from "./bugs.ts";
 import type { LowLevelDeployment } from "./low-level.ts";
 import type { PhaseTable } from "./phases.ts";
-import type { Ended, Step } from "./requests.ts";
+import type { OperationResult, Step } from "./requests.ts";
 import type { Settings, ValuesOf } from "./settings.ts";
 
-/** The argument of `defineSystem`. `bokisim/system` exports this type under the name `System`. */
-export interface SystemDefinition<S extends Settings = Settings, Places = unknown> {
+/** The argument of `defineSystem`. The public variant of this type is in models/deprecated.ts. */
+export interface SystemDefinition<S extends Settings = Settings, Topology = unknown> {
   /** As scenarios say it in `system:`; lower case, digits and hyphens. */
   readonly name: string;
   /** What it is, in a line. */
@@ -24,17 +24,17 @@ export interface SystemDefinition<S extends Settings = Settings, Places = unknow
   /** Settings that contradict each other, each with a sentence that says how. */
   conflicts?(settings: ValuesOf<S>): readonly Conflict<S>[];
   /** Adds the processes. What it returns, plain data such as addresses, is what clients and checks are told of them. */
-  build(deployment: Deployment<ValuesOf<S>>): Places;
+  build(deployment: Deployment<ValuesOf<S>>): Topology;
   /** How long the processes need to come up. Loads, faults and the warm-up begin afterwards. Default: 0. */
   startUpNanos?(settings: ValuesOf<S>): Nanos;
   /** What clients can do, by the names that `mix` has for it. */
-  readonly operations: Readonly<Record<string, Operation<Places>>>;
+  readonly operations: Readonly<Record<string, Operation<Topology>>>;
   /** What must hold: a sentence each, by the name that a failure has. */
-  readonly promises?: Readonly<Record<string, string>>;
+  readonly invariants?: Readonly<Record<string, string>>;
   /** Watches a run and says what it breaks. */
-  check?(run: WatchedRun<ValuesOf<S>, Places>): Checks;
+  check?(run: WatchedRun<ValuesOf<S>, Topology>): Checks;
   /** Whether what goes on without a client has come to its end, too; a campaign waits for that. Default: nothing does. */
-  hasSettled?(run: Omit<WatchedRun<ValuesOf<S>, Places>, "broken">): boolean;
+  hasSettled?(run: Omit<WatchedRun<ValuesOf<S>, Topology>, "reportViolation">): boolean;
   /** Bugs that can be switched on to see a check fire (`mutation:`): what each does, or that and the promises that it breaks. */
   readonly mutations?: Readonly<Record<string, string | Bug>>;
   /**
@@ -58,15 +58,15 @@ export interface Conflict<S extends Settings = Settings> {
 export type AnyDefinition = SystemDefinition<any, any>;
 
 /** Something that clients can do, and how they do it. */
-export interface Operation<Places> {
-  readonly says: string;
+export interface Operation<Topology> {
+  readonly description: string;
   /** What the history has as its input; drawn when it begins. Default: its `id`. */
-  input?(draw: InputDraw & { readonly places: Places }): unknown;
-  run(client: ClientArgs<Places>): Step<Ended>;
+  input?(draw: InputContext & { readonly topology: Topology }): unknown;
+  run(client: ClientArgs<Topology>): Step<OperationResult>;
 }
 
 /** What the input of an operation is drawn with. */
-export interface InputDraw {
+export interface InputContext {
   /** Unlike that of any other operation of a run. */
   readonly id: number;
   /** An integer in [0, options). */
@@ -74,8 +74,8 @@ export interface InputDraw {
 }
 
 /** What an operation is started with. */
-export interface ClientArgs<Places> {
-  readonly places: Places;
+export interface ClientArgs<Topology> {
+  readonly topology: Topology;
   /** Unlike that of any other operation of a run. */
   readonly id: number;
   readonly input: unknown;
@@ -87,13 +87,16 @@ export interface Deployment<Values> {
   /** The bug that is switched on. */
   readonly mutation: string | undefined;
   /** Adds a process, on a machine of its own unless it is beside another. Addresses are those that `Effects.send` takes. */
-  add<Config, State, Message extends Tagged>(role: string, options: Part<Config, State, Message>): Address;
+  add<Config, State, Message extends Tagged>(
+    role: string,
+    options: ProcessSpec<Config, State, Message>,
+  ): Address;
   /** @internal */
   readonly lowLevel: LowLevelDeployment;
 }
 
 /** A process: what it runs, and on what. */
-export interface Part<Config, State, Message extends Tagged> {
+export interface ProcessSpec<Config, State, Message extends Tagged> {
   // biome-ignore lint/suspicious/noExplicitAny: timers have names of every kind.
   readonly machine: Machine<Config, State, Message, any>;
   /** What `start` is given. What it refers to may be filled in until `build` returns: `const peers: Address[] = []`. */
@@ -101,7 +104,7 @@ export interface Part<Config, State, Message extends Tagged> {
   /** Default: the role and a number from 1, as in `storage-2`. */
   readonly name?: string;
   /** On the machine of this process. */
-  readonly beside?: Address;
+  readonly colocateWith?: Address;
   /** Its machine has a disk, for `Effects.put`, `get` and `sync`. */
   readonly hasDisk?: boolean;
   /** What is on that disk before the process first starts: a crash that comes before its first sync leaves it. */
@@ -115,13 +118,13 @@ export interface Part<Config, State, Message extends Tagged> {
 }
 
 /** A run as checks see it. */
-export interface WatchedRun<Values, Places> {
+export interface WatchedRun<Values, Topology> {
   readonly settings: Values;
-  readonly places: Places;
+  readonly topology: Topology;
   /** The state of a process now, to be read only; undefined while it is down. */
   stateOf(address: Address): unknown;
   /** Says that a promise is broken. */
-  broken(promise: string, message: string): void;
+  reportViolation(promise: string, message: string): void;
 }
 
 /** What watches a run. */
@@ -133,6 +136,6 @@ export interface Checks {
 }
 
 /** A system as it is, with the types of its settings. */
-export const defineSystem = <S extends Settings, Places>(
-  system: SystemDefinition<S, Places>,
-): SystemDefinition<S, Places> => system;
+export const defineSystem = <S extends Settings, Topology>(
+  system: SystemDefinition<S, Topology>,
+): SystemDefinition<S, Topology> => system;

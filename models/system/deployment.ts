@@ -13,7 +13,7 @@ import { type InvariantMonitor, monitorInvariants } from "./invariants.ts";
 import type { LowLevelDeployment, RoleRouting } from "./low-level.ts";
 import type { SystemNetwork } from "./scenario.ts";
 import type { Settings, ValuesOf } from "./settings.ts";
-import { slip } from "./user-code-error.ts";
+import { userCodeError } from "./user-code-error.ts";
 
 export interface SystemConfig<S extends Settings = Settings>
   extends Omit<SimulationOptions, "routing" | "observer" | "history"> {
@@ -21,7 +21,7 @@ export interface SystemConfig<S extends Settings = Settings>
   readonly mutation: string | undefined;
   readonly network: SystemNetwork;
   readonly disk: DiskConfig;
-  readonly clients: readonly ({ readonly name: string } & Omit<ClientConfig, "places">)[];
+  readonly clients: readonly ({ readonly name: string } & Omit<ClientConfig, "topology">)[];
   /** Steps take no time: what remains are the delays of links, disks and timers. */
   readonly free?: boolean;
   /** Whether the system's promises are checked; they need the history. */
@@ -29,9 +29,9 @@ export interface SystemConfig<S extends Settings = Settings>
   readonly history?: boolean;
 }
 
-export interface SystemDeployment<Places = unknown> {
+export interface SystemDeployment<Topology = unknown> {
   readonly simulation: Simulation;
-  readonly places: Places;
+  readonly topology: Topology;
   readonly startUpNanos: Nanos;
   /** All but the clients. */
   readonly nodes: readonly Address[];
@@ -55,10 +55,10 @@ const BESIDE: LinkProfile = {
   local: true,
 };
 
-export function createSystem<S extends Settings, Places>(
-  system: SystemDefinition<S, Places>,
+export function createSystem<S extends Settings, Topology>(
+  system: SystemDefinition<S, Topology>,
   config: SystemConfig<S>,
-): SystemDeployment<Places> {
+): SystemDeployment<Topology> {
   const {
     settings,
     mutation,
@@ -116,7 +116,7 @@ export function createSystem<S extends Settings, Places>(
         ...(hasDisk && { disk }),
       }),
     addProcess(process) {
-      if (nodes.length >= PROCESSES_MAX) throw slip(`it has more than ${PROCESSES_MAX} processes`);
+      if (nodes.length >= PROCESSES_MAX) throw userCodeError(`it has more than ${PROCESSES_MAX} processes`);
       const { costs: _costs, pools: _pools, ...withoutCosts } = process;
       const address = simulation.addProcess(free ? withoutCosts : { ...process, wakeLatency, cpuJitter });
       nodes.push(address);
@@ -136,7 +136,7 @@ export function createSystem<S extends Settings, Places>(
         machine,
         config: given,
         name,
-        beside,
+        colocateWith: beside,
         costs,
         hasDisk = false,
         onDisk = [],
@@ -149,12 +149,14 @@ export function createSystem<S extends Settings, Places>(
       const named = name ?? `${role}-${number}`;
       for (const each of [role, named]) {
         if (!NAME.test(each))
-          throw slip(`${JSON.stringify(each)} is no name of letters, digits, dots, dashes and underscores`);
+          throw userCodeError(
+            `${JSON.stringify(each)} is no name of letters, digits, dots, dashes and underscores`,
+          );
       }
       const host =
         beside === undefined ? lowLevel.addHost(named, hasDisk) : simulation.processes[beside]!.host;
       if (onDisk.length > 0 && host.disk === undefined)
-        throw slip(`${named} has no disk for what is to be on it`);
+        throw userCodeError(`${named} has no disk for what is to be on it`);
       for (const [table, key, value] of onDisk) host.disk!.setUp(table, key, value);
       if (inOrder) rolesInOrder.add(role);
       return lowLevel.addProcess({
@@ -168,7 +170,7 @@ export function createSystem<S extends Settings, Places>(
       });
     },
   };
-  const places = system.build(deployment);
+  const topology = system.build(deployment);
   const machine = createClient(system.operations as Parameters<typeof createClient>[0]);
   const clientAddresses = clients.map(({ name, ...client }) =>
     simulation.addProcess({
@@ -177,7 +179,7 @@ export function createSystem<S extends Settings, Places>(
       machine,
       config: {
         ...client,
-        places,
+        topology,
         startNanos: startUpNanos + client.startNanos,
         stopNanos: startUpNanos + client.stopNanos,
       },
@@ -185,12 +187,12 @@ export function createSystem<S extends Settings, Places>(
       ...(!free && { costs: CLIENT_COSTS }),
     }),
   );
-  const run = { settings, places, stateOf: (address: Address) => simulation.stateOf(address) };
+  const run = { settings, topology, stateOf: (address: Address) => simulation.stateOf(address) };
   if (check) {
-    invariants = monitorInvariants(system.promises ?? {}, ({ report }) => {
+    invariants = monitorInvariants(system.invariants ?? {}, ({ report }) => {
       const checks = system.check?.({
         ...run,
-        broken: (name, message) => report(name, simulation.nowNanos, message),
+        reportViolation: (name, message) => report(name, simulation.nowNanos, message),
       });
       return {
         observe: (at, observation, nowNanos) => checks?.observe?.(at, observation, nowNanos),
@@ -200,7 +202,7 @@ export function createSystem<S extends Settings, Places>(
   }
   return {
     simulation,
-    places,
+    topology,
     startUpNanos,
     nodes,
     clients: clientAddresses,

@@ -76,7 +76,7 @@ export const PROCESSORS = {
     1.6,
     "Factor on the duration of a step that starts while the other hyperthread of its core is busy.",
     {
-      least: 1,
+      min: 1,
       ...fitted(
         "Latencies at low load, and the load at which Nightcore's machines saturate. Two hyperthreads then do 1.25 times the work of one.",
       ),
@@ -93,8 +93,8 @@ export const PROCESSORS = {
     0.12,
     "Interference from other virtual machines: the sigma of a log-normal factor on all CPU time of a host, redrawn every 20 ms on average. 0 disables it.",
     {
-      least: 0,
-      most: 2,
+      min: 0,
+      max: 2,
       ...fitted(
         "The spread of published latencies. A virtual machine with shared cores was measured at 0.14 to 0.25.",
       ),
@@ -181,7 +181,7 @@ export const DISK_SETTINGS = {
   ),
   bytesPerSecond: byteRate(1_000_000_000, "Bytes that the device reads or writes in a second.", {
     ...assumed("A small local NVMe device."),
-    least: 1,
+    min: 1,
   }),
 };
 

@@ -8,7 +8,7 @@
 import type { Address, Observed } from "../../sim/machine.ts";
 import { createViolations, type Violation } from "../../sim/metrics/violations.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { oneLine, slip } from "./user-code-error.ts";
+import { oneLine, userCodeError } from "./user-code-error.ts";
 
 export type Observer = (at: Address, observation: Observed, nowNanos: Nanos) => void;
 
@@ -39,7 +39,7 @@ export function monitorInvariants<Name extends string>(
   const { observe, finish } = createChecker({
     report(invariant, atNanos, message) {
       if (!Object.hasOwn(rules, invariant))
-        throw slip(`its check says that "${invariant}" is broken, which is none of its promises`);
+        throw userCodeError(`its check says that "${invariant}" is broken, which is none of its promises`);
       report(invariant, atNanos, oneLine(message));
     },
   });

@@ -3,7 +3,7 @@
  * users are run with a list of what they have asked for and not begun, and it is an error if something is left at the end.
  */
 
-import { errorAt, expectSteps, slip } from "./user-code-error.ts";
+import { errorAt, expectSteps, userCodeError } from "./user-code-error.ts";
 
 type Steps = Generator<unknown, unknown, unknown>;
 
@@ -55,7 +55,7 @@ export function* expectStars<Request, Value, Result>(
   const { value } = step;
   for (const name of its.values())
     throw errorAt(
-      slip(`${who} asks for ${name}(...) without "yield*", so it does not take place`),
+      userCodeError(`${who} asks for ${name}(...) without "yield*", so it does not take place`),
       placeOf(program, results),
     );
   return value;

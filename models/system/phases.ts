@@ -6,7 +6,7 @@
 import type { Tagged, TimerName } from "../../sim/machine.ts";
 import type { Part } from "../../sim/trace/critical-path.ts";
 import type { InputKind } from "../../sim/trace/records.ts";
-import type { TakesUp } from "../../sim/trace/search.ts";
+import type { CausalDependency } from "../../sim/trace/search.ts";
 
 export interface PhaseRow {
   /** Only at processes of this role; a row without comes last. */
@@ -37,7 +37,7 @@ export interface Phases {
   readonly keyOf: (message: Tagged) => number | undefined;
   /** `waits`: of a wait for a step, the message or timer that had come before and waits for it. */
   phaseOf(role: string, kind: InputKind, name: TimerName, part: Part, waits?: TimerName): string;
-  takenUpBy(role: string, kind: InputKind, name: TimerName): TakesUp | undefined;
+  takenUpBy(role: string, kind: InputKind, name: TimerName): CausalDependency | undefined;
 }
 
 /** What the parts of the step itself are; the rest is on the way to it. */
@@ -55,7 +55,7 @@ export function createPhases(table: PhaseTable, keyOf: Phases["keyOf"]): Phases 
     if (row === undefined || !Array.isArray(row)) return row as PhaseRow | undefined;
     return (row as readonly PhaseRow[]).find(({ at }) => at === undefined || at === role);
   };
-  const known = new Map<PhaseRow, TakesUp>();
+  const known = new Map<PhaseRow, CausalDependency>();
   return {
     keyOf,
     phaseOf(role, kind, name, part, waits = "") {
@@ -76,7 +76,7 @@ export function createPhases(table: PhaseTable, keyOf: Phases["keyOf"]): Phases 
   };
 }
 
-function takesUpOf({ sends, answers }: PhaseRow, of: readonly TimerName[]): TakesUp {
+function takesUpOf({ sends, answers }: PhaseRow, of: readonly TimerName[]): CausalDependency {
   return {
     of: new Set(of),
     ...(sends === undefined ? {} : { sends: new Set(sends) }),

@@ -10,4 +10,4 @@ export const flag = (name: string): string => `flag \`${name}\` of the release`;
 const IO_THREADS_MAX = THREADS_MAX - 2;
 
 export const ioThreads = (role: string) =>
-  count(1, `I/O threads of ${role}.`, { source: flag("num_io_workers"), least: 1, most: IO_THREADS_MAX });
+  count(1, `I/O threads of ${role}.`, { source: flag("num_io_workers"), min: 1, max: IO_THREADS_MAX });

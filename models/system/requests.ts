@@ -19,7 +19,7 @@ import type { Nanos } from "../../sim/units.ts";
 export type AnyMessage = Tagged | (Tagged & { readonly [field: string]: unknown });
 
 /** A request message and its destination. */
-export interface Question {
+export interface RpcRequest {
   readonly to: Address;
   readonly message: AnyMessage;
 }
@@ -28,7 +28,7 @@ export interface Question {
 export type ClientRequest =
   | {
       readonly kind: "ask";
-      readonly questions: readonly Question[];
+      readonly questions: readonly RpcRequest[];
       readonly withinNanos: Nanos | undefined;
       readonly enough: number;
     }
@@ -43,17 +43,17 @@ export type ClientRequest =
 export type Step<Value> = Generator<ClientRequest, Value, unknown>;
 
 /** The outcome and the output of an operation. */
-export interface Ended {
+export interface OperationResult {
   readonly outcome: Outcome;
   readonly output: unknown;
 }
 
 /** The operation took effect. */
-export const ok = (output?: unknown): Ended => ({ outcome: "ok", output });
+export const ok = (output?: unknown): OperationResult => ({ outcome: "ok", output });
 /** The operation did not take effect and never will. */
-export const failed = (output?: unknown): Ended => ({ outcome: "failed", output });
+export const failed = (output?: unknown): OperationResult => ({ outcome: "failed", output });
 /** The operation may have taken effect, or may do so later. */
-export const unknown = (output?: unknown): Ended => ({ outcome: "unknown", output });
+export const unknown = (output?: unknown): OperationResult => ({ outcome: "unknown", output });
 
 /**
  * Sends a message and returns the reply, which the receiver builds with `answer`. Returns undefined if no reply
@@ -76,7 +76,7 @@ export function* ask<Reply extends Tagged>(
  * replies in the order of the requests, with undefined for each one that has not arrived.
  */
 export function* askAll<Reply extends Tagged>(
-  questions: readonly Question[],
+  questions: readonly RpcRequest[],
   withinNanos?: Nanos,
   enough: number = questions.length,
 ): Step<(Reply | undefined)[]> {
@@ -115,7 +115,7 @@ export function* remember(value: unknown): Step<void> {
 }
 
 /** Builds the reply to a message that was sent with `ask`. The receiving machine sends it to the sender. */
-export function answer<Reply extends Tagged>(message: Tagged, reply: Reply): Reply {
+export function replyTo<Reply extends Tagged>(message: Tagged, reply: Reply): Reply {
   const { request } = message as Tagged & { readonly request?: number };
   return { ...reply, request };
 }

@@ -14,13 +14,13 @@ export interface SettingDetails<Value> {
   /** For a constant of the performance model: whether it was measured, read from source, assumed or fitted. */
   readonly provenance?: Provenance;
   /** What a campaign (`bokisim fuzz`) tries; default: only the setting's own. */
-  readonly drawn?: readonly Value[];
+  readonly fuzzValues?: readonly Value[];
 }
 
 /** What a number may be, both ends included. */
 export interface Range {
-  readonly least?: number;
-  readonly most?: number;
+  readonly min?: number;
+  readonly max?: number;
 }
 
 /** A setting; made by `count`, `time`, `size`, `share`, `onOff`, `word` and their like. */
@@ -42,7 +42,7 @@ export interface Setting<Value = unknown> extends SettingDetails<Value>, Range {
     | "word";
   readonly byDefault: Value;
   /** What it is, in a sentence. */
-  readonly says: string;
+  readonly description: string;
   readonly words?: readonly Value[];
 }
 
@@ -59,10 +59,10 @@ type Ranged<Value> = SettingDetails<Value> & Range;
 
 const settingOf =
   <Value, Details extends SettingDetails<Value> = SettingDetails<Value>>(kind: Setting["kind"]) =>
-  (byDefault: Value, says: string, details?: Details): Setting<Value> => ({
+  (byDefault: Value, description: string, details?: Details): Setting<Value> => ({
     kind,
     byDefault,
-    says,
+    description,
     ...details,
   });
 
@@ -102,21 +102,21 @@ export const bitRate = settingOf<number>("bitRate");
 export const byteRate = settingOf<number, Ranged<number>>("byteRate");
 
 /** A share from 0 to 1, in a file also as a percentage. */
-export const share = settingOf<number>("share");
+export const fraction = settingOf<number>("share");
 
 /** Something that is on or off. */
 export const onOff = settingOf<boolean>("onOff");
 
 /** One of several words, the first of which is the default. */
-export const word = <const Word extends string>(
+export const oneOf = <const Word extends string>(
   words: readonly [Word, ...Word[]],
-  says: string,
+  description: string,
   details: SettingDetails<Word> = {},
 ): Setting<Word> & { readonly words: readonly Word[] } => ({
   kind: "word",
   byDefault: words[0],
   words,
-  says,
+  description,
   ...details,
 });
 

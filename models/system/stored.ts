@@ -3,7 +3,7 @@
  * simulated one keeps also what no real one would: the program would go on with something else than its author means.
  */
 
-import { oneLine, slip } from "./user-code-error.ts";
+import { oneLine, userCodeError } from "./user-code-error.ts";
 
 /** Deeper than anybody's data; what contains itself has no end. Error traces reach that far, so they tell the place. */
 const DEPTH_MAX = 50;
@@ -12,7 +12,7 @@ const DEPTH_MAX = 50;
 export function expectKey(key: unknown, who: string): void {
   if (typeof key === "string" ? !MISSING.test(key) : Number.isFinite(key)) return;
   const found = typeof key === "string" ? `"${oneLine(key)}"` : wordOf(key);
-  throw slip(`${who} needs a number or a text, and has ${found}`);
+  throw userCodeError(`${who} needs a number or a text, and has ${found}`);
 }
 
 /** What a template makes of a value that is not there, as the first or the last part of a key. People write of what is undefined, too. */
@@ -25,11 +25,14 @@ export function expectStored(value: unknown, who: string, isAny = false, path = 
   if (typeof value === "number" && (isAny || Number.isFinite(value))) return;
   if (typeof value === "bigint" && isAny) return;
   const where = path === "" ? "" : ` as "${path.slice(1)}"`;
-  if (depth > DEPTH_MAX) throw slip(`${who} is given data that contains itself, or is nested too deeply`);
+  if (depth > DEPTH_MAX)
+    throw userCodeError(`${who} is given data that contains itself, or is nested too deeply`);
   if (typeof (value as Partial<Generator>).next === "function")
-    throw slip(`${who} is given something that was asked for without "yield*"${where}`);
+    throw userCodeError(`${who} is given something that was asked for without "yield*"${where}`);
   if (typeof value !== "object" || !(isAny || isPlain(value)))
-    throw slip(`${who} is given ${wordOf(value)}${where}, which no store keeps; plain data is wanted`);
+    throw userCodeError(
+      `${who} is given ${wordOf(value)}${where}, which no store keeps; plain data is wanted`,
+    );
   for (const name in value)
     expectStored((value as Record<string, unknown>)[name], who, isAny, `${path}.${name}`, depth + 1);
 }

@@ -33,7 +33,7 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
   /** Returns the names of the processes by role, without clients. The standard syntax checks fault targets with it. */
   processes?(values: SettingValues): ReadonlyMap<string, readonly string[]>;
   /** The operations that a workload can ask for. */
-  readonly operations: Readonly<Record<string, { readonly says: string }>>;
+  readonly operations: Readonly<Record<string, { readonly description: string }>>;
   /** Names the phases of an operation's latency, for `explain` and traces. */
   readonly phases: Phases;
 

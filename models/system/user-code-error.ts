@@ -8,7 +8,7 @@ import { compile } from "../../sim/random/sampling.ts";
 
 export const SLIP = "In a program: ";
 
-export const slip = (message: string): Error => new Error(`${SLIP}${message}`);
+export const userCodeError = (message: string): Error => new Error(`${SLIP}${message}`);
 
 /** An error as if it had been thrown where another one was made. */
 export function errorAt(error: Error, place: Error | undefined): Error {
@@ -22,7 +22,7 @@ export const oneLine = (text: unknown): string => String(text).replaceAll(/\p{Cc
 
 /** Each on one line: people break long sentences in their programs. */
 export const onOneLine = (sentences: Readonly<Record<string, string>> = {}): Record<string, string> =>
-  Object.fromEntries(Object.entries(sentences).map(([name, says]) => [name, oneLine(says)]));
+  Object.fromEntries(Object.entries(sentences).map(([name, description]) => [name, oneLine(description)]));
 
 /** Fields of requests that measure or count. */
 const NUMBERS: ReadonlySet<string> = new Set([
@@ -50,7 +50,9 @@ export function expectNumbers(request: object, who: string): void {
       field === "tags" ? !(value as unknown[]).every(isNumber) : NUMBERS.has(field) && !isNumber(value)
     ) {
       if (field === "withinNanos" && value === undefined) continue;
-      throw slip(`${who} asks for something with ${field} ${wordOf(value)}; a number from 0 on is wanted`);
+      throw userCodeError(
+        `${who} asks for something with ${field} ${wordOf(value)}; a number from 0 on is wanted`,
+      );
     }
   }
 }
@@ -62,7 +64,7 @@ function expectDistribution(distribution: Distribution, who: string): void {
   try {
     compile(distribution);
   } catch (error) {
-    throw slip(`${who} draws from what is no distribution: ${(error as Error).message}`);
+    throw userCodeError(`${who} draws from what is no distribution: ${(error as Error).message}`);
   }
 }
 
@@ -70,10 +72,12 @@ function expectDistribution(distribution: Distribution, who: string): void {
 export function expectSteps<Steps extends Generator>(steps: Steps, who: string): Steps {
   if (typeof steps?.next === "function" && Symbol.iterator in steps) return steps;
   if (typeof steps === "object" && steps !== null && ("then" in steps || Symbol.asyncIterator in steps))
-    throw slip(`${who} is async, and nothing here waits for promises: it is "*run() { ... }", without async`);
-  throw slip(`${who} returns no steps; is it "*run() { ... }" that was meant, with a star?`);
+    throw userCodeError(
+      `${who} is async, and nothing here waits for promises: it is "*run() { ... }", without async`,
+    );
+  throw userCodeError(`${who} returns no steps; is it "*run() { ... }" that was meant, with a star?`);
 }
 
 /** `who` yields something else than what `ask` and the others make. */
 export const notARequest = (who: string): Error =>
-  slip(`${who} yields what is no request; is it "yield* ask(...)" that was meant, with a star?`);
+  userCodeError(`${who} yields what is no request; is it "yield* ask(...)" that was meant, with a star?`);

@@ -26,7 +26,7 @@ const upload = (flow: Workflow, review: Review, name: string, value: unknown) =>
 
 const list = (table: string, owner: "user" | "movie") =>
   workflow({
-    says: `Adds a review to those of its ${owner}.`,
+    description: `Adds a review to those of its ${owner}.`,
     *run(flow, _, input) {
       const { id, [owner]: key } = input as Review;
       yield* flow.read(table, key);
@@ -36,7 +36,7 @@ const list = (table: string, owner: "user" | "movie") =>
 
 export const MOVIE = {
   "movie.review": workflow({
-    says: "Takes a review, and answers once all who have a part in it have been asked.",
+    description: "Takes a review, and answers once all who have a part in it have been asked.",
     arguments: { user: 1, movie: 1 },
     *run(flow, { user, movie }) {
       const review: Review = { id: flow.id, user: Math.floor(user), movie: Math.floor(movie) };
@@ -50,27 +50,27 @@ export const MOVIE = {
     },
   }),
   "movie.begin": workflow({
-    says: "Makes the item that a review is put together in.",
+    description: "Makes the item that a review is put together in.",
     *run(flow, _, review) {
       yield* flow.write("parts", (review as Review).id, { count: 0 });
     },
   }),
   "movie.uniqueId": workflow({
-    says: "Brings the review's number.",
+    description: "Brings the review's number.",
     *run(flow, _, input) {
       const review = input as Review;
       yield* upload(flow, review, "id", review.id);
     },
   }),
   "movie.user": workflow({
-    says: "Looks up who wrote the review.",
+    description: "Looks up who wrote the review.",
     *run(flow, _, input) {
       const review = input as Review;
       yield* upload(flow, review, "user", yield* flow.read("users", review.user));
     },
   }),
   "movie.movieId": workflow({
-    says: "Looks up the movie, and has its rating brought.",
+    description: "Looks up the movie, and has its rating brought.",
     *run(flow, _, input) {
       const review = input as Review;
       yield* upload(flow, review, "movie", yield* flow.read("movies", review.movie));
@@ -78,19 +78,19 @@ export const MOVIE = {
     },
   }),
   "movie.rating": workflow({
-    says: "Brings the rating.",
+    description: "Brings the rating.",
     *run(flow, _, review) {
       yield* upload(flow, review as Review, "rating", 5);
     },
   }),
   "movie.text": workflow({
-    says: "Brings the text.",
+    description: "Brings the text.",
     *run(flow, _, review) {
       yield* upload(flow, review as Review, "text", "x".repeat(256));
     },
   }),
   "movie.upload": workflow({
-    says: "Adds a part to a review, and has it stored if that was the last one.",
+    description: "Adds a part to a review, and has it stored if that was the last one.",
     *run(flow, _, input) {
       const { review, name, value } = input as Part;
       yield* flow.change("parts", review.id, { set: { [name]: value }, add: { count: 1 } });
@@ -103,7 +103,7 @@ export const MOVIE = {
     },
   }),
   "movie.store": workflow({
-    says: "Stores a review.",
+    description: "Stores a review.",
     *run(flow, _, review) {
       yield* flow.write("reviews", (review as Review).id, review);
     },

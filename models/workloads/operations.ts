@@ -81,7 +81,7 @@ export type OperationField = "recordSize" | "tagsPerRecord" | "auxSize" | "read"
 
 export interface Operation {
   /** What it is, in a sentence. */
-  readonly says: string;
+  readonly description: string;
   readonly uses?: readonly OperationField[];
   /** Carries it out, and returns what the client has learned: what that leaves out stays as it was. */
   readonly steps: (plan: OperationPlan, known: Knowledge) => Steps<Knowledge>;
@@ -89,7 +89,7 @@ export interface Operation {
 
 export const OPERATIONS = {
   append: {
-    says: "Append a record.",
+    description: "Append a record.",
     uses: ["recordSize", "tagsPerRecord"],
     *steps(plan) {
       const tags = yield* drawTags(plan);
@@ -97,7 +97,7 @@ export const OPERATIONS = {
     },
   },
   readNext: {
-    says: "Read the first record at or after a place in the log.",
+    description: "Read the first record at or after a place in the log.",
     uses: ["read"],
     *steps(plan, known) {
       const from = yield* positionFor(plan, known, 0);
@@ -105,7 +105,7 @@ export const OPERATIONS = {
     },
   },
   readPrev: {
-    says: "Read the last record at or before a place in the log.",
+    description: "Read the last record at or before a place in the log.",
     uses: ["read"],
     *steps(plan, known) {
       const from = yield* positionFor(plan, known, SEQNUM_MAX);
@@ -113,13 +113,13 @@ export const OPERATIONS = {
     },
   },
   checkTail: {
-    says: "Read the newest record.",
+    description: "Read the newest record.",
     *steps(plan, known) {
       return learn(known, yield* checkTail(yield* tagOf(plan)));
     },
   },
   readNextBlock: {
-    says: "Read the first record at or after a place, and wait for one if there is none.",
+    description: "Read the first record at or after a place, and wait for one if there is none.",
     uses: ["read"],
     *steps(plan, known) {
       const from = yield* positionFor(plan, known, 0);
@@ -127,7 +127,7 @@ export const OPERATIONS = {
     },
   },
   setAuxData: {
-    says: "Attach auxiliary data to a record.",
+    description: "Attach auxiliary data to a record.",
     uses: ["auxSize", "read"],
     *steps({ config }, known) {
       const sizeBytes = wholeBytes(yield* sample(config.auxBytes));
@@ -137,7 +137,7 @@ export const OPERATIONS = {
     },
   },
   trim: {
-    says: "Give up all but the newest records; see `keepRecords`.",
+    description: "Give up all but the newest records; see `keepRecords`.",
     uses: ["keepRecords"],
     *steps({ config: { keepRecords } }, known) {
       const tail = yield* checkTail(TAG_ALL);
@@ -148,7 +148,8 @@ export const OPERATIONS = {
     },
   },
   push: {
-    says: "Put a message into a queue on the log. A looping client takes the shards, `tags`, in turn; who pushes once, or where some are more popular, draws one.",
+    description:
+      "Put a message into a queue on the log. A looping client takes the shards, `tags`, in turn; who pushes once, or where some are more popular, draws one.",
     uses: ["recordSize"],
     *steps({ config, tag }, known) {
       const { count, zipfExponent } = config.tags;
@@ -161,7 +162,7 @@ export const OPERATIONS = {
     },
   },
   pop: {
-    says: "Take a message from the client's shard of that queue, if there is one.",
+    description: "Take a message from the client's shard of that queue, if there is one.",
     uses: ["recordSize", "auxSize"],
     *steps({ config, tag }, known) {
       // A looping client consumes one shard.

@@ -58,7 +58,7 @@ interface Trip {
 
 const book = (what: string) =>
   workflow({
-    says: `Books a ${what}, as a part of a trip.`,
+    description: `Books a ${what}, as a part of a trip.`,
     *run(flow, _, input) {
       const key = input as number;
       const free = yield* flow.read(`${what}s`, key);
@@ -69,41 +69,41 @@ const book = (what: string) =>
 
 export const TRAVEL = {
   "travel.search": workflow({
-    says: "Shows the rates of the hotels near a place.",
+    description: "Shows the rates of the hotels near a place.",
     arguments: { north: 0, east: 0 },
     *run(flow, place) {
       return yield* flow.call("Search.Nearby", place);
     },
   }),
   "travel.recommend": workflow({
-    says: "Shows hotels that others liked.",
+    description: "Shows hotels that others liked.",
     *run(flow) {
       return yield* flow.call("Recommendation.Best");
     },
   }),
   "travel.login": workflow({
-    says: "Looks a user up.",
+    description: "Looks a user up.",
     arguments: { user: 1 },
     *run(flow, { user }) {
       return yield* flow.call("User.Check", user);
     },
   }),
   "travel.reserve": workflow({
-    says: "Books a hotel and a flight, or neither.",
+    description: "Books a hotel and a flight, or neither.",
     arguments: { hotel: 1, flight: 1 },
     *run(flow, trip) {
       return yield* flow.call("Frontend.Reserve", trip);
     },
   }),
   "travel.nearby": workflow({
-    says: "Asks for hotels near a place, then for their rates.",
+    description: "Asks for hotels near a place, then for their rates.",
     *run(flow, _, place) {
       const hotels = yield* flow.call("Geo.Nearby", place);
       return yield* flow.call("Rate.Of", hotels);
     },
   }),
   "travel.geo": workflow({
-    says: "Finds the nearest hotels.",
+    description: "Finds the nearest hotels.",
     *run(flow, _, place) {
       const hotels = (yield* flow.scan("points")) as readonly number[];
       yield* work("search", hotels.length);
@@ -111,7 +111,7 @@ export const TRAVEL = {
     },
   }),
   "travel.rate": workflow({
-    says: "Reads the rates of hotels, one after the other.",
+    description: "Reads the rates of hotels, one after the other.",
     *run(flow, _, input) {
       const rates: unknown[] = [];
       for (const hotel of input as readonly number[]) rates.push(yield* flow.read("rates", hotel));
@@ -119,7 +119,7 @@ export const TRAVEL = {
     },
   }),
   "travel.recommendation": workflow({
-    says: "Looks through all hotels for the best.",
+    description: "Looks through all hotels for the best.",
     *run(flow) {
       const hotels = (yield* flow.scan("recommendations")) as readonly number[];
       yield* work("search", hotels.length);
@@ -127,13 +127,13 @@ export const TRAVEL = {
     },
   }),
   "travel.user": workflow({
-    says: "Reads a user's item.",
+    description: "Reads a user's item.",
     *run(flow, _, user) {
       return (yield* flow.read("users", user as number)) !== undefined;
     },
   }),
   "travel.trip": workflow({
-    says: "Books a hotel and a flight in one transaction, then has the order written down.",
+    description: "Books a hotel and a flight in one transaction, then has the order written down.",
     measures: ["booking"],
     *run(flow, _, input) {
       const begunNanos = yield* now();
@@ -152,7 +152,7 @@ export const TRAVEL = {
   "travel.hotel": book("hotel"),
   "travel.flight": book("flight"),
   "travel.order": workflow({
-    says: "Writes an order down.",
+    description: "Writes an order down.",
     *run(flow, _, trip) {
       yield* flow.write("orders", flow.id, trip);
     },

@@ -83,9 +83,9 @@ export const nameInFile = (name: string): string =>
 
 /** A field whose default is written as a person would; `otherwise` says what it is where that is not always the same. */
 function settingField(setting: Setting, otherwise?: string): z.ZodType {
-  const { kind, byDefault, says, source } = setting;
+  const { kind, byDefault, description, source } = setting;
   const doc: FieldDoc = {
-    description: says,
+    description: description,
     ...(source === undefined ? {} : { source }),
     ...(otherwise === undefined ? {} : { otherwise }),
   };
@@ -115,12 +115,16 @@ interface Kind {
 const itself = (value: unknown): unknown => value;
 
 const KINDS: Readonly<Record<Setting["kind"], Kind>> = {
-  count: { field: (doc, { least = 0, most }) => count(doc, least, most), written: itself },
+  count: { field: (doc, { min: least = 0, max: most }) => count(doc, least, most), written: itself },
   counts: {
-    field: (doc, { least = 0, most }) => z.record(z.string(), count(doc, least, most)).meta({ ...doc }),
+    field: (doc, { min: least = 0, max: most }) =>
+      z.record(z.string(), count(doc, least, most)).meta({ ...doc }),
     written: itself,
   },
-  number: { field: (doc, { least = -Number.MAX_VALUE, most }) => decimal(doc, most, least), written: itself },
+  number: {
+    field: (doc, { min: least = -Number.MAX_VALUE, max: most }) => decimal(doc, most, least),
+    written: itself,
+  },
   factor: amount(FACTOR),
   factors: drawn(FACTORS, FACTOR),
   time: amount(TIME),
@@ -137,7 +141,7 @@ const KINDS: Readonly<Record<Setting["kind"], Kind>> = {
 function amount(of: QuantityKind, instead?: readonly [string, number]): Kind {
   const text = (value: number): string => (value === instead?.[1] ? instead[0] : formatQuantity(of, value));
   return {
-    field: (doc, { least, most }) =>
+    field: (doc, { min: least, max: most }) =>
       quantity(of, doc, {
         // Of what comes in whole units, one is what is more than nothing; and nothing is what the word means.
         ...(instead !== undefined || (least === 1 && of.whole)

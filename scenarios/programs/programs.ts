@@ -6,7 +6,7 @@
 import { statSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { slip } from "../../models/system/user-code-error.ts";
+import { userCodeError } from "../../models/system/user-code-error.ts";
 import { prepareModules } from "./modules.ts";
 import { notLoaded, type Program, ProgramError } from "./program-error.ts";
 import { hashModules } from "./program-hash.ts";
@@ -97,7 +97,7 @@ export const hasPrograms = (): boolean => loaded.files.length > 0;
 export function expectSamePrograms({ files, codeHash }: LoadedPrograms): void {
   if (codeHash === loaded.codeHash) return;
   const names = files.map((file) => relative(process.cwd(), file)).join(" or ");
-  throw slip(`${names}, or what it imports, has changed since it was loaded; run the command again`);
+  throw userCodeError(`${names}, or what it imports, has changed since it was loaded; run the command again`);
 }
 
 /** The hash of all loaded programs' modules, or undefined if no program is loaded. */

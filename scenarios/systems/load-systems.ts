@@ -1,8 +1,8 @@
 /** Registers the systems and function code that users' programs export. */
 
+import { type System, standardFunctions, standardSystem } from "../../models/deprecated.ts";
 import { useFunctions } from "../../models/functions/registry.ts";
 import { useSystem } from "../../models/registry.ts";
-import type { AnyDefinition } from "../../models/system/definition.ts";
 import { type Definition, loadPrograms, programHash } from "../programs/programs.ts";
 
 /**
@@ -29,12 +29,12 @@ function definitionOf(exported: unknown): Definition {
     const functions = exported.functions as Parameters<typeof useFunctions>[0];
     return {
       names: Object.keys(functions).map((name) => `program ${name}`),
-      register: () => useFunctions(functions),
+      register: () => useFunctions(standardFunctions(functions)),
     };
   }
-  const system = exported as AnyDefinition;
+  const system = exported as System;
   return {
     names: [`system ${system?.name}`],
-    register: () => useSystem(system, () => programHash(system.name)),
+    register: () => useSystem(standardSystem(system), () => programHash(system.name)),
   };
 }

@@ -4,7 +4,7 @@ import type { Phases } from "../../models/system/phases.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { followPath, type Part, type Piece } from "../../sim/trace/critical-path.ts";
 import type { TracedOperation } from "../../sim/trace/records.ts";
-import type { TakesUpOf } from "../../sim/trace/search.ts";
+import type { CausalDependencyOf } from "../../sim/trace/search.ts";
 import type { Tracer } from "../../sim/trace/tracer.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { RESOURCES, type Resource } from "./explanation.ts";
@@ -46,7 +46,7 @@ const RESOURCE_OF = new Map<Part, Resource>(
 );
 
 /** What the model says of steps that take up what had come before. */
-export function takesUpIn({ simulation, phases }: PhasedRun): TakesUpOf {
+export function takesUpIn({ simulation, phases }: PhasedRun): CausalDependencyOf {
   return (process, kind, name) => phases.takenUpBy(simulation.processes[process]!.role, kind, name);
 }
 
@@ -60,7 +60,7 @@ export class PathCollector {
   private readonly running: PooledRun;
   private readonly operation: string;
   private readonly fromNanos: Nanos;
-  private readonly takesUp: TakesUpOf;
+  private readonly takesUp: CausalDependencyOf;
   private readonly nameIndex = new Map<string, number>();
   private every = 1;
 

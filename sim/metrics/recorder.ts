@@ -5,7 +5,7 @@
 
 import { build, type Histogram, type JsHistogram } from "hdr-histogram-js";
 import type { Address, OperationId, Outcome } from "../machine.ts";
-import { add, find, nothingInFlight, numbersOf, remove, removeAll } from "../structures/in-flight.ts";
+import { add, createInFlight, find, numbersOf, remove, removeAll } from "../structures/in-flight.ts";
 import type { Nanos } from "../units.ts";
 
 /** Three significant digits from 1 ns to 100 s: 0.1 % relative error. */
@@ -103,7 +103,7 @@ export class Recorder {
   readonly history: HistoryEvent[] = [];
   readonly options: RecorderOptions;
   private readonly operations = new Map<string, Kept>();
-  private readonly running = nothingInFlight<Running>();
+  private readonly running = createInFlight<Running>();
   private readonly counters = new Map<string, number>();
   private nextOperation: OperationId = 0;
 

@@ -29,7 +29,7 @@ const PLACES_MIN = 8;
 const PLACES_MANY = 2_048;
 
 /** An empty one, for a state. */
-export function nothingInFlight<Item>(): InFlight<Item> {
+export function createInFlight<Item>(): InFlight<Item> {
   return { numbers: freePlaces(PLACES_MIN), items: new Array(PLACES_MIN).fill(undefined), count: 0 };
 }
 

@@ -11,7 +11,7 @@
 
 import type { Nanos } from "../units.ts";
 import { type InputId, type InputKind, MOMENTS, type TracedOperation } from "./records.ts";
-import { type Hop, type TakesUpOf, wayBack } from "./search.ts";
+import { type CausalDependencyOf, type Hop, wayBack } from "./search.ts";
 import type { Tracer } from "./tracer.ts";
 
 /** What time goes by with. */
@@ -102,7 +102,7 @@ const ARRIVES: Readonly<Record<InputKind, Part>> = {
  * `TraceOptions.onOperation`, when the records are still there. `takesUpOf`: which steps take up what had come before; `() => undefined` where each
  * step works for one operation only.
  */
-export function followPath(tracer: Tracer, operation: TracedOperation, takesUpOf: TakesUpOf): Path {
+export function followPath(tracer: Tracer, operation: TracedOperation, takesUpOf: CausalDependencyOf): Path {
   const { startNanos, endNanos, completedBy } = operation;
   const { begunNanos, begunBy } = beginOf(tracer, operation);
   const way = wayBack(tracer, takesUpOf, completedBy, 0, begunBy, begunNanos);

@@ -9,7 +9,7 @@ import { type InputId, type InputKind, MOMENTS } from "./records.ts";
 import type { Tracer } from "./tracer.ts";
 
 /** What a step may take up of what its process has taken in before. */
-export interface TakesUp {
+export interface CausalDependency {
   /** Kinds of messages and names of timers. */
   readonly of: ReadonlySet<TimerName>;
   /**
@@ -25,7 +25,11 @@ export interface TakesUp {
 }
 
 /** What the model says of a step with this input. Undefined: it takes up nothing but its input. */
-export type TakesUpOf = (process: Address, kind: InputKind, name: TimerName) => TakesUp | undefined;
+export type CausalDependencyOf = (
+  process: Address,
+  kind: InputKind,
+  name: TimerName,
+) => CausalDependency | undefined;
 
 /** A step on the way back, and whether it took up what the next one, an earlier step of its process, had taken in. */
 export interface Hop {
@@ -63,7 +67,7 @@ interface Shared {
  */
 export function wayBack(
   tracer: Tracer,
-  takesUpOf: TakesUpOf,
+  takesUpOf: CausalDependencyOf,
   from: InputId,
   behind: InputId,
   target: InputId,
@@ -80,7 +84,7 @@ export function wayBack(
 
 class Search {
   private readonly tracer: Tracer;
-  private readonly takesUpOf: TakesUpOf;
+  private readonly takesUpOf: CausalDependencyOf;
   private readonly target: InputId;
   private readonly sinceNanos: Nanos;
   /** Less is asked for: see `fit`, `latest`, `answered` and `takesUpOtherwise`. */
@@ -91,7 +95,7 @@ class Search {
 
   constructor(
     tracer: Tracer,
-    takesUpOf: TakesUpOf,
+    takesUpOf: CausalDependencyOf,
     target: InputId,
     sinceNanos: Nanos,
     loose: boolean,
@@ -212,7 +216,7 @@ class Search {
     }
   }
 
-  private rulesOf(id: InputId): TakesUp | undefined {
+  private rulesOf(id: InputId): CausalDependency | undefined {
     const { tracer } = this;
     return this.takesUpOf(tracer.processOf(id), tracer.kindOf(id), tracer.nameOf(id));
   }

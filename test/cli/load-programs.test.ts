@@ -30,7 +30,7 @@ write("my-log.ts", PROGRAM);
 write("slip.js", "let a = 1;\nlet b = = 2;\n");
 
 describe("a program that is of no use ends with status 2 and a sentence that names it", () => {
-  test.each<[what: string, file: string, text: string | undefined, says: string]>([
+  test.each<[what: string, file: string, text: string | undefined, description: string]>([
     ["is not there", "./none.ts", undefined, "./none.ts: no such file\n"],
     [
       "is no program",
@@ -77,13 +77,13 @@ describe("a program that is of no use ends with status 2 and a sentence that nam
     [
       "has a function that does nothing",
       "idle.ts",
-      "export default { functions: { pay: { says: 'Pays.' } } };\n",
+      "export default { functions: { pay: { description: 'Pays.' } } };\n",
       "idle.ts: pay needs *run(): what it does\n",
     ],
     [
       "has a function whose argument is a text",
       "text.ts",
-      "export default { functions: { pay: { says: 'Pays.', arguments: { who: 'me' }, *run() {} } } };\n",
+      "export default { functions: { pay: { description: 'Pays.', arguments: { who: 'me' }, *run() {} } } };\n",
       "text.ts: pay: the argument who needs a number as its default, not me\n",
     ],
     [
@@ -98,11 +98,11 @@ describe("a program that is of no use ends with status 2 and a sentence that nam
       'import "./slip.js";\nexport default 1;\n',
       "slip.js:2:9  Unexpected token '='\n  2 | let b = = 2;\n    |         ^\n",
     ],
-  ])("%s", async (_, file, text, says) => {
+  ])("%s", async (_, file, text, description) => {
     if (text !== undefined) write(file, text);
     const { status, out, err } = await bokisim("validate", "my.yaml", "--load", file);
     expect({ status, out }).toEqual({ status: 2, out: "" });
-    expect(err.slice(0, says.length)).toBe(says);
+    expect(err.slice(0, description.length)).toBe(description);
   });
 
   test("has the name of another's system", async () => {
@@ -114,20 +114,20 @@ describe("a program that is of no use ends with status 2 and a sentence that nam
     });
   });
 
-  test.each<[slip: string, says: RegExp]>([
+  test.each<[slip: string, description: RegExp]>([
     ["throw new Error('late')", /^bokisim: late\.ts:\d+ throws, or what it calls does:\nError: late\n/],
     ["throw 'late'", /^bokisim: late\.ts throws "late"; an Error in its place would say where\n/],
     [
       "process.exit()",
       /^bokisim: late\.ts:\d+ throws, or what it calls does:\nError: it calls process\.exit\(\)/,
     ],
-  ])("does this in a run: %s", async (slip, says) => {
+  ])("does this in a run: %s", async (slip, description) => {
     write("late.ts", edited("receive(state, from, message, out) {", `receive() { ${slip};`));
     const { status, err } = await bokisim("run", "my.yaml", "--load", "late.ts", "--quiet");
-    expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(says) });
+    expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(description) });
   });
 
-  test.each<[slip: string, says: RegExp]>([
+  test.each<[slip: string, description: RegExp]>([
     ["process.exit();", /^late\.ts throws when it is loaded: it calls process\.exit\(\).* \(late\.ts:1\)\n/],
     ["setTimeout(() => { throw new Error('later') });", /^bokisim: late\.ts:1 throws/],
     [
@@ -135,21 +135,21 @@ describe("a program that is of no use ends with status 2 and a sentence that nam
       /^bokisim: late\.ts rejects a promise that nobody waits for, with "later"\n$/,
     ],
     ["await new Promise(() => {});", /^late\.ts waits for something that never comes/],
-  ])("does this where it is loaded: %s", async (slip, says) => {
+  ])("does this where it is loaded: %s", async (slip, description) => {
     write("late.ts", `${slip} ${PROGRAM}`);
     const { status, err } = await bokisim("run", "my.yaml", "--load", "late.ts", "--quiet");
-    expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(says) });
+    expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(description) });
   });
 
-  test.each<[value: string, says: RegExp]>([
+  test.each<[value: string, description: RegExp]>([
     ["1n", /^bokisim: late\.ts:\d+ throws, or what it calls does:\nTypeError: .* BigInt/],
     ["endless", /^bokisim: late\.ts gives a value that contains itself/],
-  ])("has an input that no history can hold: %s", async (value, says) => {
+  ])("has an input that no history can hold: %s", async (value, description) => {
     const endless = "const endless: any = {};\nendless.self = endless;\n";
     write("late.ts", `${endless}${edited("input: ({ id }) => id", `input: () => ${value}`)}`);
     const run = ["run", "my.yaml", "--load", "late.ts", "--quiet", "--set", "check=true"];
     const { status, err } = await bokisim(...run, ...(value === "endless" ? ["--checked"] : []));
-    expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(says) });
+    expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(description) });
   });
 });
 
@@ -207,7 +207,7 @@ describe("results that were made with a program", () => {
     );
     expect(await bokisim("run", "my.yaml", "--load", "outer.mts", "--quiet")).toMatchObject({
       status: 2,
-      err: "In a program: outer.mts, or what it imports, has changed since it was loaded; begin anew\n",
+      err: "In a program: outer.mts, or what it imports, has changed since it was loaded; run the command again\n",
     });
   });
 

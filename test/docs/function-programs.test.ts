@@ -43,9 +43,9 @@ describe("functions in TypeScript", () => {
   });
 
   test("of which those that ship are in a table", () => {
-    const rows = Object.entries(LIBRARY).map(([name, { says, arguments: given = {} }]) => {
+    const rows = Object.entries(LIBRARY).map(([name, { description, arguments: given = {} }]) => {
       const shown = Object.entries(given).map(([argument, value]) => `\`${argument}: ${value}\``);
-      return `| \`${name}\` | ${shown.join(", ")} | ${says} |`;
+      return `| \`${name}\` | ${shown.join(", ")} | ${description} |`;
     });
     expect(page).toContain(rows.join("\n"));
   });

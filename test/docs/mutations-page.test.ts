@@ -28,8 +28,8 @@ describe.each(fuzzTargetNames())("the results of %s", (system) => {
 });
 
 test("a bug that was missed and a false alarm are both unexpected", () => {
-  expect(isAsExpected({ says: "", breaks: ["A1"] }, { runs: 9, violated: [] })).toBe(false);
-  expect(isAsExpected({ says: "", breaks: [] }, { runs: 9, violated: ["A1"] })).toBe(false);
+  expect(isAsExpected({ description: "", breaks: ["A1"] }, { runs: 9, violated: [] })).toBe(false);
+  expect(isAsExpected({ description: "", breaks: [] }, { runs: 9, violated: ["A1"] })).toBe(false);
 });
 
 test("the README gives the number of bugs that can be injected", () => {

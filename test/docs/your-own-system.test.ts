@@ -21,7 +21,7 @@ const block = (before: string): string =>
     .split("```")[1]!
     .replace(/^\w+\n/, "");
 const program = block("<!-- program: copies.mts -->");
-const READ = "const version = yield* newest(places);\n";
+const READ = "const version = yield* newest(topology);\n";
 
 const folder = mkdtempSync(join(tmpdir(), "bokisim-own-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -34,7 +34,7 @@ function mistakes(more: string, set: readonly string[] = []): string[] {
 
 test("a promise that a program breaks into lines stays one comment of the case that breaks it", () => {
   const text = "a read returns\nwhat was written last";
-  useSystem({ ...register, name: "long", promises: { latest: text } } as unknown as SystemDefinition);
+  useSystem({ ...register, name: "long", invariants: { latest: text } } as unknown as SystemDefinition);
   expect(fuzzTargetOf({ system: "long" }).invariants.latest).toBe(text.replace("\n", " "));
 });
 
@@ -116,5 +116,5 @@ test("what is no system is told why", () => {
   expect(told({ ...register, name: "boki" })).toMatch(/the name boki is taken/);
   expect(told({ ...register, build: undefined })).toMatch(/needs build\(deployment\)/);
   expect(told({ ...register, operations: {} })).toMatch(/needs operations/);
-  expect(told({ ...register, promises: { "a.b": "" } })).toMatch(/"a\.b" is not a name/);
+  expect(told({ ...register, invariants: { "a.b": "" } })).toMatch(/"a\.b" is not a name/);
 });

@@ -18,7 +18,7 @@ const optionsOf = (slips: number): ObjectsOptions => (slips > 0 ? { mutation: "s
 
 const { functions } = defineFunctions({
   transfer: {
-    says: "Moves money between two accounts.",
+    description: "Moves money between two accounts.",
     arguments: { slips: 0 },
     *run({ slips }) {
       const transaction = yield* openObjects(optionsOf(slips)).begin();
@@ -31,7 +31,7 @@ const { functions } = defineFunctions({
     },
   },
   audit: {
-    says: "Adds up all accounts.",
+    description: "Adds up all accounts.",
     arguments: { slips: 0 },
     measures: ["missing"],
     *run({ slips }) {

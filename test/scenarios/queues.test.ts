@@ -38,7 +38,7 @@ function* audit(shard: number): FunctionSteps<void> {
 beforeAll(() => {
   useFunctions({
     audit: {
-      says: "Says what has become of all messages.",
+      description: "Says what has become of all messages.",
       *run() {
         for (let shard = 0; shard < SHARDS; shard++) yield* audit(shard);
       },

@@ -20,14 +20,14 @@ useFunctions(
   Object.fromEntries(
     METHODS.map(([method, body]) => [
       programOf(method),
-      workflow({ says: "", run: (flow, _, input) => body(flow, input) }),
+      workflow({ description: "", run: (flow, _, input) => body(flow, input) }),
     ]),
   ) as Functions,
 );
 
 useFunctions({
   lend: workflow({
-    says: "",
+    description: "",
     arguments: { book: 0 },
     *run(flow, { book }) {
       yield* flow.read("books", book);
@@ -35,7 +35,7 @@ useFunctions({
     },
   }),
   find: workflow({
-    says: "",
+    description: "",
     arguments: { book: 0 },
     *run(flow, { book }) {
       yield* flow.read("shelves", book);

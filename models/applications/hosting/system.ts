@@ -48,7 +48,7 @@ export const HOST_SCALING: Scaling = {
 
 export function hostsApplications(host: Host): SharedMembers {
   return {
-    operations: { [ALL_REQUESTS]: { says: "A request of the application's mix." } },
+    operations: { [ALL_REQUESTS]: { description: "A request of the application's mix." } },
     measuredOperations(scenario) {
       // Functions decide at run time which log operations they use, and programs what they measure.
       if (host.hasLog || runsUserCode(scenario)) return undefined;

@@ -14,9 +14,9 @@ import type { Address, Effects, Machine, OperationId } from "../../../sim/machin
 import { type ProgramRun, type Progress, resumeProgram, startProgram } from "../../../sim/program.ts";
 import {
   add,
+  createInFlight,
   find,
   type InFlight,
-  nothingInFlight,
   numbersOf,
   remove,
   removeAll,
@@ -262,7 +262,7 @@ export function createWorker(
       return {
         config,
         call: undefined,
-        open: nothingInFlight(),
+        open: createInFlight(),
         nextClient: first,
         nextRun: first,
         nextChild: first,

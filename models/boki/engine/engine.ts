@@ -9,7 +9,7 @@
  */
 
 import type { Machine } from "../../../sim/machine.ts";
-import { nothingInFlight } from "../../../sim/structures/in-flight.ts";
+import { createInFlight } from "../../../sim/structures/in-flight.ts";
 import { lru } from "../../../sim/structures/lru.ts";
 import { endIndex, takeCut, takeIndexData } from "../index/log-index.ts";
 import type { MetalogEntry } from "../metalog/entry.ts";
@@ -55,7 +55,7 @@ export const engine: Machine<EngineConfig, EngineState, BokiMessage> = {
       contexts: new Map(),
       idleWorkers: [...config.workers],
       queuedCalls: [],
-      reads: nothingInFlight(),
+      reads: createInFlight(),
       trims: new Map(),
       // No two lives count from the same: what comes late for an earlier one belongs to nothing here.
       nextOp: out.now,

@@ -5,7 +5,7 @@
  */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
-import { type InFlight, nothingInFlight, remove, removeAll } from "../../../sim/structures/in-flight.ts";
+import { createInFlight, type InFlight, remove, removeAll } from "../../../sim/structures/in-flight.ts";
 import {
   type ApplierState,
   createApplier,
@@ -71,7 +71,7 @@ export function createProducer(
     engine,
     shard,
     nextCounter: 0,
-    pending: nothingInFlight(),
+    pending: createInFlight(),
     lastLook: 0,
     end: undefined,
     complete: false,

@@ -1,7 +1,7 @@
 /** The state of the index of one physical log, and what its parts share (docs/models/boki.md, "The index"). */
 
 import { type GrowMap, growMap } from "../../../sim/structures/grow-map.ts";
-import { type InFlight, nothingInFlight } from "../../../sim/structures/in-flight.ts";
+import { createInFlight, type InFlight } from "../../../sim/structures/in-flight.ts";
 import type { IntList, SharedLists } from "../../../sim/structures/int-list.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import { type ApplierState, createApplier } from "../metalog/applier.ts";
@@ -71,7 +71,7 @@ export function createIndex(
     shared,
     books: growMap(),
     engineOf: shared.handle(join(logspace, 0), ENGINE_OF),
-    received: nothingInFlight(),
+    received: createInFlight(),
     dataPosition: 0,
     indexedSeqnum: 0,
     indexedMetalog: 0,

@@ -10,7 +10,7 @@
 
 import type { Effects } from "../../../sim/machine.ts";
 import { type GrowMap, get, growMap, set } from "../../../sim/structures/grow-map.ts";
-import { add, has, type InFlight, nothingInFlight, remove } from "../../../sim/structures/in-flight.ts";
+import { add, createInFlight, has, type InFlight, remove } from "../../../sim/structures/in-flight.ts";
 import { append, type IntList, intList } from "../../../sim/structures/int-list.ts";
 import type { Bytes } from "../../../sim/units.ts";
 import {
@@ -144,7 +144,7 @@ export function createLogStorage(
     sourceIds: sources.map((position) => view.engines[position]!),
     counts: none(),
     journal: journal ? { held: none(), syncing: none() } : undefined,
-    unordered: nothingInFlight(),
+    unordered: createInFlight(),
     live: growMap(),
     ordered: intList(),
     forgotten: 0,

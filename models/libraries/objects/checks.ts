@@ -83,7 +83,11 @@ export const OBJECT_PROMISES = {
 export type ObjectPromise = keyof typeof OBJECT_PROMISES;
 
 /** Which of the invariants S1 to S11 do not hold. */
-export function broken(records: Said, first: Seqnum, seen: readonly Seen[]): ReadonlySet<ObjectPromise> {
+export function violatedInvariants(
+  records: Said,
+  first: Seqnum,
+  seen: readonly Seen[],
+): ReadonlySet<ObjectPromise> {
   const log = fold(records, first);
   const found = new Set<ObjectPromise>();
   const expect = (invariant: ObjectPromise, holds: boolean) => void (holds || found.add(invariant));

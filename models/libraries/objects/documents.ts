@@ -6,7 +6,7 @@
  */
 
 import { expectStored } from "../../system/stored.ts";
-import { oneLine, slip } from "../../system/user-code-error.ts";
+import { oneLine, userCodeError } from "../../system/user-code-error.ts";
 
 /** Plain data, as JSON has it. */
 export type Value = string | number | boolean | null | readonly Value[] | { readonly [name: string]: Value };
@@ -45,12 +45,12 @@ export function expectChange(object: string, change: Change): void {
   const kind = change?.change;
   const who = `the change of ${oneLine(object)}`;
   if (!Object.hasOwn(NEEDS, kind ?? ""))
-    throw slip(`${who} is ${oneLine(kind)}, and there are ${Object.keys(NEEDS).join(", ")}`);
-  if (typeof change.path !== "string") throw slip(`${who} needs a path, such as "followers.12"`);
+    throw userCodeError(`${who} is ${oneLine(kind)}, and there are ${Object.keys(NEEDS).join(", ")}`);
+  if (typeof change.path !== "string") throw userCodeError(`${who} needs a path, such as "followers.12"`);
   const need = NEEDS[kind];
   const given = need && (change as unknown as Record<string, unknown>)[need];
   if (need !== undefined && (given === undefined || (need === "by" && !Number.isFinite(given))))
-    throw slip(
+    throw userCodeError(
       `${who} needs ${need === "by" ? "a number" : "plain data"} as \`${need}\`, and has ${oneLine(given)}`,
     );
   expectStored(given, who, true);

@@ -16,7 +16,7 @@ import { append, checkTail, LogError, RequestError, work } from "../../boki/clie
 import { SEQNUM_MAX, type Seqnum, TAG_ALL } from "../../boki/protocol/identifiers.ts";
 import type { FunctionSteps as Steps } from "../../functions/requests.ts";
 import { expectKey } from "../../system/stored.ts";
-import { slip } from "../../system/user-code-error.ts";
+import { userCodeError } from "../../system/user-code-error.ts";
 import { applyChange, type Change, type Document, expectChange, type Value, valueAt } from "./documents.ts";
 import {
   justAppended,
@@ -124,7 +124,9 @@ function beginAt(begun: Seqnum, options: ObjectsOptions): Transaction {
   let isOver = false;
   const expectOpen = (): void => {
     if (isOver)
-      throw slip("a transaction on objects is used again that has committed or aborted; begin another");
+      throw userCodeError(
+        "a transaction on objects is used again that has committed or aborted; begin another",
+      );
   };
   return {
     ...reader(new Map(), end, options),
@@ -183,7 +185,7 @@ function* appendRecord(record: ObjectsRecord): Steps<Seqnum> {
     return yield* append(tags, bytes, record);
   } catch (error) {
     if (!(error instanceof LogError) || error.outcome !== "badArguments") throw error;
-    throw slip(
+    throw userCodeError(
       `changes of objects take ${bytes} bytes and ${tags.length} tags, more than a record of the log holds`,
     );
   }

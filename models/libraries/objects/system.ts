@@ -8,14 +8,14 @@ import { LogError, type LogRequest, RequestError, type RequestResult } from "../
 import type { FunctionSteps } from "../../functions/requests.ts";
 import type { Bug } from "../../system/bugs.ts";
 import { defineSystem } from "../../system/definition.ts";
-import { choose, type Ended, failed, ok, type Step, unknown } from "../../system/requests.ts";
+import { choose, failed, type OperationResult, ok, type Step, unknown } from "../../system/requests.ts";
 import { time } from "../../system/settings.ts";
 import { type Appended, FIRST, log, onLog } from "../queue/log.ts";
-import { broken, OBJECT_PROMISES, type ObjectPromise, type Seen } from "./checks.ts";
+import { OBJECT_PROMISES, type ObjectPromise, type Seen, violatedInvariants } from "./checks.ts";
 import { type Action, act, look, OBJECTS } from "./clients.ts";
 import type { ObjectsMutation, ObjectsOptions } from "./replay.ts";
 
-interface Places {
+interface Topology {
   readonly log: number;
   readonly patienceNanos: number;
   readonly options: ObjectsOptions;
@@ -26,61 +26,65 @@ const IDENTITIES = 10;
 
 // biome-ignore format: a bug a line, as the table that it is.
 const MUTATIONS = {
-  viewOfNewest: { says: "an object is attached to the newest record that was read instead of the one that it is behind", breaks: ["S1"] },
-  missingOutcomeCommits: { says: "a transaction whose outcome nobody has attached is taken for committed", breaks: ["S3", "S8"] },
-  readsNewest: { says: "a transaction reads the newest objects instead of those at its beginning", breaks: ["S3"] },
-  firstObjectOnly: { says: "only the first object of a transaction is checked for conflicts", breaks: ["S4", "S5"] },
-  writesIgnored: { says: "writes outside transactions are no conflicts", breaks: ["S5"] },
-  abortedConflicts: { says: "transactions that were aborted are conflicts", breaks: ["S6"] },
-  outcomeGuessed: { says: "who commits attaches that it has, without having looked", breaks: ["S7", "S4", "S5"] },
-  secondUnchecked: { says: "a reader asks for the outcome of a transaction only where its object is the first of it", breaks: ["S8", "S3"] },
-  staleResult: { says: "the result of a write comes from the object that its writer knew", breaks: ["S9"] },
-  snapshotPerObject: { says: "a snapshot is taken anew for each object", breaks: ["S10", "S8"] },
+  viewOfNewest: { description: "an object is attached to the newest record that was read instead of the one that it is behind", breaks: ["S1"] },
+  missingOutcomeCommits: { description: "a transaction whose outcome nobody has attached is taken for committed", breaks: ["S3", "S8"] },
+  readsNewest: { description: "a transaction reads the newest objects instead of those at its beginning", breaks: ["S3"] },
+  firstObjectOnly: { description: "only the first object of a transaction is checked for conflicts", breaks: ["S4", "S5"] },
+  writesIgnored: { description: "writes outside transactions are no conflicts", breaks: ["S5"] },
+  abortedConflicts: { description: "transactions that were aborted are conflicts", breaks: ["S6"] },
+  outcomeGuessed: { description: "who commits attaches that it has, without having looked", breaks: ["S7", "S4", "S5"] },
+  secondUnchecked: { description: "a reader asks for the outcome of a transaction only where its object is the first of it", breaks: ["S8", "S3"] },
+  staleResult: { description: "the result of a write comes from the object that its writer knew", breaks: ["S9"] },
+  snapshotPerObject: { description: "a snapshot is taken anew for each object", breaks: ["S10", "S8"] },
 } as const satisfies Readonly<Record<ObjectsMutation, Bug<ObjectPromise>>>;
 
 export const bokiStore = defineSystem({
   name: "boki-store",
   summary: "BokiStore: what its clients do, on a log that never fails",
   settings: { patience: time(100 * MILLISECOND, "A client waits for the log this long.") },
-  build: ({ settings, mutation, add }): Places => ({
+  build: ({ settings, mutation, add }): Topology => ({
     log: add("log", { machine: log, config: undefined }),
     patienceNanos: settings.patience,
     options: mutation === undefined ? {} : { mutation: mutation as ObjectsMutation },
   }),
   operations: {
     change: {
-      says: "Read an object or two in a transaction, and write one or two.",
-      run: ({ places, id }) =>
-        doing(places, id, function* () {
+      description: "Read an object or two in a transaction, and write one or two.",
+      run: ({ topology, id }) =>
+        doing(topology, id, function* () {
           const [reads, writes] = [yield* some(), yield* some()];
           return { does: "change", reads, writes, meanwhile: [] };
         }),
     },
     push: {
-      says: "Write an object outside transactions.",
-      run: ({ places, id }) =>
-        doing(places, id, function* () {
+      description: "Write an object outside transactions.",
+      run: ({ topology, id }) =>
+        doing(topology, id, function* () {
           return { does: "push", object: OBJECTS[yield* choose(OBJECTS.length)]! };
         }),
     },
     look: {
-      says: "Read two objects of a snapshot.",
-      run: ({ places, id }) => doing(places, id, always({ does: "look", reads: ["a", "b"] })),
+      description: "Read two objects of a snapshot.",
+      run: ({ topology, id }) => doing(topology, id, always({ does: "look", reads: ["a", "b"] })),
     },
-    add: { says: "Add to a number.", run: ({ places, id }) => doing(places, id, always({ does: "add" })) },
+    add: {
+      description: "Add to a number.",
+      run: ({ topology, id }) => doing(topology, id, always({ does: "add" })),
+    },
     keep: {
-      says: "Write to an array that keeps its newest values, and read it.",
-      run: ({ places, id }) => doing(places, id, always({ does: "keep" })),
+      description: "Write to an array that keeps its newest values, and read it.",
+      run: ({ topology, id }) => doing(topology, id, always({ does: "keep" })),
     },
   },
-  promises: OBJECT_PROMISES,
-  check({ broken: tell }) {
+  invariants: OBJECT_PROMISES,
+  check({ reportViolation }) {
     const appended: Appended[] = [];
     return {
       observe: (_, observation) => void appended.push(observation as unknown as Appended),
       finish(history) {
         const seen = history.flatMap(({ type, value }) => (type === "ok" ? (value as readonly Seen[]) : []));
-        for (const promise of broken(appended, FIRST, seen)) tell(promise, OBJECT_PROMISES[promise]);
+        for (const promise of violatedInvariants(appended, FIRST, seen))
+          reportViolation(promise, OBJECT_PROMISES[promise]);
       },
     };
   },
@@ -100,12 +104,12 @@ const always = (action: Action) =>
   };
 
 /** What an operation has seen. One whose library has given up: nobody knows what has become of it, unless it was refused. */
-function* doing(places: Places, id: number, actionOf: () => Step<Action>): Step<Ended> {
+function* doing(topology: Topology, id: number, actionOf: () => Step<Action>): Step<OperationResult> {
   const witness = { next: id * IDENTITIES, seen: [] as Seen[] };
   try {
     const action = yield* actionOf();
-    yield* onLog(places, ofLog(act([action], places.options, witness)));
-    if (action.does === "keep") yield* onLog(places, ofLog(look(places.options, witness)));
+    yield* onLog(topology, ofLog(act([action], topology.options, witness)));
+    if (action.does === "keep") yield* onLog(topology, ofLog(look(topology.options, witness)));
     return ok(witness.seen);
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;

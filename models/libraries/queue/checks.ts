@@ -33,7 +33,7 @@ type Broken = (promise: keyof typeof QUEUE_PROMISES, message: string) => void;
 
 const what = (push?: Seqnum) => (push === undefined ? "nothing" : `the message at ${push - FIRST}`);
 
-export function queueChecks(shards: number, broken: Broken): Required<Checks> {
+export function queueChecks(shards: number, reportViolation: Broken): Required<Checks> {
   const appended: Appended[] = [];
   return {
     observe: (_, observation) => void appended.push(observation as unknown as Appended),
@@ -45,8 +45,8 @@ export function queueChecks(shards: number, broken: Broken): Required<Checks> {
         if (name === "pop") pops.push(value as Popped);
         if (name === "work" && value !== undefined) works.push(value as NonNullable<Worked>);
       }
-      checkPops(appended, shards, pops, broken);
-      checkWorks(appended, works, broken);
+      checkPops(appended, shards, pops, reportViolation);
+      checkWorks(appended, works, reportViolation);
     },
   };
 }
@@ -55,13 +55,13 @@ function checkPops(
   appended: readonly Appended[],
   shards: number,
   pops: readonly Popped[],
-  broken: Broken,
+  reportViolation: Broken,
 ): void {
   const given = new Map(pops.map((each) => [each.own, each]));
   const taken = new Set<Seqnum>();
   for (const { push } of pops) {
     if (push === undefined) continue;
-    if (taken.has(push)) broken("once", `${what(push)} was given to two`);
+    if (taken.has(push)) reportViolation("once", `${what(push)} was given to two`);
     taken.add(push);
   }
   for (let shard = 0; shard < shards; shard++) {
@@ -76,7 +76,10 @@ function checkPops(
       const first = waiting.shift();
       const seen = given.get(seqnum);
       if (seen !== undefined && seen.push !== first)
-        broken("byLog", `the pop at ${seqnum - FIRST} got ${what(seen.push)} instead of ${what(first)}`);
+        reportViolation(
+          "byLog",
+          `the pop at ${seqnum - FIRST} got ${what(seen.push)} instead of ${what(first)}`,
+        );
     }
   }
 }
@@ -84,7 +87,7 @@ function checkPops(
 function checkWorks(
   appended: readonly Appended[],
   works: readonly NonNullable<Worked>[],
-  broken: Broken,
+  reportViolation: Broken,
 ): void {
   const waiting: Seqnum[] = [];
   const leased = new Map<Seqnum, Seqnum>();
@@ -113,9 +116,12 @@ function checkWorks(
   for (const { take, push, counts } of works) {
     const first = takenBy.get(take);
     if (push !== first)
-      broken("byLog", `who took at ${take - FIRST} got ${what(push)} instead of ${what(first)}`);
+      reportViolation("byLog", `who took at ${take - FIRST} got ${what(push)} instead of ${what(first)}`);
     if (counts !== counted.has(take))
-      broken("counted", `who took ${what(push)} was told that it ${counts ? "counts" : "does not count"}`);
+      reportViolation(
+        "counted",
+        `who took ${what(push)} was told that it ${counts ? "counts" : "does not count"}`,
+      );
   }
 }
 
@@ -126,17 +132,17 @@ type Mutation =
 
 // biome-ignore format: a bug a line, as the table that it is.
 export const QUEUE_MUTATIONS = {
-  takesTwo: { says: "a pop takes two messages, if the second one comes right behind the first", breaks: ["byLog"] },
-  answersFromCache: { says: "a consumer answers from what it knew before its pop", breaks: ["once", "byLog"] },
-  newestFirst: { says: "the newest message is taken", breaks: ["byLog"] },
-  attachesBefore: { says: "the state that is attached to a record is the one before it", breaks: ["byLog"] },
-  seesItself: { says: "a pop sees its own effect", breaks: ["byLog"] },
-  takesAny: { says: "any record is taken for a message", breaks: ["byLog"] },
-  trustsTrimmed: { says: "a consumer trusts what is left of a log that was trimmed behind its back", breaks: ["byLog"] },
-  trimsToTail: { says: "a vacuum trims messages that nobody has taken", breaks: ["byLog"] },
-  leavesNothing: { says: "a vacuum leaves nothing behind that would say what the queue was", breaks: ["byLog"] },
-  trimsAtOnce: { says: "a vacuum trims up to now, whoever is still looking", breaks: ["byLog", "counted"] },
-  trustsConfirmation: { says: "a consumer takes its confirmation to count without looking", breaks: ["counted"] },
-  confirmsReturned: { says: "a confirmation counts although the message was returned before it", breaks: ["counted"] },
-  trimsLeased: { says: "a vacuum trims messages that are leased", breaks: ["byLog"] },
+  takesTwo: { description: "a pop takes two messages, if the second one comes right behind the first", breaks: ["byLog"] },
+  answersFromCache: { description: "a consumer answers from what it knew before its pop", breaks: ["once", "byLog"] },
+  newestFirst: { description: "the newest message is taken", breaks: ["byLog"] },
+  attachesBefore: { description: "the state that is attached to a record is the one before it", breaks: ["byLog"] },
+  seesItself: { description: "a pop sees its own effect", breaks: ["byLog"] },
+  takesAny: { description: "any record is taken for a message", breaks: ["byLog"] },
+  trustsTrimmed: { description: "a consumer trusts what is left of a log that was trimmed behind its back", breaks: ["byLog"] },
+  trimsToTail: { description: "a vacuum trims messages that nobody has taken", breaks: ["byLog"] },
+  leavesNothing: { description: "a vacuum leaves nothing behind that would say what the queue was", breaks: ["byLog"] },
+  trimsAtOnce: { description: "a vacuum trims up to now, whoever is still looking", breaks: ["byLog", "counted"] },
+  trustsConfirmation: { description: "a consumer takes its confirmation to count without looking", breaks: ["counted"] },
+  confirmsReturned: { description: "a confirmation counts although the message was returned before it", breaks: ["counted"] },
+  trimsLeased: { description: "a vacuum trims messages that are leased", breaks: ["byLog"] },
 } as const satisfies Readonly<Record<Mutation, Bug<keyof typeof QUEUE_PROMISES>>>;

@@ -12,7 +12,7 @@ import type { Nanos } from "../../../sim/units.ts";
 import { LogError, type LogRequest, type LogResult, type RequestResult } from "../../boki/client/log-api.ts";
 import { join, logspaceId, type Seqnum, TAG_ALL, type Tag } from "../../boki/protocol/identifiers.ts";
 import type { AuxData, LogRecord } from "../../boki/protocol/messages.ts";
-import { type AnyMessage, answer, ask, now, type Step } from "../../system/requests.ts";
+import { type AnyMessage, ask, now, replyTo, type Step } from "../../system/requests.ts";
 import type { Steps } from "./replay.ts";
 
 type Message =
@@ -44,7 +44,7 @@ export const log: Machine<undefined, LogState, Message> = {
         tags: operation.tags,
         value: operation.value,
       });
-    out.send(from, answer(message, { kind: "result", result }));
+    out.send(from, replyTo(message, { kind: "result", result }));
   },
   timeout() {},
 };
@@ -74,13 +74,13 @@ function operate(
     case "readNext":
     case "readPrev": {
       const { op, tag, seqnum } = asked;
-      const places = tagged.get(tag) ?? intList();
+      const positions = tagged.get(tag) ?? intList();
       const from = (trimmed.get(tag) ?? 0) - FIRST;
       const place =
         op === "readNext"
-          ? lowerBound(places, Math.max(from, seqnum - FIRST))
-          : lowerBound(places, seqnum - FIRST + 1) - 1;
-      const at = place >= 0 && place < places.length ? placeAt(places, place) : -1;
+          ? lowerBound(positions, Math.max(from, seqnum - FIRST))
+          : lowerBound(positions, seqnum - FIRST + 1) - 1;
+      const at = place >= 0 && place < positions.length ? placeAt(positions, place) : -1;
       if (at < 0 || at < from) return { ...NOTHING, outcome: "empty" };
       const attached = keeps() ? aux.get(FIRST + at) : undefined;
       return { outcome: "ok", seqnum: FIRST + at, record: records[at], aux: attached };

@@ -6,7 +6,7 @@
 import type { Bytes } from "../../../sim/units.ts";
 import { choose, type LogEntry } from "../../boki/client/log-api.ts";
 import { hashLogBook, type Tag } from "../../boki/protocol/identifiers.ts";
-import { slip } from "../../system/user-code-error.ts";
+import { userCodeError } from "../../system/user-code-error.ts";
 import { pop, push, type QueueView, UNSEEN } from "./queue.ts";
 import type { QueueTags, Steps } from "./replay.ts";
 
@@ -72,7 +72,7 @@ export const shardTags = (tag: Tag, shard: number): QueueTags => ({
 /** Opens a queue, which is there without being made. Its records have tags from this one on, three for each shard. */
 export function* openQueue(tag: Tag, shards = 1): Steps<ShardedQueue> {
   if (!Number.isInteger(shards) || shards < 1)
-    throw slip(`a queue has ${shards} shards; 1 at least are wanted`);
+    throw userCodeError(`a queue has ${shards} shards; 1 at least are wanted`);
   return { tag, turn: yield* firstTurn(), views: new Array<QueueView>(shards).fill(UNSEEN) };
 }
 

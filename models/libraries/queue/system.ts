@@ -9,8 +9,8 @@ import type { Seqnum } from "../../boki/protocol/identifiers.ts";
 import { defineSystem } from "../../system/definition.ts";
 import {
   choose,
-  type Ended,
   failed,
+  type OperationResult,
   ok,
   recall,
   remember,
@@ -34,7 +34,7 @@ import { pop, push, type QueueMutation, type QueueView, UNSEEN } from "./queue.t
 import { shardTags } from "./shards.ts";
 import { type VacuumMutation, vacuum } from "./vacuum.ts";
 
-interface Places {
+interface Topology {
   readonly log: number;
   readonly shards: number;
   readonly patienceNanos: number;
@@ -47,40 +47,40 @@ export const bokiQueue = defineSystem({
   name: "boki-queue",
   summary: "BokiQueue: what its clients do, on a log that never fails",
   settings: {
-    shards: count(1, "Shards of the queue.", { least: 1, most: 64, drawn: [1, 2] }),
+    shards: count(1, "Shards of the queue.", { min: 1, max: 64, fuzzValues: [1, 2] }),
     patience: time(100 * MILLISECOND, "A client waits for the log this long."),
     rest: time(100 * MILLISECOND, "A vacuum so soon after another one does nothing.", {
-      drawn: [0, 2 * MILLISECOND, 20 * MILLISECOND],
+      fuzzValues: [0, 2 * MILLISECOND, 20 * MILLISECOND],
     }),
     lease: time(30 * MILLISECOND, "How long a message is leased for.", {
-      drawn: [2 * MILLISECOND, 10 * MILLISECOND],
+      fuzzValues: [2 * MILLISECOND, 10 * MILLISECOND],
     }),
   },
-  build: ({ settings, mutation, add }): Places => ({
+  build: ({ settings, mutation, add }): Topology => ({
     log: add("log", { machine: log, config: undefined }),
     shards: settings.shards,
     patienceNanos: settings.patience,
     restNanos: settings.rest,
     leaseNanos: settings.lease,
-    mutation: mutation as Places["mutation"],
+    mutation: mutation as Topology["mutation"],
   }),
   operations: {
     push: {
-      says: "Give a message to a shard.",
-      run: ({ places, id }) =>
+      description: "Give a message to a shard.",
+      run: ({ topology, id }) =>
         whole(function* () {
-          return yield* onLog(places, push(shardTags(TAG, yield* choose(places.shards)), 100, id));
+          return yield* onLog(topology, push(shardTags(TAG, yield* choose(topology.shards)), 100, id));
         }),
     },
     pop: {
-      says: "Take the oldest message of a shard.",
-      run: ({ places }) =>
+      description: "Take the oldest message of a shard.",
+      run: ({ topology }) =>
         whole(function* (): Step<Popped> {
-          const shard = yield* choose(places.shards);
+          const shard = yield* choose(topology.shards);
           const known = (yield* recall<Views>())?.[shard] ?? UNSEEN;
           let own: Seqnum | undefined;
-          const steps = pop(shardTags(TAG, shard), known, places.mutation as QueueMutation | undefined);
-          const { view, popped } = yield* onLog(places, steps, (seqnum) => {
+          const steps = pop(shardTags(TAG, shard), known, topology.mutation as QueueMutation | undefined);
+          const { view, popped } = yield* onLog(topology, steps, (seqnum) => {
             own = seqnum;
           });
           yield* remember({ ...(yield* recall<Views>()), [shard]: view });
@@ -88,50 +88,53 @@ export const bokiQueue = defineSystem({
         }),
     },
     vacuum: {
-      says: "Trim what a shard does not need any more.",
-      run: ({ places }) =>
+      description: "Trim what a shard does not need any more.",
+      run: ({ topology }) =>
         whole(function* () {
-          const tags = shardTags(TAG, yield* choose(places.shards));
-          return yield* onLog(places, vacuum(tags, vacuumOf(places)));
+          const tags = shardTags(TAG, yield* choose(topology.shards));
+          return yield* onLog(topology, vacuum(tags, vacuumOf(topology)));
         }),
     },
     pushLeased: {
-      says: "Give a message to another queue, whose consumers say when they are done.",
-      run: ({ places, id }) => whole(() => onLog(places, push(LEASED, 100, id))),
+      description: "Give a message to another queue, whose consumers say when they are done.",
+      run: ({ topology, id }) => whole(() => onLog(topology, push(LEASED, 100, id))),
     },
     work: {
-      says: "Take a message from it, work on it for up to two leases, and confirm it.",
-      run: ({ places }) =>
+      description: "Take a message from it, work on it for up to two leases, and confirm it.",
+      run: ({ topology }) =>
         whole(function* (): Step<Worked> {
-          const mutation = places.mutation as LeaseMutation | undefined;
-          const take = takeLeased(LEASED, NOTHING_LEASED, places.leaseNanos, mutation);
-          const { view, taken } = yield* onLog(places, take);
+          const mutation = topology.mutation as LeaseMutation | undefined;
+          const take = takeLeased(LEASED, NOTHING_LEASED, topology.leaseNanos, mutation);
+          const { view, taken } = yield* onLog(topology, take);
           if (taken === undefined) return undefined;
-          yield* sleep(yield* choose(2 * places.leaseNanos));
-          const counts = yield* onLog(places, confirm(LEASED, view, taken.take, mutation));
+          yield* sleep(yield* choose(2 * topology.leaseNanos));
+          const counts = yield* onLog(topology, confirm(LEASED, view, taken.take, mutation));
           return { take: taken.take, push: taken.entry.seqnum, counts };
         }),
     },
     vacuumLeased: {
-      says: "Trim what that queue does not need any more.",
-      run: ({ places }) =>
+      description: "Trim what that queue does not need any more.",
+      run: ({ topology }) =>
         whole(() =>
-          onLog(places, vacuumLeased(LEASED, vacuumOf(places), places.mutation as LeaseMutation | undefined)),
+          onLog(
+            topology,
+            vacuumLeased(LEASED, vacuumOf(topology), topology.mutation as LeaseMutation | undefined),
+          ),
         ),
     },
   },
-  promises: QUEUE_PROMISES,
-  check: ({ places, broken }) => queueChecks(places.shards, broken),
+  invariants: QUEUE_PROMISES,
+  check: ({ topology, reportViolation }) => queueChecks(topology.shards, reportViolation),
   mutations: QUEUE_MUTATIONS,
 });
 
 type Views = Readonly<Record<number, QueueView>>;
 
-const vacuumOf = ({ restNanos, mutation }: Places) =>
+const vacuumOf = ({ restNanos, mutation }: Topology) =>
   mutation === undefined ? { restNanos } : { restNanos, mutation: mutation as VacuumMutation };
 
 /** An operation whose library has given up: nobody knows what has become of it, unless it was too slow. */
-function* whole(steps: () => Step<unknown>): Step<Ended> {
+function* whole(steps: () => Step<unknown>): Step<OperationResult> {
   try {
     return ok(yield* steps());
   } catch (error) {

@@ -12,7 +12,7 @@
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { append, now, readPrev, trim } from "../../boki/client/log-api.ts";
 import { SEQNUM_MAX, type Seqnum, TAG_ALL } from "../../boki/protocol/identifiers.ts";
-import { slip } from "../../system/user-code-error.ts";
+import { userCodeError } from "../../system/user-code-error.ts";
 import { RULES, UNSEEN } from "./queue.ts";
 import { catchUp, leftIn, type QueueRules, type QueueState, type QueueTags, type Steps } from "./replay.ts";
 
@@ -46,7 +46,8 @@ export function* vacuumBy<State extends QueueState>(
   { restNanos = 10 * SECOND, mutation }: VacuumOptions = {},
 ): Steps<Seqnum> {
   const { queue, pushes, vacuums } = tags;
-  if (vacuums === undefined) throw slip("a queue that is vacuumed needs a tag for what vacuums leave behind");
+  if (vacuums === undefined)
+    throw userCodeError("a queue that is vacuumed needs a tag for what vacuums leave behind");
   const at = yield* now();
   const last = yield* readPrev(vacuums, SEQNUM_MAX);
   const left = last && (leftIn<State>(tags, last) as Left<State>);

@@ -37,7 +37,7 @@ import {
 } from "../../system/requests.ts";
 import type { LogClient, ReadResult, TailInput } from "./log.ts";
 
-export interface BokiPlaces {
+export interface BokiTopology {
   readonly engine: Address;
   readonly recordBytes: Bytes;
   /** The timeout of the first attempt. It doubles whenever an attempt times out. */
@@ -46,7 +46,7 @@ export interface BokiPlaces {
   readonly giveUpNanos: Nanos;
 }
 
-type Client = ClientArgs<BokiPlaces>;
+type Client = ClientArgs<BokiTopology>;
 type MessageOf<Kind> = Extract<BokiMessage, { kind: Kind }>;
 
 /** The server's current call, which its coroutines share through `remember`. */
@@ -73,12 +73,12 @@ const correlation: Correlation = {
   },
 };
 
-export const bokiClient: LogClient<BokiPlaces> = {
+export const bokiClient: LogClient<BokiTopology> = {
   correlation,
 
   *append(client) {
     const { value } = client.input as { readonly value: unknown };
-    const position = yield* appendRecord(client, [], client.places.recordBytes, value);
+    const position = yield* appendRecord(client, [], client.topology.recordBytes, value);
     return position === undefined ? unknown() : ok({ position });
   },
 
@@ -176,13 +176,13 @@ function* trimmedBelow(send: Send, from: Seqnum): Step<Seqnum | undefined> {
  * of one attempt belong to the same call.
  */
 function* retry<Value>(
-  { places, id }: Client,
+  { topology, id }: Client,
   attempt: (send: Send) => Step<Value | undefined>,
 ): Step<Value | undefined> {
-  const { engine, patienceNanos, giveUpNanos } = places;
+  const { engine, patienceNanos, giveUpNanos } = topology;
   const deadline = (yield* now()) + giveUpNanos;
   let timeoutNanos = patienceNanos;
-  let backoffNanos = places.retryWaitNanos;
+  let backoffNanos = topology.retryWaitNanos;
 
   function* sendIn(call: CallId, operation: LogOperation): ReturnType<Send> {
     // The correlation fills in the operation's number.
@@ -195,7 +195,7 @@ function* retry<Value>(
   }
 
   while ((yield* now()) < deadline) {
-    const call = (yield* recall<CallState>()) ?? (yield* openCall(places));
+    const call = (yield* recall<CallState>()) ?? (yield* openCall(topology));
     const value =
       typeof call === "number" ? yield* attempt((operation) => sendIn(call, operation)) : undefined;
     if (value !== undefined) return value;
@@ -206,7 +206,7 @@ function* retry<Value>(
 }
 
 /** Starts the server's call. `workerStarted` makes the engine end any earlier call that still occupies the worker. */
-function* openCall({ engine, patienceNanos }: BokiPlaces): Step<CallState> {
+function* openCall({ engine, patienceNanos }: BokiTopology): Step<CallState> {
   yield* remember("opening" satisfies CallState);
   const messages: BokiMessage[] = [
     { kind: "workerStarted" },

@@ -10,7 +10,7 @@ import { BOKI_DEFAULTS, BOKI_SETTINGS, CLUSTER_SETTINGS } from "../../boki/proto
 import { MESSAGE_COSTS } from "../../system/costs.ts";
 import type { Conflict } from "../../system/definition.ts";
 import type { Setting, ValuesOf } from "../../system/settings.ts";
-import { type BokiPlaces, bokiClient } from "./boki-client.ts";
+import { type BokiTopology, bokiClient } from "./boki-client.ts";
 import type { Log } from "./log.ts";
 import { SHARED_SETTINGS } from "./shared-settings.ts";
 
@@ -18,7 +18,7 @@ const cutInterval = (setting: Setting<number>): Setting<number> => ({
   ...setting,
   byDefault: 300 * MICROSECOND,
   source: "the paper's experiments",
-  drawn: [100 * MICROSECOND, MILLISECOND],
+  fuzzValues: [100 * MICROSECOND, MILLISECOND],
 });
 
 /** With a spare of each role, the controller can form a new view while one node is down. */
@@ -26,27 +26,27 @@ const settings = {
   ...SHARED_SETTINGS,
   engines: {
     ...CLUSTER_SETTINGS.engines,
-    says: "Engines. Each server needs its own, so there are at least as many as servers.",
+    description: "Engines. Each server needs its own, so there are at least as many as servers.",
     byDefault: 4,
     source: "one more than the index replicas",
-    drawn: [3, 4],
+    fuzzValues: [3, 4],
   },
-  storages: { ...CLUSTER_SETTINGS.storages, drawn: [3, 4] },
+  storages: { ...CLUSTER_SETTINGS.storages, fuzzValues: [3, 4] },
   sequencers: CLUSTER_SETTINGS.sequencers,
-  spareStorages: { ...CLUSTER_SETTINGS.spareStorages, byDefault: 1, drawn: [0, 1] },
-  spareSequencers: { ...CLUSTER_SETTINGS.spareSequencers, byDefault: 1, drawn: [0, 1] },
+  spareStorages: { ...CLUSTER_SETTINGS.spareStorages, byDefault: 1, fuzzValues: [0, 1] },
+  spareSequencers: { ...CLUSTER_SETTINGS.spareSequencers, byDefault: 1, fuzzValues: [0, 1] },
   metalogReplicas: BOKI_SETTINGS.metalogReplicas,
-  userlogReplicas: { ...BOKI_SETTINGS.userlogReplicas, drawn: [2, 3] },
-  indexReplicas: { ...BOKI_SETTINGS.indexReplicas, drawn: [2, 3] },
+  userlogReplicas: { ...BOKI_SETTINGS.userlogReplicas, fuzzValues: [2, 3] },
+  indexReplicas: { ...BOKI_SETTINGS.indexReplicas, fuzzValues: [2, 3] },
   localCut: cutInterval(BOKI_SETTINGS.localCutNanos),
   globalCut: cutInterval(BOKI_SETTINGS.globalCutNanos),
-  engineCache: { ...BOKI_SETTINGS.engineCache, drawn: [true, false] },
+  engineCache: { ...BOKI_SETTINGS.engineCache, fuzzValues: [true, false] },
   engineThreads: BOKI_SETTINGS.engineThreads,
   storageThreads: BOKI_SETTINGS.storageThreads,
   // Generated faults last up to 100 ms. Sessions must expire sooner, or only crashes would change the view.
   zookeeperSessionTimeout: {
     ...BOKI_SETTINGS.zookeeperSessionTimeoutNanos,
-    drawn: [20 * MILLISECOND, 40 * MILLISECOND],
+    fuzzValues: [20 * MILLISECOND, 40 * MILLISECOND],
   },
 } satisfies Record<string, Setting>;
 
@@ -54,7 +54,7 @@ type Values = ValuesOf<typeof settings>;
 
 const SERVER_COSTS = embeddedWorkerCosts(MESSAGE_COSTS);
 
-export const bokiLog: Log<typeof settings, BokiPlaces> = {
+export const bokiLog: Log<typeof settings, BokiTopology> = {
   settings,
   conflicts,
   startUpNanos: START_UP_NANOS,
@@ -91,14 +91,14 @@ export const bokiLog: Log<typeof settings, BokiPlaces> = {
     );
     return (index, add) => {
       const { address: engine, workers } = engines[index]!;
-      const places = {
+      const topology = {
         engine,
         recordBytes: values.recordSize,
         patienceNanos: values.patience,
         retryWaitNanos: values.retryWait,
         giveUpNanos: values.giveUp,
       };
-      const server = add(places, { beside: engine, costs: SERVER_COSTS });
+      const server = add(topology, { beside: engine, costs: SERVER_COSTS });
       workers.push(server);
       return server;
     };

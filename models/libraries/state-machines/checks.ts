@@ -14,11 +14,11 @@ import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import { cloneState, stateDigest, stateEquals } from "../../../sim/structures/clone.ts";
 import type { Checks } from "../../system/definition.ts";
 import { apply, type Command, type Copy, digestOf, emptyCopy, resultOf } from "./commands.ts";
-import type { PROMISES } from "./mutations.ts";
+import type { INVARIANTS } from "./mutations.ts";
 import type { Given, Output } from "./operations.ts";
 import type { AnyStateMachine } from "./state-machine.ts";
 
-type Broken = (promise: keyof typeof PROMISES, message: string) => void;
+type Broken = (promise: keyof typeof INVARIANTS, message: string) => void;
 
 type Seen =
   | { readonly kind: "record"; readonly position: number; readonly commands: readonly Command[] }
@@ -56,7 +56,7 @@ interface Expected {
   readonly digests: number[];
 }
 
-export function machineChecks(machine: AnyStateMachine, machines: number, broken: Broken): Checks {
+export function machineChecks(machine: AnyStateMachine, machines: number, reportViolation: Broken): Checks {
   const expected = Array.from({ length: machines }, (): Expected => {
     const copy = emptyCopy(machine);
     return { copy, from: [0], digests: [digestOf(copy.state)] };
@@ -105,7 +105,10 @@ export function machineChecks(machine: AnyStateMachine, machines: number, broken
             gaps.set(position, end);
             played = end;
           } else if (position < played && gaps.get(position) !== end) {
-            broken("agreed", `process ${at} skipped from ${position} to ${end}, but other servers did not`);
+            reportViolation(
+              "agreed",
+              `process ${at} skipped from ${position} to ${end}, but other servers did not`,
+            );
           }
           return;
         }
@@ -114,10 +117,10 @@ export function machineChecks(machine: AnyStateMachine, machines: number, broken
           const effect = effects.get(command.id);
           const what = `${command.name} ${command.id} at ${position}`;
           if (isEffective && effect !== undefined && effect.position < position) {
-            broken("once", `${what} took effect again, after ${effect.position}`);
+            reportViolation("once", `${what} took effect again, after ${effect.position}`);
           } else if (isEffective && effect?.digest !== digest) {
             const promise = returned.has(at) ? "rebuilt" : "agreed";
-            broken(promise, `after ${what} the copy of process ${at} was not what the log makes`);
+            reportViolation(promise, `after ${what} the copy of process ${at} was not what the log makes`);
           }
           return;
         }
@@ -125,27 +128,30 @@ export function machineChecks(machine: AnyStateMachine, machines: number, broken
           const { machine: number, next, digest } = seen;
           kept[number] = Math.max(kept[number]!, next);
           if (next <= played && digest !== digestAt(number, next))
-            broken("snapshots", `the snapshot of ${number} at ${next} is not what the log makes`);
+            reportViolation("snapshots", `the snapshot of ${number} at ${next} is not what the log makes`);
           return;
         }
         case "trims": {
           const covered = Math.min(...kept);
           if (seen.below > covered)
-            broken("covered", `trimmed below ${seen.below}, and snapshots have all below ${covered}`);
+            reportViolation(
+              "covered",
+              `trimmed below ${seen.below}, and snapshots have all below ${covered}`,
+            );
         }
       }
     },
 
     finish(history) {
       const operations = operationsIn(machine, history);
-      checkEffects(machine, operations, effects, broken);
-      checkOrder(operations, broken);
+      checkEffects(machine, operations, effects, reportViolation);
+      checkOrder(operations, reportViolation);
       if (operations.length > SEARCHED_MAX) return;
       const { verdict } = check({ operations, clock: "nanos" }, modelOf(machine), {
         visitedMax: VISITED_MAX,
       });
       if (verdict === "violated")
-        broken("linearizable", "no order of the operations explains what clients were told");
+        reportViolation("linearizable", "no order of the operations explains what clients were told");
     },
   };
 }
@@ -186,14 +192,14 @@ function checkEffects(
   { commands }: AnyStateMachine,
   operations: readonly Operation[],
   effects: ReadonlyMap<number, Effect>,
-  broken: Broken,
+  reportViolation: Broken,
 ): void {
   for (const { name, input: given, outcome, output } of operations) {
     const { id, input } = given as Given;
     const effect = effects.get(id);
     if (effect === undefined) {
       if (outcome === "ok" && name in commands)
-        broken(
+        reportViolation(
           "decided",
           `the client of ${name} ${id} was told what it came to, and the log does not have it`,
         );
@@ -201,14 +207,14 @@ function checkEffects(
     }
     const what = `${name} ${id} at ${effect.position}`;
     if (!stateEquals(effect.command.input, input))
-      broken("whole", `${what} was only a part of what was asked for`);
+      reportViolation("whole", `${what} was only a part of what was asked for`);
     else if (outcome === "ok" && !stateEquals((output as Output).result, effect.result))
-      broken("decided", `the client of ${what} was told something else than what it came to`);
+      reportViolation("decided", `the client of ${what} was told something else than what it came to`);
   }
 }
 
 /** Checks that a response reflects at least as much of the log as any response before its request. */
-function checkOrder(operations: readonly Operation[], broken: Broken): void {
+function checkOrder(operations: readonly Operation[], reportViolation: Broken): void {
   const moments = operations
     .filter(({ outcome }) => outcome === "ok")
     .flatMap((operation) => [
@@ -229,7 +235,7 @@ function checkOrder(operations: readonly Operation[], broken: Broken): void {
     const { next } = output as Output;
     const before = atLeast.get(operation)!;
     if (next < before)
-      broken("fresh", `${name} showed the log up to ${next}, after somebody was shown ${before}`);
+      reportViolation("fresh", `${name} showed the log up to ${next}, after somebody was shown ${before}`);
     highest.set(key, Math.max(told, next));
   }
 }
@@ -245,7 +251,7 @@ const modelOf = ({ name, initial, commands, queries = {} }: AnyStateMachine): Mo
     const result =
       operation in commands
         ? commands[operation]!.apply(after, input)
-        : queries[operation]!.answer(after, input);
+        : queries[operation]!.evaluate(after, input);
     return outcome !== "ok" || stateEquals(result, (output as Output).result) ? after : undefined;
   },
   isReadOnly: ({ name: operation }) => operation in queries,

@@ -8,7 +8,7 @@ export const counter = defineStateMachine({
   initial: () => ({ total: 0 }),
   commands: {
     add: {
-      says: "Add a number from 1 to 9 and return the total.",
+      description: "Add a number from 1 to 9 and return the total.",
       input: ({ choose }) => 1 + choose(9),
       apply(state, by: number) {
         state.total += by;
@@ -16,5 +16,5 @@ export const counter = defineStateMachine({
       },
     },
   },
-  queries: { read: { says: "Return the total.", answer: ({ total }) => total } },
+  queries: { read: { description: "Return the total.", evaluate: ({ total }) => total } },
 });

@@ -1,11 +1,11 @@
 /** A key-value store that is replicated through a shared log. */
 
-import type { InputDraw } from "../../system/definition.ts";
+import type { InputContext } from "../../system/definition.ts";
 import { MUTATIONS_OF_LISTS } from "./mutations.ts";
 import { defineStateMachine } from "./system.ts";
 
 const KEYS = 10;
-const someKey = ({ choose }: InputDraw): number => choose(KEYS);
+const someKey = ({ choose }: InputContext): number => choose(KEYS);
 
 interface Entry {
   readonly key: number;
@@ -19,21 +19,21 @@ export const keyValues = defineStateMachine(
     initial: () => new Map<number, number>(),
     commands: {
       put: {
-        says: "Set a key and return its previous value.",
+        description: "Set a key and return its previous value.",
         input: (draw): Entry => ({ key: someKey(draw), value: draw.id }),
         apply: putOne,
       },
       putTwo: {
-        says: "Set two keys atomically and return their previous values.",
+        description: "Set two keys atomically and return their previous values.",
         input: (draw): readonly Entry[] => [1, 2].map(() => ({ key: someKey(draw), value: draw.id })),
         apply: (values, entries: readonly Entry[]) => entries.map((entry) => putOne(values, entry)),
       },
     },
     queries: {
       get: {
-        says: "Read the value of a key.",
+        description: "Read the value of a key.",
         input: someKey,
-        answer: (values, key: number) => values.get(key),
+        evaluate: (values, key: number) => values.get(key),
       },
     },
   },

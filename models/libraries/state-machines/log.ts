@@ -5,42 +5,42 @@ import type { Nanos } from "../../../sim/units.ts";
 import type { LogRecord } from "../../logs/records.ts";
 import type { Correlation } from "../../system/coroutines.ts";
 import type { ClientArgs, Conflict, Deployment } from "../../system/definition.ts";
-import type { Ended, Step } from "../../system/requests.ts";
+import type { OperationResult, Step } from "../../system/requests.ts";
 import type { Settings, ValuesOf } from "../../system/settings.ts";
 
 /** `Places` is what a server needs to know about the log, such as addresses and timeouts. */
-export interface Log<S extends Settings, Places> {
+export interface Log<S extends Settings, Topology> {
   readonly settings: S;
   conflicts?(settings: ValuesOf<S>, servers: number): readonly Conflict<S>[];
   /** Adds the log's nodes. Returns a function that adds one server; `add` creates the server's process. */
-  build(deployment: Deployment<ValuesOf<S>>, servers: number): AttachServer<Places>;
+  build(deployment: Deployment<ValuesOf<S>>, servers: number): AttachServer<Topology>;
   readonly startUpNanos?: Nanos;
   /** How many processes of each role may lose their memory. The role `server` defaults to all servers. */
   mayCrash?(settings: ValuesOf<S>, servers: number): Readonly<Record<string, number>>;
-  readonly client: LogClient<Places>;
+  readonly client: LogClient<Topology>;
 }
 
-export type AttachServer<Places> = (
+export type AttachServer<Topology> = (
   index: number,
-  add: (places: Places, placement?: { readonly beside: Address; readonly costs: CostModel }) => Address,
+  add: (topology: Topology, placement?: { readonly beside: Address; readonly costs: CostModel }) => Address,
 ) => Address;
 
 /**
  * The operations that a server runs against the log. Positions grow with the order of the log, but need not be
  * consecutive.
  */
-export interface LogClient<Places> {
+export interface LogClient<Topology> {
   /** Takes `{ value }` and returns `{ position }`. The record may end up in the log more than once. */
-  append(client: ClientArgs<Places>): Step<Ended>;
+  append(client: ClientArgs<Topology>): Step<OperationResult>;
   /** Takes a position, or `"next"` to find the start of a trimmed log. Returns a `ReadResult`. */
-  read(client: ClientArgs<Places>): Step<Ended>;
+  read(client: ClientArgs<Topology>): Step<OperationResult>;
   /**
    * Takes a `TailInput` and returns `{ next }`, a position above every append that was acknowledged before the
    * operation began.
    */
-  tail(client: ClientArgs<Places>): Step<Ended>;
+  tail(client: ClientArgs<Topology>): Step<OperationResult>;
   /** Takes a position and discards all records below it. */
-  trim(client: ClientArgs<Places>): Step<Ended>;
+  trim(client: ClientArgs<Topology>): Step<OperationResult>;
   readonly correlation?: Correlation;
 }
 

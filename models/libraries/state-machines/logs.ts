@@ -6,7 +6,7 @@ import { erwin } from "../../logs/erwin/erwin.ts";
 import { raft } from "../../logs/raft/raft.ts";
 import { scalog } from "../../logs/scalog/scalog.ts";
 import type { Conflict, Deployment, SystemDefinition } from "../../system/definition.ts";
-import { type Setting, type Settings, word } from "../../system/settings.ts";
+import { oneOf, type Setting, type Settings } from "../../system/settings.ts";
 import { bokiLog } from "./boki-log.ts";
 import type { AttachServer, Log, LogClient } from "./log.ts";
 import { SHARED_SETTINGS } from "./shared-settings.ts";
@@ -15,7 +15,7 @@ import { SHARED_SETTINGS } from "./shared-settings.ts";
 type AnyLog = Log<any, any>;
 
 /** Adapts a log that is a defined system. Servers run on their own hosts and use the log's client operations. */
-function fromSystem<S extends Settings, Places>(system: SystemDefinition<S, Places>): Log<S, Places> {
+function fromSystem<S extends Settings, Topology>(system: SystemDefinition<S, Topology>): Log<S, Topology> {
   // Erwin's `append` returns no position; its `place` does.
   const { append, place = append, read, tail, trim } = system.operations;
   return {
@@ -23,8 +23,8 @@ function fromSystem<S extends Settings, Places>(system: SystemDefinition<S, Plac
     conflicts: (settings) => system.conflicts?.(settings) ?? [],
     mayCrash: (settings) => system.mayCrash?.(settings) ?? {},
     build(deployment) {
-      const places = system.build(deployment);
-      return (_index, add) => add(places);
+      const topology = system.build(deployment);
+      return (_index, add) => add(topology);
     },
     client: { append: place!.run, read: read!.run, tail: tail!.run, trim: trim!.run },
   };
@@ -53,7 +53,7 @@ const prefixed = (log: LogName, name: string): string =>
 
 /** The choice of log, and every log's settings with its name as a prefix: CORFU's `chains` is `corfuChains`. */
 export const LOG_SETTINGS: Settings & typeof SHARED_SETTINGS & { readonly log: Setting<LogName> } = {
-  log: word(NAMES, "The shared log that orders the commands.", { drawn: NAMES }),
+  log: oneOf(NAMES, "The shared log that orders the commands.", { fuzzValues: NAMES }),
   ...SHARED_SETTINGS,
   ...Object.fromEntries(
     NAMES.flatMap((log) =>

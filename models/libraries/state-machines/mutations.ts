@@ -5,7 +5,7 @@
 import type { Bug } from "../../system/bugs.ts";
 
 /** The invariants, by name. */
-export const PROMISES = {
+export const INVARIANTS = {
   linearizable: "the client history is linearizable",
   fresh: "a response reflects everything that was acknowledged before its request",
   agreed: "replicas that have replayed the same prefix of the log are equal",
@@ -17,24 +17,24 @@ export const PROMISES = {
   rebuilt: "a restarted server rebuilds the same state as the other replicas",
 } as const;
 
-type Promises = keyof typeof PROMISES;
+type Promises = keyof typeof INVARIANTS;
 
 // biome-ignore format: a bug a line, as the table that it is.
 export const MUTATIONS = {
-  drawsWhenApplied: { says: "each server generates a command's input again when it applies the command", breaks: ["agreed", "rebuilt", "snapshots", "linearizable"] },
-  skipsTail: { says: "a server answers a query without getting the log's tail", breaks: ["fresh", "linearizable"] },
-  answersEarly: { says: "a server answers a command from its own replica before the command is in the log", breaks: ["decided", "linearizable", "fresh"] },
-  forgetsIds: { says: "snapshots omit the ids of the commands that they include", breaks: ["once", "rebuilt", "agreed", "linearizable"] },
-  notesEarly: { says: "a snapshot's position is recorded before its state is copied, with commands in between", breaks: ["snapshots"] },
-  trimsPlayed: { says: "a server trims the log up to its own position, regardless of snapshots", breaks: ["covered"] },
-  startsEmpty: { says: "a restarted server continues at the log's tail with empty replicas", breaks: ["rebuilt", "once", "snapshots", "linearizable"] },
+  drawsWhenApplied: { description: "each server generates a command's input again when it applies the command", breaks: ["agreed", "rebuilt", "snapshots", "linearizable"] },
+  skipsTail: { description: "a server answers a query without getting the log's tail", breaks: ["fresh", "linearizable"] },
+  answersEarly: { description: "a server answers a command from its own replica before the command is in the log", breaks: ["decided", "linearizable", "fresh"] },
+  forgetsIds: { description: "snapshots omit the ids of the commands that they include", breaks: ["once", "rebuilt", "agreed", "linearizable"] },
+  notesEarly: { description: "a snapshot's position is recorded before its state is copied, with commands in between", breaks: ["snapshots"] },
+  trimsPlayed: { description: "a server trims the log up to its own position, regardless of snapshots", breaks: ["covered"] },
+  startsEmpty: { description: "a restarted server continues at the log's tail with empty replicas", breaks: ["rebuilt", "once", "snapshots", "linearizable"] },
 } as const satisfies Readonly<Record<string, Bug<Promises>>>;
 
 // biome-ignore format: as above.
 /** Adds a bug that needs commands whose input is a list of changes. */
 export const MUTATIONS_OF_LISTS = {
   ...MUTATIONS,
-  splitsCommands: { says: "a command with several changes is split into one record per change", breaks: ["whole", "decided", "linearizable"] },
+  splitsCommands: { description: "a command with several changes is split into one record per change", breaks: ["whole", "decided", "linearizable"] },
 } as const satisfies Readonly<Record<string, Bug<Promises>>>;
 
 export type Mutation = keyof typeof MUTATIONS_OF_LISTS;

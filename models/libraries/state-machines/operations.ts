@@ -3,13 +3,13 @@
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import { answering, type Silent, withSilent } from "../../logs/log-clients.ts";
-import type { ClientArgs, InputDraw, Operation } from "../../system/definition.ts";
+import type { ClientArgs, InputContext, Operation } from "../../system/definition.ts";
 import {
   ask,
   choose,
-  type Ended,
   failed,
   now,
+  type OperationResult,
   ok,
   recall,
   remember,
@@ -19,7 +19,7 @@ import {
 import type { Message, ServerMessage } from "./messages.ts";
 import { type AnyStateMachine, staleName } from "./state-machine.ts";
 
-export interface Places {
+export interface Topology {
   /** The servers that replicate each state machine. */
   readonly hosts: readonly (readonly Address[])[];
   readonly commandBytes: Bytes;
@@ -45,68 +45,68 @@ export interface Output {
 export function operationsOf({
   commands,
   queries = {},
-}: AnyStateMachine): Readonly<Record<string, Operation<Places>>> {
+}: AnyStateMachine): Readonly<Record<string, Operation<Topology>>> {
   const inputOf =
-    (own: ((draw: InputDraw) => unknown) | undefined) =>
-    (draw: InputDraw & { readonly places: Places }): Given => {
-      const { id, places } = draw;
-      const machine = draw.choose(places.hosts.length);
+    (own: ((draw: InputContext) => unknown) | undefined) =>
+    (draw: InputContext & { readonly topology: Topology }): Given => {
+      const { id, topology } = draw;
+      const machine = draw.choose(topology.hosts.length);
       return own === undefined ? { id, machine } : { id, machine, input: own(draw) };
     };
-  const query = (name: string, mayBeStale: boolean) => (client: ClientArgs<Places>) =>
+  const query = (name: string, mayBeStale: boolean) => (client: ClientArgs<Topology>) =>
     askServer(client, failed(), ({ machine, input }) => ({
       kind: "query",
       machine,
       name,
       input,
       mayBeStale,
-      bytes: client.places.commandBytes,
+      bytes: client.topology.commandBytes,
     }));
   return Object.fromEntries([
-    ...Object.entries(commands).map(([name, { says, input }]) => [
+    ...Object.entries(commands).map(([name, { description, input }]) => [
       name,
       {
-        says,
+        description,
         input: inputOf(input),
-        run: (client: ClientArgs<Places>) =>
+        run: (client: ClientArgs<Topology>) =>
           askServer(client, unknown(), ({ id, machine, input }) => ({
             kind: "update",
             command: { id, name, machine, input },
-            bytes: client.places.commandBytes,
+            bytes: client.topology.commandBytes,
           })),
       },
     ]),
-    ...Object.entries(queries).flatMap(([name, { says, input }]) => [
-      [name, { says, input: inputOf(input), run: query(name, false) }],
+    ...Object.entries(queries).flatMap(([name, { description, input }]) => [
+      [name, { description, input: inputOf(input), run: query(name, false) }],
       [
         staleName(name),
         {
-          says: `${says} The result may be stale.`,
+          description: `${description} The result may be stale.`,
           input: inputOf(input),
           run: query(name, true),
         },
       ],
     ]),
-  ]) as Record<string, Operation<Places>>;
+  ]) as Record<string, Operation<Topology>>;
 }
 
 function* askServer(
-  { places, input }: ClientArgs<Places>,
-  otherwise: Ended,
+  { topology, input }: ClientArgs<Topology>,
+  otherwise: OperationResult,
   messageOf: (given: Given) => ServerMessage,
-): Step<Ended> {
+): Step<OperationResult> {
   const given = input as Given;
   const message = messageOf(given);
-  const until = (yield* now()) + places.giveUpNanos;
-  let { patienceNanos } = places;
+  const until = (yield* now()) + topology.giveUpNanos;
+  let { patienceNanos } = topology;
   for (let nowNanos = yield* now(); nowNanos < until; nowNanos = yield* now()) {
     const silent = (yield* recall<Silent>()) ?? [];
-    const servers = answering(places.hosts[given.machine]!, silent, nowNanos);
+    const servers = answering(topology.hosts[given.machine]!, silent, nowNanos);
     const to = servers[yield* choose(servers.length)]!;
     const answer = yield* ask<Message<"answer">>(to, message, patienceNanos);
     if (answer !== undefined) return ok({ result: answer.result, next: answer.next } satisfies Output);
     const others = (yield* recall<Silent>()) ?? [];
-    yield* remember(withSilent(others, to, yield* now(), places.patienceNanos));
+    yield* remember(withSilent(others, to, yield* now(), topology.patienceNanos));
     // A fixed timeout could be too short for a slow network.
     patienceNanos *= 2;
   }

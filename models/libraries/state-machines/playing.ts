@@ -108,7 +108,7 @@ export function answerQuery(
   out: Out,
 ): void {
   const copy = state.copies.get(query.machine)!;
-  const result = told(machine.queries![query.name]!.answer(copy.state, query.input), query.name);
+  const result = told(machine.queries![query.name]!.evaluate(copy.state, query.input), query.name);
   tell(state, asker, result, Math.max(state.played, copy.next), out);
 }
 

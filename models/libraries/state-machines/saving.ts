@@ -3,7 +3,7 @@
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { ClientArgs } from "../../system/definition.ts";
-import { ask, type Ended, failed, ok, type Step, sleep } from "../../system/requests.ts";
+import { ask, failed, type OperationResult, ok, type Step, sleep } from "../../system/requests.ts";
 import type { Snapshot } from "./commands.ts";
 import type { Message, SnapshotMessage } from "./messages.ts";
 
@@ -25,7 +25,7 @@ export interface Saving extends Store {
 const LONGER_MAX = 64;
 
 /** Loads the latest snapshots. The server cannot continue without them, so it retries forever. */
-export function* restore({ input }: ClientArgs<unknown>): Step<Ended> {
+export function* restore({ input }: ClientArgs<unknown>): Step<OperationResult> {
   const { store, patienceNanos, machines, afterNanos } = input as Restoring;
   if (afterNanos > 0) yield* sleep(afterNanos);
   for (let longer = 1; ; longer = Math.min(2 * longer, LONGER_MAX)) {
@@ -36,7 +36,7 @@ export function* restore({ input }: ClientArgs<unknown>): Step<Ended> {
 }
 
 /** Returns the position and the time of each state machine's latest snapshot. */
-export function* look({ input }: ClientArgs<unknown>): Step<Ended> {
+export function* look({ input }: ClientArgs<unknown>): Step<OperationResult> {
   const { store, patienceNanos } = input as Store;
   const message = { kind: "askSaved" } satisfies SnapshotMessage;
   const saved = yield* ask<Message<"saved">>(store, message, patienceNanos);
@@ -44,7 +44,7 @@ export function* look({ input }: ClientArgs<unknown>): Step<Ended> {
 }
 
 /** Saves snapshots, and returns the position below which the log can be trimmed. */
-export function* save({ input }: ClientArgs<unknown>): Step<Ended> {
+export function* save({ input }: ClientArgs<unknown>): Step<OperationResult> {
   const { store, patienceNanos, snapshots, bytes } = input as Saving;
   const message = { kind: "save", snapshots, bytes } satisfies SnapshotMessage;
   const kept = yield* ask<Message<"kept">>(store, message, LONGER_MAX * patienceNanos);

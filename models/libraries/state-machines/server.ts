@@ -13,7 +13,7 @@
 import type { Machine, Tagged } from "../../../sim/machine.ts";
 import { type Asker, askerOf } from "../../logs/asker.ts";
 import { BY_REQUEST_FIELD, coroutineDriver } from "../../system/coroutines.ts";
-import type { Ended } from "../../system/requests.ts";
+import type { OperationResult } from "../../system/requests.ts";
 import {
   apply,
   copyOf,
@@ -49,7 +49,7 @@ export function createServer(
   { correlation = BY_REQUEST_FIELD, ...log }: LogClient<unknown>,
 ): Machine<ServerConfig, ServerState, Tagged, Timer> {
   const programs = { ...log, seek: log.read, appendPart: log.append, restore, look, save };
-  const running = coroutineDriver<Task, ServerState, Ended>({
+  const running = coroutineDriver<Task, ServerState, OperationResult>({
     programs,
     describe: () => "a server",
     onReturn: ended,
@@ -112,7 +112,7 @@ export function createServer(
   function begin(state: ServerState, task: Task, input: unknown, out: Out): void {
     const number = state.next++;
     const id = number * PROCESSES_MAX + (out.self % PROCESSES_MAX);
-    running.start(state, number, task.kind, { places: state.config.log, id, input }, task, out);
+    running.start(state, number, task.kind, { topology: state.config.log, id, input }, task, out);
   }
 
   function update(state: ServerState, asker: Asker, { command }: Message<"update">, out: Out): void {
@@ -181,7 +181,13 @@ export function createServer(
     readNext(state, out);
   }
 
-  function ended(state: ServerState, task: Task, { outcome, output }: Ended, _: string, effects: unknown) {
+  function ended(
+    state: ServerState,
+    task: Task,
+    { outcome, output }: OperationResult,
+    _: string,
+    effects: unknown,
+  ) {
     const out = effects as Out;
     switch (task.kind) {
       case "append": {

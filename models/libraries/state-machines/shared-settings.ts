@@ -9,11 +9,11 @@ import type { Setting } from "../../system/settings.ts";
 type Name = "durable" | "recordSize" | "patience" | "retryWait" | "giveUp";
 
 /** Takes the default from Raft. The fuzzer tries only the values that it tries on each of these logs alone. */
-function shared<N extends Name>(name: N, says: string): (typeof raft.settings)[N] {
-  const { drawn = [], ...setting }: Setting = raft.settings[name];
+function shared<N extends Name>(name: N, description: string): (typeof raft.settings)[N] {
+  const { fuzzValues: drawn = [], ...setting }: Setting = raft.settings[name];
   const others = [corfu, scalog, erwin].map((log): Setting => log.settings[name]);
-  const common = drawn.filter((value) => others.every((other) => other.drawn?.includes(value)));
-  const merged: Setting = { ...setting, says, ...(common.length > 0 && { drawn: common }) };
+  const common = drawn.filter((value) => others.every((other) => other.fuzzValues?.includes(value)));
+  const merged: Setting = { ...setting, description, ...(common.length > 0 && { fuzzValues: common }) };
   return merged as (typeof raft.settings)[N];
 }
 

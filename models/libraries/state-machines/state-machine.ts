@@ -4,8 +4,8 @@
  */
 
 import { cloneState } from "../../../sim/structures/clone.ts";
-import type { InputDraw } from "../../system/definition.ts";
-import { slip } from "../../system/user-code-error.ts";
+import type { InputContext } from "../../system/definition.ts";
+import { userCodeError } from "../../system/user-code-error.ts";
 
 /** The argument of `defineStateMachine`. */
 export interface StateMachine<State> {
@@ -22,9 +22,9 @@ export interface StateMachine<State> {
 }
 
 interface Asked {
-  readonly says: string;
+  readonly description: string;
   /** Generates the input of an operation. */
-  input?(draw: InputDraw): unknown;
+  input?(draw: InputContext): unknown;
 }
 
 export interface Command<State> extends Asked {
@@ -35,7 +35,7 @@ export interface Command<State> extends Asked {
 
 export interface Query<State> extends Asked {
   // biome-ignore lint/suspicious/noExplicitAny: inputs of every kind side by side.
-  answer(state: State, input: any): unknown;
+  evaluate(state: State, input: any): unknown;
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: machines with states of every kind side by side.
@@ -47,18 +47,20 @@ export function told<Value>(value: Value, by: string): Value {
   try {
     return cloneState(value);
   } catch (error) {
-    throw slip(`${by} returns what is no plain data: ${(error as Error).message}`);
+    throw userCodeError(`${by} returns what is no plain data: ${(error as Error).message}`);
   }
 }
 
 /** Validates a definition. */
 export function expectMachine({ name, initial, commands, queries = {} }: AnyStateMachine): void {
-  if (Object.keys(commands ?? {}).length === 0) throw slip(`the state machine ${name} has no commands`);
+  if (Object.keys(commands ?? {}).length === 0)
+    throw userCodeError(`the state machine ${name} has no commands`);
   const both = Object.keys(queries).find((query) => query in commands || staleName(query) in commands);
-  if (both !== undefined) throw slip(`${name} has a command and a query that are both called ${both}`);
+  if (both !== undefined)
+    throw userCodeError(`${name} has a command and a query that are both called ${both}`);
   const state: unknown = initial();
   if (typeof state !== "object" || state === null)
-    throw slip(
+    throw userCodeError(
       `${name} begins with ${state}, which no command can change; an object, an array or a Map is wanted`,
     );
 }

@@ -6,35 +6,35 @@ import type { Bug } from "../../system/bugs.ts";
 import type { SystemDefinition } from "../../system/definition.ts";
 import { defineSystem } from "../../system/definition.ts";
 import type { PhaseTable } from "../../system/phases.ts";
-import { cost, count, size, time, word } from "../../system/settings.ts";
+import { cost, count, oneOf, size, time } from "../../system/settings.ts";
 import { machineChecks } from "./checks.ts";
 import { chosenLog, LOG_ANSWERS, LOG_SETTINGS } from "./logs.ts";
-import { MUTATIONS, type Mutation, PROMISES } from "./mutations.ts";
-import { operationsOf, type Places } from "./operations.ts";
+import { INVARIANTS, MUTATIONS, type Mutation } from "./mutations.ts";
+import { operationsOf, type Topology } from "./operations.ts";
 import { createServer } from "./server.ts";
 import { snapshots } from "./snapshots.ts";
 import { expectMachine, type StateMachine } from "./state-machine.ts";
 
 const OWN_SETTINGS = {
   servers: count(3, "Servers that hold replicas, in addition to the log's nodes.", {
-    least: 1,
-    most: 1_000,
-    drawn: [1, 2, 3],
+    min: 1,
+    max: 1_000,
+    fuzzValues: [1, 2, 3],
   }),
   machines: count(1, "State machines on the log, each with its own state.", {
-    least: 1,
-    most: 10_000,
-    drawn: [1, 2, 5],
+    min: 1,
+    max: 10_000,
+    fuzzValues: [1, 2, 5],
   }),
   copies: count(3, "Replicas of each state machine, each on a different server.", {
-    least: 1,
-    drawn: [1, 2, 3],
+    min: 1,
+    fuzzValues: [1, 2, 3],
   }),
   commandSize: size(
     512,
     "Size of a command in messages and records. A record holds as many commands as fit.",
     {
-      least: 1,
+      min: 1,
       source: "CORFU, NSDI'12: commands of 512 B",
     },
   ),
@@ -43,28 +43,28 @@ const OWN_SETTINGS = {
     2,
     "Appends that a server has in flight at most. Further commands are batched into the next record.",
     {
-      least: 1,
-      drawn: [1, 2, 8],
+      min: 1,
+      fuzzValues: [1, 2, 8],
     },
   ),
-  readsAtOnce: count(64, "Reads that a server has in flight at most.", { least: 1, drawn: [1, 8] }),
+  readsAtOnce: count(64, "Reads that a server has in flight at most.", { min: 1, fuzzValues: [1, 8] }),
   followEvery: time(
     10 * MILLISECOND,
     "How often a server polls the log's tail, which bounds the age of stale reads.",
     {
-      least: 1_000,
-      drawn: [10 * MILLISECOND, 100 * MILLISECOND],
+      min: 1_000,
+      fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND],
     },
   ),
   snapshotEvery: time(
     SECOND,
     "How often each state machine is snapshotted and the log trimmed. With 0s there are no snapshots, and a restarted server replays the whole log.",
-    { drawn: [0, 5 * MILLISECOND, 50 * MILLISECOND] },
+    { fuzzValues: [0, 5 * MILLISECOND, 50 * MILLISECOND] },
   ),
-  snapshotsIn: word(
+  snapshotsIn: oneOf(
     ["store", "log"],
     "Where snapshots are kept: in a separate store, or in the log, where every server reads them.",
-    { drawn: ["store", "log"] },
+    { fuzzValues: ["store", "log"] },
   ),
   snapshotSize: size(65_536, "Size of a snapshot in messages and on disk."),
 };
@@ -100,9 +100,9 @@ const phases: PhaseTable = {
 export function defineStateMachine<State extends object>(
   machine: StateMachine<State>,
   mutations: Readonly<Record<string, Bug>> = MUTATIONS,
-): SystemDefinition<typeof settings, Places> {
+): SystemDefinition<typeof settings, Topology> {
   expectMachine(machine);
-  return defineSystem<typeof settings, Places>({
+  return defineSystem<typeof settings, Topology>({
     name: machine.name,
     summary: machine.summary,
     settings,
@@ -154,8 +154,12 @@ export function defineStateMachine<State extends object>(
         const own = hosts.flatMap((_, number) =>
           (index - ((number * copies) % servers) + servers) % servers < copies ? [number] : [],
         );
-        const address = attachServer(index, (places, placement) =>
-          add("server", { machine: server, config: { ...config, log: places, machines: own }, ...placement }),
+        const address = attachServer(index, (topology, placement) =>
+          add("server", {
+            machine: server,
+            config: { ...config, log: topology, machines: own },
+            ...placement,
+          }),
         );
         for (const number of own) hosts[number]!.push(address);
       }
@@ -176,8 +180,8 @@ export function defineStateMachine<State extends object>(
       }
     },
     operations: operationsOf(machine),
-    promises: PROMISES,
-    check: ({ places, broken }) => machineChecks(machine, places.hosts.length, broken),
+    invariants: INVARIANTS,
+    check: ({ topology, reportViolation }) => machineChecks(machine, topology.hosts.length, reportViolation),
     mutations,
     phases,
     // A server can rebuild its state from the log and the snapshots, so only the log limits crashes of servers.

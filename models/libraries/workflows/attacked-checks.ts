@@ -18,13 +18,16 @@ export interface EndedRun {
 export type Broken = (promise: WorkflowPromise, message: string) => void;
 
 /** Whether runs of one execution have returned the same. */
-export function checkSame(runs: readonly EndedRun[], broken: Broken): void {
+export function checkSame(runs: readonly EndedRun[], reportViolation: Broken): void {
   const returned = new Map<Id, string>();
   for (const { execution, method, output } of runs) {
     const text = JSON.stringify(output) ?? "nothing";
     const before = returned.get(execution);
     if (before !== undefined && before !== text)
-      broken("same", `a run of ${method} returned ${before}, and another run of the same one ${text}`);
+      reportViolation(
+        "same",
+        `a run of ${method} returned ${before}, and another run of the same one ${text}`,
+      );
     returned.set(execution, text);
   }
 }
@@ -32,16 +35,16 @@ export function checkSame(runs: readonly EndedRun[], broken: Broken): void {
 /** Whether an update of BokiFlow's comes behind those that the item has had; `before`: the item as it was. */
 export function checkAge(
   { update: { table, set }, before }: { readonly update: Update; readonly before: Item | undefined },
-  broken: Broken,
+  reportViolation: Broken,
 ): void {
   const version = set?.VERSION as number | undefined;
   const had = (before?.VERSION as number | undefined) ?? -1;
   if (version !== undefined && version <= had)
-    broken("inOrder", `an item of ${table} was written by record ${version} after record ${had}`);
+    reportViolation("inOrder", `an item of ${table} was written by record ${version} after record ${had}`);
 }
 
 /** What workflows have left behind that they should not, when all of them have ended. */
-export function checkEffects(tables: Tables, runs: readonly EndedRun[], broken: Broken): void {
+export function checkEffects(tables: Tables, runs: readonly EndedRun[], reportViolation: Broken): void {
   /** How often each effect took place, by the execution that it belongs to. */
   const counted = (table: string) => {
     const times = new Map<string, number>();
@@ -54,15 +57,15 @@ export function checkEffects(tables: Tables, runs: readonly EndedRun[], broken: 
   const [payments, mails, followed] = [counted("payments"), counted("mails"), counted("moves")];
   const [trips, parts] = [counted("trips"), counted("parts")];
   for (const times of [payments, mails, followed, trips, parts].flatMap((each) => [...each.values()]))
-    if (times !== 1) broken("once", `an effect of a workflow took place ${times} times`);
+    if (times !== 1) reportViolation("once", `an effect of a workflow took place ${times} times`);
   const { bought = 0 } = (latestRow(tables, "shop", "all")?.V ?? {}) as { readonly bought?: number };
   if (payments.size !== bought || mails.size !== bought)
-    broken("ended", `${bought} purchases have ${payments.size} payments and ${mails.size} mails`);
+    reportViolation("ended", `${bought} purchases have ${payments.size} payments and ${mails.size} mails`);
   if (parts.size !== PARTS.length * trips.size)
-    broken("ended", `${trips.size} trips have ${parts.size} parts, and not ${PARTS.length} each`);
+    reportViolation("ended", `${trips.size} trips have ${parts.size} parts, and not ${PARTS.length} each`);
   for (const { method, execution } of runs)
     if (method === "Shop.Buy" && !payments.has(String(execution)))
-      broken("ended", "a purchase has ended without its payment");
+      reportViolation("ended", "a purchase has ended without its payment");
 
   const moves = new Map(
     runs.flatMap(({ method, execution, output }) =>
@@ -72,21 +75,30 @@ export function checkEffects(tables: Tables, runs: readonly EndedRun[], broken: 
   const entries = ACCOUNTS.map((account) => (latestRow(tables, "accounts", account)?.V ?? []) as Entries);
   for (const move of new Set([...entries.flat(), ...moves.keys()])) {
     const times = entries.map((each) => each.filter((id) => id === move).length);
-    if (times.some((each) => each > 1)) broken("once", "a transaction has written the same account twice");
+    if (times.some((each) => each > 1))
+      reportViolation("once", "a transaction has written the same account twice");
     const written = times.filter((each) => each > 0).length;
-    if (written === 1) broken("whole", "of the two accounts of a transaction one was written");
+    if (written === 1) reportViolation("whole", "of the two accounts of a transaction one was written");
     const isCommitted = moves.has(move) ? moves.get(move) !== undefined : written > 0;
-    if (isCommitted && written === 0) broken("whole", "a transaction was committed, and has written nothing");
+    if (isCommitted && written === 0)
+      reportViolation("whole", "a transaction was committed, and has written nothing");
     if (!isCommitted && written > 0)
-      broken("whole", "a transaction was given up, and has written all the same");
+      reportViolation("whole", "a transaction was given up, and has written all the same");
     if (isCommitted !== followed.has(String(move)))
-      broken("ended", `what follows a transaction ${isCommitted ? "is missing" : "took place without it"}`);
+      reportViolation(
+        "ended",
+        `what follows a transaction ${isCommitted ? "is missing" : "took place without it"}`,
+      );
   }
-  checkSerial(entries, moves, broken);
+  checkSerial(entries, moves, reportViolation);
 }
 
 /** Whether there is an order of the transactions that explains what they have read. */
-function checkSerial(entries: readonly Entries[], moves: ReadonlyMap<Id, Moved>, broken: Broken): void {
+function checkSerial(
+  entries: readonly Entries[],
+  moves: ReadonlyMap<Id, Moved>,
+  reportViolation: Broken,
+): void {
   const transactions: Transaction[] = [];
   const add = (outcome: Transaction["outcome"], operations: readonly MicroOperation[]) =>
     void transactions.push({ process: transactions.length, outcome, invoked: 0, returned: 1, operations });
@@ -113,7 +125,7 @@ function checkSerial(entries: readonly Entries[], moves: ReadonlyMap<Id, Moved>,
   const { verdict, anomalies } = checkTransactions(transactions, { consistencyModels: ["serializable"] });
   if (verdict !== "invalid") return;
   const found = anomalies.filter(({ harmless }) => !harmless).map(({ name }) => name);
-  broken("serial", `no order of the transactions explains what they have read: ${found.join(", ")}`);
+  reportViolation("serial", `no order of the transactions explains what they have read: ${found.join(", ")}`);
 }
 
 /** An item; of Beldi's its last row. */

@@ -2,7 +2,7 @@
 
 import type { FunctionSteps } from "../../functions/requests.ts";
 import { expectKey, expectStored, wordOf } from "../../system/stored.ts";
-import { expectSteps, oneLine, slip } from "../../system/user-code-error.ts";
+import { expectSteps, oneLine, userCodeError } from "../../system/user-code-error.ts";
 import type { ItemChange, Key, Workflow } from "./api.ts";
 
 /** The same, which throws where it is given what cannot be meant. */
@@ -46,7 +46,7 @@ export function careful(flow: Workflow): Workflow {
 
 function expectItem(what: string, table: string, key: Key): string {
   if (typeof table !== "string" || table === "")
-    throw slip(`flow.${what}(...) needs the name of a table, and has ${oneLine(table)}`);
+    throw userCodeError(`flow.${what}(...) needs the name of a table, and has ${oneLine(table)}`);
   const who = `flow.${what}("${table}", ...)`;
   expectKey(key, who);
   return who;
@@ -55,8 +55,9 @@ function expectItem(what: string, table: string, key: Key): string {
 function expectFields(change: ItemChange, who: string): void {
   const odd = Object.keys(change ?? {}).find((each) => each !== "set" && each !== "add");
   if (typeof change !== "object" || change === null || odd !== undefined)
-    throw slip(`${who} takes { set, add }, and has ${odd ?? wordOf(change)}`);
+    throw userCodeError(`${who} takes { set, add }, and has ${odd ?? wordOf(change)}`);
   for (const [field, value] of Object.entries(change.add ?? {}))
-    if (!Number.isFinite(value)) throw slip(`${who} adds ${wordOf(value)} to ${field}; a number is wanted`);
+    if (!Number.isFinite(value))
+      throw userCodeError(`${who} adds ${wordOf(value)} to ${field}; a number is wanted`);
   expectStored(change.set, who);
 }

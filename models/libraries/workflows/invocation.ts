@@ -3,7 +3,7 @@
 import { choose } from "../../boki/client/log-api.ts";
 import type { CallOf } from "../../functions/call.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
-import { slip } from "../../system/user-code-error.ts";
+import { userCodeError } from "../../system/user-code-error.ts";
 
 /** Numbers an execution of a function, or a transaction: the same however often it is run again. Below 2^49. */
 export type Id = number;
@@ -99,7 +99,7 @@ export function expectSame(asked: object, found: object, step: number): void {
   for (const [name, value] of Object.entries(asked)) {
     const before = (found as Record<string, unknown>)[name];
     if (before === value) continue;
-    throw slip(
+    throw userCodeError(
       `a workflow that was run again asks as its step ${step} for ${name} ${value}, and had asked for ${before}; what it does must follow from what it was given and has read`,
     );
   }

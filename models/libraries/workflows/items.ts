@@ -2,7 +2,7 @@
 
 import { ask, type FunctionSteps } from "../../functions/requests.ts";
 import type { Condition, Item, Questions } from "../../stores/items.ts";
-import { slip } from "../../system/user-code-error.ts";
+import { userCodeError } from "../../system/user-code-error.ts";
 import type { ItemChange, OnlyIf } from "./api.ts";
 
 /** Carries out a command of the application's DynamoDB. */
@@ -15,7 +15,9 @@ export type Ask = <Command extends keyof Questions>(
 export const askerOf = (store: string | undefined): Ask =>
   function* (command, question) {
     if (store === undefined)
-      throw slip("a workflow keeps data in items, and the application has no store of the kind dynamodb");
+      throw userCodeError(
+        "a workflow keeps data in items, and the application has no store of the kind dynamodb",
+      );
     return yield* ask(store, command, question);
   };
 

@@ -18,23 +18,23 @@ type Bugs = Readonly<Record<string, Bug<WorkflowPromise | "exception" | "stuck">
 
 // biome-ignore format: a bug a line, as the table that it is.
 export const BOKIFLOW_BUGS = {
-  ownProposal: { says: "goes on with what it has proposed itself, whoever was first", breaks: ["same", "once", "whole", "serial"] },
-  writesAgain: { says: "writes an item whatever its age", breaks: ["inOrder", "whole", "serial"] },
-  ownVersion: { says: "gives an item the age of its own record, not of the one that counts", breaks: ["once", "ended"] },
-  freshCallee: { says: "calls another execution when it is run again", breaks: ["once", "same", "whole"] },
-  lastResult: { says: "takes the last result of a call, not the first", breaks: ["exception", "same"] },
-  repeatsDone: { says: "does again what has been done", breaks: ["skipped"] },
-  beginsLate: { says: "logs that a workflow has begun when it has ended", breaks: ["ended", "unlocked", "whole"] },
-  takesLockUnseen: { says: "takes a lock to be its own because it has logged that it wants it", breaks: ["serial", "whole"] },
-  unlocksOthers: { says: "gives back a lock that it did not get", breaks: ["serial", "whole"] },
-  skipsCommit: { says: "does not commit a function again whose commit has begun", breaks: ["whole", "unlocked"] },
-  unlocksEarly: { says: "gives a lock back before it has written", breaks: ["serial", "whole"] },
+  ownProposal: { description: "goes on with what it has proposed itself, whoever was first", breaks: ["same", "once", "whole", "serial"] },
+  writesAgain: { description: "writes an item whatever its age", breaks: ["inOrder", "whole", "serial"] },
+  ownVersion: { description: "gives an item the age of its own record, not of the one that counts", breaks: ["once", "ended"] },
+  freshCallee: { description: "calls another execution when it is run again", breaks: ["once", "same", "whole"] },
+  lastResult: { description: "takes the last result of a call, not the first", breaks: ["exception", "same"] },
+  repeatsDone: { description: "does again what has been done", breaks: ["skipped"] },
+  beginsLate: { description: "logs that a workflow has begun when it has ended", breaks: ["ended", "unlocked", "whole"] },
+  takesLockUnseen: { description: "takes a lock to be its own because it has logged that it wants it", breaks: ["serial", "whole"] },
+  unlocksOthers: { description: "gives back a lock that it did not get", breaks: ["serial", "whole"] },
+  skipsCommit: { description: "does not commit a function again whose commit has begun", breaks: ["whole", "unlocked"] },
+  unlocksEarly: { description: "gives a lock back before it has written", breaks: ["serial", "whole"] },
 } as const satisfies Bugs;
 
 // biome-ignore format: a bug a line, as the table that it is.
 export const BELDI_BUGS = {
-  looksAtLastRow: { says: "looks for a write of Beldi's in the last row of an item only", breaks: ["once", "unlocked", "whole"] },
-  linksEmptyRow: { says: "puts an empty row behind a full one, and its value later", breaks: ["ended", "whole", "serial", "unlocked"] },
+  looksAtLastRow: { description: "looks for a write of Beldi's in the last row of an item only", breaks: ["once", "unlocked", "whole"] },
+  linksEmptyRow: { description: "puts an empty row behind a full one, and its value later", breaks: ["ended", "whole", "serial", "unlocked"] },
 } as const satisfies Bugs;
 
 export type WorkflowBug = keyof typeof BOKIFLOW_BUGS | keyof typeof BELDI_BUGS;

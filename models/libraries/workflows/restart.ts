@@ -16,7 +16,7 @@ import { type Begun, type Intent, ROOTS } from "./steps.ts";
 type Lost = Begun & Required<Pick<Intent, "cause">>;
 
 export const restart: FunctionProgram = {
-  says: "Runs workflows again that have begun and not ended.",
+  description: "Runs workflows again that have begun and not ended.",
   *run(_, { workflows, store }) {
     const { library, restartAfterNanos } = workflows;
     const open = library === "bokiflow" ? yield* openInLog() : yield* openInTable(store);

@@ -1,11 +1,11 @@
 /** What workflows run on, and in which points the released code departs from its design (docs/models/libraries.md). */
 
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { count, defaultsOf, onOff, time, type ValuesOf, word } from "../../system/settings.ts";
+import { count, defaultsOf, oneOf, onOff, time, type ValuesOf } from "../../system/settings.ts";
 import type { WorkflowBug } from "./mutations.ts";
 
 export const WORKFLOW_SETTINGS = {
-  library: word(
+  library: oneOf(
     ["bokiflow", "beldi", "unsafe"],
     "What makes each effect of a workflow happen once: BokiFlow on the shared log, Beldi on the store itself, or nothing (`unsafe`).",
   ),
@@ -16,8 +16,8 @@ export const WORKFLOW_SETTINGS = {
   restartAfterNanos: time(500 * MILLISECOND, "So long after its beginning a workflow counts as lost."),
   rowCapacity: count(1_000, "Writes that a row of Beldi's items remembers before there is a new row.", {
     source: "constant of the release",
-    least: 1,
-    most: 1_000_000,
+    min: 1,
+    max: 1_000_000,
   }),
 
   emptyScans: onOff(false, "BokiFlow's scans ask for a table that there is not, and find nothing."),

@@ -9,7 +9,7 @@
 import { append, LogError, readNext } from "../../boki/client/log-api.ts";
 import type { Seqnum, Tag } from "../../boki/protocol/identifiers.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
-import { slip } from "../../system/user-code-error.ts";
+import { userCodeError } from "../../system/user-code-error.ts";
 import { expectSame, type Id, type Invocation, type Returned } from "./invocation.ts";
 import type { WorkflowBug } from "./mutations.ts";
 
@@ -101,7 +101,7 @@ export function* appendRecord(
     return yield* append(tags, bytes, record);
   } catch (error) {
     if (!(error instanceof LogError) || error.outcome !== "badArguments") throw error;
-    throw slip(
+    throw userCodeError(
       `a workflow has read or returned something that takes ${bytes} bytes, more than a record of the log holds`,
     );
   }

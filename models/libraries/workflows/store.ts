@@ -2,7 +2,7 @@
 
 import type { Machine } from "../../../sim/machine.ts";
 import { answerOfTables, type Item, type Tables, type Update } from "../../stores/items.ts";
-import { answer } from "../../system/requests.ts";
+import { replyTo } from "../../system/requests.ts";
 import type { WorkerMessage } from "./worker.ts";
 
 /** Lets checks know of an item that was changed; `before`: as it was. */
@@ -25,7 +25,7 @@ export const store: Machine<undefined, StoreState, WorkerMessage> = {
     const before = command === "update" ? (answerOfTables(tables, "get", update) as Item) : undefined;
     const output = answerOfTables(tables, command, question);
     if (command === "update" && output === true) out.observe?.({ kind: "updated", update, before });
-    out.send(from, answer(message, { kind: "returned", output }));
+    out.send(from, replyTo(message, { kind: "returned", output }));
   },
   timeout() {},
 };

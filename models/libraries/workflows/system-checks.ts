@@ -51,7 +51,7 @@ interface Run extends Pick<Invocation, "instance" | "part" | "caller"> {
   readonly isRepeated: boolean;
 }
 
-export function workflowChecks(seen: Seen, broken: Broken): Checks {
+export function workflowChecks(seen: Seen, reportViolation: Broken): Checks {
   const { workflows, records, tables } = seen;
   const { library } = workflows;
   const running = new Map<string, Run>();
@@ -78,7 +78,10 @@ export function workflowChecks(seen: Seen, broken: Broken): Checks {
     if (observed.kind === "asked") {
       // Beldi's writes and calls are themselves what says whether they have been.
       if (run.isRepeated && library === "bokiflow")
-        broken("skipped", `${run.method} was run again after its end, and asks for ${observed.command}`);
+        reportViolation(
+          "skipped",
+          `${run.method} was run again after its end, and asks for ${observed.command}`,
+        );
       return;
     }
     running.delete(name);
@@ -94,16 +97,16 @@ export function workflowChecks(seen: Seen, broken: Broken): Checks {
     observe(at, observation) {
       const observed = observation as unknown as Appended | Updated | WorkerObserved;
       if (observed.kind === "appended") return;
-      if (observed.kind === "updated") checkAge(observed, broken);
+      if (observed.kind === "updated") checkAge(observed, reportViolation);
       else observeWorker(at, observed);
     },
     finish() {
-      checkSame(ended, broken);
+      checkSame(ended, reportViolation);
       // Who is not done yet has left behind half of it.
       if (!isOver(seen)) return;
-      checkEffects(tables(), ended, broken);
+      checkEffects(tables(), ended, reportViolation);
       const [locked] = library === "beldi" ? lockedItems(tables()) : heldLocks(records(), workflows);
-      if (locked !== undefined) broken("unlocked", `${locked} is locked`);
+      if (locked !== undefined) reportViolation("unlocked", `${locked} is locked`);
     },
   };
 }

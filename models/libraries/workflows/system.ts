@@ -9,7 +9,7 @@ import { type Functions, programsOf } from "../../functions/functions.ts";
 import type { Bug } from "../../system/bugs.ts";
 import { sequentialRole } from "../../system/coroutines.ts";
 import { defineSystem } from "../../system/definition.ts";
-import { ask, choose, type Ended, ok, type Step, sleep, unknown } from "../../system/requests.ts";
+import { ask, choose, type OperationResult, ok, type Step, sleep, unknown } from "../../system/requests.ts";
 import { count, time, type ValuesOf } from "../../system/settings.ts";
 import { type LogState, log } from "../queue/log.ts";
 import { ACCOUNTS, ATTACKED, type Move } from "./attacked.ts";
@@ -28,7 +28,7 @@ import { isOver, type Seen, workflowChecks } from "./system-checks.ts";
 import { createWorker, type WorkerMessage, type WorkerState } from "./worker.ts";
 import { workflow } from "./workflow.ts";
 
-interface Places {
+interface Topology {
   readonly log: number;
   readonly store: number;
   readonly workers: readonly number[];
@@ -39,39 +39,39 @@ interface Places {
 
 // biome-ignore format: a defect a line, as the table that it is.
 const DEFECTS = {
-  lostUpdates: { says: "as released: a change of an item is dropped that comes after one with a later record", breaks: ["ended"] },
-  repeatedCommits: { says: "as released: a function is committed as often as records say that it was called", breaks: ["exception", "skipped", "once", "whole"] },
-  abortsKeepLocks: { says: "as released: an aborted transaction keeps the locks of what it would have written", breaks: ["unlocked"] },
-  rowsLoseLocks: { says: "as released: a new row of an item has the value of the old one, and not its lock", breaks: ["serial", "whole", "unlocked"] },
-  locksOutlive: { says: "as released: locks stay with a transaction that is over", breaks: ["unlocked"] },
+  lostUpdates: { description: "as released: a change of an item is dropped that comes after one with a later record", breaks: ["ended"] },
+  repeatedCommits: { description: "as released: a function is committed as often as records say that it was called", breaks: ["exception", "skipped", "once", "whole"] },
+  abortsKeepLocks: { description: "as released: an aborted transaction keeps the locks of what it would have written", breaks: ["unlocked"] },
+  rowsLoseLocks: { description: "as released: a new row of an item has the value of the old one, and not its lock", breaks: ["serial", "whole", "unlocked"] },
+  locksOutlive: { description: "as released: locks stay with a transaction that is over", breaks: ["unlocked"] },
 } as const satisfies Readonly<Record<string, Bug<WorkflowPromise | "exception">>>;
 
 const UNSAFE = {
-  says: "no library: functions ask the store alone, and who crashes leaves behind what he has done",
+  description: "no library: functions ask the store alone, and who crashes leaves behind what he has done",
   breaks: ["once", "ended", "whole", "serial", "same"],
 } as const satisfies Bug<WorkflowPromise>;
 
 const SETTINGS = {
-  workers: count(2, "Workers that run functions.", { least: 1, most: 64, drawn: [1, 2, 3] }),
+  workers: count(2, "Workers that run functions.", { min: 1, max: 64, fuzzValues: [1, 2, 3] }),
   patience: time(SECOND, "A function waits for an answer this long."),
   retryAfter: time(SECOND, "A client that has no answer asks again after this time.", {
-    drawn: [10 * MILLISECOND, 100 * MILLISECOND, SECOND],
+    fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND, SECOND],
   }),
   restartEvery: time(
     SECOND,
     "How often workflows are looked for that have begun and not ended, to be run again.",
-    { least: MILLISECOND, drawn: [300 * MILLISECOND, SECOND] },
+    { min: MILLISECOND, fuzzValues: [300 * MILLISECOND, SECOND] },
   ),
   restartAfter: time(500 * MILLISECOND, "So long after its beginning a workflow counts as lost.", {
-    drawn: [100 * MILLISECOND, 2 * SECOND],
+    fuzzValues: [100 * MILLISECOND, 2 * SECOND],
   }),
 };
 
 const BELDI_SETTINGS = {
   rowCapacity: count(3, "Writes that a row of Beldi's items remembers before there is a new row.", {
-    least: 1,
-    most: 1_000_000,
-    drawn: [1, 2, 1_000],
+    min: 1,
+    max: 1_000_000,
+    fuzzValues: [1, 2, 1_000],
   }),
 };
 
@@ -95,7 +95,7 @@ function workflowsOn(
   return defineSystem({
     ...about,
     settings: library === "beldi" ? { ...SETTINGS, ...BELDI_SETTINGS } : SETTINGS,
-    build({ settings, mutation, add }): Places {
+    build({ settings, mutation, add }): Topology {
       const { patience: patienceNanos, retryAfter: retryAfterNanos, restartAfter } = settings;
       const { rowCapacity = WORKFLOW_DEFAULTS.rowCapacity } = settings as Partial<
         ValuesOf<typeof BELDI_SETTINGS>
@@ -109,7 +109,7 @@ function workflowsOn(
       const machine = createWorker(methodsOn(workflows));
       // Each is told of all, itself as well.
       const workers: number[] = [];
-      const places = {
+      const topology = {
         log: add("log", { machine: log, config: undefined }),
         store: add("store", { machine: store, config: undefined }),
         workers,
@@ -117,48 +117,52 @@ function workflowsOn(
         retryAfterNanos,
         workflows,
       };
-      for (let i = 0; i < settings.workers; i++) workers.push(add("worker", { machine, config: places }));
-      const restarter = { places, everyNanos: settings.restartEvery };
+      for (let i = 0; i < settings.workers; i++) workers.push(add("worker", { machine, config: topology }));
+      const restarter = { topology, everyNanos: settings.restartEvery };
       add("restarter", { machine: sequentialRole(lookForLost), config: restarter });
-      return places;
+      return topology;
     },
     operations: {
       buy: {
-        says: "Pay for something, and have a mail sent.",
-        run: ({ places, id }) => call(places, "Shop.Buy", idOf("client", id)),
+        description: "Pay for something, and have a mail sent.",
+        run: ({ topology, id }) => call(topology, "Shop.Buy", idOf("client", id)),
       },
       move: {
-        says: "Write two accounts and read a third in a transaction of three functions.",
+        description: "Write two accounts and read a third in a transaction of three functions.",
         input: ({ choose }): Move => ({
           first: choose(ACCOUNTS.length),
           thinksMillis: THINKS_MILLIS[choose(THINKS_MILLIS.length)]!,
           givesUp: choose(6) === 0,
         }),
-        run: ({ places, id, input }) => call(places, "Bank.Move", idOf("client", id), input),
+        run: ({ topology, id, input }) => call(topology, "Bank.Move", idOf("client", id), input),
       },
       moveAtOnce: {
-        says: "The same, with the two functions that write called at the same time.",
+        description: "The same, with the two functions that write called at the same time.",
         input: ({ choose }): Move => ({
           first: choose(ACCOUNTS.length),
           thinksMillis: 0,
           givesUp: choose(6) === 0,
           atOnce: true,
         }),
-        run: ({ places, id, input }) => call(places, "Bank.Move", idOf("client", id), input),
+        run: ({ topology, id, input }) => call(topology, "Bank.Move", idOf("client", id), input),
       },
       book: {
-        says: "Have three things done at the same time, and one more when all are.",
-        run: ({ places, id }) => call(places, "Trip.Book", idOf("client", id)),
+        description: "Have three things done at the same time, and one more when all are.",
+        run: ({ topology, id }) => call(topology, "Trip.Book", idOf("client", id)),
       },
     },
-    promises: WORKFLOW_PROMISES,
-    check: ({ places, stateOf, broken }) => workflowChecks(seenOf(places, stateOf), broken),
-    hasSettled: ({ places, stateOf }) => isOver(seenOf(places, stateOf)),
+    invariants: WORKFLOW_PROMISES,
+    check: ({ topology, stateOf, reportViolation }) =>
+      workflowChecks(seenOf(topology, stateOf), reportViolation),
+    hasSettled: ({ topology, stateOf }) => isOver(seenOf(topology, stateOf)),
     mayCrash: ({ workers }) => ({ worker: workers, restarter: 1 }),
   });
 }
 
-const seenOf = ({ log, store, workers, workflows }: Places, stateOf: (address: number) => unknown): Seen => ({
+const seenOf = (
+  { log, store, workers, workflows }: Topology,
+  stateOf: (address: number) => unknown,
+): Seen => ({
   workflows,
   records: () => (stateOf(log) as LogState).records,
   tables: () => (stateOf(store) as StoreState).tables,
@@ -180,7 +184,7 @@ function methodsOn(workflows: WorkflowSettings) {
   const functions = Object.fromEntries(
     Object.entries(ATTACKED).map(([method, body]) => [
       method,
-      workflow({ says: "", run: (flow, _, input) => body(flow, input) }),
+      workflow({ description: "", run: (flow, _, input) => body(flow, input) }),
     ]),
   );
   return programsOf({ ...functions, [RESTART]: restart } as Functions, { workflows, store: "items" });
@@ -189,30 +193,30 @@ function methodsOn(workflows: WorkflowSettings) {
 /** Who hears nothing asks again, as clients do that want to be served: the same execution, on any worker. */
 const ATTEMPTS_MAX = 3;
 
-function* call(places: Places, method: string, instance: Id, input?: unknown): Step<Ended> {
+function* call(topology: Topology, method: string, instance: Id, input?: unknown): Step<OperationResult> {
   const value = inEnvelope({ instance, caller: undefined, isAsync: false, part: undefined, input });
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    const reply = yield* askWorker(places, places.retryAfterNanos, method, value);
+    const reply = yield* askWorker(topology, topology.retryAfterNanos, method, value);
     if (reply !== undefined && reply.failed !== true) return ok(reply.output);
   }
   return unknown();
 }
 
-function* askWorker({ workers }: Places, withinNanos: Nanos, method: string, value?: unknown) {
+function* askWorker({ workers }: Topology, withinNanos: Nanos, method: string, value?: unknown) {
   const to = workers[yield* choose(workers.length)]!;
   const message: WorkerMessage = { kind: "call", method, value, isAsync: false };
   return yield* ask<Extract<WorkerMessage, { kind: "returned" }>>(to, message, withinNanos);
 }
 
 interface RestarterConfig {
-  readonly places: Places;
+  readonly topology: Topology;
   readonly everyNanos: Nanos;
 }
 
-function* lookForLost({ places, everyNanos }: RestarterConfig): Step<void> {
+function* lookForLost({ topology, everyNanos }: RestarterConfig): Step<void> {
   yield* sleep(everyNanos);
   // It reads all that there is, one thing after the other.
-  yield* askWorker(places, SECOND, RESTART);
+  yield* askWorker(topology, SECOND, RESTART);
 }
 
 const { lostUpdates, repeatedCommits, abortsKeepLocks, rowsLoseLocks, locksOutlive } = DEFECTS;

@@ -5,7 +5,7 @@
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import { type ProgramRun, type Progress, resumeProgram, startProgram } from "../../../sim/program.ts";
-import { add, find, type InFlight, nothingInFlight, remove } from "../../../sim/structures/in-flight.ts";
+import { add, createInFlight, find, type InFlight, remove } from "../../../sim/structures/in-flight.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import {
   type LogRequest,
@@ -19,7 +19,7 @@ import type { RunArguments } from "../../functions/functions.ts";
 import type { FunctionRequest } from "../../functions/requests.ts";
 import type { Command } from "../../stores/items.ts";
 import { firstNumber } from "../../system/first-number.ts";
-import { answer } from "../../system/requests.ts";
+import { replyTo } from "../../system/requests.ts";
 
 export interface WorkerConfig {
   readonly log: Address;
@@ -87,15 +87,15 @@ export function createWorker(
     start: (config, out) => ({
       config,
       next: firstNumber(out.now),
-      open: nothingInFlight(),
-      asked: nothingInFlight(),
+      open: createInFlight(),
+      asked: createInFlight(),
     }),
 
     receive(state, from, message, out) {
       switch (message.kind) {
         case "call": {
           const { method, value, isAsync } = message;
-          if (isAsync) out.send(from, answer(message, { kind: "returned", output: undefined }));
+          if (isAsync) out.send(from, replyTo(message, { kind: "returned", output: undefined }));
           const number = state.next++;
           const run = {
             id: number,
@@ -172,7 +172,7 @@ const resultsOf = ({ isList, results }: Call): RequestResult =>
 function end(state: WorkerState, number: number, reply: Reply, out: Out): void {
   const { from, message } = remove(state.open, number)!;
   out.observe?.({ kind: "ended", run: number, ...reply });
-  if (!message.isAsync) out.send(from, answer(message, { kind: "returned", ...reply }));
+  if (!message.isAsync) out.send(from, replyTo(message, { kind: "returned", ...reply }));
 }
 
 /** Asks whoever knows. */

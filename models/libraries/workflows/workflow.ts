@@ -9,7 +9,7 @@ import type { CallOf } from "../../functions/call.ts";
 import type { Arguments, FunctionProgram } from "../../functions/functions.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
 import { starred } from "../../system/missing-yield.ts";
-import { expectSteps, slip } from "../../system/user-code-error.ts";
+import { expectSteps, userCodeError } from "../../system/user-code-error.ts";
 import type { Body, Library, Workflow } from "./api.ts";
 import { runOnBeldi } from "./beldi.ts";
 import { runOnBokiFlow } from "./bokiflow.ts";
@@ -25,7 +25,7 @@ const LIBRARIES: Readonly<Record<CallOf["workflows"]["library"], Library>> = {
 
 /** A program whose effects happen once. */
 export interface WorkflowProgram<Given extends Arguments>
-  extends Pick<FunctionProgram<Given>, "says" | "arguments" | "measures"> {
+  extends Pick<FunctionProgram<Given>, "description" | "says" | "arguments" | "measures"> {
   /**
    * It may be run again from its beginning, also long after, and must then ask for the same: it follows from its arguments, its input and what it was
    * given, and draws nothing.
@@ -50,7 +50,9 @@ export function workflow<const Given extends Arguments>({
         return yield* library(body, invocation, call);
       } catch (error) {
         if (!(error instanceof TransactionAborted)) throw error;
-        throw slip(`${call.method} has thrown TransactionAborted, and there is no transaction around it`);
+        throw userCodeError(
+          `${call.method} has thrown TransactionAborted, and there is no transaction around it`,
+        );
       }
     },
   };

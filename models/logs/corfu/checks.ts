@@ -26,7 +26,7 @@ export const CORFU_PROMISES = {
   decided: "a position that was filled holds something",
 } as const;
 
-type Promised = keyof typeof CORFU_PROMISES;
+type InvariantName = keyof typeof CORFU_PROMISES;
 
 interface Stored {
   readonly content: Content;
@@ -35,7 +35,7 @@ interface Stored {
 
 export function corfuChecks(
   first: Projection,
-  broken: (promise: Promised, message: string) => void,
+  reportViolation: (promise: InvariantName, message: string) => void,
 ): Required<Checks> {
   const projections: { readonly projection: Projection; readonly atNanos: Nanos }[] = [
     { projection: first, atNanos: 0 },
@@ -85,11 +85,11 @@ export function corfuChecks(
     const before = on.get(unit);
     if (before?.content === content) return;
     if (before !== undefined) {
-      broken("writtenOnce", `storage unit ${unit} wrote ${what}, where it had ${before.content}`);
+      reportViolation("writtenOnce", `storage unit ${unit} wrote ${what}, where it had ${before.content}`);
     }
     const sealedEpoch = sealedEpochs.get(unit) ?? -1;
     if (epoch <= sealedEpoch) {
-      broken("sealed", `storage unit ${unit} wrote ${what}, though sealed by ${sealedEpoch}`);
+      reportViolation("sealed", `storage unit ${unit} wrote ${what}, though sealed by ${sealedEpoch}`);
     }
     on.set(unit, { content, atNanos });
 
@@ -101,12 +101,12 @@ export function corfuChecks(
       .slice(0, Math.max(0, place))
       .find((each) => on.get(each)?.content !== content && !hasTrimmed(each, position));
     if (lacking !== undefined) {
-      broken("inOrder", `storage unit ${unit} wrote ${what}, before ${lacking} had it`);
+      reportViolation("inOrder", `storage unit ${unit} wrote ${what}, before ${lacking} had it`);
     }
     if (kind === "shown" || place !== 0 || content === "junk") return;
     const earlier = begun.get(content);
     if (earlier?.epoch === epoch && earlier.position !== position) {
-      broken("once", `storage unit ${unit} wrote ${what}, though it is at ${earlier.position}`);
+      reportViolation("once", `storage unit ${unit} wrote ${what}, though it is at ${earlier.position}`);
     }
     begun.set(content, { epoch, position });
   }
@@ -114,17 +114,17 @@ export function corfuChecks(
   function observeProjection(projection: Projection, atNanos: Nanos): void {
     const { epoch, next } = projection;
     const last = projections.at(-1)!.projection;
-    if (epoch <= last.epoch) broken("oneProjection", `epoch ${epoch} got another projection`);
+    if (epoch <= last.epoch) reportViolation("oneProjection", `epoch ${epoch} got another projection`);
     else {
       for (const position of stored.keys()) {
         const content = completeIn(last, position);
         if (content === undefined) continue;
         // A trim that is not over yet may have left it on some.
         if (content !== "trimmed" && ![content, "trimmed"].includes(completeIn(projection, position)!)) {
-          broken("kept", `the chain of epoch ${epoch} lacks ${content} at ${position}`);
+          reportViolation("kept", `the chain of epoch ${epoch} lacks ${content} at ${position}`);
         }
         if (position >= next)
-          broken("above", `epoch ${epoch} begins at ${next}, with ${content} at ${position}`);
+          reportViolation("above", `epoch ${epoch} begins at ${next}, with ${content} at ${position}`);
       }
     }
     projections.push({ projection, atNanos });
@@ -137,7 +137,7 @@ export function corfuChecks(
       else if (kind === "read") {
         const position = observation.position as number;
         if (hasTrimmed(at, position))
-          broken("gone", `storage unit ${at} showed ${position}, which it had trimmed`);
+          reportViolation("gone", `storage unit ${at} showed ${position}, which it had trimmed`);
       } else if (kind === "trimmed") {
         trims.set(at, [...(trims.get(at) ?? []), { below: observation.below as number, atNanos: nowNanos }]);
       } else if (kind === "sealed") sealedEpochs.set(at, observation.epoch as number);
@@ -147,15 +147,18 @@ export function corfuChecks(
     },
 
     finish(history: readonly HistoryEvent[]) {
-      checkLog(history, broken);
+      checkLog(history, reportViolation);
       for (const { type, value } of history) {
         if (type === "failed" && (value as { isFilled?: boolean })?.isFilled) {
-          broken("decided", `${(value as { position: number }).position} held nothing after it was filled`);
+          reportViolation(
+            "decided",
+            `${(value as { position: number }).position} held nothing after it was filled`,
+          );
         }
       }
       for (const { isRead, position, content, timeNanos } of contentsTold(history)) {
         if (content === "trimmed" || wasComplete(position, content as Content, timeNanos)) continue;
-        broken(
+        reportViolation(
           isRead ? "readWhole" : "acknowledgedWhole",
           `${content} at ${position} was not on its whole chain`,
         );

@@ -24,7 +24,7 @@ import { CORFU_PROMISES, corfuChecks } from "./checks.ts";
 import { manage } from "./manager.ts";
 import type { SequencerMessage, StorageMessage } from "./messages.ts";
 import { MUTATIONS, type Mutation } from "./mutations.ts";
-import { append, type CorfuPlaces, read, tail, trim } from "./operations.ts";
+import { append, type CorfuTopology, read, tail, trim } from "./operations.ts";
 import type { Projection } from "./projection.ts";
 import { sequencer } from "./sequencer.ts";
 import { ON_DISK, storage } from "./storage.ts";
@@ -33,19 +33,19 @@ const PAPER = "CORFU, NSDI'12";
 
 const settings = {
   chains: count(2, "Chains of storage units, to which positions go in turn.", {
-    least: 1,
-    drawn: [1, 2, 3],
+    min: 1,
+    fuzzValues: [1, 2, 3],
   }),
-  replicas: count(3, "Storage units in a chain: copies of each record.", { least: 1, drawn: [2, 3] }),
-  spares: count(2, "Storage units that take the place of failed ones.", { drawn: [0, 1, 2] }),
+  replicas: count(3, "Storage units in a chain: copies of each record.", { min: 1, fuzzValues: [2, 3] }),
+  spares: count(2, "Storage units that take the place of failed ones.", { fuzzValues: [0, 1, 2] }),
   sequencers: count(2, "Sequencers: one at work, and those that take its place.", {
-    least: 1,
-    drawn: [1, 2],
+    min: 1,
+    fuzzValues: [1, 2],
   }),
-  managers: count(1, "Managers, each of which replaces who has failed.", { least: 1, drawn: [1, 2] }),
+  managers: count(1, "Managers, each of which replaces who has failed.", { min: 1, fuzzValues: [1, 2] }),
   durable: onOff(true, "Storage units answer a write when it is on disk; off: when it is in memory.", {
     source: `${PAPER}: records are on flash when they are acknowledged`,
-    drawn: [true, false],
+    fuzzValues: [true, false],
   }),
   recordSize: size(4_096, "What a record takes in messages and on disk.", {
     source: `${PAPER}: an entry is a page of flash, into which clients pack small records`,
@@ -53,20 +53,20 @@ const settings = {
   patience: time(
     100 * MILLISECOND,
     "How long a client waits for an answer before it looks for a newer projection and tries again.",
-    { drawn: [10 * MILLISECOND, 100 * MILLISECOND] },
+    { fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND] },
   ),
   fillWait: time(100 * MILLISECOND, "How long a reader waits at a hole before it fills it.", {
     source: "Tango, SOSP'13; CorfuDB waits 10 s",
-    drawn: [MILLISECOND, 20 * MILLISECOND, 100 * MILLISECOND],
+    fuzzValues: [MILLISECOND, 20 * MILLISECOND, 100 * MILLISECOND],
   }),
-  retryWait: time(MILLISECOND, "The first wait before something is tried again.", { least: 1_000 }),
+  retryWait: time(MILLISECOND, "The first wait before something is tried again.", { min: 1_000 }),
   giveUp: time(10 * SECOND, "After this a client gives an operation up."),
   probeEvery: time(100 * MILLISECOND, "How often a manager looks whether everybody answers.", {
-    drawn: [5 * MILLISECOND, 50 * MILLISECOND],
+    fuzzValues: [5 * MILLISECOND, 50 * MILLISECOND],
   }),
   detection: time(SECOND, "Who has not answered a manager for so long has failed.", {
     source: `${PAPER}: an appender's time-out`,
-    drawn: [10 * MILLISECOND, 100 * MILLISECOND],
+    fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND],
   }),
   agreement: time(25 * MILLISECOND, "What it takes to agree on a new projection.", fitted(PAPER)),
   tokenCost: time(
@@ -133,7 +133,7 @@ export const corfu = defineSystem({
       .map(([related, , message]) => ({ field: "giveUp", related: [related], message }));
   },
 
-  build({ settings, mutation: named, add }): CorfuPlaces {
+  build({ settings, mutation: named, add }): CorfuTopology {
     const mutation = named as Mutation | undefined;
     const { chains, replicas, spares, durable, recordSize: recordBytes } = settings;
     const several = (length: number, one: (index: number) => Address) =>
@@ -196,23 +196,27 @@ export const corfu = defineSystem({
   },
 
   operations: {
-    append: { says: "Append a record.", run: append },
+    append: { description: "Append a record.", run: append },
     read: {
-      says: "Read the next position, or one that the client knows of; fill it if it is a hole.",
+      description: "Read the next position, or one that the client knows of; fill it if it is a hole.",
       input: readInput,
       run: read,
     },
-    latest: { says: "Ask where the log ends, and read the last position.", input: latestInput, run: read },
-    tail: { says: "Ask where the log ends.", run: tail },
+    latest: {
+      description: "Ask where the log ends, and read the last position.",
+      input: latestInput,
+      run: read,
+    },
+    tail: { description: "Ask where the log ends.", run: tail },
     trim: {
-      says: "Give up the start of the log, up to a position that the client knows of.",
+      description: "Give up the start of the log, up to a position that the client knows of.",
       input: trimInput,
       run: trim,
     },
   },
 
-  promises: CORFU_PROMISES,
-  check: ({ places, broken }) => corfuChecks(places.first, broken),
+  invariants: CORFU_PROMISES,
+  check: ({ topology, reportViolation }) => corfuChecks(topology.first, reportViolation),
   mutations: MUTATIONS,
   phases,
 

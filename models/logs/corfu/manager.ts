@@ -8,7 +8,7 @@
 
 import type { Address, Tagged } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { ask, askAll, type Question, recall, remember, type Step, sleep } from "../../system/requests.ts";
+import { ask, askAll, type RpcRequest, recall, remember, type Step, sleep } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
 import { ATTEMPTS, insist, questions } from "../insist.ts";
 import { fill, type WriterConfig } from "./chain.ts";
@@ -151,7 +151,7 @@ function* copy(
     })),
     patienceNanos,
   );
-  const writes: Question[] = [];
+  const writes: RpcRequest[] = [];
   for (const [i, reply] of found.entries()) {
     const position = positions[i]!;
     if (reply?.kind === "content") {

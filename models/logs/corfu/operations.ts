@@ -10,9 +10,9 @@ import {
   ask,
   askAll,
   choose,
-  type Ended,
   failed,
   now,
+  type OperationResult,
   ok,
   recall,
   remember,
@@ -26,7 +26,7 @@ import { fill, trimUnits, type WriterConfig, writeChain } from "./chain.ts";
 import type { Reply, SequencerMessage, StorageMessage } from "./messages.ts";
 import { chainOf, type Projection, unitsOf } from "./projection.ts";
 
-export interface CorfuPlaces extends WriterConfig {
+export interface CorfuTopology extends WriterConfig {
   readonly auxiliary: Address;
   readonly first: Projection;
   readonly fillWaitNanos: Nanos;
@@ -41,27 +41,27 @@ interface Known extends Reading {
   readonly trimmedBelow: number;
 }
 
-export function* append({ places, id, input }: ClientArgs<CorfuPlaces>): Step<Ended> {
-  const giveUpAt = (yield* now()) + places.giveUpNanos;
+export function* append({ topology, id, input }: ClientArgs<CorfuTopology>): Step<OperationResult> {
+  const giveUpAt = (yield* now()) + topology.giveUpNanos;
   const record = recordOf(id, input);
   let token: { readonly epoch: number; readonly position: number; isTried: boolean } | undefined;
   while ((yield* now()) < giveUpAt) {
-    const { projection } = yield* known(places);
+    const { projection } = yield* known(topology);
     const { epoch, sequencer } = projection;
     // A position of an older epoch may lie far above the tail of this one: what comes later would be ordered before it.
-    if (token === undefined || (token.epoch !== epoch && places.mutation !== "keepsToken")) {
+    if (token === undefined || (token.epoch !== epoch && topology.mutation !== "keepsToken")) {
       const message = { kind: "token", epoch } satisfies SequencerMessage;
-      const reply = yield* ask<Reply<"position" | "badEpoch">>(sequencer, message, places.patienceNanos);
+      const reply = yield* ask<Reply<"position" | "badEpoch">>(sequencer, message, topology.patienceNanos);
       if (reply?.kind !== "position") {
-        yield* refresh(places, projection);
+        yield* refresh(topology, projection);
         continue;
       }
       token = { epoch, position: reply.position, isTried: false };
     }
     const { position } = token;
-    const written = yield* writeChain(places, projection, chainOf(projection, position), position, record);
+    const written = yield* writeChain(topology, projection, chainOf(projection, position), position, record);
     if (written === "written") {
-      yield* learn(places, { end: position + 1 });
+      yield* learn(topology, { end: position + 1 });
       return ok({ position });
     }
     // Whether others have read the record there, or junk, nobody can say any more.
@@ -70,80 +70,80 @@ export function* append({ places, id, input }: ClientArgs<CorfuPlaces>): Step<En
     if (written === "overwritten" || written === "trimmed") token = undefined;
     else {
       token.isTried = true;
-      if (places.mutation === "retriesAnew") token = undefined;
-      yield* refresh(places, projection);
+      if (topology.mutation === "retriesAnew") token = undefined;
+      yield* refresh(topology, projection);
     }
   }
   return unknown();
 }
 
 /** Gives what is at a position: a record, by its id, or junk. Without content: the log ends before it. */
-export function* read({ places, input }: ClientArgs<CorfuPlaces>): Step<Ended> {
-  const giveUpAt = (yield* now()) + places.giveUpNanos;
-  const wanted = yield* positionOf(input, yield* known(places), () => findTail(places, giveUpAt));
+export function* read({ topology, input }: ClientArgs<CorfuTopology>): Step<OperationResult> {
+  const giveUpAt = (yield* now()) + topology.giveUpNanos;
+  const wanted = yield* positionOf(input, yield* known(topology), () => findTail(topology, giveUpAt));
   if (wanted === undefined) return failed();
   const { position, isThere } = wanted;
-  return isThere ? yield* readAt(places, position, giveUpAt) : ok({ position });
+  return isThere ? yield* readAt(topology, position, giveUpAt) : ok({ position });
 }
 
 /** Reads a position that has been handed out. Where nothing is yet its writer gets some time, and is then taken for lost. */
-function* readAt(places: CorfuPlaces, position: number, giveUpAt: Nanos): Step<Ended> {
-  const fillAt = (yield* now()) + places.fillWaitNanos;
-  let waitNanos = places.retryWaitNanos;
+function* readAt(topology: CorfuTopology, position: number, giveUpAt: Nanos): Step<OperationResult> {
+  const fillAt = (yield* now()) + topology.fillWaitNanos;
+  let waitNanos = topology.retryWaitNanos;
   let isFilled = false;
   for (let nowNanos = yield* now(); nowNanos < giveUpAt; nowNanos = yield* now()) {
-    const { projection, readBelow, trimmedBelow } = yield* known(places);
+    const { projection, readBelow, trimmedBelow } = yield* known(topology);
     const chain = chainOf(projection, position);
     // Only the last replica shows that the others have it: what is read here must never be lost with a single one.
     const isWhole = position < readBelow && position >= trimmedBelow;
     let replica = isWhole ? yield* choose(chain.length) : chain.length - 1;
-    if (places.mutation === "readsFirst") replica = 0;
+    if (topology.mutation === "readsFirst") replica = 0;
     const message = { kind: "read", epoch: projection.epoch, position } satisfies StorageMessage;
     const reply = yield* ask<Reply<"content" | "unwritten" | "trimmed" | "badEpoch">>(
       chain[replica]!,
       message,
-      places.patienceNanos,
+      topology.patienceNanos,
     );
     if (reply?.kind === "content") {
-      if (position === readBelow) yield* learn(places, { readBelow: position + 1 });
+      if (position === readBelow) yield* learn(topology, { readBelow: position + 1 });
       return ok({ position, content: reply.content });
     }
     if (reply?.kind === "trimmed") {
-      yield* learn(places, { readBelow: reply.below, trimmedBelow: reply.below });
+      yield* learn(topology, { readBelow: reply.below, trimmedBelow: reply.below });
       return ok({ position, content: "trimmed" });
     }
-    if (reply?.kind !== "unwritten") yield* refresh(places, projection);
+    if (reply?.kind !== "unwritten") yield* refresh(topology, projection);
     else if (isFilled) return failed({ position, isFilled });
     else if (nowNanos < fillAt) {
       yield* sleep(Math.min(waitNanos, fillAt - nowNanos));
       waitNanos *= 2;
     } else {
-      const filled = yield* fill(places, projection, position);
+      const filled = yield* fill(topology, projection, position);
       isFilled = filled === "written";
-      if (filled === "badEpoch" || filled === "silent") yield* refresh(places, projection);
+      if (filled === "badEpoch" || filled === "silent") yield* refresh(topology, projection);
     }
   }
   return failed({ position });
 }
 
-export function* tail({ places }: ClientArgs<CorfuPlaces>): Step<Ended> {
-  const next = yield* findTail(places, (yield* now()) + places.giveUpNanos);
+export function* tail({ topology }: ClientArgs<CorfuTopology>): Step<OperationResult> {
+  const next = yield* findTail(topology, (yield* now()) + topology.giveUpNanos);
   return next === undefined ? failed() : ok({ next });
 }
 
 /** Gives up all positions below one that the client knows of. */
-export function* trim({ places, input }: ClientArgs<CorfuPlaces>): Step<Ended> {
-  const giveUpAt = (yield* now()) + places.giveUpNanos;
-  const { end } = yield* known(places);
+export function* trim({ topology, input }: ClientArgs<CorfuTopology>): Step<OperationResult> {
+  const giveUpAt = (yield* now()) + topology.giveUpNanos;
+  const { end } = yield* known(topology);
   const below = (input as number) % (end + 1);
   // One of many units is often late.
-  let { patienceNanos } = places;
+  let { patienceNanos } = topology;
   while ((yield* now()) < giveUpAt) {
-    const { projection } = yield* known(places);
+    const { projection } = yield* known(topology);
     const trimmed = yield* trimUnits({ patienceNanos }, projection.epoch, unitsOf(projection), below);
     if (trimmed === "trimmed") return ok({ below });
     if (trimmed === "silent") patienceNanos *= 2;
-    yield* refresh(places, projection);
+    yield* refresh(topology, projection);
   }
   return unknown({ below });
 }
@@ -152,41 +152,41 @@ export function* trim({ places, input }: ClientArgs<CorfuPlaces>): Step<Ended> {
  * Asks the sequencer where the log ends. One that was replaced and does not know it would give an old tail, so the auxiliary has to say at the
  * same time that there is no newer epoch.
  */
-function* findTail(places: CorfuPlaces, giveUpAt: Nanos): Step<number | undefined> {
+function* findTail(topology: CorfuTopology, giveUpAt: Nanos): Step<number | undefined> {
   while ((yield* now()) < giveUpAt) {
-    const { projection } = yield* known(places);
+    const { projection } = yield* known(topology);
     const { epoch, sequencer } = projection;
     const [found, newest] = (yield* askAll(
       [
         { to: sequencer, message: { kind: "askTail", epoch } satisfies SequencerMessage },
-        { to: places.auxiliary, message: { kind: "getProjection" } },
+        { to: topology.auxiliary, message: { kind: "getProjection" } },
       ],
-      places.patienceNanos,
+      topology.patienceNanos,
     )) as [Reply<"tail" | "badEpoch"> | undefined, Reply<"projection"> | undefined];
-    const isConfirmed = newest?.projection.epoch === epoch || places.mutation === "tailUnconfirmed";
+    const isConfirmed = newest?.projection.epoch === epoch || topology.mutation === "tailUnconfirmed";
     if (found?.kind === "tail" && isConfirmed) {
-      yield* learn(places, { end: found.next });
+      yield* learn(topology, { end: found.next });
       return found.next;
     }
-    yield* refresh(places, projection);
+    yield* refresh(topology, projection);
   }
   return undefined;
 }
 
 /** Looks whether there is a newer epoch than one in which something went wrong. If not, one may be about to come. */
-function* refresh(places: CorfuPlaces, { epoch }: Projection): Step<void> {
+function* refresh(topology: CorfuTopology, { epoch }: Projection): Step<void> {
   const message = { kind: "getProjection" };
-  const newest = yield* ask<Reply<"projection">>(places.auxiliary, message, places.patienceNanos);
-  if (newest !== undefined && newest.projection.epoch > epoch) yield* learn(places, newest);
-  else yield* sleep(places.retryWaitNanos);
+  const newest = yield* ask<Reply<"projection">>(topology.auxiliary, message, topology.patienceNanos);
+  if (newest !== undefined && newest.projection.epoch > epoch) yield* learn(topology, newest);
+  else yield* sleep(topology.retryWaitNanos);
 }
 
-function* known({ first }: CorfuPlaces): Step<Known> {
+function* known({ first }: CorfuTopology): Step<Known> {
   return (yield* recall<Known>()) ?? { projection: first, readBelow: 0, trimmedBelow: 0, end: 0 };
 }
 
-function* learn(places: CorfuPlaces, news: Partial<Known>): Step<void> {
-  const { projection, readBelow, trimmedBelow, end } = yield* known(places);
+function* learn(topology: CorfuTopology, news: Partial<Known>): Step<void> {
+  const { projection, readBelow, trimmedBelow, end } = yield* known(topology);
   const isNewer = news.projection !== undefined && news.projection.epoch > projection.epoch;
   yield* remember({
     projection: isNewer ? news.projection : projection,

@@ -6,7 +6,7 @@
  */
 
 import type { Machine } from "../../../sim/machine.ts";
-import { answer } from "../../system/requests.ts";
+import { replyTo } from "../../system/requests.ts";
 import type { SequencerMessage } from "./messages.ts";
 
 export interface SequencerState {
@@ -20,7 +20,7 @@ export const sequencer: Machine<{ readonly isFirst: boolean }, SequencerState, S
   start: ({ isFirst }, out) => ({ epoch: isFirst && out.now === 0 ? 0 : -1, next: 0 }),
 
   receive(state, from, message, out) {
-    const reply = (given: SequencerMessage) => out.send(from, answer(message, given));
+    const reply = (given: SequencerMessage) => out.send(from, replyTo(message, given));
     switch (message.kind) {
       case "token":
         if (message.epoch !== state.epoch) reply({ kind: "badEpoch" });

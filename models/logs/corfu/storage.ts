@@ -10,7 +10,7 @@
 import { damageOf } from "../../../sim/faults/damage.ts";
 import type { Address, Effects, Machine, Observed } from "../../../sim/machine.ts";
 import type { Bytes } from "../../../sim/units.ts";
-import { answer } from "../../system/requests.ts";
+import { replyTo } from "../../system/requests.ts";
 import { type Syncing, takeSynced, whenSynced } from "../after-sync.ts";
 import { type Content, nameOf, type StorageMessage } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";
@@ -83,7 +83,7 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
     if (state.status !== "serving") return;
     const { recordBytes, mutation } = state.config;
     const { trimmedBelow } = state;
-    const reply = (given: StorageMessage) => out.send(from, answer(message, given));
+    const reply = (given: StorageMessage) => out.send(from, replyTo(message, given));
     switch (message.kind) {
       case "write": {
         const { epoch, position, content } = message;
@@ -99,7 +99,7 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
         if (damageOf(there) !== undefined) return;
         if (there !== undefined && !(mutation === "replacesJunk" && there === "junk")) {
           // The same once more: a writer that had no answer, or somebody who has completed the position for it.
-          const given = answer(message, {
+          const given = replyTo(message, {
             kind: nameOf(there) === nameOf(content) ? "written" : "overwritten",
           } as const);
           const due = { to: from, reply: given, observed: out.observe && holds("shown", message, there) };
@@ -113,7 +113,7 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
         if (!isNoted || !out.put(LOG, position, content, content === "junk" ? NUMBER_BYTES : recordBytes))
           return;
         const observed = out.observe && holds("stored", message, content);
-        settle(state, { to: from, reply: answer(message, { kind: "written" }), position, observed }, out);
+        settle(state, { to: from, reply: replyTo(message, { kind: "written" }), position, observed }, out);
         return;
       }
       case "read": {
@@ -146,7 +146,7 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
         const trimsBelow = Math.max(below, state.trimming);
         if (!out.put(UNIT, TRIMMED_BELOW, trimsBelow, NUMBER_BYTES)) return;
         state.trimming = trimsBelow;
-        const trimmed = answer(message, { kind: "trimmed" as const, below: trimsBelow });
+        const trimmed = replyTo(message, { kind: "trimmed" as const, below: trimsBelow });
         const observed = out.observe && { kind: "trimmed", below: trimsBelow };
         settle(state, { to: from, reply: trimmed, trimsBelow, observed }, out);
         return;
@@ -162,7 +162,7 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
         const observed = out.observe && { kind: "sealed", epoch };
         // Nobody would get anything into positions that are given up.
         const highest = Math.max(state.highest, state.trimming - 1);
-        const sealed = answer(message, { kind: "sealed" as const, highest });
+        const sealed = replyTo(message, { kind: "sealed" as const, highest });
         settle(state, { to: from, reply: sealed, observed }, out);
         return;
       }

@@ -19,7 +19,7 @@ export const ERWIN_PROMISES = {
   toldStable: "clients are told of positions only when they count as ordered",
 } as const;
 
-type Promised = keyof typeof ERWIN_PROMISES;
+type InvariantName = keyof typeof ERWIN_PROMISES;
 
 type Observation =
   | { readonly kind: "projection"; readonly projection: View }
@@ -39,10 +39,10 @@ export interface Watched {
   readonly replicas: readonly Address[];
   /** Whether a replica still has a record. */
   has(replica: Address, id: number): boolean;
-  broken(promise: Promised, message: string): void;
+  reportViolation(promise: InvariantName, message: string): void;
 }
 
-export function erwinChecks({ first, shards, replicas, has, broken }: Watched): Required<Checks> {
+export function erwinChecks({ first, shards, replicas, has, reportViolation }: Watched): Required<Checks> {
   const views = new Map([[first.epoch, first]]);
   /** By record, which replicas have taken it in which epoch, and when. */
   const added = new Map<
@@ -60,7 +60,10 @@ export function erwinChecks({ first, shards, replicas, has, broken }: Watched): 
   function observeStable(below: number, members: readonly Address[], atNanos: Nanos): void {
     const lacking = members.find((member) => (next.get(member) ?? 0) < below);
     if (below > stable.length && lacking !== undefined) {
-      broken("collected", `all below ${below} was to be ordered, and replica ${lacking} had dropped less`);
+      reportViolation(
+        "collected",
+        `all below ${below} was to be ordered, and replica ${lacking} had dropped less`,
+      );
     }
     for (let position = stable.length; position < below; position++) {
       const there = stored[position];
@@ -68,7 +71,7 @@ export function erwinChecks({ first, shards, replicas, has, broken }: Watched): 
       const id = there?.get(servers[0]!);
       const other = servers.find((server) => id === undefined || there?.get(server) !== id);
       if (other !== undefined)
-        broken("onCopies", `${id} at ${position} was to be ordered, and server ${other} lacks it`);
+        reportViolation("onCopies", `${id} at ${position} was to be ordered, and server ${other} lacks it`);
       stable.push({ id, atNanos });
     }
   }
@@ -94,14 +97,17 @@ export function erwinChecks({ first, shards, replicas, has, broken }: Watched): 
         case "order": {
           const { epoch, newest } = observation;
           if (epoch < newest)
-            broken("fenced", `server ${at} took an order of epoch ${epoch}, in epoch ${newest}`);
+            reportViolation("fenced", `server ${at} took an order of epoch ${epoch}, in epoch ${newest}`);
           return;
         }
         case "stored":
           for (const [id, position] of observation.records) {
             const before = stable[position]?.id;
             if (before !== undefined && before !== id) {
-              broken("unchanged", `server ${at} stored ${id} at ${position}, where ${before} was ordered`);
+              reportViolation(
+                "unchanged",
+                `server ${at} stored ${id} at ${position}, where ${before} was ordered`,
+              );
             }
             stored[position] ??= new Map();
             stored[position].set(at, id);
@@ -113,19 +119,22 @@ export function erwinChecks({ first, shards, replicas, has, broken }: Watched): 
         case "shown": {
           const { position } = observation;
           if (position >= (trimmed.get(at) ?? 0)) return;
-          broken("gone", `server ${at} showed what is at ${position}, which it had trimmed`);
+          reportViolation("gone", `server ${at} showed what is at ${position}, which it had trimmed`);
         }
       }
     },
 
     finish(history) {
-      checkLog(history, broken);
-      checkOnce(history, broken);
+      checkLog(history, reportViolation);
+      checkOnce(history, reportViolation);
       for (const { position, content, timeNanos } of contentsTold(history)) {
         if (content === "trimmed") continue;
         const there = stable[position];
         if (there?.id === content && there!.atNanos <= timeNanos) continue;
-        broken("toldStable", `a client was told of ${content} at ${position} before that was ordered`);
+        reportViolation(
+          "toldStable",
+          `a client was told of ${content} at ${position} before that was ordered`,
+        );
       }
       const there = new Set(stored.flatMap((servers) => [...servers.values()]));
       for (const { id, timeNanos } of idsAcknowledged(history)) {
@@ -133,9 +142,9 @@ export function erwinChecks({ first, shards, replicas, has, broken }: Watched): 
         const isWhole = [...views.values()].some(({ epoch, members }) =>
           members.every((member) => takers.some((taker) => taker.at === member && taker.epoch === epoch)),
         );
-        if (!isWhole) broken("onReplicas", `${id} was acknowledged with ${takers.length} replicas`);
+        if (!isWhole) reportViolation("onReplicas", `${id} was acknowledged with ${takers.length} replicas`);
         if (!there.has(id) && !replicas.some((replica) => has(replica, id))) {
-          broken("kept", `${id} was acknowledged, and nobody has it any more`);
+          reportViolation("kept", `${id} was acknowledged, and nobody has it any more`);
         }
       }
     },

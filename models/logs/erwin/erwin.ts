@@ -22,7 +22,7 @@ import { ERWIN_PROMISES, erwinChecks } from "./checks.ts";
 import { manage } from "./controller.ts";
 import type { ErwinMessage, View } from "./messages.ts";
 import { MUTATIONS, type Mutation } from "./mutations.ts";
-import { append, type ErwinPlaces, place, read, tail, trim } from "./operations.ts";
+import { append, type ErwinTopology, place, read, tail, trim } from "./operations.ts";
 import { type ReplicaState, replica } from "./replica.ts";
 import { ON_DISK, shard } from "./shard.ts";
 
@@ -30,46 +30,46 @@ const PAPER = "LazyLog, SOSP'24";
 
 const settings = {
   replicas: count(3, "Sequencing replicas, each of which has to have a record before it is acknowledged.", {
-    least: 2,
+    min: 2,
     source: PAPER,
-    drawn: [2, 3],
+    fuzzValues: [2, 3],
   }),
-  spares: count(1, "Replicas that take the place of failed ones.", { drawn: [0, 1] }),
+  spares: count(1, "Replicas that take the place of failed ones.", { fuzzValues: [0, 1] }),
   shards: count(2, "Groups of storage servers, to which positions go in turn.", {
-    least: 1,
-    drawn: [1, 2, 3],
+    min: 1,
+    fuzzValues: [1, 2, 3],
   }),
-  copies: count(3, "Storage servers in a shard.", { least: 1, source: PAPER, drawn: [1, 2, 3] }),
+  copies: count(3, "Storage servers in a shard.", { min: 1, source: PAPER, fuzzValues: [1, 2, 3] }),
   durable: onOff(true, "Storage servers answer when records are on disk; off: when they are in memory.", {
-    drawn: [true, false],
+    fuzzValues: [true, false],
   }),
   recordSize: size(4_096, "What a record takes in messages and on disk.", { source: PAPER }),
   memory: size(512 << 20, "How much a replica has room for until it is ordered; further appends wait.", {
-    least: 1,
+    min: 1,
     source: PAPER,
-    drawn: [512 << 20, 16_384],
+    fuzzValues: [512 << 20, 16_384],
   }),
   resendEvery: time(100 * MILLISECOND, "How often what may have been lost is sent again.", {
-    least: 1_000,
-    drawn: [5 * MILLISECOND],
+    min: 1_000,
+    fuzzValues: [5 * MILLISECOND],
   }),
   patience: time(
     100 * MILLISECOND,
     "How long a client waits for an answer before it looks for a newer view.",
     {
-      drawn: [MILLISECOND, 10 * MILLISECOND],
+      fuzzValues: [MILLISECOND, 10 * MILLISECOND],
     },
   ),
   retryWait: time(MILLISECOND, "How long a client waits for a newer view before it tries again.", {
-    least: 1_000,
+    min: 1_000,
   }),
   giveUp: time(10 * SECOND, "After this a client gives an operation up."),
   probeEvery: time(100 * MILLISECOND, "How often the controller looks whether all replicas answer.", {
-    drawn: [5 * MILLISECOND, 50 * MILLISECOND],
+    fuzzValues: [5 * MILLISECOND, 50 * MILLISECOND],
   }),
   detection: time(SECOND, "A replica that has not answered the controller for so long has failed.", {
     source: "as in the other logs",
-    drawn: [50 * MILLISECOND, 200 * MILLISECOND],
+    fuzzValues: [50 * MILLISECOND, 200 * MILLISECOND],
   }),
   agreement: time(
     14 * MILLISECOND,
@@ -135,7 +135,7 @@ export const erwin = defineSystem({
   summary: "Erwin (LazyLog): appends are answered when they are durable, and ordered before they are read",
   settings,
 
-  build({ settings, mutation: named, add }): ErwinPlaces {
+  build({ settings, mutation: named, add }): ErwinTopology {
     const mutation = named as Mutation | undefined;
     const { durable, recordSize: recordBytes } = settings;
     const several = (length: number, one: (index: number) => Address) =>
@@ -201,24 +201,32 @@ export const erwin = defineSystem({
   },
 
   operations: {
-    append: { says: "Append a record, and do not wait for its position.", run: append },
-    place: { says: "Append a record, and wait for its position.", run: place },
-    read: { says: "Read the next position, or one that the client knows of.", input: readInput, run: read },
-    latest: { says: "Ask where the log ends, and read the last position.", input: latestInput, run: read },
-    tail: { says: "Ask where the log ends.", run: tail },
+    append: { description: "Append a record, and do not wait for its position.", run: append },
+    place: { description: "Append a record, and wait for its position.", run: place },
+    read: {
+      description: "Read the next position, or one that the client knows of.",
+      input: readInput,
+      run: read,
+    },
+    latest: {
+      description: "Ask where the log ends, and read the last position.",
+      input: latestInput,
+      run: read,
+    },
+    tail: { description: "Ask where the log ends.", run: tail },
     trim: {
-      says: "Give up the start of the log, up to a position that the client knows to be ordered.",
+      description: "Give up the start of the log, up to a position that the client knows to be ordered.",
       input: trimInput,
       run: trim,
     },
   },
 
-  promises: ERWIN_PROMISES,
-  check: ({ places, stateOf, broken }) =>
+  invariants: ERWIN_PROMISES,
+  check: ({ topology, stateOf, reportViolation }) =>
     erwinChecks({
-      ...places,
+      ...topology,
       has: (address, id) => (stateOf(address) as ReplicaState | undefined)?.log.has(id) === true,
-      broken,
+      reportViolation,
     }),
   mutations: MUTATIONS,
   phases,

@@ -7,9 +7,9 @@ import {
   ask,
   askAll,
   choose,
-  type Ended,
   failed,
   now,
+  type OperationResult,
   ok,
   recall,
   remember,
@@ -24,7 +24,7 @@ import { contentsOf } from "../records.ts";
 import type { ErwinMessage, Message, View } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";
 
-export interface ErwinPlaces {
+export interface ErwinTopology {
   readonly auxiliary: Address;
   readonly first: View;
   readonly replicas: readonly Address[];
@@ -44,36 +44,36 @@ interface Known extends Reading {
 }
 
 /** The record is durable. Where it is nobody knows yet. */
-export function* append(client: ClientArgs<ErwinPlaces>): Step<Ended> {
-  return (yield* addToAll(client, yield* giveUpAt(client.places))) ? ok({}) : unknown();
+export function* append(client: ClientArgs<ErwinTopology>): Step<OperationResult> {
+  return (yield* addToAll(client, yield* giveUpAt(client.topology))) ? ok({}) : unknown();
 }
 
-export function* place(client: ClientArgs<ErwinPlaces>): Step<Ended> {
-  const { places, id } = client;
-  const until = yield* giveUpAt(places);
-  let { patienceNanos } = places;
+export function* place(client: ClientArgs<ErwinTopology>): Step<OperationResult> {
+  const { topology, id } = client;
+  const until = yield* giveUpAt(topology);
+  let { patienceNanos } = topology;
   // Who was given the record may have failed before it was ordered: the next view has it, and knows it by its id.
   for (let attempt = 0; yield* addToAll(client, until); attempt++) {
-    const { view } = yield* known(places);
+    const { view } = yield* known(topology);
     const message = { kind: "where", epoch: view.epoch, id } satisfies ErwinMessage;
     const placed = yield* ask<Message<"placed" | "badEpoch">>(view.members[0]!, message, patienceNanos);
     if (placed?.kind === "placed") {
-      yield* learn(places, { end: placed.position + 1, orderedBelow: placed.position + 1 });
+      yield* learn(topology, { end: placed.position + 1, orderedBelow: placed.position + 1 });
       return ok({ position: placed.position });
     }
-    if (placed === undefined) patienceNanos = longer(places, patienceNanos);
-    yield* refresh(places, view, attempt);
+    if (placed === undefined) patienceNanos = longer(topology, patienceNanos);
+    yield* refresh(topology, view, attempt);
   }
   return unknown();
 }
 
 /** Whether all replicas of one view have taken the record before the client gives up. */
-function* addToAll({ places, id, input }: ClientArgs<ErwinPlaces>, until: Nanos): Step<boolean> {
-  const { recordBytes, mutation } = places;
+function* addToAll({ topology, id, input }: ClientArgs<ErwinTopology>, until: Nanos): Step<boolean> {
+  const { recordBytes, mutation } = topology;
   const takers = new Set<Address>();
-  let { patienceNanos } = places;
+  let { patienceNanos } = topology;
   for (let attempt = 0; (yield* now()) < until; attempt++) {
-    const { view } = yield* known(places);
+    const { view } = yield* known(topology);
     const message = {
       kind: "append",
       epoch: view.epoch,
@@ -88,25 +88,25 @@ function* addToAll({ places, id, input }: ClientArgs<ErwinPlaces>, until: Nanos)
       patienceNanos,
       enough,
     );
-    if (answers.includes(undefined)) patienceNanos = longer(places, patienceNanos);
+    if (answers.includes(undefined)) patienceNanos = longer(topology, patienceNanos);
     if (mutation !== "countsEpochs") takers.clear();
     for (const [i, answer] of answers.entries()) if (answer?.kind === "added") takers.add(view.members[i]!);
     if (view.members.filter((member) => takers.has(member)).length >= enough) return true;
-    yield* refresh(places, view, attempt);
+    yield* refresh(topology, view, attempt);
   }
   return false;
 }
 
 /** Gives what is at a position. Without content: the log ends before it. */
-export function* read({ places, input }: ClientArgs<ErwinPlaces>): Step<Ended> {
-  const until = yield* giveUpAt(places);
-  const wanted = yield* positionOf(input, yield* known(places), () => findTail(places, until));
+export function* read({ topology, input }: ClientArgs<ErwinTopology>): Step<OperationResult> {
+  const until = yield* giveUpAt(topology);
+  const wanted = yield* positionOf(input, yield* known(topology), () => findTail(topology, until));
   if (wanted === undefined) return failed();
   const { position, isThere } = wanted;
   if (!isThere) return ok({ position });
-  const servers = places.shards[position % places.shards.length]!;
+  const servers = topology.shards[position % topology.shards.length]!;
   const message = { kind: "read", position } satisfies ErwinMessage;
-  let { patienceNanos } = places;
+  let { patienceNanos } = topology;
   while ((yield* now()) < until) {
     const reply = yield* ask<Message<"content" | "trimmed">>(
       servers[yield* choose(servers.length)]!,
@@ -114,39 +114,40 @@ export function* read({ places, input }: ClientArgs<ErwinPlaces>): Step<Ended> {
       patienceNanos,
     );
     if (reply?.kind === "trimmed") {
-      yield* learn(places, { readBelow: reply.below });
+      yield* learn(topology, { readBelow: reply.below });
       return ok({ position, content: "trimmed" });
     }
     if (reply !== undefined) {
-      yield* learn(places, { orderedBelow: position + 1 });
-      if (position === (yield* known(places)).readBelow) yield* learn(places, { readBelow: position + 1 });
+      yield* learn(topology, { orderedBelow: position + 1 });
+      if (position === (yield* known(topology)).readBelow)
+        yield* learn(topology, { readBelow: position + 1 });
       return ok({ position, content: reply.content });
     }
-    patienceNanos = longer(places, patienceNanos);
+    patienceNanos = longer(topology, patienceNanos);
     // A replica may have counted a record that nobody has any more.
-    const end = yield* findTail(places, until);
+    const end = yield* findTail(topology, until);
     if (end !== undefined && end <= position) return ok({ position });
   }
   return failed({ position });
 }
 
 /** Gives up all positions below one that the client knows to be ordered. What is not could come to hold something else. */
-export function* trim({ places, input }: ClientArgs<ErwinPlaces>): Step<Ended> {
-  const until = yield* giveUpAt(places);
-  const { orderedBelow } = yield* known(places);
+export function* trim({ topology, input }: ClientArgs<ErwinTopology>): Step<OperationResult> {
+  const until = yield* giveUpAt(topology);
+  const { orderedBelow } = yield* known(topology);
   const below = (input as number) % (orderedBelow + 1);
   const message = { kind: "trim", below } satisfies ErwinMessage;
-  let { patienceNanos } = places;
+  let { patienceNanos } = topology;
   while ((yield* now()) < until) {
-    const replies = yield* askAll(questions(places.shards.flat(), message), patienceNanos);
+    const replies = yield* askAll(questions(topology.shards.flat(), message), patienceNanos);
     if (!replies.includes(undefined)) return ok({ below });
-    patienceNanos = longer(places, patienceNanos);
+    patienceNanos = longer(topology, patienceNanos);
   }
   return unknown({ below });
 }
 
-export function* tail({ places }: ClientArgs<ErwinPlaces>): Step<Ended> {
-  const next = yield* findTail(places, yield* giveUpAt(places));
+export function* tail({ topology }: ClientArgs<ErwinTopology>): Step<OperationResult> {
+  const next = yield* findTail(topology, yield* giveUpAt(topology));
   return next === undefined ? failed() : ok({ next });
 }
 
@@ -154,53 +155,53 @@ export function* tail({ places }: ClientArgs<ErwinPlaces>): Step<Ended> {
  * All replicas say how far the log goes with what they have. Whichever of them orders the rest, what was durable by now comes no later than the highest
  * of these; and if there were another view, one of them would be sealed.
  */
-function* findTail(places: ErwinPlaces, until: Nanos): Step<number | undefined> {
-  let { patienceNanos } = places;
+function* findTail(topology: ErwinTopology, until: Nanos): Step<number | undefined> {
+  let { patienceNanos } = topology;
   for (let attempt = 0; (yield* now()) < until; attempt++) {
-    const { view } = yield* known(places);
+    const { view } = yield* known(topology);
     const message = { kind: "askEnd", epoch: view.epoch } satisfies ErwinMessage;
     const answers = yield* askAll<Message<"end" | "badEpoch">>(
       questions(view.members, message),
       patienceNanos,
     );
-    if (answers.includes(undefined)) patienceNanos = longer(places, patienceNanos);
+    if (answers.includes(undefined)) patienceNanos = longer(topology, patienceNanos);
     const ends = answers.flatMap((answer) => (answer?.kind === "end" ? [answer.end] : []));
     if (ends.length === view.members.length) {
       const end = Math.max(...ends);
-      yield* learn(places, { end });
+      yield* learn(topology, { end });
       return end;
     }
-    yield* refresh(places, view, attempt);
+    yield* refresh(topology, view, attempt);
   }
   return undefined;
 }
 
 /** Looks whether there is a newer view than one in which something went wrong. If not, one may be about to come. */
-function* refresh(places: ErwinPlaces, { epoch }: View, attempt: number): Step<void> {
+function* refresh(topology: ErwinTopology, { epoch }: View, attempt: number): Step<void> {
   const newest = yield* ask<Extract<AuxiliaryMessage<View>, { kind: "projection" }>>(
-    places.auxiliary,
+    topology.auxiliary,
     { kind: "getProjection" },
-    Math.min(places.patienceNanos * 2 ** attempt, places.giveUpNanos / 25),
+    Math.min(topology.patienceNanos * 2 ** attempt, topology.giveUpNanos / 25),
   );
   if (newest !== undefined && newest.projection.epoch > epoch)
-    yield* learn(places, { view: newest.projection });
-  else yield* sleep(Math.min(places.retryWaitNanos * 2 ** attempt, places.patienceNanos));
+    yield* learn(topology, { view: newest.projection });
+  else yield* sleep(Math.min(topology.retryWaitNanos * 2 ** attempt, topology.patienceNanos));
 }
 
 /** On a slow network no answer would ever be in time. */
-const longer = ({ giveUpNanos }: ErwinPlaces, patienceNanos: Nanos): Nanos =>
+const longer = ({ giveUpNanos }: ErwinTopology, patienceNanos: Nanos): Nanos =>
   Math.min(2 * patienceNanos, giveUpNanos / 25);
 
-function* giveUpAt({ giveUpNanos }: ErwinPlaces): Step<Nanos> {
+function* giveUpAt({ giveUpNanos }: ErwinTopology): Step<Nanos> {
   return (yield* now()) + giveUpNanos;
 }
 
-function* known({ first }: ErwinPlaces): Step<Known> {
+function* known({ first }: ErwinTopology): Step<Known> {
   return (yield* recall<Known>()) ?? { view: first, readBelow: 0, end: 0, orderedBelow: 0 };
 }
 
-function* learn(places: ErwinPlaces, news: Partial<Known>): Step<void> {
-  const { view, readBelow, end, orderedBelow } = yield* known(places);
+function* learn(topology: ErwinTopology, news: Partial<Known>): Step<void> {
+  const { view, readBelow, end, orderedBelow } = yield* known(topology);
   yield* remember({
     view: news.view !== undefined && news.view.epoch > view.epoch ? news.view : view,
     readBelow: Math.max(readBelow, news.readBelow ?? 0),

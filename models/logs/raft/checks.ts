@@ -20,7 +20,7 @@ export const RAFT_PROMISES = {
   toldCommitted: "an append is acknowledged, and a record read, only when it is committed",
 } as const;
 
-type Promised = keyof typeof RAFT_PROMISES;
+type InvariantName = keyof typeof RAFT_PROMISES;
 
 /** What nodes let observe, by kind. */
 interface Observations {
@@ -36,7 +36,7 @@ interface Observations {
 
 export function raftChecks(
   nodes: readonly Address[],
-  broken: (promise: Promised, message: string) => void,
+  reportViolation: (promise: InvariantName, message: string) => void,
 ): Required<Checks> {
   const leaders = new Map<number, Address>();
   /** By index and term: the entry, and the term before it. */
@@ -55,7 +55,7 @@ export function raftChecks(
     leads(at, { term, below, terms }) {
       const other = leaders.get(term);
       if (other !== undefined && other !== at) {
-        broken("oneLeader", `nodes ${other} and ${at} both lead in term ${term}`);
+        reportViolation("oneLeader", `nodes ${other} and ${at} both lead in term ${term}`);
       }
       leaders.set(term, at);
       // Votes may reach a node that was paused when others have long gone on without it.
@@ -63,7 +63,10 @@ export function raftChecks(
         ({ entry, by }, index) => by < term && index >= below && terms[index - below] !== entry.term,
       );
       if (lacking >= 0) {
-        broken("complete", `node ${at} leads in term ${term} and lacks what is committed at ${lacking}`);
+        reportViolation(
+          "complete",
+          `node ${at} leads in term ${term} and lacks what is committed at ${lacking}`,
+        );
       }
     },
     added(at, { index, entry, previousTerm }) {
@@ -71,7 +74,7 @@ export function raftChecks(
       const what = `${wordOf(entry)} behind term ${previousTerm}`;
       const before = added.get(place);
       if (before !== undefined && before !== what) {
-        broken("samePrefix", `node ${at} has ${what} at ${place}, and another ${before}`);
+        reportViolation("samePrefix", `node ${at} has ${what} at ${place}, and another ${before}`);
       }
       added.set(place, what);
     },
@@ -79,7 +82,7 @@ export function raftChecks(
       const before = committed[index]?.entry;
       if (before === undefined) committed[index] = { entry, by, atNanos };
       else if (before.term !== entry.term || before.id !== entry.id) {
-        broken(
+        reportViolation(
           "committedAlike",
           `node ${at} has committed ${wordOf(entry)} at ${index}, and another ${wordOf(before)}`,
         );
@@ -87,7 +90,7 @@ export function raftChecks(
       if (by === 0 || before !== undefined) return;
       const copies = nodes.filter((node) => durable.get(node)! >= index).length;
       if (2 * copies <= nodes.length) {
-        broken(
+        reportViolation(
           "flushed",
           `${wordOf(entry)} at ${index} was committed with ${copies} copies on ${nodes.length} nodes`,
         );
@@ -95,14 +98,18 @@ export function raftChecks(
     },
     counted(at, { index, term, by }) {
       if (term === by) return;
-      broken("ownTerm", `node ${at} leads in term ${by} and has counted copies at ${index}, of term ${term}`);
+      reportViolation(
+        "ownTerm",
+        `node ${at} leads in term ${by} and has counted copies at ${index}, of term ${term}`,
+      );
     },
     durable(at, { through }) {
       durable.set(at, Math.max(durable.get(at)!, through));
     },
     dropped(at, { index, isLeader }) {
       durable.set(at, Math.min(durable.get(at)!, index - 1));
-      if (isLeader) broken("addsOnly", `node ${at} leads and has dropped what it had from ${index} on`);
+      if (isLeader)
+        reportViolation("addsOnly", `node ${at} leads and has dropped what it had from ${index} on`);
     },
   };
 
@@ -115,13 +122,13 @@ export function raftChecks(
     },
 
     finish(history: readonly HistoryEvent[]) {
-      checkLog(history, broken);
-      checkOnce(history, broken);
+      checkLog(history, reportViolation);
+      checkOnce(history, reportViolation);
       for (const { position, content, timeNanos } of contentsTold(history)) {
         if (typeof content !== "number") continue;
         const there = committed[position];
         if (there?.entry.id !== content || there.atNanos > timeNanos) {
-          broken(
+          reportViolation(
             "toldCommitted",
             `a client was told of ${content} at ${position} before it was committed there`,
           );

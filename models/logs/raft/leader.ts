@@ -7,7 +7,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import { type GrowMap, get, growMap, set } from "../../../sim/structures/grow-map.ts";
-import { add, find, nothingInFlight, remove } from "../../../sim/structures/in-flight.ts";
+import { add, createInFlight, find, remove } from "../../../sim/structures/in-flight.ts";
 import type { Bytes } from "../../../sim/units.ts";
 import { whenSynced } from "../after-sync.ts";
 import { type Asker, askerOf, reply } from "../asker.ts";
@@ -58,7 +58,7 @@ export function takeLead(state: NodeState, out: Out): void {
     own: -1,
     isReadyDue: false,
     taken: config.mutation === "forgetsIds" ? growMap() : takenIn(log),
-    proposals: nothingInFlight(),
+    proposals: createInFlight(),
     countedNanos: out.now,
     round: 0,
     isConfirming: false,

@@ -7,9 +7,9 @@ import {
   type AnyMessage,
   ask,
   choose,
-  type Ended,
   failed,
   now,
+  type OperationResult,
   ok,
   recall,
   remember,
@@ -21,7 +21,7 @@ import { answering, positionOf, type Reading, type Silent, withSilent } from "..
 import { contentsOf } from "../records.ts";
 import type { Message, RaftMessage } from "./messages.ts";
 
-export interface RaftPlaces {
+export interface RaftTopology {
   readonly nodes: readonly Address[];
   readonly recordBytes: Bytes;
   /** For the first answer; twice as long for each one after it, or on a slow network none would be in time. */
@@ -36,53 +36,54 @@ export interface Known extends Reading {
   readonly silent: Silent;
 }
 
-export function* append({ places, id, input }: ClientArgs<RaftPlaces>): Step<Ended> {
-  const message = { kind: "propose", id, ...contentsOf(input), bytes: places.recordBytes } as const;
-  const accepted = yield* askLeader<Message<"accepted">>(places, message, yield* giveUpAt(places));
+export function* append({ topology, id, input }: ClientArgs<RaftTopology>): Step<OperationResult> {
+  const message = { kind: "propose", id, ...contentsOf(input), bytes: topology.recordBytes } as const;
+  const accepted = yield* askLeader<Message<"accepted">>(topology, message, yield* giveUpAt(topology));
   if (accepted === undefined) return unknown();
-  yield* learn(places, { end: accepted.position + 1 });
+  yield* learn(topology, { end: accepted.position + 1 });
   return ok({ position: accepted.position });
 }
 
 /** Gives up all positions below one that the client knows of. */
-export function* trim({ places, id, input }: ClientArgs<RaftPlaces>): Step<Ended> {
-  const { end } = yield* known(places);
+export function* trim({ topology, id, input }: ClientArgs<RaftTopology>): Step<OperationResult> {
+  const { end } = yield* known(topology);
   const trimBelow = (input as number) % (end + 1);
   const message = { kind: "propose", id, trimBelow, bytes: 0 } as const;
-  const accepted = yield* askLeader<Message<"accepted">>(places, message, yield* giveUpAt(places));
+  const accepted = yield* askLeader<Message<"accepted">>(topology, message, yield* giveUpAt(topology));
   return accepted === undefined ? unknown({ below: trimBelow }) : ok({ below: trimBelow });
 }
 
-export function* tail({ places }: ClientArgs<RaftPlaces>): Step<Ended> {
-  const next = yield* findTail(places, yield* giveUpAt(places));
+export function* tail({ topology }: ClientArgs<RaftTopology>): Step<OperationResult> {
+  const next = yield* findTail(topology, yield* giveUpAt(topology));
   return next === undefined ? failed() : ok({ next });
 }
 
 /** Gives what is at a position: a record, by its id, something else, or `trimmed`. Without content: the log ends before it. */
-export function* read({ places, input }: ClientArgs<RaftPlaces>): Step<Ended> {
-  const until = yield* giveUpAt(places);
-  const wanted = yield* positionOf(input, yield* known(places), () => findTail(places, until));
+export function* read({ topology, input }: ClientArgs<RaftTopology>): Step<OperationResult> {
+  const until = yield* giveUpAt(topology);
+  const wanted = yield* positionOf(input, yield* known(topology), () => findTail(topology, until));
   if (wanted === undefined) return failed();
   const { position, isThere } = wanted;
   if (!isThere) return ok({ position });
-  const { nodes, retryWaitNanos } = places;
-  let { patienceNanos } = places;
+  const { nodes, retryWaitNanos } = topology;
+  let { patienceNanos } = topology;
   for (let attempt = 1; (yield* now()) < until; attempt++) {
-    const others = yield* candidates(places);
+    const others = yield* candidates(topology);
     const to = others[yield* choose(others.length)]!;
     const message = { kind: "read", position } satisfies RaftMessage;
     const reply = yield* askNode<Message<"content" | "trimmed" | "behind">>(
-      places,
+      topology,
       to,
       message,
       patienceNanos,
     );
     if (reply?.kind === "content") {
-      if (position === (yield* known(places)).readBelow) yield* learn(places, { readBelow: position + 1 });
+      if (position === (yield* known(topology)).readBelow)
+        yield* learn(topology, { readBelow: position + 1 });
       return ok({ position, content: reply.content });
     }
     if (reply?.kind === "trimmed") {
-      yield* learn(places, { readBelow: reply.below });
+      yield* learn(topology, { readBelow: reply.below });
       return ok({ position, content: "trimmed" });
     }
     if (reply === undefined) patienceNanos *= 2;
@@ -92,36 +93,36 @@ export function* read({ places, input }: ClientArgs<RaftPlaces>): Step<Ended> {
   return failed({ position });
 }
 
-export function* findTail(places: RaftPlaces, until: Nanos): Step<number | undefined> {
-  const tail = yield* askLeader<Message<"tail">>(places, { kind: "askTail" }, until);
+export function* findTail(topology: RaftTopology, until: Nanos): Step<number | undefined> {
+  const tail = yield* askLeader<Message<"tail">>(topology, { kind: "askTail" }, until);
   if (tail === undefined) return undefined;
-  yield* learn(places, { end: tail.next });
+  yield* learn(topology, { end: tail.next });
   return tail.next;
 }
 
 /** Asks one node after the other until one leads. Undefined: none does before the client gives up. */
 export function* askLeader<Reply extends Tagged>(
-  places: RaftPlaces,
+  topology: RaftTopology,
   message: AnyMessage,
   until: Nanos,
 ): Step<Reply | undefined> {
-  let { patienceNanos, retryWaitNanos } = places;
+  let { patienceNanos, retryWaitNanos } = topology;
   while ((yield* now()) < until) {
-    const { leader } = yield* known(places);
-    const reply = yield* askNode<Reply | Message<"refused">>(places, leader, message, patienceNanos);
+    const { leader } = yield* known(topology);
+    const reply = yield* askNode<Reply | Message<"refused">>(topology, leader, message, patienceNanos);
     if (reply !== undefined && reply.kind !== "refused") return reply as Reply;
     if (reply === undefined) patienceNanos *= 2;
     // Others may have found the leader meanwhile.
-    if ((yield* known(places)).leader !== leader) continue;
-    const others = yield* candidates(places);
+    if ((yield* known(topology)).leader !== leader) continue;
+    const others = yield* candidates(topology);
     const named = (reply as Message<"refused"> | undefined)?.leader;
     if (named !== undefined && named !== leader && others.includes(named)) {
-      yield* learn(places, { leader: named });
+      yield* learn(topology, { leader: named });
     } else {
-      yield* learn(places, { leader: others[(others.indexOf(leader) + 1) % others.length]! });
+      yield* learn(topology, { leader: others[(others.indexOf(leader) + 1) % others.length]! });
       if (reply === undefined) continue;
       yield* sleep(retryWaitNanos);
-      retryWaitNanos = Math.min(2 * retryWaitNanos, places.patienceNanos);
+      retryWaitNanos = Math.min(2 * retryWaitNanos, topology.patienceNanos);
     }
   }
   return undefined;
@@ -129,19 +130,19 @@ export function* askLeader<Reply extends Tagged>(
 
 /** Asks a node, and remembers whether it is silent. Where it was, others leave it alone until this has shown how it is. */
 export function* askNode<Reply extends Tagged>(
-  places: RaftPlaces,
+  topology: RaftTopology,
   to: Address,
   message: AnyMessage,
   patienceNanos: Nanos,
 ): Step<Reply | undefined> {
-  const { silent } = yield* known(places);
+  const { silent } = yield* known(topology);
   const wasSilent = silent.some(({ node }) => node === to);
-  if (wasSilent) yield* learn(places, { silent: withSilent(silent, to, yield* now(), patienceNanos) });
+  if (wasSilent) yield* learn(topology, { silent: withSilent(silent, to, yield* now(), patienceNanos) });
   const reply = yield* ask<Reply>(to, message, patienceNanos);
   if (reply !== undefined && !wasSilent) return reply;
   const nowNanos = yield* now();
-  const { silent: others } = yield* known(places);
-  yield* learn(places, {
+  const { silent: others } = yield* known(topology);
+  yield* learn(topology, {
     silent:
       reply === undefined
         ? withSilent(others, to, nowNanos, patienceNanos)
@@ -151,21 +152,21 @@ export function* askNode<Reply extends Tagged>(
 }
 
 /** Those of some nodes that have not been silent just now. */
-export function* candidates(places: RaftPlaces, nodes = places.nodes): Step<readonly Address[]> {
-  const { silent } = yield* known(places);
+export function* candidates(topology: RaftTopology, nodes = topology.nodes): Step<readonly Address[]> {
+  const { silent } = yield* known(topology);
   return answering(nodes, silent, yield* now());
 }
 
-export function* giveUpAt({ giveUpNanos }: RaftPlaces): Step<Nanos> {
+export function* giveUpAt({ giveUpNanos }: RaftTopology): Step<Nanos> {
   return (yield* now()) + giveUpNanos;
 }
 
-export function* known({ nodes }: RaftPlaces): Step<Known> {
+export function* known({ nodes }: RaftTopology): Step<Known> {
   return (yield* recall<Known>()) ?? { leader: nodes[0]!, silent: [], readBelow: 0, end: 0 };
 }
 
-export function* learn<More extends Known>(places: RaftPlaces, news: Partial<More>): Step<void> {
-  const before = yield* known(places);
+export function* learn<More extends Known>(topology: RaftTopology, news: Partial<More>): Step<void> {
+  const before = yield* known(topology);
   yield* remember({
     ...before,
     ...news,

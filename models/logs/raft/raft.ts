@@ -20,39 +20,39 @@ import { ON_DISK } from "./log.ts";
 import type { RaftMessage } from "./messages.ts";
 import { MUTATIONS, type Mutation } from "./mutations.ts";
 import { node } from "./node.ts";
-import { append, type RaftPlaces, read, tail, trim } from "./operations.ts";
+import { append, type RaftTopology, read, tail, trim } from "./operations.ts";
 
 const ETCD = "etcd";
 
 const settings = {
   nodes: count(3, "Nodes, each with a copy of the log; it goes on while more than half of them are up.", {
-    least: 1,
-    drawn: [1, 3, 5],
+    min: 1,
+    fuzzValues: [1, 3, 5],
   }),
   durable: onOff(true, "Nodes answer for entries when they are on disk; off: when they are in memory.", {
     source: ETCD,
-    drawn: [true, false],
+    fuzzValues: [true, false],
   }),
   recordSize: size(4_096, "What a record takes in messages and on disk.", {
     source: "as in the other logs: a page",
   }),
   heartbeat: time(100 * MILLISECOND, "How often a leader lets the others hear from it.", {
     source: `${ETCD}: \`heartbeat-interval\``,
-    least: 1_000,
-    drawn: [4 * MILLISECOND],
+    min: 1_000,
+    fuzzValues: [4 * MILLISECOND],
   }),
   electionTimeout: time(
     SECOND,
     "After one to two times as long without a leader a node stands for election.",
-    { source: `${ETCD}: \`election-timeout\``, drawn: [10 * MILLISECOND, 50 * MILLISECOND] },
+    { source: `${ETCD}: \`election-timeout\``, fuzzValues: [10 * MILLISECOND, 50 * MILLISECOND] },
   ),
   patience: time(100 * MILLISECOND, "How long a client waits for an answer before it asks the next node.", {
-    drawn: [MILLISECOND, 10 * MILLISECOND],
+    fuzzValues: [MILLISECOND, 10 * MILLISECOND],
   }),
   retryWait: time(
     MILLISECOND,
     "How long a client waits while nobody leads before it asks again; each time twice as long, up to `patience`.",
-    { least: 1_000 },
+    { min: 1_000 },
   ),
   giveUp: time(10 * SECOND, "After this a client gives an operation up."),
 };
@@ -122,7 +122,7 @@ export const raft = defineSystem({
     ];
   },
 
-  build({ settings, mutation, add }): RaftPlaces {
+  build({ settings, mutation, add }): RaftTopology {
     const { durable, recordSize: recordBytes } = settings;
     const nodes: Address[] = [];
     for (let index = 0; index < settings.nodes; index++) {
@@ -155,19 +155,27 @@ export const raft = defineSystem({
   },
 
   operations: {
-    append: { says: "Append a record.", run: append },
-    read: { says: "Read the next position, or one that the client knows of.", input: readInput, run: read },
-    latest: { says: "Ask where the log ends, and read the last position.", input: latestInput, run: read },
-    tail: { says: "Ask where the log ends.", run: tail },
+    append: { description: "Append a record.", run: append },
+    read: {
+      description: "Read the next position, or one that the client knows of.",
+      input: readInput,
+      run: read,
+    },
+    latest: {
+      description: "Ask where the log ends, and read the last position.",
+      input: latestInput,
+      run: read,
+    },
+    tail: { description: "Ask where the log ends.", run: tail },
     trim: {
-      says: "Give up the start of the log, up to a position that the client knows of.",
+      description: "Give up the start of the log, up to a position that the client knows of.",
       input: trimInput,
       run: trim,
     },
   },
 
-  promises: RAFT_PROMISES,
-  check: ({ places, broken }) => raftChecks(places.nodes, broken),
+  invariants: RAFT_PROMISES,
+  check: ({ topology, reportViolation }) => raftChecks(topology.nodes, reportViolation),
   mutations: MUTATIONS,
   phases,
 

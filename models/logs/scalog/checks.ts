@@ -19,7 +19,7 @@ export const SCALOG_PROMISES = {
   toldOrdered: "an append is acknowledged, and a record read, at the position that a committed cut gives it",
 } as const;
 
-type Promised = keyof typeof SCALOG_PROMISES;
+type InvariantName = keyof typeof SCALOG_PROMISES;
 
 /** What servers and the ordering group let observe, by kind. */
 type Observation =
@@ -29,7 +29,7 @@ type Observation =
 
 export function scalogChecks(
   shards: readonly (readonly Address[])[],
-  broken: (promise: Promised, message: string) => void,
+  reportViolation: (promise: InvariantName, message: string) => void,
 ): Required<Checks> {
   const servers = shards.flat();
   /** By segment and server: the records there, and how many of them are durable. */
@@ -45,28 +45,35 @@ export function scalogChecks(
   function observeCut(cut: Cut, atNanos: Nanos): void {
     const before = cuts.at(-1);
     if (cut.number < cuts.length) {
-      if (!isSame(cuts[cut.number], cut)) broken("sameCuts", `there are two cuts ${cut.number}`);
+      if (!isSame(cuts[cut.number], cut)) reportViolation("sameCuts", `there are two cuts ${cut.number}`);
       return;
     }
     cuts.push(cut);
     const ended = before?.end ?? 0;
     if (cut.start !== ended) {
-      broken("noGap", `cut ${cut.number} begins at ${cut.start}, and the one before it ended at ${ended}`);
+      reportViolation(
+        "noGap",
+        `cut ${cut.number} begins at ${cut.start}, and the one before it ended at ${ended}`,
+      );
     }
     if (cut.trimmedBelow < trimmedIn(before)) {
-      broken("gone", `cut ${cut.number} trims below ${cut.trimmedBelow}, after ${trimmedIn(before)}`);
+      reportViolation(
+        "gone",
+        `cut ${cut.number} trims below ${cut.trimmedBelow}, after ${trimmedIn(before)}`,
+      );
     }
     trims.push({ below: cut.trimmedBelow, atNanos });
     for (const [segment, count] of cut.counts.entries()) {
       const shard = shards.findIndex((members) => members.includes(servers[segment]!));
       const what = `cut ${cut.number} orders ${count} records of segment ${segment}`;
       const from = orderedIn(before, segment);
-      if (count < from) broken("forward", `${what}, and the one before it ${from}`);
+      if (count < from) reportViolation("forward", `${what}, and the one before it ${from}`);
       if (count <= from) continue;
-      if (before?.closed.includes(shard)) broken("closed", `${what}, after the last cut of its shard`);
+      if (before?.closed.includes(shard))
+        reportViolation("closed", `${what}, after the last cut of its shard`);
       for (const server of shards[shard]!) {
         const there = durable[segment]!.get(server) ?? 0;
-        if (there < count) broken("onAll", `${what}, of which server ${server} has ${there}`);
+        if (there < count) reportViolation("onAll", `${what}, of which server ${server} has ${there}`);
       }
       const first = firstPosition(cut, before, segment);
       const own = ids[segment]!.get(servers[segment]!)!;
@@ -74,7 +81,7 @@ export function scalogChecks(
         ordered[first + index] = { id: own[index], atNanos };
         const other = shards[shard]!.find((server) => ids[segment]!.get(server)![index] !== own[index]);
         if (other === undefined) continue;
-        broken("sameSegment", `${what}, and server ${other} has another record at ${index}`);
+        reportViolation("sameSegment", `${what}, and server ${other} has another record at ${index}`);
       }
     }
   }
@@ -95,14 +102,14 @@ export function scalogChecks(
         case "applied": {
           const { cut } = observation;
           if (isSame(cuts[cut.number], cut)) return;
-          broken("sameCuts", `server ${at} took in a cut ${cut.number} that was not committed`);
+          reportViolation("sameCuts", `server ${at} took in a cut ${cut.number} that was not committed`);
         }
       }
     },
 
     finish(history) {
-      checkLog(history, broken);
-      checkOnce(history, broken);
+      checkLog(history, reportViolation);
+      checkOnce(history, reportViolation);
       for (const { position, content, timeNanos } of contentsTold(history)) {
         const there = ordered[position];
         if (content === "trimmed") {
@@ -110,7 +117,10 @@ export function scalogChecks(
           if (isTrimmed) continue;
         }
         if (there?.id === content && there!.atNanos <= timeNanos) continue;
-        broken("toldOrdered", `a client was told of ${content} at ${position} before a cut had it there`);
+        reportViolation(
+          "toldOrdered",
+          `a client was told of ${content} at ${position} before a cut had it there`,
+        );
       }
     },
   };

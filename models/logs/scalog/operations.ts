@@ -6,9 +6,9 @@ import type { ClientArgs } from "../../system/definition.ts";
 import {
   askAll,
   choose,
-  type Ended,
   failed,
   now,
+  type OperationResult,
   ok,
   recall,
   type Step,
@@ -26,14 +26,14 @@ import {
   type Known,
   known,
   learn,
-  type RaftPlaces,
+  type RaftTopology,
 } from "../raft/operations.ts";
 import { contentsOf } from "../records.ts";
 import type { Message, ScalogMessage, StorageMessage } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";
 
 /** `nodes`: the ordering group. */
-export interface ScalogPlaces extends RaftPlaces {
+export interface ScalogTopology extends RaftTopology {
   readonly shards: readonly (readonly Address[])[];
   readonly mutation: Mutation | undefined;
 }
@@ -45,30 +45,30 @@ interface KnownShards extends Known {
 
 type Fate = Message<"appended" | "closed">;
 
-export function* append(client: ClientArgs<ScalogPlaces>): Step<Ended> {
-  const { places } = client;
-  const until = yield* giveUpAt(places);
-  for (let { patienceNanos } = places; (yield* now()) < until; patienceNanos *= 2) {
-    const shard = yield* chooseShard(places);
+export function* append(client: ClientArgs<ScalogTopology>): Step<OperationResult> {
+  const { topology } = client;
+  const until = yield* giveUpAt(topology);
+  for (let { patienceNanos } = topology; (yield* now()) < until; patienceNanos *= 2) {
+    const shard = yield* chooseShard(topology);
     const fate = yield* appendTo(client, shard, patienceNanos, until);
     if (fate?.kind === "appended") {
-      yield* learn(places, { end: fate.position + 1 });
+      yield* learn(topology, { end: fate.position + 1 });
       return ok({ position: fate.position });
     }
     if (fate?.kind !== "closed") continue;
-    yield* learn<KnownShards>(places, { closed: [...new Set([...(yield* closedShards()), shard])] });
+    yield* learn<KnownShards>(topology, { closed: [...new Set([...(yield* closedShards()), shard])] });
   }
   return unknown();
 }
 
 /** One that takes records, and if possible one whose servers all answer: without any of them it orders nothing. */
-function* chooseShard(places: ScalogPlaces): Step<number> {
+function* chooseShard(topology: ScalogTopology): Step<number> {
   const closed = yield* closedShards();
-  const open = places.shards.flatMap((_, shard) => (closed.includes(shard) ? [] : [shard]));
+  const open = topology.shards.flatMap((_, shard) => (closed.includes(shard) ? [] : [shard]));
   const whole: number[] = [];
   for (const shard of open) {
-    const members = places.shards[shard]!;
-    if ((yield* candidates(places, members)).length === members.length) whole.push(shard);
+    const members = topology.shards[shard]!;
+    if ((yield* candidates(topology, members)).length === members.length) whole.push(shard);
   }
   const from = whole.length > 0 ? whole : open;
   return from[yield* choose(from.length)]!;
@@ -83,14 +83,14 @@ function* closedShards(): Step<readonly number[]> {
  * twice. Undefined: the client gives up.
  */
 function* appendTo(
-  { places, id, input }: ClientArgs<ScalogPlaces>,
+  { topology, id, input }: ClientArgs<ScalogTopology>,
   shard: number,
   firstPatienceNanos: Nanos,
   until: Nanos,
 ): Step<Fate | undefined> {
-  const { recordBytes, mutation } = places;
-  const members = places.shards[shard]!;
-  const likely = yield* candidates(places, members);
+  const { recordBytes, mutation } = topology;
+  const members = topology.shards[shard]!;
+  const likely = yield* candidates(topology, members);
   const server = likely[yield* choose(likely.length)]!;
   const message = {
     kind: "append",
@@ -100,7 +100,7 @@ function* appendTo(
     bytes: recordBytes,
   } satisfies StorageMessage;
   let patienceNanos = firstPatienceNanos;
-  const atFirst = yield* askNode<Fate>(places, server, message, patienceNanos);
+  const atFirst = yield* askNode<Fate>(topology, server, message, patienceNanos);
   if (atFirst !== undefined || mutation === "movesAtOnce") return atFirst;
   const questions = members.map((to) => ({
     to,
@@ -118,49 +118,50 @@ function* appendTo(
 }
 
 /** The leader of the ordering group knows, once most of that group have confirmed that it leads. */
-export const tail: (client: ClientArgs<ScalogPlaces>) => Step<Ended> = askForTail;
+export const tail: (client: ClientArgs<ScalogTopology>) => Step<OperationResult> = askForTail;
 
 /** Gives up all positions below one that the client knows of: the next cut says so. */
-export function* trim({ places, input }: ClientArgs<ScalogPlaces>): Step<Ended> {
-  const { end } = yield* known(places);
+export function* trim({ topology, input }: ClientArgs<ScalogTopology>): Step<OperationResult> {
+  const { end } = yield* known(topology);
   const below = (input as number) % (end + 1);
   const message = { kind: "trim", below } satisfies ScalogMessage;
-  const trimmed = yield* askLeader<Message<"trimmed">>(places, message, yield* giveUpAt(places));
+  const trimmed = yield* askLeader<Message<"trimmed">>(topology, message, yield* giveUpAt(topology));
   return trimmed === undefined ? unknown({ below }) : ok({ below });
 }
 
 /** Any server knows which shard has a position. */
-export function* read({ places, input }: ClientArgs<ScalogPlaces>): Step<Ended> {
-  const until = yield* giveUpAt(places);
-  const wanted = yield* positionOf(input, yield* known(places), () => findTail(places, until));
+export function* read({ topology, input }: ClientArgs<ScalogTopology>): Step<OperationResult> {
+  const until = yield* giveUpAt(topology);
+  const wanted = yield* positionOf(input, yield* known(topology), () => findTail(topology, until));
   if (wanted === undefined) return failed();
   const { position, isThere } = wanted;
   if (!isThere) return ok({ position });
-  let { patienceNanos, retryWaitNanos } = places;
-  let servers = places.shards.flat();
+  let { patienceNanos, retryWaitNanos } = topology;
+  let servers = topology.shards.flat();
   while ((yield* now()) < until) {
-    const likely = yield* candidates(places, servers);
+    const likely = yield* candidates(topology, servers);
     const to = likely[yield* choose(likely.length)]!;
     const message = { kind: "read", position } satisfies StorageMessage;
     const reply = yield* askNode<Message<"content" | "trimmed" | "elsewhere" | "behind">>(
-      places,
+      topology,
       to,
       message,
       patienceNanos,
     );
     if (reply?.kind === "content") {
-      if (position === (yield* known(places)).readBelow) yield* learn(places, { readBelow: position + 1 });
+      if (position === (yield* known(topology)).readBelow)
+        yield* learn(topology, { readBelow: position + 1 });
       return ok({ position, content: reply.content });
     }
     if (reply?.kind === "trimmed") {
-      yield* learn(places, { readBelow: reply.below });
+      yield* learn(topology, { readBelow: reply.below });
       return ok({ position, content: "trimmed" });
     }
-    if (reply?.kind === "elsewhere") servers = [...places.shards[reply.shard]!];
+    if (reply?.kind === "elsewhere") servers = [...topology.shards[reply.shard]!];
     else if (reply === undefined) patienceNanos *= 2;
     else {
       yield* sleep(retryWaitNanos);
-      retryWaitNanos = Math.min(2 * retryWaitNanos, places.patienceNanos);
+      retryWaitNanos = Math.min(2 * retryWaitNanos, topology.patienceNanos);
     }
   }
   return failed({ position });

@@ -20,66 +20,69 @@ import { ON_DISK as NODE_ON_DISK } from "../raft/log.ts";
 import { SCALOG_PROMISES, scalogChecks } from "./checks.ts";
 import type { StorageMessage } from "./messages.ts";
 import { MUTATIONS, type Mutation } from "./mutations.ts";
-import { append, read, type ScalogPlaces, tail, trim } from "./operations.ts";
+import { append, read, type ScalogTopology, tail, trim } from "./operations.ts";
 import { orderer } from "./orderer.ts";
 import { ON_DISK as SERVER_ON_DISK } from "./segments.ts";
 import { storage } from "./storage.ts";
 
 const settings = {
-  shards: count(2, "Groups of storage servers that have the same records.", { least: 1, drawn: [1, 2, 3] }),
-  replicas: count(3, "Storage servers in a shard: copies of each record.", { least: 1, drawn: [1, 2, 3] }),
+  shards: count(2, "Groups of storage servers that have the same records.", {
+    min: 1,
+    fuzzValues: [1, 2, 3],
+  }),
+  replicas: count(3, "Storage servers in a shard: copies of each record.", { min: 1, fuzzValues: [1, 2, 3] }),
   orderers: count(3, "Nodes of the ordering group, which keeps the cuts in a log on a replicated leader.", {
-    least: 1,
-    drawn: [1, 3],
+    min: 1,
+    fuzzValues: [1, 3],
   }),
   durable: onOff(
     true,
     "Servers report records, and cuts count, when they are on disk; off: when they are in memory.",
     {
-      drawn: [true, false],
+      fuzzValues: [true, false],
     },
   ),
   recordSize: size(4_096, "What a record takes in messages and on disk.", { source: "Scalog, NSDI'20" }),
   reportEvery: time(100 * MICROSECOND, "How often a server reports how many records it has.", {
     source: "Scalog, NSDI'20; the released configuration has 1 s",
-    least: 1_000,
-    drawn: [20 * MICROSECOND, MILLISECOND],
+    min: 1_000,
+    fuzzValues: [20 * MICROSECOND, MILLISECOND],
   }),
   cutEvery: time(100 * MICROSECOND, "How often the ordering group makes a cut.", {
     source: "Scalog, NSDI'20; the released configuration has 1 s",
-    least: 1_000,
-    drawn: [20 * MICROSECOND, MILLISECOND],
+    min: 1_000,
+    fuzzValues: [20 * MICROSECOND, MILLISECOND],
   }),
   heartbeat: time(
     100 * MILLISECOND,
     "How often servers and the leader of the ordering group let others hear from them.",
     {
-      least: 1_000,
-      drawn: [4 * MILLISECOND],
+      min: 1_000,
+      fuzzValues: [4 * MILLISECOND],
     },
   ),
   detection: time(
     SECOND,
     "A server that has been silent for so long is taken for lost, and its shard closed.",
     {
-      drawn: [20 * MILLISECOND, 100 * MILLISECOND],
+      fuzzValues: [20 * MILLISECOND, 100 * MILLISECOND],
     },
   ),
   electionTimeout: time(
     SECOND,
     "After one to two times as long without a leader the ordering group chooses another.",
     {
-      drawn: [10 * MILLISECOND, 50 * MILLISECOND],
+      fuzzValues: [10 * MILLISECOND, 50 * MILLISECOND],
     },
   ),
   patience: time(
     100 * MILLISECOND,
     "How long a client waits for an answer before it asks the others of the shard.",
     {
-      drawn: [MILLISECOND, 10 * MILLISECOND],
+      fuzzValues: [MILLISECOND, 10 * MILLISECOND],
     },
   ),
-  retryWait: time(MILLISECOND, "The first wait before something is tried again.", { least: 1_000 }),
+  retryWait: time(MILLISECOND, "The first wait before something is tried again.", { min: 1_000 }),
   giveUp: time(10 * SECOND, "After this a client gives an operation up."),
 };
 
@@ -145,7 +148,7 @@ export const scalog = defineSystem({
         message: "a single heartbeat that is late would be a failure",
       })),
 
-  build({ settings, mutation: named, add }): ScalogPlaces {
+  build({ settings, mutation: named, add }): ScalogTopology {
     const mutation = named as Mutation | undefined;
     const { durable, recordSize: recordBytes, heartbeat: heartbeatNanos } = settings;
     const nodes: Address[] = [];
@@ -212,19 +215,27 @@ export const scalog = defineSystem({
   },
 
   operations: {
-    append: { says: "Append a record.", run: append },
-    read: { says: "Read the next position, or one that the client knows of.", input: readInput, run: read },
-    latest: { says: "Ask where the log ends, and read the last position.", input: latestInput, run: read },
-    tail: { says: "Ask where the log ends.", run: tail },
+    append: { description: "Append a record.", run: append },
+    read: {
+      description: "Read the next position, or one that the client knows of.",
+      input: readInput,
+      run: read,
+    },
+    latest: {
+      description: "Ask where the log ends, and read the last position.",
+      input: latestInput,
+      run: read,
+    },
+    tail: { description: "Ask where the log ends.", run: tail },
     trim: {
-      says: "Give up the start of the log, up to a position that the client knows of.",
+      description: "Give up the start of the log, up to a position that the client knows of.",
       input: trimInput,
       run: trim,
     },
   },
 
-  promises: SCALOG_PROMISES,
-  check: ({ places, broken }) => scalogChecks(places.shards, broken),
+  invariants: SCALOG_PROMISES,
+  check: ({ topology, reportViolation }) => scalogChecks(topology.shards, reportViolation),
   mutations: MUTATIONS,
   phases,
 

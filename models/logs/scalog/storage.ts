@@ -6,7 +6,7 @@
  */
 
 import type { Machine } from "../../../sim/machine.ts";
-import { add, find, nothingInFlight, remove, removeAll } from "../../../sim/structures/in-flight.ts";
+import { add, createInFlight, find, remove, removeAll } from "../../../sim/structures/in-flight.ts";
 import { append, at, type List, last, list } from "../../../sim/structures/list.ts";
 import { firstNumber } from "../../system/first-number.ts";
 import { takeSynced } from "../after-sync.ts";
@@ -54,7 +54,7 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, Timer
       early: [],
 
       cuts: list(),
-      askers: nothingInFlight(),
+      askers: createInFlight(),
       overtaken: new Set(),
       wanted: new Map(),
       orderer: config.orderers[0]!,

@@ -15,9 +15,9 @@
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import {
   add,
+  createInFlight,
   find,
   type InFlight,
-  nothingInFlight,
   oldestFirst,
   remove,
 } from "../../../sim/structures/in-flight.ts";
@@ -116,7 +116,7 @@ export const gateway: Machine<GatewayConfig, GatewayState, NightcoreMessage, typ
     return {
       config,
       nodes: noNodes(config.settings),
-      calls: nothingInFlight(),
+      calls: createInFlight(),
       running: 0,
       pending: noPendingCalls(),
       clients: new Map(),

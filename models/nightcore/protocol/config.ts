@@ -11,13 +11,13 @@ import { flag, ioThreads } from "../../system/released.ts";
 import {
   count,
   defaultsOf,
+  fraction,
   number,
+  oneOf,
   onOff,
-  share,
   time,
   times,
   type ValuesOf,
-  word,
 } from "../../system/settings.ts";
 
 const COUNT_MAX = 1_000_000;
@@ -28,16 +28,16 @@ export const NIGHTCORE_SETTINGS = {
   gatewayThreads: ioThreads("the gateway"),
   connectionsPerThread: count(2, "Connections to the gateway for each I/O thread of an engine.", {
     source: flag("gateway_conn_per_worker"),
-    least: 1,
-    most: COUNT_MAX,
+    min: 1,
+    max: COUNT_MAX,
   }),
   // Nodes that were ever connected count.
   maxRunningPerNode: count(0, "Calls from outside that may run at a time, for each node; 0: any number.", {
     source: flag("max_running_requests"),
-    most: COUNT_MAX,
+    max: COUNT_MAX,
   }),
-  balancing: word(["random", "roundRobin", "leastLoad"], "Which node gets a call from outside."),
-  front: word(
+  balancing: oneOf(["random", "roundRobin", "leastLoad"], "Which node gets a call from outside."),
+  front: oneOf(
     ["http", "grpc"],
     "How clients that ask the gateway themselves speak to it: over HTTP/1.1, a call at a time on each connection, or gRPC, up to 32. Web servers use HTTP/1.1.",
   ),
@@ -45,7 +45,7 @@ export const NIGHTCORE_SETTINGS = {
   rateExponent: number(1, "Exponent of the power mean of instant arrival rates; 0: their geometric mean.", {
     source: flag("instant_rps_p_norm"),
   }),
-  averageWeight: share(0.001, "Weight of a new sample in the averages.", {
+  averageWeight: fraction(0.001, "Weight of a new sample in the averages.", {
     source: flag("instant_rps_ema_alpha"),
   }),
   rateTimeConstantNanos: time(0, "Time constant of the rate's average; 0: `averageWeight` instead.", {
@@ -53,16 +53,16 @@ export const NIGHTCORE_SETTINGS = {
   }),
   averageSamplesMin: count(128, "Samples before an average is used.", {
     source: "constant of the release",
-    least: 1,
-    most: COUNT_MAX,
+    min: 1,
+    max: COUNT_MAX,
   }),
   limitCoefficient: number(1, "Factor of the concurrency limit.", {
     source: flag("concurrency_limit_coef"),
-    least: 0,
+    min: 0,
   }),
   expectedCoefficient: number(1, "Factor of the expected concurrency.", {
     source: flag("expected_concurrency_coef"),
-    least: 0,
+    min: 0,
   }),
   concurrencyLimiter: onOff(true, "Limit how many calls of a function run at a time.", {
     source: flag("disable_concurrency_limiter"),
@@ -70,7 +70,7 @@ export const NIGHTCORE_SETTINGS = {
   growthIntervalNanos: time(200 * MILLISECOND, "Least time between two demands for a worker.", {
     source: flag("min_worker_request_interval_ms"),
   }),
-  growthThrottle: word(
+  growthThrottle: oneOf(
     ["intended", "shipped", "none"],
     "How that interval is kept: as intended, as shipped (the wrong way round), or not.",
   ),
@@ -80,7 +80,7 @@ export const NIGHTCORE_SETTINGS = {
   queueingLimit: number(
     0,
     "Calls from inside that have waited longer than this multiple of the handler's time are dropped; 0: never.",
-    { source: flag("max_relative_queueing_delay"), least: 0 },
+    { source: flag("max_relative_queueing_delay"), min: 0 },
   ),
   directWrite: onOff(false, "Any engine thread writes a worker's channel itself.", {
     source: flag("func_worker_pipe_direct_write"),
@@ -94,17 +94,17 @@ export const NIGHTCORE_SETTINGS = {
   internalFastPath: onOff(true, "Calls of functions stay on their node; off: they enter by the gateway."),
   goSlotsPerThread: count(8, "Workers of a Go function that share one thread.", {
     source: flag("FAAS_GO_MAX_PROC_FACTOR"),
-    least: 1,
-    most: COUNT_MAX,
+    min: 1,
+    max: COUNT_MAX,
   }),
   // As with a raised CPU weight of its container.
   engineFirst: onOff(false, "The engine goes first where it and functions wait for a core."),
 
-  limitTime: word(
+  limitTime: oneOf(
     ["processing", "running"],
     "The time that the limit takes: without or with the queueing of nested calls.",
   ),
-  limitRounding: word(["up", "nearest"], "How Little's law is rounded, for limit and growth."),
+  limitRounding: oneOf(["up", "nearest"], "How Little's law is rounded, for limit and growth."),
   limitOnDrain: onOff(true, "The limit holds for calls from the queue, too, and is looked at when it rises."),
   fifo: onOff(true, "A call waits behind those that wait already."),
   // A limit of 0 strands what is queued.
@@ -117,19 +117,19 @@ export const NIGHTCORE_SETTINGS = {
   gatewayFifo: onOff(true, "A call that comes to the gateway waits behind those that wait already."),
   drainAll: onOff(false, "A reply admits as many calls at the gateway as may run; off: one at most."),
   nodesLeave: onOff(true, "A node that is gone leaves the gateway's list."),
-  membership: word(
+  membership: oneOf(
     ["connections", "zookeeper"],
     "By what the gateway knows its nodes: their connections, or ZooKeeper as well, which is what `nightcore-boki` does unless this says otherwise.",
   ),
-  gatewayLost: word(
+  gatewayLost: oneOf(
     ["reconnect", "goOn", "stop"],
     "An engine whose gateway is gone looks for it, goes on alone, or stops.",
   ),
-  workerLost: word(
+  workerLost: oneOf(
     ["fail", "forget", "stop"],
     "A call whose worker has died fails, or nobody hears of it again, or the engine stops.",
   ),
-  droppedCalls: word(
+  droppedCalls: oneOf(
     ["fail", "forget", "stop"],
     "A call that `queueingLimit` drops fails, or nobody hears of it again, or the engine stops.",
   ),

@@ -25,7 +25,7 @@ import { observeBegun, observeReturned } from "../../boki/client/worker-observat
 import { join, SEQNUM_MAX, type Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { CallId as LogCallId } from "../../boki/protocol/messages.ts";
 import type { Observation } from "../../boki/protocol/observations.ts";
-import { slip } from "../../system/user-code-error.ts";
+import { userCodeError } from "../../system/user-code-error.ts";
 import { CHANNELS_PER_PROCESS } from "../protocol/config.ts";
 import { type ClientId, callIdOf, clientOf, type LogAnswer, type LogSession } from "../protocol/messages.ts";
 import {
@@ -94,7 +94,9 @@ function sessionOf(state: WorkerState, asked: string): SessionRun {
   const { log } = state.slots.get(state.current)!.run!;
   if (log !== undefined) return log;
   const { name } = state.config.application.functions[state.config.fn]!;
-  throw slip(`the function ${name} asks for ${asked}, and this system has no log; nightcore-boki has`);
+  throw userCodeError(
+    `the function ${name} asks for ${asked}, and this system has no log; nightcore-boki has`,
+  );
 }
 
 function operate(

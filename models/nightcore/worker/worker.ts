@@ -14,7 +14,7 @@
  */
 
 import type { Address, Machine } from "../../../sim/machine.ts";
-import { nothingInFlight } from "../../../sim/structures/in-flight.ts";
+import { createInFlight } from "../../../sim/structures/in-flight.ts";
 import { MICROSECOND } from "../../../sim/units.ts";
 import type { Code } from "../../applications/application.ts";
 import { advance, amountOf, fail, hasFailed, resume, startExecution } from "../../applications/execution.ts";
@@ -64,14 +64,14 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
       language,
       slots: new Map(),
       peers: new Array(1 + services.stores.length + services.queues.length).fill(undefined),
-      asks: nothingInFlight(),
+      asks: createInFlight(),
       bornNanos: out.now,
       // No two lives count from the same, so that an answer to an earlier one belongs to nothing of this.
       nextExchange: Math.max(0, Math.floor(out.now / MICROSECOND)),
       current: 0,
       calls: 0,
       parallelism: 1,
-      operations: nothingInFlight(),
+      operations: createInFlight(),
       nextLogNumber: firstNumber(out.now),
       logTimeoutArmed: false,
     };

@@ -31,7 +31,7 @@ function drawSettings(
 ): Record<string, unknown> {
   const drawn: Record<string, unknown> = {};
   const settings = system.settings as Settings;
-  for (const [name, { drawn: options }] of Object.entries(settings)) {
+  for (const [name, { fuzzValues: options }] of Object.entries(settings)) {
     if (options === undefined || name in fixed) continue;
     const value = draw.pick(options);
     const before = { ...drawn };

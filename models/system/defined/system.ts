@@ -24,11 +24,11 @@ export function fromDefinition(definition: AnyDefinition): FuzzTarget<DefinedCas
     processes: (values) => rolesIn(definition, values),
     operations,
     phases: createPhases(phases, requestOf),
-    invariants: definition.check && onOneLine(definition.promises),
+    invariants: definition.check && onOneLine(definition.invariants),
     mutations: Object.fromEntries(
       Object.entries(mutations).map(([id, bug]) => [
         id,
-        typeof bug === "string" ? { says: bug, breaks: [] } : bug,
+        typeof bug === "string" ? { description: bug, breaks: [] } : bug,
       ]),
     ),
 

@@ -31,7 +31,7 @@ import { type Case, EMPTY_CASE } from "./released-cases.ts";
 const SPAN_NANOS: Nanos = 10 * MILLISECOND;
 
 /** Nodes of each role, and the flags that depend on their number. */
-export type DrawnCluster = Pick<Case, "cluster" | "boki">;
+export type GeneratedCluster = Pick<Case, "cluster" | "boki">;
 
 /** How large clusters are, and which flags they have in common. */
 export interface ClusterOptions {
@@ -42,7 +42,7 @@ export interface ClusterOptions {
 }
 
 /** Clusters of 1 to `nodesMax` engines and storage nodes and 2 to `nodesMax` sequencers, with as many replicas as fit. */
-export function clusters({ nodesMax = 5, boki = {} }: ClusterOptions = {}): fc.Arbitrary<DrawnCluster> {
+export function clusters({ nodesMax = 5, boki = {} }: ClusterOptions = {}): fc.Arbitrary<GeneratedCluster> {
   const nodes = (least: number) => fc.integer({ min: least, max: Math.max(least, nodesMax) });
   return fc
     .record({
@@ -185,7 +185,7 @@ export interface FaultOptions {
  * than may lose their memory.
  */
 export function faultSchedules(
-  of: DrawnCluster,
+  of: GeneratedCluster,
   options: FaultOptions = {},
 ): fc.Arbitrary<readonly TimedFault[]> {
   return faultPlans(options).map((plans) => plans.flatMap((plan) => faultIn(of, plan) ?? []));
@@ -241,7 +241,7 @@ function faultPlans({
 const EVERYONE: Selector = { part: "nodes" };
 
 /** Undefined: there is nobody whom it may strike. */
-function faultIn(of: DrawnCluster, draft: FaultDraft): TimedFault | undefined {
+function faultIn(of: GeneratedCluster, draft: FaultDraft): TimedFault | undefined {
   const { atNanos, forNanos } = draft;
   const cluster = { ...CASE_CLUSTER, ...of.cluster };
   const budget = budgetOf({ population: of.cluster, settings: of.boki });

@@ -141,4 +141,4 @@ export function parseCase(text: string, file: string): CaseFile {
 }
 
 /** What was promised and not kept, in a sentence: of an invariant, or of what no run may do. */
-export const promiseOf = (name: FailureName): string => rulesOf(boki)[name]!;
+export const describeInvariant = (name: FailureName): string => rulesOf(boki)[name]!;

@@ -13,9 +13,9 @@ const THINGS_MAX = 100_000_000;
 const mixFields = z
   .strictObject(
     Object.fromEntries(
-      Object.entries(OPERATIONS).map(([name, { says }]) => [
+      Object.entries(OPERATIONS).map(([name, { description }]) => [
         name,
-        weight({ description: says, otherwise: "0%" }).optional(),
+        weight({ description: description, otherwise: "0%" }).optional(),
       ]),
     ) as Record<OperationName, z.ZodOptional<ReturnType<typeof weight>>>,
   )

@@ -36,10 +36,10 @@ export function standardCaseSyntax(system: System): CaseSyntax {
 function settingOf({
   kind,
   byDefault,
-  least = 0,
-  most = Number.MAX_SAFE_INTEGER,
+  min: least = 0,
+  max: most = Number.MAX_SAFE_INTEGER,
   words = [],
-  drawn = [],
+  fuzzValues: drawn = [],
 }: Setting) {
   const [from, to] = kind === "share" ? [0, 1] : [least, most];
   const isNumber = (value: unknown): boolean =>

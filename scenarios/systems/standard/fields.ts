@@ -77,9 +77,9 @@ export function standardFields({ name, summary, settings, operations, mutations 
 export type StandardFields = z.output<ReturnType<typeof standardFields>>;
 
 function mixFields(operations: System["operations"]) {
-  const fields = Object.entries(operations).map(([name, { says }]) => [
+  const fields = Object.entries(operations).map(([name, { description }]) => [
     name,
-    weight({ description: says, otherwise: "0%" }).optional(),
+    weight({ description: description, otherwise: "0%" }).optional(),
   ]);
   return z
     .strictObject(Object.fromEntries(fields) as Record<string, z.ZodOptional<ReturnType<typeof weight>>>)

@@ -8,7 +8,7 @@ import { report } from "../../../reports/documents/report.ts";
 const two = { text: "name: two\nduration: 10ms\n", file: "two.yaml" };
 const any = (options: object) => options as never;
 
-test.each<[says: string, call: () => Promise<unknown>]>([
+test.each<[description: string, call: () => Promise<unknown>]>([
   ["a scenario is a path", () => simulate(any({ text: "name: two" }) as string)],
   ["there is no scenario to compare", () => compare([])],
   ["jobs is 0; a whole number from 1 on is wanted", () => simulate(two, { jobs: 0 })],
@@ -17,8 +17,8 @@ test.each<[says: string, call: () => Promise<unknown>]>([
   ["journal is missing", () => sweep(two, any({ over: ["seed=1,2"] }))],
   ["atNanos is NaN; a number from 0 on", () => states(two, { node: "storage-1", atNanos: Number.NaN })],
   ["this is nothing that there is a report of", () => report(any({ variants: [] }), "nowhere")],
-])("a program that was not checked for its types is told that %s", async (says, call) => {
-  await expect(call()).rejects.toThrow(says);
+])("a program that was not checked for its types is told that %s", async (description, call) => {
+  await expect(call()).rejects.toThrow(description);
 });
 
 test("a scenario of the catalogue is found beside a directory of its name", () => {

@@ -65,7 +65,7 @@ function running(code: readonly Instruction[], program: FunctionProgram["run"], 
   };
   const out: Effects = {
     ...fakeEffects(),
-    programs: new Generators(programsOf({ it: { says: "", run: program } }), "fast"),
+    programs: new Generators(programsOf({ it: { description: "", run: program } }), "fast"),
     sample: () => 0.5,
     work: (kind, amount) => void trace.push(`work ${kind} ${amount}`),
   };

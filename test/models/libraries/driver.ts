@@ -180,9 +180,9 @@ export function createWorld(options: WorldOptions = {}) {
         const { tags, dataBytes, value } = request;
         const seqnum = START + records.length;
         for (const tag of new Set([0, ...tags])) {
-          const places = tagged.get(tag);
-          if (places === undefined) tagged.set(tag, [records.length]);
-          else places.push(records.length);
+          const positions = tagged.get(tag);
+          if (positions === undefined) tagged.set(tag, [records.length]);
+          else positions.push(records.length);
         }
         records.push({ localid: records.length, logBook: 1, tags, dataBytes, data: 0, value });
         run.seen = seqnum + 1;
@@ -255,11 +255,11 @@ export function createWorld(options: WorldOptions = {}) {
     const known = indexOf(run);
     const first = Math.max(trimmed.get(0) ?? 0, trimmed.get(tag) ?? 0);
     const isThere = (place: number) => START + place >= first && START + place < known;
-    const places = tagged.get(tag) ?? [];
+    const positions = tagged.get(tag) ?? [];
     const isBack = op === "readPrev" || op === "checkTail";
     const at = isBack
-      ? places.findLast((place) => START + place <= seqnum && isThere(place))
-      : places.find((place) => START + place >= seqnum && isThere(place));
+      ? positions.findLast((place) => START + place <= seqnum && isThere(place))
+      : positions.find((place) => START + place >= seqnum && isThere(place));
     if (at === undefined) return { ...NOTHING, outcome: "empty" };
     const found = START + at;
     return {

@@ -18,6 +18,6 @@ export const failuresOf = (system: string, runs: number): string[] =>
 
 /** Whether one of 300 cases breaks a promise. */
 export function isFound(system: string, mutation: string, promise: string, seed?: number): boolean {
-  for (const broken of verdicts(system, mutation, 300, seed)) if (broken.includes(promise)) return true;
+  for (const violated of verdicts(system, mutation, 300, seed)) if (violated.includes(promise)) return true;
   return false;
 }

@@ -18,8 +18,8 @@ export interface RunOptions<S extends Settings> extends Partial<Omit<SystemConfi
   readonly prepare?: (simulation: Simulation) => void;
 }
 
-export function runLog<S extends Settings, Places>(
-  system: SystemDefinition<S, Places>,
+export function runLog<S extends Settings, Topology>(
+  system: SystemDefinition<S, Topology>,
   { settings, faults, untilNanos = SECOND, prepare, ...options }: RunOptions<S>,
 ) {
   const deployment = createSystem(system, {
@@ -42,7 +42,7 @@ export function runLog<S extends Settings, Places>(
   return {
     ...deployment,
     /** Names of the promises that were broken, in the order in which they were. */
-    broken: [...new Set((invariants?.violations ?? []).map(({ invariant }) => invariant))],
+    violated: [...new Set((invariants?.violations ?? []).map(({ invariant }) => invariant))],
     digest: String(simulation.digest),
     outputs: (operation: string): unknown[] => {
       const names = new Map<number, string>();

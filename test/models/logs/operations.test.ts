@@ -10,7 +10,7 @@ import { runLog } from "./log-run.ts";
 /** One client, which does one thing after the other. */
 function run(system: typeof erwin, mix: Record<string, number>) {
   const think = { kind: "constant", value: 100 * MICROSECOND } as const;
-  const { outputs, broken } = runLog(system, {
+  const { outputs, violated } = runLog(system, {
     clients: [
       {
         name: "a",
@@ -22,7 +22,7 @@ function run(system: typeof erwin, mix: Record<string, number>) {
     ],
     untilNanos: 100 * MILLISECOND,
   });
-  expect(broken).toEqual([]);
+  expect(violated).toEqual([]);
   return outputs;
 }
 
@@ -60,7 +60,7 @@ describe.each([corfu, erwin, raft, scalog] as (typeof erwin)[])("in $name", (sys
       ...several("read", 100, 60),
     ];
     const crash = { kind: "crash", of: { role: system.name === "raft" ? "node" : "storage" } } as const;
-    const { broken, outputs } = runLog(system, {
+    const { violated, outputs } = runLog(system, {
       clients: [
         {
           name: "a",
@@ -76,6 +76,6 @@ describe.each([corfu, erwin, raft, scalog] as (typeof erwin)[])("in $name", (sys
       settings: { patience: 10 * MILLISECOND },
     });
     expect([outputs("trim").length, outputs("read").length > 70]).toEqual([8, true]);
-    expect(broken).toEqual([]);
+    expect(violated).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { sequentialRole } from "../../../models/system/coroutines.ts";
-import { answer, ask, askAll, recall, remember, sleep } from "../../../models/system/requests.ts";
+import { ask, askAll, recall, remember, replyTo, sleep } from "../../../models/system/requests.ts";
 import type { Address, Machine, Tagged } from "../../../sim/machine.ts";
 import { Simulation } from "../../../sim/simulation.ts";
 
@@ -11,7 +11,7 @@ const server: Machine<undefined, { heard: number }, Tagged> = {
   start: () => ({ heard: 0 }),
   receive(state, from, message, out) {
     if (++state.heard % 3 === 0) return;
-    for (let copy = 0; copy < 2; copy++) out.send(from, answer(message, { kind: `answer ${state.heard}` }));
+    for (let copy = 0; copy < 2; copy++) out.send(from, replyTo(message, { kind: `answer ${state.heard}` }));
   },
   timeout() {},
 };

@@ -2,7 +2,7 @@
 
 import { check, historyOf, MODELS } from "../../../api/histories.ts";
 import { defineSystem } from "../../../models/system/definition.ts";
-import { answer, ask, failed, ok, unknown } from "../../../models/system/requests.ts";
+import { ask, failed, ok, replyTo, unknown } from "../../../models/system/requests.ts";
 import { count, time } from "../../../models/system/settings.ts";
 import type { Address, Machine } from "../../../sim/machine.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
@@ -19,8 +19,8 @@ const server: Machine<{ readonly forgets: boolean }, { value: number; readonly f
     receive(state, from, message, out) {
       if (message.kind === "write") {
         if (!state.forgets || message.value % 3 > 0) state.value = message.value;
-        out.send(from, answer(message, { kind: "written" }));
-      } else out.send(from, answer(message, { kind: "value", value: state.value }));
+        out.send(from, replyTo(message, { kind: "written" }));
+      } else out.send(from, replyTo(message, { kind: "value", value: state.value }));
     },
     timeout() {},
   };
@@ -29,7 +29,7 @@ export const register = defineSystem({
   name: "register",
   summary: "A register on one server",
   settings: {
-    servers: count(1, "How many there are; the first is used.", { least: 1, most: 9, drawn: [1, 2, 3] }),
+    servers: count(1, "How many there are; the first is used.", { min: 1, max: 9, fuzzValues: [1, 2, 3] }),
     patience: time(10 * MILLISECOND, "How long a client waits for an answer."),
   },
   conflicts: ({ servers, patience }) =>
@@ -42,30 +42,30 @@ export const register = defineSystem({
   },
   operations: {
     write: {
-      says: "Set it.",
+      description: "Set it.",
       input: ({ id }) => id,
-      *run({ places, input }) {
+      *run({ topology, input }) {
         const message = { kind: "write", value: input as number };
-        return (yield* ask(places.server, message, places.patience)) === undefined ? unknown() : ok();
+        return (yield* ask(topology.server, message, topology.patience)) === undefined ? unknown() : ok();
       },
     },
     read: {
-      says: "Read it.",
-      *run({ places }) {
+      description: "Read it.",
+      *run({ topology }) {
         const reply = yield* ask<Message & { kind: "value" }>(
-          places.server,
+          topology.server,
           { kind: "read" },
-          places.patience,
+          topology.patience,
         );
         return reply === undefined ? failed() : ok(reply.value);
       },
     },
   },
-  promises: { latest: "a read returns what was written last" },
-  check: ({ broken }) => ({
+  invariants: { latest: "a read returns what was written last" },
+  check: ({ reportViolation }) => ({
     finish(history) {
       const { verdict } = check(historyOf(history, MODELS.register), MODELS.register, { initial: 0 });
-      if (verdict === "violated") broken("latest", "the reads fit no order of the writes");
+      if (verdict === "violated") reportViolation("latest", "the reads fit no order of the writes");
     },
   }),
   mutations: { forgets: "The server forgets every third write." },

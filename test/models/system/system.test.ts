@@ -77,7 +77,7 @@ describe("a slip in the program of a system", () => {
     run(one, undefined, "fast", { ...register, ...more });
   };
   const reading = (read: unknown): Partial<typeof register> => ({
-    operations: { ...register.operations, read: { says: "Read it.", run: read as Run } },
+    operations: { ...register.operations, read: { description: "Read it.", run: read as Run } },
   });
 
   test("is told in its own words", () => {
@@ -88,7 +88,9 @@ describe("a slip in the program of a system", () => {
     expect(runOf(reading(() => ok()))).toThrow(/read returns no steps; is it "\*run\(\) \{ ... \}"/);
     expect(runOf(reading(() => sleep("5ms" as never)))).toThrow(/read asks for something with nanos "5ms"/);
     expect(runOf(reading(function* () {}))).toThrow(/read returned no outcome/);
-    const check: (typeof register)["check"] = ({ broken }) => ({ finish: () => broken("latent", "") });
+    const check: (typeof register)["check"] = ({ reportViolation }) => ({
+      finish: () => reportViolation("latent", ""),
+    });
     expect(runOf({ check })).toThrow(/"latent" is broken, which is none of its promises/);
     const build: (typeof register)["build"] = ({ add, ...rest }) =>
       register.build({ ...rest, add: (_, part) => add("<b>", part) });

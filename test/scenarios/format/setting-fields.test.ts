@@ -9,26 +9,26 @@ import {
   count,
   counts,
   number,
+  oneOf,
   onOff,
   size,
   time,
   times,
-  word,
 } from "../../../models/system/settings.ts";
 import { allOpen, sectionOf } from "../../../scenarios/format/setting-fields.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 
 const settings = {
-  pollIntervalNanos: time(10 * MILLISECOND, "How often it looks.", { least: 1 }),
+  pollIntervalNanos: time(10 * MILLISECOND, "How often it looks.", { min: 1 }),
   cacheBytes: size(1_024, "Its cache."),
-  recordBytesMax: size(100, "The largest record.", { most: 1_024 }),
+  recordBytesMax: size(100, "The largest record.", { max: 1_024 }),
   bitsPerSecond: bitRate(0, "Its line."),
   delay: times({ kind: "constant", value: 1_500 }, "Its delay."),
   step: cost(0.5, "A step."),
-  cores: counts({}, "Cores by machine.", { least: 1 }),
+  cores: counts({}, "Cores by machine.", { min: 1 }),
   exponent: number(1, "Any number."),
   eager: onOff(true, "Whether it is."),
-  order: word(["first", "last"], "Which goes first."),
+  order: oneOf(["first", "last"], "Which goes first."),
 };
 const section = sectionOf(settings, "A part.");
 

@@ -2,9 +2,9 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   add,
+  createInFlight,
   find,
   has,
-  nothingInFlight,
   numbersOf,
   oldestFirst,
   remove,
@@ -22,7 +22,7 @@ test("does what a map does, whatever numbers come and go in whatever order", () 
   const change = fc.record({ number, adds: fc.boolean(), item: fc.nat() });
   fc.assert(
     fc.property(fc.array(change, { maxLength: 300 }), (changes) => {
-      const inFlight = nothingInFlight<number>();
+      const inFlight = createInFlight<number>();
       const map = new Map<number, number>();
       for (const { number, adds, item } of changes) {
         if (adds) {
@@ -48,7 +48,7 @@ test("does what a map does, whatever numbers come and go in whatever order", () 
 });
 
 test("one that never ends takes no more than its place", () => {
-  const inFlight = nothingInFlight<string>();
+  const inFlight = createInFlight<string>();
   add(inFlight, 0, "first");
   for (let number = 1; number < 10_000; number++) {
     add(inFlight, number, "passing");
@@ -59,7 +59,7 @@ test("one that never ends takes no more than its place", () => {
 });
 
 test("many are taken out in the order in which they came, while others come", () => {
-  const inFlight = nothingInFlight<number>();
+  const inFlight = createInFlight<number>();
   for (let number = 0; number < 30_000; number++) {
     add(inFlight, number, -number);
     if (number % 3 === 0) expect(remove(inFlight, number / 3)).toBe(-number / 3);

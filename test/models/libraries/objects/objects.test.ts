@@ -5,7 +5,12 @@ import { describe, expect, test } from "vitest";
 import { checkTransactions, type MicroOperation, type Transaction } from "../../../../api/histories.ts";
 import { join, logspaceId } from "../../../../models/boki/protocol/identifiers.ts";
 import type { FunctionSteps } from "../../../../models/functions/requests.ts";
-import { broken, idsOf, type Said, type Seen } from "../../../../models/libraries/objects/checks.ts";
+import {
+  idsOf,
+  type Said,
+  type Seen,
+  violatedInvariants,
+} from "../../../../models/libraries/objects/checks.ts";
 import {
   type Action,
   act,
@@ -97,7 +102,7 @@ function playAtOnce(
 
 function brokenBy(...play: Parameters<typeof playAtOnce>): readonly string[] {
   const { records, seen } = playAtOnce(...play);
-  return [...broken(records, FIRST, seen)].sort();
+  return [...violatedInvariants(records, FIRST, seen)].sort();
 }
 
 const clients = fc.array(actions, { minLength: 2, maxLength: 4 });

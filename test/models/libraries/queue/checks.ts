@@ -47,7 +47,7 @@ export function takenByPops(records: readonly LogRecord[], tags: QueueTags): Map
 }
 
 /** The invariants that are broken once live consumers have found the queues empty. */
-export function broken(
+export function violated(
   records: readonly LogRecord[],
   queues: readonly QueueTags[],
   seen: readonly Seen[],

@@ -110,10 +110,13 @@ function play({ consumers, vacuums, crash }: Play, draws: Iterator<number>, slip
   world.run(consume(60, seen, slip));
   const { messages, takes } = confirmedIn(world.records);
   const pushed = world.records.flatMap(({ tags }, i) => (tags.includes(TAGS.pushes) ? [FIRST + i] : []));
-  const broken = new Set<string>();
-  if (pushed.some((message) => !messages.includes(message))) broken.add("L1");
-  if (seen.some(({ take, counts }) => counts !== takes.includes(take))) broken.add("L2");
-  return { broken: [...broken], returned: world.records.some(({ value }) => isReturn(value)) };
+  const violated = new Set<string>();
+  if (pushed.some((message) => !messages.includes(message))) violated.add("L1");
+  if (seen.some(({ take, counts }) => counts !== takes.includes(take))) violated.add("L2");
+  return {
+    violated: [...violated],
+    returned: world.records.some(({ value }) => isReturn(value)),
+  };
 }
 
 const isReturn = (value: unknown): boolean =>
@@ -131,7 +134,7 @@ test("no message is lost with its consumer, and of all that had it exactly one i
   fc.assert(
     fc.property(plays, draws(), (each, drawn) => {
       const outcome = play(each, drawn);
-      expect(outcome.broken).toEqual([]);
+      expect(outcome.violated).toEqual([]);
       if (outcome.returned) returned++;
     }),
     { numRuns: 300 },
@@ -147,7 +150,7 @@ describe("each slip breaks what it is named for:", () => {
     ["L2", "confirmsReturned"],
   ])("%s, %s", (invariant, slip) => {
     const found = fc.check(
-      fc.property(plays, draws(), (each, drawn) => !play(each, drawn, slip).broken.includes(invariant)),
+      fc.property(plays, draws(), (each, drawn) => !play(each, drawn, slip).violated.includes(invariant)),
       { numRuns: 1_000, endOnFailure: true },
     );
     expect(found.failed).toBe(true);

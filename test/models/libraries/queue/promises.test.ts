@@ -23,7 +23,7 @@ import {
 } from "../../../../models/libraries/queue/shards.ts";
 import { type VacuumMutation, vacuum } from "../../../../models/libraries/queue/vacuum.ts";
 import { createWorld } from "../driver.ts";
-import { broken, type Seen, takenByPops, watched } from "./checks.ts";
+import { type Seen, takenByPops, violated, watched } from "./checks.ts";
 
 const QUEUES: readonly QueueTags[] = [shardTags(1, 0), shardTags(1, 1)];
 
@@ -110,7 +110,7 @@ function play(
   draining = true;
   // What is left goes to consumers that live.
   for (const tags of QUEUES) world.run(consume(tags, 0, seen, slips.consumer));
-  return { broken: [...broken(world.records, QUEUES, seen)].sort(), seen, world };
+  return { violated: [...violated(world.records, QUEUES, seen)].sort(), seen, world };
 }
 
 const plays = fc.record({
@@ -127,8 +127,8 @@ test("whatever producers, consumers and vacuums do at the same time, and whereve
   let failed = 0;
   fc.assert(
     fc.property(plays, draws(), (each, drawn) => {
-      const { broken, seen, world } = play(each, drawn);
-      expect(broken).toEqual([]);
+      const { violated, seen, world } = play(each, drawn);
+      expect(violated).toEqual([]);
       if ((world.counts.trim ?? 0) > 0) trimmed++;
       if (seen.some(({ state }) => state === "open")) failed++;
     }),
@@ -153,7 +153,7 @@ describe("each slip breaks what it is named for:", () => {
     ["Q4", { vacuum: "trimsAtOnce" }],
   ])("%s, %o", (invariant, slips) => {
     const found = fc.check(
-      fc.property(plays, draws(), (each, drawn) => !play(each, drawn, slips).broken.includes(invariant)),
+      fc.property(plays, draws(), (each, drawn) => !play(each, drawn, slips).violated.includes(invariant)),
       { numRuns: 3_000, endOnFailure: true },
     );
     expect(found.failed).toBe(true);

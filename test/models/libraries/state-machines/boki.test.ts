@@ -41,13 +41,13 @@ function run({ settings = {}, faults = [], ...options } = {}) {
     },
     ...options,
   });
-  const servers = result.places.hosts[0].map((address) => result.simulation.stateOf(address));
+  const servers = result.topology.hosts[0].map((address) => result.simulation.stateOf(address));
   return { ...result, servers };
 }
 
 /** Checks that every operation succeeded and that every replica has applied each `add` exactly once. */
-function expectConverged({ broken, simulation, servers }) {
-  expect(broken).toEqual([]);
+function expectConverged({ violated, simulation, servers }) {
+  expect(violated).toEqual([]);
   const { history } = simulation.recorder;
   expect(history.filter(({ type }) => type !== "invoke" && type !== "ok")).toEqual([]);
   expect(simulation.recorder.pending()).toEqual([]);
@@ -135,14 +135,14 @@ describe("a state machine on Boki's log", () => {
 });
 
 test("the checker reports a server that skips a record which another has applied", () => {
-  const broken = [];
-  const { observe } = machineChecks({ initial: () => ({}), commands: {} }, 1, (name) => broken.push(name));
+  const violated = [];
+  const { observe } = machineChecks({ initial: () => ({}), commands: {} }, 1, (name) => violated.push(name));
   observe(1, { kind: "gap", position: 0, end: 10 });
   observe(1, { kind: "record", position: 10, commands: [] });
   observe(2, { kind: "gap", position: 0, end: 10 });
-  expect(broken).toEqual([]);
+  expect(violated).toEqual([]);
   observe(3, { kind: "gap", position: 0, end: 11 });
-  expect(broken).toEqual(["agreed"]);
+  expect(violated).toEqual(["agreed"]);
 });
 
 describe("fuzzing on Boki's log", () => {

@@ -40,8 +40,8 @@ const crash = (name: string): TimedFault => ({
   forNanos: 4 * MILLISECOND,
   fault: { kind: "crash", of: { names: [name] }, wholeHost: true },
 });
-const serversOf = ({ simulation, places }: ReturnType<typeof run>) =>
-  places.hosts[0]!.map((server) => simulation.stateOf(server) as ServerState);
+const serversOf = ({ simulation, topology }: ReturnType<typeof run>) =>
+  topology.hosts[0]!.map((server) => simulation.stateOf(server) as ServerState);
 
 describe("on a replicated leader", () => {
   const hopsOf = (operation: string, servers: number) => {
@@ -80,7 +80,7 @@ describe("a server that has lost its copies", () => {
     const [first, ...others] = serversOf(result).map(({ copies }) => copies.get(0)!);
     expect(first!.state).toEqual({ total: expect.any(Number) });
     expect(others.map(({ state }) => state)).toEqual([first!.state, first!.state]);
-    expect([first!.next > 0, result.broken]).toEqual([settings.snapshotEvery > 0, []]);
+    expect([first!.next > 0, result.violated]).toEqual([settings.snapshotEvery > 0, []]);
     expect(result.outputs("comeBack")).toHaveLength(1);
   });
 
@@ -122,17 +122,20 @@ test("a definition that could not do what its author expects is refused in words
       name: "clicks",
       summary: "Clicks",
       initial: () => ({ total: 0 }),
-      commands: { click: { says: "Click.", apply: (state: { total: number }) => ++state.total } },
+      commands: { click: { description: "Click.", apply: (state: { total: number }) => ++state.total } },
       ...more,
     });
   expect(define({})).not.toThrow();
   expect(define({ commands: undefined })).toThrow("the state machine clicks has no commands");
   expect(define({ queries: { click: {} } })).toThrow("a command and a query that are both called click");
   expect(define({ initial: () => 0 })).toThrow("begins with 0, which no command can change");
-  const { broken } = runLog(define({})(), { clients: [client("a", { click: 1 })], untilNanos: LOAD_NANOS });
-  expect(broken).toEqual([]);
+  const { violated } = runLog(define({})(), {
+    clients: [client("a", { click: 1 })],
+    untilNanos: LOAD_NANOS,
+  });
+  expect(violated).toEqual([]);
   const apply = () => new Date(0);
-  const dated = define({ commands: { click: { says: "Click.", apply } } })();
+  const dated = define({ commands: { click: { description: "Click.", apply } } })();
   expect(() => runLog(dated, { clients: [client("a", { click: 1 })] })).toThrow(
     "click returns what is no plain data",
   );

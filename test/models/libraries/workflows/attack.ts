@@ -43,8 +43,8 @@ export function attack(
   { seed, crashes, buyers, movers, firsts = ACCOUNTS.length }: Attack,
   settings: Partial<WorkflowSettings>,
 ): string[] {
-  const promises = new Set<string>();
-  const broken = (promise: WorkflowPromise) => void promises.add(promise);
+  const invariants = new Set<string>();
+  const reportViolation = (promise: WorkflowPromise) => void invariants.add(promise);
   const draw = drawsOf(seed);
   let left = crashes;
   let isAttacked = true;
@@ -58,7 +58,7 @@ export function attack(
       keepsAux: () => draw(4) > 0,
       isIndexLate: () => isAttacked,
       crashes: () => isAttacked && left > 0 && draw(60) === 0 && left-- > 0,
-      onUpdate: (update, before) => checkAge({ update, before }, broken),
+      onUpdate: (update, before) => checkAge({ update, before }, reportViolation),
     },
   );
   let clients = 0;
@@ -82,27 +82,27 @@ export function attack(
       const run = world.call("Restarter.Run");
       world.finish();
       if (run.output === 0) break;
-      if (rounds === 10) return [...promises, "a workflow never ends"];
+      if (rounds === 10) return [...invariants, "a workflow never ends"];
     }
     // Nobody is there any more, so whoever comes has every lock.
     for (let first = 0; first < ACCOUNTS.length; first += 2) {
       const run = call("Bank.Move", { first, thinksMillis: 0, givesUp: false });
       world.finish();
-      if (run.output === undefined) broken("unlocked");
+      if (run.output === undefined) reportViolation("unlocked");
     }
-    if (settings.library !== "beldi" && repeatsAnything(world)) broken("skipped");
+    if (settings.library !== "beldi" && repeatsAnything(world)) reportViolation("skipped");
   } catch (error) {
     // What is asked for again must be the same as before.
-    return [...promises, (error as Error).message.replaceAll(/\d+/g, "N")];
+    return [...invariants, (error as Error).message.replaceAll(/\d+/g, "N")];
   }
   const ended = world.runs.flatMap(({ state, method, value, output }) => {
     const { instance: execution, part, caller } = invocationIn(value) ?? {};
     if (state !== "ended" || execution === undefined || part !== undefined) return [];
     return [{ execution, method, output: caller === undefined ? output : (output as Returned).value }];
   });
-  checkSame(ended, broken);
-  checkEffects(world.tables, ended, broken);
-  return [...promises];
+  checkSame(ended, reportViolation);
+  checkEffects(world.tables, ended, reportViolation);
+  return [...invariants];
 }
 
 /** Runs everything again that has ended: whether anybody writes or calls anything. */

@@ -24,7 +24,7 @@ const endless: Record<string, unknown> = {};
 endless.self = endless;
 const missing = undefined as unknown as number;
 
-test.each<[slip: () => unknown, says: string]>([
+test.each<[slip: () => unknown, description: string]>([
   [() => flow.read("stock", missing), 'flow.read("stock", ...) needs a number or a text, and has undefined'],
   [() => flow.read(missing as never, 1), "flow.read(...) needs the name of a table, and has undefined"],
   [
@@ -39,8 +39,8 @@ test.each<[slip: () => unknown, says: string]>([
   [() => flow.change("till", 1, { add: { cents: missing } }), "adds undefined to cents; a number is wanted"],
   [() => flow.call("Money.Charge", () => 1), 'flow.call("Money.Charge", ...) is given a function'],
   [() => flow.transaction((() => undefined) as never), "returns no steps"],
-])("%s", (slip, says) => {
-  expect(slip).toThrow(says);
+])("%s", (slip, description) => {
+  expect(slip).toThrow(description);
 });
 
 test("a name that a template has made of what is not there", () => {

@@ -16,8 +16,8 @@ interface Crowd {
 function firstBroken(settings: Partial<WorkflowSettings>, crowd?: Crowd): string[] {
   for (let seed = crowd?.seed ?? 0, last = seed + 500; seed < last; seed++) {
     const each = crowd === undefined ? attackOf(seed) : { ...crowd, seed, crashes: 3, buyers: 0, movers: 8 };
-    const broken = attack(each, settings);
-    if (broken.length > 0) return broken;
+    const violated = attack(each, settings);
+    if (violated.length > 0) return violated;
   }
   return [];
 }
@@ -25,7 +25,7 @@ function firstBroken(settings: Partial<WorkflowSettings>, crowd?: Crowd): string
 test.for(["bokiflow", "beldi"] as const)("each effect of a workflow on %s takes place once", (library) => {
   for (let seed = 0; seed < 100; seed++) {
     const each = attackOf(seed);
-    expect({ ...each, broken: attack(each, { library }) }).toEqual({ ...each, broken: [] });
+    expect({ ...each, violated: attack(each, { library }) }).toEqual({ ...each, violated: [] });
   }
 });
 

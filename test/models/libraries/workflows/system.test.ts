@@ -45,7 +45,7 @@ test.for([bokiFlow, beldi])("$name does the same in checked mode", (system) => {
       },
       untilNanos: 2_000 * MILLISECOND,
     });
-  const { broken, digest, hasSettled } = run("fast");
-  expect([broken, hasSettled()]).toEqual([[], true]);
+  const { violated, digest, hasSettled } = run("fast");
+  expect([violated, hasSettled()]).toEqual([[], true]);
   expect(run("checked").digest).toBe(digest);
 });

@@ -27,7 +27,7 @@ export function createWorkflows(
   const functions = Object.fromEntries(
     Object.entries(bodies).map(([method, body]) => [
       method,
-      workflow({ says: "", run: (flow, _, input) => body(flow, input) }),
+      workflow({ description: "", run: (flow, _, input) => body(flow, input) }),
     ]),
   );
   const names = Object.keys(bodies).map((method) => [method, method] as const);

@@ -37,8 +37,8 @@ const crash = (name: string, atNanos: number, forNanos: number): TimedFault => (
 });
 const run = (options: RunOptions<typeof corfu.settings>) =>
   runLog(corfu, { ...FREE, ...options, settings: { ...QUICK, chains: 1, replicas: 2, ...options.settings } });
-const newestOf = ({ simulation, places }: ReturnType<typeof run>) =>
-  (simulation.stateOf(places.auxiliary) as AuxiliaryState<Projection>).projections.at(-1)!;
+const newestOf = ({ simulation, topology }: ReturnType<typeof run>) =>
+  (simulation.stateOf(topology.auxiliary) as AuxiliaryState<Projection>).projections.at(-1)!;
 
 describe("the time of an operation is", () => {
   const latenciesOf = ({ simulation }: ReturnType<typeof run>) =>
@@ -110,13 +110,13 @@ describe("a position whose client has failed", () => {
     });
 
   test("is filled with junk where nothing was written", () => {
-    const { simulation, outputs, broken } = failsAfter(1);
+    const { simulation, outputs, violated } = failsAfter(1);
     expect(outputs("read")).toEqual([{ position: 0, content: "junk" }]);
     // It asks for the tail, looks, waits, looks again, fills, and reads what was decided.
     const { maxNanos } = simulation.recorder.results().find(({ name }) => name === "read")!;
     expect(maxNanos).toBeGreaterThan(QUICK.fillWait);
     expect(maxNanos).toBeLessThan(QUICK.fillWait + 16 * HOP);
-    expect(broken).toEqual([]);
+    expect(violated).toEqual([]);
   });
 
   test("is completed where the first replica has its record", () => {
@@ -137,7 +137,7 @@ describe("who has failed is replaced", () => {
     expect([epoch, result.simulation.processes[sequencer]!.name]).toEqual([1, "sequencer-2"]);
     expect(next).toBeGreaterThan(5);
     expect((result.simulation.stateOf(sequencer) as SequencerState).next).toBeGreaterThan(next + 10);
-    expect(result.broken).toEqual([]);
+    expect(result.violated).toEqual([]);
   });
 
   test("a sequencer that is alone by itself, when it is back", () => {
@@ -148,7 +148,7 @@ describe("who has failed is replaced", () => {
     });
     const { sequencer, next } = newestOf(result);
     expect((result.simulation.stateOf(sequencer) as SequencerState).next).toBeGreaterThan(next + 10);
-    expect(result.broken).toEqual([]);
+    expect(result.violated).toEqual([]);
   });
 
   test("a storage unit by a spare one, which copies what it lacks and then serves all positions", () => {
@@ -163,7 +163,7 @@ describe("who has failed is replaced", () => {
     ]);
     // One change without the failed unit, one when the new one has caught up.
     expect([epoch, names]).toEqual([2, [[0, [["storage-2", "storage-3"]]]]]);
-    expect(result.broken).toEqual([]);
+    expect(result.violated).toEqual([]);
   });
 });
 

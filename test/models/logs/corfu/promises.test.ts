@@ -13,10 +13,10 @@ import { QUICK, randomRun } from "./runs.ts";
 test("every promise holds while sequencers, storage units, managers and clients fail", () => {
   let [operations, epochs] = [0, 0];
   for (let seed = 0; seed < 300; seed++) {
-    const { simulation, places, invariants } = randomRun(seed);
+    const { simulation, topology, invariants } = randomRun(seed);
     expect([seed, invariants!.violations]).toEqual([seed, []]);
     for (const { count } of simulation.recorder.results()) operations += count;
-    epochs += (simulation.stateOf(places.auxiliary) as { projections: unknown[] }).projections.length - 1;
+    epochs += (simulation.stateOf(topology.auxiliary) as { projections: unknown[] }).projections.length - 1;
   }
   // Not for want of anything to break.
   expect(operations).toBeGreaterThan(30_000);
@@ -47,12 +47,12 @@ const FOUND: readonly (readonly [keyof typeof CORFU_PROMISES, Mutation])[] = [
 describe("a promise is seen to be broken", () => {
   test.each(FOUND)("%s, by %s", (promise, mutation) => {
     let seed = 0;
-    while (seed < 200 && !randomRun(seed, mutation).broken.includes(promise)) seed++;
+    while (seed < 200 && !randomRun(seed, mutation).violated.includes(promise)) seed++;
     expect(seed).toBeLessThan(200);
   });
 });
 
-function broken(
+function violated(
   mix: Record<string, Record<string, number>>,
   timed: readonly TimedFault[],
   mutation?: Mutation,
@@ -71,7 +71,7 @@ function broken(
       stopNanos: 40 * MILLISECOND,
       arrival: { kind: "closedLoop", clients: 1, think },
     })),
-  }).broken;
+  }).violated;
 }
 const during = (from: number, to: number, fault: Fault): TimedFault => ({
   atNanos: from * MILLISECOND,
@@ -88,7 +88,7 @@ const cut = (role: string, name: string): Fault => ({
 test("whoever comes to its position when that is filled and trimmed does not take its record for written", () => {
   // The writer has just been given a position.
   const timed = [during(4.41, 30, cut("storage", "client-writer"))];
-  expect(broken({ writer: { append: 1 }, other: { append: 2, read: 8, trim: 1 } }, timed)).toEqual([]);
+  expect(violated({ writer: { append: 1 }, other: { append: 2, read: 8, trim: 1 } }, timed)).toEqual([]);
 });
 
 describe("what campaigns have found:", () => {
@@ -145,7 +145,7 @@ describe("where few random runs find it, a schedule shows it:", () => {
     const rule = { extraLatency: { kind: "constant", value: 2.5 * MILLISECOND } } as const;
     const slow: Fault = { kind: "link", of: { names: ["client-writer"] }, to: { role: "storage" }, rule };
     const run = (mutation?: Mutation) =>
-      broken({ writer: { append: 1 }, reader: { read: 1 } }, [during(5, 30, slow)], mutation);
+      violated({ writer: { append: 1 }, reader: { read: 1 } }, [during(5, 30, slow)], mutation);
     expect(run()).toEqual([]);
     expect(run("replacesJunk")).toEqual(expect.arrayContaining(["writtenOnce", "agreed"]));
   });
@@ -154,7 +154,7 @@ describe("where few random runs find it, a schedule shows it:", () => {
     // The manager takes the sequencer for dead, and who only asks for tails never meets a sealed unit.
     const unseen = during(5, 100, cut("manager", "sequencer-1"));
     const run = (mutation?: Mutation) =>
-      broken({ writer: { append: 1 }, reader: { tail: 1 } }, [unseen], mutation);
+      violated({ writer: { append: 1 }, reader: { tail: 1 } }, [unseen], mutation);
     expect(run()).toEqual([]);
     expect(run("tailUnconfirmed")).toEqual(["tail"]);
   });
@@ -162,8 +162,8 @@ describe("where few random runs find it, a schedule shows it:", () => {
   test("gone, by trimsInMemory", () => {
     const restart = during(20, 20.001, { kind: "crash", of: { role: "storage" } });
     const mix = { client: { append: 2, read: 4, trim: 1 } };
-    expect(broken(mix, [restart])).toEqual([]);
-    expect(broken(mix, [restart], "trimsInMemory")).toEqual(["gone"]);
+    expect(violated(mix, [restart])).toEqual([]);
+    expect(violated(mix, [restart], "trimsInMemory")).toEqual(["gone"]);
   });
 
   test("sealed, by sealInMemory", () => {
@@ -173,7 +173,7 @@ describe("where few random runs find it, a schedule shows it:", () => {
       during(6, 100, { kind: "crash", of: { names: ["sequencer-1"] } }),
       during(13, 13.001, { kind: "crash", of: { names: ["storage-1"] } }),
     ];
-    expect(broken({ writer: { append: 1 } }, timed)).toEqual([]);
-    expect(broken({ writer: { append: 1 } }, timed, "sealInMemory")).toContain("sealed");
+    expect(violated({ writer: { append: 1 } }, timed)).toEqual([]);
+    expect(violated({ writer: { append: 1 } }, timed, "sealInMemory")).toContain("sealed");
   });
 });

@@ -64,11 +64,11 @@ test("a view without the lost replica begins, and has all records", () => {
   };
   const mix = { append: 4, place: 2, read: 2, tail: 1 };
   const result = run(mix, options);
-  const { projections } = result.simulation.stateOf(result.places.auxiliary) as AuxiliaryState<View>;
+  const { projections } = result.simulation.stateOf(result.topology.auxiliary) as AuxiliaryState<View>;
   expect(projections.at(-1)!.members).toHaveLength(3);
-  expect(projections.at(-1)!.members).not.toContain(result.places.replicas[0]);
+  expect(projections.at(-1)!.members).not.toContain(result.topology.replicas[0]);
   expect(result.outputs("append").length).toBeGreaterThan(10);
-  expect(result.broken).toEqual([]);
+  expect(result.violated).toEqual([]);
   expect(run(mix, { ...options, mode: "checked" }).digest).toBe(result.digest);
 });
 
@@ -90,16 +90,16 @@ test("a storage server that has forgotten what was trimmed is seen to show it ag
   };
   const clients = [{ ...client, arrival: { kind: "closedLoop", clients: 1, think: always(HOP) } } as const];
   const options = { faults, clients, settings: { resendEvery: MILLISECOND } };
-  expect(run({}, options).broken).toEqual([]);
-  expect(run({}, { ...options, mutation: "trimsInMemory" }).broken).toEqual(["gone"]);
+  expect(run({}, options).violated).toEqual([]);
+  expect(run({}, { ...options, mutation: "trimsInMemory" }).violated).toEqual(["gone"]);
 });
 
 test("appends for which replicas have no room wait until others are ordered", () => {
   const client = { name: "a", mix: { append: 1 }, startNanos: 0, stopNanos: 10 * MILLISECOND };
   const clients = [{ ...client, arrival: { kind: "closedLoop", clients: 40, think: always(0) } } as const];
   const appends = (memory: number) => {
-    const { simulation, broken } = run({}, { clients, settings: { memory } });
-    expect(broken).toEqual([]);
+    const { simulation, violated } = run({}, { clients, settings: { memory } });
+    expect(violated).toEqual([]);
     return simulation.recorder.results()[0]!;
   };
   const [roomy, full] = [appends(1 << 29), appends(10 * 4_096)];
@@ -128,19 +128,19 @@ test.each(FOUND)("%s is seen to be broken by %s", (promise, mutation) => {
 });
 
 test("unchanged and kept are seen to be broken by a server that stores something else, and by a record that nobody has", () => {
-  const broken: string[] = [];
+  const violated: string[] = [];
   const { observe, finish } = erwinChecks({
     first: { epoch: 0, members: [0] },
     shards: [[1]],
     replicas: [0],
     has: () => false,
-    broken: (promise) => broken.push(promise),
+    reportViolation: (promise) => violated.push(promise),
   });
   observe(0, { kind: "added", id: 7, epoch: 0 }, 0);
   observe(1, { kind: "stored", records: [[5, 0]] }, 0);
   observe(0, { kind: "next", next: 1 }, 0);
   observe(0, { kind: "stable", below: 1, members: [0] }, 0);
-  expect(broken).toEqual([]);
+  expect(violated).toEqual([]);
   observe(1, { kind: "stored", records: [[6, 0]] }, 0);
   const operation = { operation: 1, name: "append", process: 2, timeNanos: 1 };
   finish(
@@ -150,5 +150,5 @@ test("unchanged and kept are seen to be broken by a server that stores something
     ],
     1,
   );
-  expect(broken).toEqual(["unchanged", "kept"]);
+  expect(violated).toEqual(["unchanged", "kept"]);
 });

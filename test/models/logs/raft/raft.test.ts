@@ -44,8 +44,8 @@ const down = (name: string, fromNanos: number, forNanos: number): TimedFault => 
   forNanos,
   fault: { kind: "crash", of: { names: [name] }, wholeHost: true },
 });
-const nodesOf = ({ simulation, places }: ReturnType<typeof run>) =>
-  places.nodes.map((node) => simulation.stateOf(node) as NodeState);
+const nodesOf = ({ simulation, topology }: ReturnType<typeof run>) =>
+  topology.nodes.map((node) => simulation.stateOf(node) as NodeState);
 
 describe("the time of an operation is", () => {
   const latencies = (mix: Record<string, number>, settings: Partial<ValuesOf<typeof raft.settings>>) =>
@@ -89,7 +89,7 @@ describe("when a node fails", () => {
     const [first, second, third] = logsOf(result);
     expect(first!.length).toBeGreaterThan(100);
     expect([second, third]).toEqual([first, first]);
-    expect(result.broken).toEqual([]);
+    expect(result.violated).toEqual([]);
   });
 
   test("and the others trim what it lacks, it gets a snapshot of the start", () => {
@@ -102,7 +102,7 @@ describe("when a node fails", () => {
     // It has nothing from before, while the others only have no use for it.
     expect([first!.log.from, third!.log.from > 10]).toEqual([0, true]);
     expect([third!.log.base, lastOf(third!.log)]).toEqual([first!.log.base, lastOf(first!.log)]);
-    expect(result.broken).toEqual([]);
+    expect(result.violated).toEqual([]);
     expect(run({ ...options, mode: "checked" }).digest).toBe(result.digest);
   });
 
@@ -114,7 +114,7 @@ describe("when a node fails", () => {
     });
     expect(nodesOf(result)[0]!.status).toBe("forgotten");
     expect(result.outputs("append").length).toBeGreaterThan(100);
-    expect(result.broken).toEqual([]);
+    expect(result.violated).toEqual([]);
   });
 });
 
@@ -138,14 +138,14 @@ test.each(FOUND)("%s is seen to be broken by %s", (promise, mutation) => {
 });
 
 test("samePrefix is seen to be broken by two logs that meet again", () => {
-  const broken: string[] = [];
-  const { observe } = raftChecks([0, 1], (promise) => broken.push(promise));
+  const violated: string[] = [];
+  const { observe } = raftChecks([0, 1], (promise) => violated.push(promise));
   const entry = { term: 3, id: 7 };
   observe(0, { kind: "added", index: 5, entry, previousTerm: 2 }, 0);
   observe(1, { kind: "added", index: 5, entry, previousTerm: 2 }, 0);
-  expect(broken).toEqual([]);
+  expect(violated).toEqual([]);
   observe(1, { kind: "added", index: 5, entry, previousTerm: 1 }, 0);
-  expect(broken).toEqual(["samePrefix"]);
+  expect(violated).toEqual(["samePrefix"]);
 });
 
 test("settings contradict each other where one late heartbeat would unseat a leader, or clients never ask again", () => {

@@ -76,8 +76,8 @@ test("cuts say where each record is", () => {
   const first = cutAfter(undefined, [2, 1], []);
   const second = cutAfter(first, [3, 3], []);
   const cuts = list([first, second]);
-  const places = Array.from({ length: 7 }, (_, position) => placeOf(cuts, position));
-  expect(places.map((place) => place && [place.segment, place.index])).toEqual([
+  const topology = Array.from({ length: 7 }, (_, position) => placeOf(cuts, position));
+  expect(topology.map((place) => place && [place.segment, place.index])).toEqual([
     [0, 0],
     [0, 1],
     [1, 0],
@@ -87,7 +87,7 @@ test("cuts say where each record is", () => {
     [1, 2],
     undefined,
   ]);
-  expect(places.slice(0, 6).map((place) => positionAt(cuts, place!))).toEqual([0, 1, 2, 3, 4, 5]);
+  expect(topology.slice(0, 6).map((place) => positionAt(cuts, place!))).toEqual([0, 1, 2, 3, 4, 5]);
   expect(positionAt(cuts, { segment: 0, index: 3 })).toBeUndefined();
 });
 
@@ -95,30 +95,30 @@ describe("when a server fails", () => {
   const clients = [client("a", { append: 4, read: 1 })];
 
   test("for long, its shard is closed and clients go on with the other", () => {
-    const { simulation, places, broken, outputs } = run(
+    const { simulation, topology, violated, outputs } = run(
       {},
       { clients, faults: { timed: [down("storage-1", 20, 500)] } },
     );
-    const { cuts } = simulation.stateOf(places.nodes[0]!) as OrdererState;
+    const { cuts } = simulation.stateOf(topology.nodes[0]!) as OrdererState;
     expect(last(cuts)!.closed).toEqual([0]);
     expect(outputs("append").length).toBeGreaterThan(100);
-    expect(broken).toEqual([]);
+    expect(violated).toEqual([]);
   });
 
   test("for a moment, it takes back what it had, and its shard goes on", () => {
     const options = { clients, faults: { timed: [down("storage-1", 20, 3)] } };
     const result = run({}, options);
-    const [first, second] = result.places.shards[0]!.map(
+    const [first, second] = result.topology.shards[0]!.map(
       (server) => result.simulation.stateOf(server) as StorageState,
     );
     expect([first!.status, last(first!.cuts)!.closed]).toEqual(["serving", []]);
     expect(slice(first!.segments[0]!.ids)).toEqual(slice(second!.segments[0]!.ids));
-    expect(result.broken).toEqual([]);
+    expect(result.violated).toEqual([]);
     expect(run({}, { ...options, mode: "checked" }).digest).toBe(result.digest);
   });
 
   test("that leads the ordering group, records wait for the next leader and none is lost", () => {
-    const { simulation, broken, outputs } = run(
+    const { simulation, violated, outputs } = run(
       {},
       { clients, faults: { timed: [down("orderer-1", 20, 500)] } },
     );
@@ -126,7 +126,7 @@ describe("when a server fails", () => {
     expect(maxNanos).toBeGreaterThan(8 * MILLISECOND);
     expect(maxNanos).toBeLessThan(30 * MILLISECOND);
     expect(outputs("append").length).toBeGreaterThan(100);
-    expect(broken).toEqual([]);
+    expect(violated).toEqual([]);
   });
 });
 

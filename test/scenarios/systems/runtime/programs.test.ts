@@ -27,7 +27,7 @@ beforeAll(async () => {
     '{ "type": "module", "exports": "./quays.js" }',
   );
   writeFileSync(join(folder, "node_modules/quays/quays.js"), 'export const harbour = "leith";');
-  const program = (body: string) => `{ says: "It is run.", *run() {\n${body}\n} }`;
+  const program = (body: string) => `{ description: "It is run.", *run() {\n${body}\n} }`;
   writeFileSync(
     join(folder, "programs.mts"),
     `import { readFileSync } from "node:fs";
@@ -124,7 +124,7 @@ test("what a program has given to a stream is in its file when the run is over",
     `import { createWriteStream } from "node:fs";
 import { cpu, defineFunctions } from "bokisim/functions";
 let log;
-export default defineFunctions({ tells: { says: "It is run.", *run() {
+export default defineFunctions({ tells: { description: "It is run.", *run() {
   (log ??= createWriteStream(new URL("./told.log", import.meta.url))).write("called\\n");
   yield* cpu(1_000);
 } } });`,

@@ -14,7 +14,7 @@ test("settings are held to what the system says of them", () => {
     replicas: 2,
     patience: 5_000_000,
   });
-  for (const [settings, says] of [
+  for (const [settings, description] of [
     ["{ replicas: 0 }", "case.settings.replicas: found 0, but it is a whole number from 1 to "],
     ["{ replicas: many }", 'case.settings.replicas: found "many", but it is a whole number'],
     ["{ replicas: 1.5 }", "case.settings.replicas: found 1.5, but it is a whole number"],
@@ -24,6 +24,6 @@ test("settings are held to what the system says of them", () => {
       "case.settings: corfu cannot be built with these settings: it has more than 100000",
     ],
   ] as const) {
-    expect(() => opened(settings)).toThrow(says);
+    expect(() => opened(settings)).toThrow(description);
   }
 });

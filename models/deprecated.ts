@@ -1,0 +1,288 @@
+/**
+ * The deprecated member names of the public API, such as `promises`, `says` and `places`
+ * (docs/reference/compatibility.md lists them). The package exports the types in this file, which have both the
+ * standard and the deprecated names. The functions here translate a user's definition, so that the rest of
+ * bokisim sees only the standard names.
+ */
+
+import type { Address, Tagged } from "../sim/machine.ts";
+import type { Functions } from "./functions/functions.ts";
+import type * as machines from "./libraries/state-machines/state-machine.ts";
+import * as replication from "./libraries/state-machines/system.ts";
+import type * as bugs from "./system/bugs.ts";
+import type * as standard from "./system/definition.ts";
+import type { OperationResult, Step } from "./system/requests.ts";
+import * as settings from "./system/settings.ts";
+
+type Table<Value> = Readonly<Record<string, Value>>;
+
+interface Described {
+  /** A description in one sentence. */
+  readonly description?: string;
+  /** @deprecated Use `description`. */
+  readonly says?: string;
+}
+
+type Redescribed<T> = Omit<T, "description"> & Described;
+
+interface HasSays {
+  /** @deprecated Use `description`. */
+  readonly says: string;
+}
+
+interface HasPlaces<Topology> {
+  /** @deprecated Use `topology`. */
+  readonly places: Topology;
+}
+
+/** The inclusive bounds of a numeric setting. */
+export interface Range extends settings.Range {
+  /** @deprecated Use `min`. */
+  readonly least?: number;
+  /** @deprecated Use `max`. */
+  readonly most?: number;
+}
+
+/** The optional properties of a setting. */
+export interface SettingDetails<Value> extends settings.SettingDetails<Value> {
+  /** @deprecated Use `fuzzValues`. */
+  readonly drawn?: readonly Value[];
+}
+
+/** A setting of a system. Create one with `count`, `time`, `size`, `fraction`, `onOff` or `oneOf`. */
+export interface Setting<Value = unknown>
+  extends Redescribed<settings.Setting<Value>>,
+    SettingDetails<Value>,
+    Range {}
+
+/** A system's settings, by the names that scenario files use. */
+// biome-ignore lint/suspicious/noExplicitAny: the settings have different value types.
+export type Settings = Table<Setting<any>>;
+
+/** The values of settings in a run, as plain data. */
+export type ValuesOf<S extends Settings> = {
+  readonly [Name in keyof S]: S[Name] extends Setting<infer Value> ? Value : never;
+};
+
+/** A violated constraint between settings. */
+export interface Conflict<S extends Settings = Settings>
+  extends standard.Conflict<Record<keyof S, settings.Setting>> {}
+
+/** The argument of an operation's `run`. */
+export interface ClientArgs<Topology> extends standard.ClientArgs<Topology>, HasPlaces<Topology> {}
+
+/** An operation that clients can perform. */
+export interface Operation<Topology> extends Described {
+  /** Generates the input that the history records for the operation. Default: `{ id }`. */
+  input?(context: standard.InputContext & { readonly topology: Topology } & HasPlaces<Topology>): unknown;
+  /** The client's code. It returns `ok()`, `failed()` or `unknown()`. */
+  run(client: ClientArgs<Topology>): Step<OperationResult>;
+}
+
+/** A process to add to a deployment: its state machine, its configuration and its host. */
+export interface ProcessSpec<Config, State, Message extends Tagged>
+  extends standard.ProcessSpec<Config, State, Message> {
+  /** @deprecated Use `colocateWith`. */
+  readonly beside?: Address;
+}
+
+/** The argument of a system's `build`, which adds the processes to it. */
+export interface Deployment<Values> extends Omit<standard.Deployment<Values>, "add"> {
+  /** Adds a process and returns its address. The process gets its own host unless `colocateWith` is set. */
+  add<Config, State, Message extends Tagged>(
+    role: string,
+    options: ProcessSpec<Config, State, Message>,
+  ): Address;
+}
+
+/** The argument of a system's `check`: read access to a run, and a way to report violations. */
+export interface WatchedRun<Values, Topology>
+  extends standard.WatchedRun<Values, Topology>,
+    HasPlaces<Topology> {
+  /** @deprecated Use `reportViolation`. */
+  broken(invariant: string, message: string): void;
+}
+
+type Bug = Redescribed<bugs.Bug>;
+
+/** The argument of `defineSystem`. Only `name`, `summary`, `settings`, `build` and `operations` are required. */
+export interface System<S extends Settings = Settings, Topology = unknown>
+  extends Pick<standard.SystemDefinition, "name" | "summary" | "invariants" | "phases"> {
+  /** The settings that scenarios can change. */
+  readonly settings: S;
+  /** Returns the constraints between settings that these values violate. */
+  conflicts?(settings: ValuesOf<S>): readonly Conflict<S>[];
+  /** Adds the processes and returns the topology: plain data, such as addresses, for clients and checks. */
+  build(deployment: Deployment<ValuesOf<S>>): Topology;
+  /** How long the processes need to start. Workloads, faults and the warm-up begin afterwards. Default: 0. */
+  startUpNanos?(settings: ValuesOf<S>): number;
+  /** The client operations, by the names that a workload's `mix` uses. */
+  readonly operations: Table<Operation<Topology>>;
+  /** @deprecated Use `invariants`. */
+  readonly promises?: Table<string>;
+  /** Observes a run and reports violations of `invariants`. */
+  check?(run: WatchedRun<ValuesOf<S>, Topology>): standard.Checks;
+  /** Whether background work has finished. The fuzzer waits for this before it ends a run. Default: true. */
+  hasSettled?(run: Omit<WatchedRun<ValuesOf<S>, Topology>, "reportViolation" | "broken">): boolean;
+  /** Bugs that `--mutation` can inject to test the checks, each with a description. */
+  readonly mutations?: Table<string | Bug>;
+  /**
+   * Returns, by role, how many processes may crash in one run without violating an invariant. Default: none.
+   * The fuzzer may slow, pause or partition any number of processes of any role.
+   */
+  mayCrash?(settings: ValuesOf<S>): Table<number>;
+}
+
+/** Declares a system. Returns its argument, with the types of the settings and the topology inferred. */
+export const defineSystem = <S extends Settings, Topology>(
+  system: System<S, Topology>,
+): System<S, Topology> => system;
+
+interface Query<State> extends Redescribed<Omit<machines.Query<State>, "evaluate">> {
+  /** Returns the result of the query. It must not change the state. */
+  evaluate?: machines.Query<State>["evaluate"];
+  /** @deprecated Use `evaluate`. */
+  answer?: machines.Query<State>["evaluate"];
+}
+
+/** The argument of `defineStateMachine`: a state, and the commands and queries on it. */
+export interface StateMachine<State> extends Omit<machines.StateMachine<State>, "commands" | "queries"> {
+  /** The operations that change the state, by the names that a workload's `mix` uses. */
+  readonly commands: Table<Redescribed<machines.Command<State>>>;
+  /** The read-only operations. A query `get` also defines `getStale`, which reads a replica's local state. */
+  readonly queries?: Table<Query<State>>;
+}
+
+type Replicated = ReturnType<typeof replication.defineStateMachine>;
+
+/**
+ * Returns a system that replicates a state machine on a shared log (docs/guides/state-machines.md). It can be
+ * run, compared and fuzzed like any other system. `mutations` replaces the list of injectable server bugs.
+ */
+export function defineStateMachine<State extends object>(
+  machine: StateMachine<State>,
+  mutations?: Table<Bug>,
+): System<Replicated["settings"], ReturnType<Replicated["build"]>> {
+  const queries = mapValues(machine.queries, (query) => ({
+    ...described(query),
+    evaluate: (query.evaluate ?? query.answer)!,
+  }));
+  const system = replication.defineStateMachine(
+    { ...machine, commands: mapValues(machine.commands, described), queries },
+    mutations && mapValues(mutations, described),
+  );
+  // A program may wrap this system and call its members with either set of names.
+  return {
+    ...system,
+    promises: system.invariants!,
+    operations: mapValues(system.operations, ({ description, input, run }) =>
+      withSays({
+        description,
+        ...(input && { input: (context: never) => input(withStandardMembers(context)) }),
+        run: (client: Members) => run(withStandardMembers(client)),
+      }),
+    ),
+    check: (run) => system.check!(withStandardMembers(run)),
+  };
+}
+
+type Factory<Value, Details = unknown> = (
+  byDefault: Value,
+  description: string,
+  details?: SettingDetails<Value> & Details,
+) => Setting<Value> & HasSays;
+
+/** Declares an integer setting. The default `min` is 0. */
+export const count: Factory<number, Range> = (...args) => withSays(settings.count(...args));
+/** Declares a duration. Code uses nanoseconds (`10 * MILLISECOND`), and scenario files use a unit (`10ms`). */
+export const time: Factory<number, Range> = (...args) => withSays(settings.time(...args));
+/** Declares a size. Code uses bytes, and scenario files use a unit (`1KiB`). */
+export const size: Factory<number, Range> = (...args) => withSays(settings.size(...args));
+/** Declares a number from 0 to 1. Scenario files may write it as a percentage. */
+export const fraction: Factory<number> = (...args) => withSays(settings.fraction(...args));
+/** Declares a boolean setting. */
+export const onOff: Factory<boolean> = (...args) => withSays(settings.onOff(...args));
+/** Declares a choice between words. The first word is the default. */
+export const oneOf: <const Word extends string>(
+  words: readonly [Word, ...Word[]],
+  description: string,
+  details?: SettingDetails<Word>,
+) => Setting<Word> & { readonly words: readonly Word[] } & HasSays = (...args) =>
+  withSays(settings.oneOf(...args));
+
+/** Translates a user's system to the standard names. Invalid parts pass through, for `useSystem` to reject. */
+export function standardSystem(system: System): standard.AnyDefinition {
+  if (typeof system?.build !== "function") return system as standard.AnyDefinition;
+  return {
+    ...system,
+    settings: mapValues(system.settings, standardSetting),
+    invariants: { ...system.invariants, ...system.promises },
+    mutations: mapValues(system.mutations ?? {}, (bug) => (typeof bug === "string" ? bug : described(bug))),
+    build: (deployment) =>
+      system.build({
+        ...deployment,
+        add: (role, { beside, ...spec }) =>
+          deployment.add(role, beside === undefined ? spec : { ...spec, colocateWith: beside }),
+      }),
+    operations: mapValues(system.operations, (operation) => ({
+      description: described(operation).description,
+      ...(operation.input && { input: (context) => operation.input!(withDeprecatedMembers(context)) }),
+      run: (client) => operation.run(withDeprecatedMembers(client)),
+    })),
+    ...(system.check && { check: (run) => system.check!(withDeprecatedMembers(run)) }),
+    ...(system.hasSettled && { hasSettled: (run) => system.hasSettled!(withDeprecatedMembers(run)) }),
+  } as standard.AnyDefinition;
+}
+
+/** Translates a user's function code to the standard names. */
+export const standardFunctions = (functions: Functions): Functions =>
+  mapValues(functions, (each) => (each?.says === undefined ? each : described(each)));
+
+function standardSetting({ least, most, drawn, ...setting }: Setting): settings.Setting {
+  return {
+    ...described(setting),
+    ...(least !== undefined && { min: least }),
+    ...(most !== undefined && { max: most }),
+    ...(drawn !== undefined && { fuzzValues: drawn }),
+  };
+}
+
+/** The deprecated name wins, because a program can only have set it on purpose. */
+function described<T extends Described>(value: T): T & { readonly description: string } {
+  return { ...value, description: value.says ?? value.description ?? "" };
+}
+
+/** Lets a program read `says`. It is not enumerable, so a copy with a new `description` does not keep it. */
+function withSays<T extends { readonly description: string }>(value: T): T & HasSays {
+  return Object.defineProperty(value, "says", { value: value.description }) as T & HasSays;
+}
+
+/** Holds a callback's original argument, to tell which of a member's two names a program has overridden. */
+const ORIGINAL = Symbol("original");
+
+interface Members {
+  readonly topology?: unknown;
+  readonly places?: unknown;
+  readonly reportViolation?: unknown;
+  readonly broken?: unknown;
+  readonly [ORIGINAL]?: Members;
+}
+
+function withDeprecatedMembers<Result>(argument: Members): Result {
+  const { topology, reportViolation } = argument;
+  return { ...argument, places: topology, broken: reportViolation, [ORIGINAL]: argument } as Result;
+}
+
+function withStandardMembers<Result>(argument: Members): Result {
+  const { places, broken, [ORIGINAL]: original } = argument;
+  return {
+    ...argument,
+    ...(places !== original?.topology && places !== undefined && { topology: places }),
+    ...(broken !== original?.reportViolation && broken !== undefined && { reportViolation: broken }),
+  } as Result;
+}
+
+function mapValues<From, To>(table: Table<From> | undefined, map: (value: From) => To): Table<To> {
+  if (typeof table !== "object" || table === null) return table as never;
+  return Object.fromEntries(Object.entries(table).map(([name, value]) => [name, map(value)]));
+}

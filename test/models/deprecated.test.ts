@@ -1,0 +1,70 @@
+/** Deprecated names of the public API mean the same as their replacements. */
+
+import { expect, test } from "vitest";
+import { count, defineStateMachine, defineSystem, ok } from "../../api/system.ts";
+import { standardFunctions, standardSystem } from "../../models/deprecated.ts";
+
+const old = defineSystem({
+  name: "old",
+  summary: "Uses only deprecated names",
+  settings: { nodes: count(3, "Nodes.", { least: 1, most: 5, drawn: [1, 5] }) },
+  build: ({ add }) => add("node", { machine: undefined, config: undefined, beside: 0 }),
+  operations: {
+    read: {
+      says: "Read.",
+      input: ({ places }) => places,
+      *run({ places }) {
+        yield* [];
+        return ok(places);
+      },
+    },
+  },
+  promises: { fresh: "reads are fresh" },
+  check({ broken, places }) {
+    broken("fresh", `at ${places}`);
+    return {};
+  },
+  hasSettled: ({ places }) => places === 7,
+  mutations: { stale: { says: "Reads are stale.", breaks: ["fresh"] } },
+});
+
+test("a system's deprecated fields become the standard ones", () => {
+  expect(standardSystem(old)).toMatchObject({
+    settings: { nodes: { description: "Nodes.", min: 1, max: 5, fuzzValues: [1, 5] } },
+    operations: { read: { description: "Read." } },
+    invariants: { fresh: "reads are fresh" },
+    mutations: { stale: { description: "Reads are stale." } },
+  });
+  expect(old.settings.nodes.says).toBe("Nodes.");
+  expect(standardFunctions({ pay: { says: "Pays." } }).pay.description).toBe("Pays.");
+});
+
+test("a system's callbacks receive the deprecated members", () => {
+  const { build, operations, check, hasSettled } = standardSystem(old);
+  expect(build({ add: (_, { colocateWith }) => colocateWith })).toBe(0);
+  expect(operations.read.input({ topology: 7 })).toBe(7);
+  expect(operations.read.run({ topology: 7 }).next().value).toEqual(ok(7));
+  expect(hasSettled({ topology: 7 })).toBe(true);
+  const violations = [];
+  check({ topology: 7, reportViolation: (...violation) => violations.push(violation) });
+  expect(violations).toEqual([["fresh", "at 7"]]);
+});
+
+test.each(["places", "topology"])("a program that wraps a state machine can override `%s`", (member) => {
+  const inner = defineStateMachine({
+    name: "inner",
+    summary: "A counter",
+    initial: () => ({ total: 0 }),
+    commands: { add: { says: "Add.", apply: (state) => ++state.total } },
+    queries: { read: { says: "Read.", answer: ({ total }) => total } },
+  });
+  expect(inner.operations.add.says).toContain("Add.");
+  const outer = standardSystem({
+    ...inner,
+    promises: { ...inner.promises, extra: "one more" },
+    check: (run) => inner.check({ ...run, [member]: run[member].inner }),
+  });
+  expect(Object.keys(outer.invariants)).toEqual([...Object.keys(inner.invariants), "extra"]);
+  // The inner check reads `hosts`, so it throws if it gets the outer topology.
+  expect(outer.check({ topology: { inner: { hosts: [[1]] } } })).toHaveProperty("finish");
+});
