@@ -6,6 +6,7 @@ import { fraction, oneOf, type ProcessSpec } from "../models/deprecated.ts";
 import type { InputContext } from "../models/system/definition.ts";
 import { starred } from "../models/system/missing-yield.ts";
 import * as requests from "../models/system/requests.ts";
+import { now as plainNow, sleep as plainSleep } from "../models/system/requests.ts";
 import type { Tagged } from "../sim/machine.ts";
 
 export {
@@ -46,7 +47,7 @@ export {
 /** The requests of an operation. Call each with `yield*`. */
 export const { ask, askAll, choose, now, recall, remember, sample, sleep } = starred(requests);
 
-const aliases = starred({ clock: requests.now, pause: requests.sleep });
+const aliases = starred({ clock: plainNow, pause: plainSleep });
 /** @deprecated Use `now`. */
 export const clock = aliases.clock;
 /** @deprecated Use `sleep`. */
