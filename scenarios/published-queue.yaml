@@ -37,7 +37,8 @@ workload:
     arrival: { paced: { clients: 128, interval: 1160us } }
     mix: { pop: 100% }
     tags: { count: 128 }
-# Deliveries were timed from the producer's clock to the consumer's. The published logs show these clocks milliseconds apart (docs/guides/queues.md).
+# Deliveries were timed from the producer's clock to the consumer's. The published logs show these clocks
+# milliseconds apart (docs/results/validation.md).
 clockError: { delivery: 1.5ms }
 variants:
   - name: 32 producers

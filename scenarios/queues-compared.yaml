@@ -33,7 +33,8 @@ boki:
 workload:
   - { name: producers, arrival: { closedLoop: { clients: 32 } }, mix: boki-producers }
   - { name: consumers, arrival: { closedLoop: { clients: 128 } }, mix: boki-consumers }
-# Deliveries were timed from the producer's clock to the consumer's. The published logs show these clocks milliseconds apart (docs/guides/queues.md).
+# Deliveries were timed from the producer's clock to the consumer's. The published logs show these clocks
+# milliseconds apart (docs/results/validation.md).
 clockError: { delivery: 1.5ms }
 variants:
   - name: BokiQueue 1:4
