@@ -1,4 +1,7 @@
-/** What code of functions is written with, for applications to run by its name, as `bokisim/functions` (docs/guides/functions.md). */
+/**
+ * `bokisim/functions`: the API for function code, which an application calls by name
+ * (docs/guides/functions.md).
+ */
 
 import * as log from "../models/boki/client/log-api.ts";
 import * as requests from "../models/functions/requests.ts";
@@ -31,7 +34,7 @@ export { TransactionAborted } from "../models/libraries/workflows/invocation.ts"
 export { type WorkflowProgram, workflow } from "../models/libraries/workflows/workflow.ts";
 export { DuplicateKey, type MongodbSession, WriteConflict } from "../models/stores/mongodb-client.ts";
 
-/** What programs ask for, with `yield*`. */
+/** The requests of function code. Call each with `yield*`. */
 export const {
   append,
   checkTail,

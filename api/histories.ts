@@ -1,4 +1,6 @@
-/** Whether what clients saw of a system is right, as `bokisim/histories`: for histories of any system (docs/guides/histories.md). */
+/**
+ * `bokisim/histories`: consistency checkers for the client history of any system (docs/guides/histories.md).
+ */
 
 export {
   type CheckOptions,

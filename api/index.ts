@@ -1,10 +1,10 @@
 /**
- * What programs import from "bokisim". For test suites: arbitraries for cases, the simulation of a case under all checkers, and shrinking
- * (docs/guides/property-tests.md). For experiments: running, comparing, sweeping and explaining scenarios, and reports (docs/guides/experiments.md, "From TypeScript").
+ * `bokisim`: runs, compares, sweeps and explains scenarios, and writes reports (docs/guides/experiments.md).
+ * For property tests it generates, runs and shrinks fuzz cases (docs/guides/property-tests.md).
  */
 
-import type { SweepResult as Swept } from "../experiments/sweep/sweep.ts";
-import { INVARIANTS as ofTheLog } from "../models/boki/invariants/violations.ts";
+import type { SweepResult as InternalSweepResult } from "../experiments/sweep/sweep.ts";
+import { INVARIANTS as bokiInvariants } from "../models/boki/invariants/violations.ts";
 import type { GeneratedCluster } from "../scenarios/systems/boki/arbitraries.ts";
 import { describeInvariant } from "../scenarios/systems/boki/released-cases.ts";
 
@@ -61,11 +61,11 @@ export { type Explanation, ExplanationError } from "../scenarios/tracing/explana
 export type { SpaceTime } from "../scenarios/tracing/space-time.ts";
 export { load, simulate } from "./released.ts";
 
-/** What the log promises, by the names that failures have: a sentence each (docs/models/boki.md, "Invariants"). */
-export const INVARIANTS: typeof ofTheLog = ofTheLog;
+/** The invariants of Boki's log: a description of each, by ID (docs/reference/invariants.md). */
+export const INVARIANTS: typeof bokiInvariants = bokiInvariants;
 
-/** What was measured at each point of a sweep, seed by seed. */
-export type SweepResult = Swept;
+/** The result of a sweep: the measurements of each point, per seed. */
+export type SweepResult = InternalSweepResult;
 
 /** @deprecated Use `describeInvariant`. */
 export const promiseOf = describeInvariant;

@@ -1,5 +1,6 @@
 /**
- * What a model of your own needs, as `bokisim/kernel`: the simulation, the contract of a machine, and what surrounds it (docs/guides/kernel.md).
+ * `bokisim/kernel`: the simulation kernel, the `Machine` contract and data structures for state
+ * (docs/guides/kernel.md).
  */
 
 import type { Snapshottable } from "../sim/keepers.ts";

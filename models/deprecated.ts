@@ -1,8 +1,8 @@
 /**
  * The deprecated member names of the public API, such as `promises`, `says` and `places`
- * (docs/reference/compatibility.md lists them). The package exports the types in this file, which have both the
- * standard and the deprecated names. The functions here translate a user's definition, so that the rest of
- * bokisim sees only the standard names.
+ * (docs/reference/compatibility.md lists them). The package exports the types in this file, which have both
+ * the standard and the deprecated names. The functions here translate a user's definition, so that the rest
+ * of bokisim sees only the standard names.
  */
 
 import type { Address, Tagged } from "../sim/machine.ts";
@@ -105,7 +105,9 @@ export interface WatchedRun<Values, Topology>
 
 type Bug = Redescribed<bugs.Bug>;
 
-/** The argument of `defineSystem`. Only `name`, `summary`, `settings`, `build` and `operations` are required. */
+/**
+ * The argument of `defineSystem`. Only `name`, `summary`, `settings`, `build` and `operations` are required.
+ */
 export interface System<S extends Settings = Settings, Topology = unknown>
   extends Pick<standard.SystemDefinition, "name" | "summary" | "invariants" | "phases"> {
   /** The settings that scenarios can change. */
@@ -194,7 +196,9 @@ type Factory<Value, Details = unknown> = (
 
 /** Declares an integer setting. The default `min` is 0. */
 export const count: Factory<number, Range> = (...args) => withSays(settings.count(...args));
-/** Declares a duration. Code uses nanoseconds (`10 * MILLISECOND`), and scenario files use a unit (`10ms`). */
+/**
+ * Declares a duration. Code uses nanoseconds (`10 * MILLISECOND`), and scenario files use a unit (`10ms`).
+ */
 export const time: Factory<number, Range> = (...args) => withSays(settings.time(...args));
 /** Declares a size. Code uses bytes, and scenario files use a unit (`1KiB`). */
 export const size: Factory<number, Range> = (...args) => withSays(settings.size(...args));
@@ -210,7 +214,9 @@ export const oneOf: <const Word extends string>(
 ) => Setting<Word> & { readonly words: readonly Word[] } & HasSays = (...args) =>
   withSays(settings.oneOf(...args));
 
-/** Translates a user's system to the standard names. Invalid parts pass through, for `useSystem` to reject. */
+/**
+ * Translates a user's system to the standard names. Invalid parts pass through, for `useSystem` to reject.
+ */
 export function standardSystem(system: System): standard.AnyDefinition {
   if (typeof system?.build !== "function") return system as standard.AnyDefinition;
   return {

@@ -1,6 +1,6 @@
 /**
- * Finds systems by name: the built-in ones, and those that this thread has loaded with `--load`. Scenarios and cases
- * name their system, so that they stay plain data.
+ * Finds systems by name: the built-in ones, and those that this thread has loaded with `--load`. Scenarios
+ * and cases name their system, so that they stay plain data.
  */
 
 import { BUILT_IN } from "./built-in.ts";
@@ -55,7 +55,7 @@ export function useSystem(definition: AnyDefinition, programHash?: () => string 
 
 function errorIn(system: unknown): string | undefined {
   if (typeof system !== "object" || system === null)
-    return "this is no system; defineSystem({ ... }) makes one";
+    return "the default export is not a system; create one with defineSystem({ ... })";
   const {
     name,
     summary,
@@ -68,17 +68,17 @@ function errorIn(system: unknown): string | undefined {
   if (typeof name !== "string" || !NAME.test(name))
     return `a system needs a name of lower-case letters, digits and hyphens, not ${JSON.stringify(name)}`;
   if (BUILT_IN.some((each) => each.name === name))
-    return `the name ${name} is taken by a system that ships; give yours another`;
-  if (typeof summary !== "string") return `${name} needs a summary: what it is, in a line`;
+    return `the name ${name} belongs to a built-in system; choose another`;
+  if (typeof summary !== "string") return `${name} needs a summary: a description in one line`;
   if (typeof settings !== "object" || settings === null)
-    return `${name} needs settings; with none of its own, {}`;
+    return `${name} needs settings; use {} if it has none`;
   if (typeof build !== "function") return `${name} needs build(deployment), which adds its processes`;
   if (typeof operations !== "object" || operations === null || Object.keys(operations).length === 0)
-    return `${name} needs operations: what clients can do, one at least`;
+    return `${name} needs operations: at least one client operation`;
   const odd = [operations, settings, invariants, mutations]
     .flatMap((each) => Object.keys(each))
     .find((each) => !WORD.test(each));
   return odd === undefined
     ? undefined
-    : `${name}: "${odd}" is not a name of letters, digits, dashes and underscores`;
+    : `${name}: invalid name "${odd}"; use letters, digits, dashes and underscores`;
 }

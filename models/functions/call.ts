@@ -1,17 +1,17 @@
 import type { WorkflowSettings } from "../libraries/workflows/settings.ts";
 
-/** What a program knows of the call that it is run for. */
+/** The context of the function call that a program handles. */
 export interface CallOf {
-  /** What the program that made the call gave it. */
+  /** The value that the caller passed. */
   readonly value: unknown;
-  /** Number of the client's request that all this is for. */
+  /** The number of the client request that caused this call. */
   readonly request: number;
-  /** Values of the application's variables for that request, by their places. */
+  /** The values of the application's variables for that request, in declaration order. */
   readonly variables: readonly number[];
-  /** The method that it is a step of, such as `Text.Upload`; empty in a web server or a queue's consumer. */
+  /** The method that runs the program, such as `Text.Upload`. Empty in a web server or a queue consumer. */
   readonly method: string;
-  /** What workflows run on. */
+  /** The scenario's workflow settings, which select the library. */
   readonly workflows: WorkflowSettings;
-  /** The application's DynamoDB; undefined: it has none. */
+  /** The name of the application's DynamoDB store, or undefined if it has none. */
   readonly store: string | undefined;
 }

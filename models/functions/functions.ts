@@ -1,4 +1,7 @@
-/** Function code as generator functions, by the names that applications have for it: `run: transfer` (docs/guides/functions.md). */
+/**
+ * Function code: generator functions that an application calls by name, as in `run: transfer`
+ * (docs/guides/functions.md).
+ */
 
 import type { Programs } from "../../sim/machine.ts";
 import { WORKFLOW_DEFAULTS } from "../libraries/workflows/settings.ts";
@@ -6,10 +9,10 @@ import { expectSteps } from "../system/user-code-error.ts";
 import type { CallOf } from "./call.ts";
 import type { FunctionSteps } from "./requests.ts";
 
-/** Arguments with their defaults; an application file may give others, which may depend on the request. */
+/** A program's numeric arguments, with their defaults. An application file can override them per request. */
 export type Arguments = Readonly<Record<string, number>>;
 
-/** What a program returns that goes on with another round (`again`). @internal */
+/** The return value of `again`. @internal */
 export class Again {
   readonly value: unknown;
 
@@ -19,49 +22,51 @@ export class Again {
 }
 
 /**
- * Returned by a program: its call goes on with another run of it, which is given this as its `value`. What a program is given is kept until it ends, so
- * one that loops for as long as its call lasts ends each round like this and hands on what it knows.
+ * Return this from a program to run it again within the same call, with `value` as the next round's
+ * `call.value`. The simulator keeps every result that a program has received until the program ends. A
+ * long-running loop should therefore end each round with `again`, which keeps its state small.
  */
 export const again = (value: unknown): unknown => new Again(value);
 
-/** Code of a function, with what applications are told of it. */
+/** The code of a function, with the metadata that applications and scenarios need. */
 export interface FunctionProgram<Given extends Arguments = Arguments> {
   /** A description in one sentence. Required. */
   readonly description?: string;
   /** @deprecated Use `description`. */
   readonly says?: string;
   readonly arguments?: Given;
-  /** Operations that it measures itself (`measured`), for scenarios to expect something of. */
+  /** The operations that the program records with `measured`. Scenarios can use them in `expect`. */
   readonly measures?: readonly string[];
-  /** It runs on what the scenario has for workflows; made by `workflow`. */
+  /** Set by `workflow`: the program runs on the scenario's workflow library. */
   readonly isWorkflow?: boolean;
   /**
-   * What it returns is what a program gets that calls the method. It is run again from its beginning where its generator is not at hand, so it must
-   * follow from its arguments and from what it was given: it reads no clock, draws no numbers and keeps nothing outside itself but by requests.
+   * The code. Its return value goes to the caller of the method. The simulator may replay it from the start,
+   * so it must be deterministic: it reads the time, samples random numbers and stores data only through
+   * requests.
    */
   run(given: Given, call: CallOf): FunctionSteps<unknown>;
 }
 
 export type Functions = Readonly<Record<string, FunctionProgram>>;
 
-/** Programs for functions. A file that is named with `--load` has them as its default export. */
+/** Declares function code by name. A module passed to `--load` exports the result as its default. */
 export const defineFunctions = <Given extends Readonly<Record<string, unknown>>>(
   functions: {
     readonly [Name in keyof Given]: FunctionProgram<Given[Name] extends Arguments ? Given[Name] : Arguments>;
   },
 ): { readonly functions: Functions } => ({ functions: functions as unknown as Functions });
 
-/** What a run of a program is started with. */
+/** The arguments of one execution of a program. */
 export interface RunArguments extends Pick<CallOf, "value" | "request" | "variables" | "method"> {
   readonly given: Arguments;
 }
 
-/** What all programs of an application are told. */
+/** The part of `CallOf` that is the same for all programs of an application. */
 export type Surroundings = Pick<CallOf, "workflows" | "store">;
 
 const ALONE: Surroundings = { workflows: WORKFLOW_DEFAULTS, store: undefined };
 
-/** As processes are given them. */
+/** Converts function code to the `Programs` table that the kernel's processes take. */
 export const programsOf = (functions: Functions, surroundings = ALONE): Programs =>
   Object.fromEntries(
     Object.entries(functions).map(([name, each]) => [

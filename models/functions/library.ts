@@ -1,4 +1,7 @@
-/** Programs that ship, for applications to name: what the libraries of the log do, in functions (docs/guides/functions.md). */
+/**
+ * The built-in function programs, which exercise Boki's libraries and their baselines
+ * (docs/guides/functions.md).
+ */
 
 import { MILLISECOND, SECOND } from "../../sim/units.ts";
 import { type ObjectsOptions, RELEASED_DEFECTS } from "../libraries/objects/replay.ts";
@@ -19,19 +22,21 @@ import * as retwisMongodb from "../workloads/retwis-mongodb.ts";
 import { TRAVEL } from "../workloads/travel.ts";
 import { defineFunctions } from "./functions.ts";
 
-/** The library of objects as designed, or with all defects of the released one (docs/guides/objects.md, "The released library"). */
+/**
+ * Returns BokiStore's options: as designed, or with every defect of the released library
+ * (docs/guides/objects.md).
+ */
 const objectsAs = (released: number): ObjectsOptions => (released > 0 ? { defects: RELEASED_DEFECTS } : {});
 
 export const { functions: LIBRARY } = defineFunctions({
   "queue.push": {
-    description: "Gives a message to a queue on the log (BokiQueue).",
+    description: "Pushes one message to a BokiQueue.",
     arguments: { queue: 0, size: 1_024 },
     measures: ["push"],
     run: ({ queue, size }) => pushMessage(Math.floor(queue), Math.round(size)),
   },
   "queue.pop": {
-    description:
-      "Takes the oldest message of a queue on the log, if there is one, and returns whether there was.",
+    description: "Pops the oldest message from a BokiQueue. Returns whether there was one.",
     arguments: { queue: 0 },
     measures: ["pop", "delivery"],
     *run({ queue }) {
@@ -39,7 +44,7 @@ export const { functions: LIBRARY } = defineFunctions({
     },
   },
   "queue.wait": {
-    description: "The same, and waits for a message for so long if there is none.",
+    description: "Like `queue.pop`, but waits up to `wait` for a message if the queue is empty.",
     arguments: { queue: 0, wait: SECOND },
     measures: ["pop", "delivery"],
     *run({ queue, wait }) {
@@ -49,69 +54,69 @@ export const { functions: LIBRARY } = defineFunctions({
   },
   "queue.produce": {
     description:
-      "Pushes to the shards of a queue on the log in turn, as long as the load lasts or so many messages: the first at any time within an interval, the next one an interval after the last one was begun.",
+      "Pushes a message every `interval` to the shards of a BokiQueue, round-robin, starting at a random offset. Stops after `messages` messages, or with 0 when the workload ends.",
     arguments: { shards: 1, size: 1_024, interval: 10 * MILLISECOND, messages: 0 },
     measures: ["push"],
     run: (given, { value }) => produceToLog(given, value),
   },
   "queue.consume": {
     description:
-      "Takes messages of one of these shards, by the consumer's number, as long as the load lasts, works on each, and looks again an interval after it has found nothing. With a lease messages that it has not finished in time go to others.",
+      "Pops and processes messages from the shard selected by `consumer` until the workload ends. Polls again `interval` after an empty pop. With a `lease`, a message that is not finished in time is redelivered.",
     arguments: { consumer: 0, shards: 1, interval: MILLISECOND, work: 0, lease: 0 },
     measures: ["pop", "delivery", "done"],
     run: (given, { value }) => consumeFromLog(given, value),
   },
   "queue.vacuum": {
     description:
-      "Trims what a queue that is consumed with leases does not need any more, if nobody has done so for this long.",
+      "Trims the obsolete records of a leased queue, unless that was done within the last `every`.",
     arguments: { queue: 0, every: 10 * SECOND },
     run: ({ queue, every }) => vacuumLeased(vacuumedTags(Math.floor(queue)), { restNanos: every }),
   },
   "pulsar.produce": {
     description:
-      "The same with Pulsar, whose brokers are the stores broker-1 and so on: each message to any partition.",
+      "Sends a message every `interval` to a random Pulsar partition. The brokers are the stores `broker-1`, `broker-2` and so on.",
     arguments: { brokers: 1, partitions: 64, size: 1_024, interval: 10 * MILLISECOND },
     measures: ["push"],
     run: (given) => produceToPulsar(given),
   },
   "pulsar.consume": {
     description:
-      "Receives messages from Pulsar one by one, as the consumer of this number, from 0, of so many.",
+      "Receives messages from Pulsar one at a time. `consumer` is this consumer's index, from 0, among `consumers`.",
     arguments: { brokers: 1, consumer: 0, consumers: 1, size: 1_024 },
     measures: ["delivery"],
     run: (given, { value }) => consumeFromPulsar(given, value),
   },
   "sqs.produce": {
-    description: "The same with SQS, which is the store sqs.",
+    description: "Sends a message every `interval` to SQS, which is the store `sqs`.",
     arguments: { size: 1_024, interval: 10 * MILLISECOND },
     measures: ["push"],
     run: (given) => produceToSqs(given),
   },
   "sqs.consume": {
-    description: "Receives messages from SQS one by one, and deletes them by ten.",
+    description: "Receives messages from SQS one at a time, and deletes them in batches of ten.",
     arguments: { size: 1_024 },
     measures: ["delivery"],
     run: (given, { value }) => consumeFromSqs(given, value),
   },
   "retwis.login": {
-    description: "Looks up a user by name and compares the password, on objects of the log (BokiStore).",
+    description: "Looks up a user by name in BokiStore and checks the password.",
     arguments: { user: 0, released: 0 },
     run: ({ user, released }) => retwis.login(Math.floor(user), objectsAs(released)),
   },
   "retwis.profile": {
-    description: "Reads a user.",
+    description: "Reads a user's profile.",
     arguments: { user: 0, released: 0 },
     run: ({ user, released }) => retwis.profile(Math.floor(user), objectsAs(released)),
   },
   "retwis.list": {
-    description: "Reads the newest posts that a user gets to see, or with `ofAll: 1` those of all.",
+    description: "Reads the newest posts of a user's timeline, or of the global timeline with `ofAll: 1`.",
     arguments: { user: 0, ofAll: 0, released: 0 },
     run: ({ user, ofAll, released }) =>
       retwis.list(ofAll > 0 ? undefined : Math.floor(user), objectsAs(released)),
   },
   "retwis.post": {
     description:
-      "Writes a post and gives it to four followers, in one transaction; returns whether it has committed.",
+      "Writes a post and adds it to four followers' timelines in one transaction. Returns whether it committed.",
     arguments: { user: 0, size: 64, released: 0 },
     measures: ["conflict"],
     run: ({ user, size, released }, { request }) =>
@@ -119,12 +124,12 @@ export const { functions: LIBRARY } = defineFunctions({
   },
   "retwis.fill": {
     description:
-      "Makes the users and posts that are there before anybody comes. Each user has been given `received` posts at most. So many calls share the work.",
+      "Loads the initial users and posts. Each timeline gets up to `received` posts. The work is split among `calls` calls.",
     arguments: { users: 10_000, posts: 2_000, received: retwis.KEPT, calls: 1 },
     run: ({ calls, ...population }) => retwis.fill(population, calls),
   },
   "retwis-mongodb.login": {
-    description: "`retwis.login` on MongoDB: the store `database` of the application.",
+    description: "`retwis.login` on MongoDB, which is the application's store `database`.",
     arguments: { user: 0 },
     run: ({ user }) => retwisMongodb.login(Math.floor(user)),
   },
@@ -140,7 +145,7 @@ export const { functions: LIBRARY } = defineFunctions({
       retwisMongodb.list(ofAll > 0 ? undefined : Math.floor(user), request),
   },
   "retwis-mongodb.post": {
-    description: "`retwis.post` on MongoDB, which tries again where others are in the way.",
+    description: "`retwis.post` on MongoDB. It retries after a write conflict.",
     arguments: { user: 0, size: 64 },
     run: ({ user, size }, { request }) => retwisMongodb.post(Math.floor(user), request, Math.round(size)),
   },

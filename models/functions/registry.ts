@@ -1,4 +1,7 @@
-/** Programs for functions that applications may name: those that ship, and those that this thread was given (`--load`). */
+/**
+ * The function programs that applications can name: the built-in ones, and those that this thread loaded with
+ * `--load`.
+ */
 
 import type { Programs } from "../../sim/machine.ts";
 import type { Application } from "../applications/application.ts";
@@ -13,21 +16,21 @@ let known: Functions = LIBRARY;
 
 export const knownFunctions = (): Functions => known;
 
-/** As processes are given them. */
+/** Returns all registered programs as the table that the kernel's processes take. */
 export const functionPrograms = (surroundings: Surroundings): Programs => programsOf(known, surroundings);
 
-/** Whether an application has workflows. */
 export const hasWorkflows = ({ methods }: Application): boolean =>
   methods.some(({ code }) => code.some((step) => step.op === "program" && known[step.program]?.isWorkflow));
 
-/** From now on applications may name these. What is missing or wrong in one is an `Error` that says so. */
+/** Registers a user's programs. Throws `TypeError` if one is invalid. */
 export function useFunctions(functions: Functions): void {
   for (const [name, each] of Object.entries(functions)) {
     if (!WORD.test(name))
-      throw new TypeError(`"${name}" is not a name of letters, digits, dashes and underscores`);
+      throw new TypeError(`invalid function name "${name}"; use letters, digits, dashes and underscores`);
     if (typeof each?.description !== "string")
       throw new TypeError(`${name} needs a description: one sentence about what it does`);
-    if (typeof each.run !== "function") throw new TypeError(`${name} needs *run(): what it does`);
+    if (typeof each.run !== "function")
+      throw new TypeError(`${name} needs a generator method *run() with its code`);
     const odd = Object.entries(each.arguments ?? {}).find(([, value]) => !Number.isFinite(value));
     if (odd !== undefined)
       throw new TypeError(`${name}: the argument ${odd[0]} needs a number as its default, not ${odd[1]}`);

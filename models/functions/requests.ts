@@ -1,7 +1,8 @@
 /**
- * What function code is written with where a list of steps does not do: a generator function that asks for things and gets what they came to
- * (docs/guides/functions.md). It may ask for all that a client of the log may (models/boki/client/log-api.ts), so that a library on the log runs in
- * functions as well, and for what else an application has.
+ * The API of function code. A program is a generator function that yields requests and receives their results
+ * (docs/guides/functions.md). It can call other functions, use the application's stores and queues, and make
+ * every request of the log API (models/boki/client/log-api.ts), so libraries built on the log also run inside
+ * functions.
  */
 
 import type { Bytes, Nanos } from "../../sim/units.ts";
@@ -9,21 +10,21 @@ import { type LogRequest, outputOf, type Reply, type RequestResult } from "../bo
 import type { CallInput } from "../boki/protocol/messages.ts";
 import type { CallOf } from "./call.ts";
 
-/** The request that a call is made for, and what its variables are: arguments depend on them. */
+/** The client request that caused a call, with its variables. A program's arguments can depend on them. */
 export type Cause = Pick<CallOf, "request" | "variables">;
 
-/** What a function asks its worker for. */
+/** A request that function code yields to its function worker. */
 export type FunctionRequest =
   | Exclude<LogRequest, { op: "invoke" | "all" }>
   | { readonly op: "all"; readonly requests: readonly FunctionRequest[] }
-  /** `program`: the name of a method, `args`: what its program is given. */
+  /** `input.program` is the method to call, and `input.args` the value that its program receives. */
   | {
       readonly op: "invoke";
       readonly input: CallInput;
       /** Default: 64. */
       readonly inputBytes?: Bytes;
       readonly async?: boolean;
-      /** Default: what the program itself is run for. */
+      /** Default: the cause of the current call. */
       readonly cause?: Cause;
     }
   | {
@@ -33,26 +34,29 @@ export type FunctionRequest =
       readonly units: number;
       readonly requestBytes: Bytes;
       readonly replyBytes: Bytes;
-      /** For a store that keeps data. */
+      /** The payload of the command, for a store whose data is simulated. */
       readonly question?: unknown;
     }
   | { readonly op: "publish"; readonly queue: string; readonly bytes: Bytes }
   | { readonly op: "cpu"; readonly nanos: Nanos };
 
-/** A part of a function's code that gives a value. */
+/** Function code that returns a value. Call it with `yield*`. */
 export type FunctionSteps<Value> = Generator<FunctionRequest, Value, RequestResult>;
 
-/** Calls a method, such as `Text.Upload`, and waits for what its program returned; a method that is a list of steps returns nothing. */
+/**
+ * Calls a method, such as `Text.Upload`, and returns its result. A method that is a list of steps returns
+ * undefined.
+ */
 export function* call(method: string, value?: unknown, inputBytes?: Bytes): FunctionSteps<unknown> {
   return yield* invoked(method, value, inputBytes, false);
 }
 
-/** Calls a method and goes on when the call has been taken over. */
+/** Calls a method asynchronously: returns as soon as the runtime has accepted the call. */
 export function* callAsync(method: string, value?: unknown, inputBytes?: Bytes): FunctionSteps<void> {
   yield* invoked(method, value, inputBytes, true);
 }
 
-/** Makes a call that came to nothing once more, for the same request as then. @internal */
+/** Retries a lost call asynchronously, on behalf of its original client request. @internal */
 export function* callAgain(method: string, value: unknown, cause: Cause): FunctionSteps<void> {
   yield* invoked(method, value, undefined, true, cause);
 }
@@ -69,9 +73,9 @@ function* invoked(
   return outputOf(reply as Reply, `the call of ${program}`);
 }
 
-/** What a request to a store has that is not as usual. */
+/** The sizes of a store request. */
 export interface StoreRequest {
-  /** What the command counts: commands of a pipeline, documents, items. Default: 1. */
+  /** The amount of work, in the command's own unit: pipelined commands, documents or items. Default: 1. */
   readonly units?: number;
   /** Default: 64. */
   readonly requestBytes?: Bytes;
@@ -79,7 +83,10 @@ export interface StoreRequest {
   readonly replyBytes?: Bytes;
 }
 
-/** One request to a stateful service of the application, and its reply. What it is about is not simulated; `ask` is for services that keep data. */
+/**
+ * Sends a request to one of the application's stores and waits for the reply. Only the cost is simulated; use
+ * `ask` to read and write data.
+ */
 export function* store(
   name: string,
   command: string,
@@ -90,8 +97,9 @@ export function* store(
 }
 
 /**
- * Asks a service that keeps data, and gets its answer. `question` and answer are plain data, as the kind of store has them (models/stores/). What the
- * service refuses, such as an update whose condition does not hold, is an answer as well.
+ * Sends a request to a store whose data is simulated, and returns the reply. `question` and the reply are
+ * plain data in that store's format (models/stores/). A rejection, such as a failed conditional update, is an
+ * ordinary reply.
  */
 export function* ask(
   name: string,
@@ -103,19 +111,20 @@ export function* ask(
   return outputOf(reply as Reply, `${command} of ${name}`);
 }
 
-/** Gives a message to a queue of the application and waits until the queue has it. */
+/** Publishes a message to one of the application's queues and waits for the acknowledgement. */
 export function* publish(queue: string, bytes: Bytes = 256): FunctionSteps<void> {
   outputOf((yield { op: "publish", queue, bytes }) as Reply, `the message to ${queue}`);
 }
 
-/** Computes for so long, in whatever language. */
+/** Uses `nanos` of CPU time, regardless of the function's language. */
 export function* cpu(nanos: Nanos): FunctionSteps<void> {
   yield { op: "cpu", nanos };
 }
 
 /**
- * Does several things at once: `yield* all([call("Text.Upload"), append([7], 512)])`. Each goes on when all that were asked for together have their
- * answers. In a C++ function, whose worker has one thread, they are asked for one after the other.
+ * Runs steps concurrently and returns their results: `yield* all([call("Text.Upload"), append([7], 512)])`.
+ * The steps advance in lockstep: each continues when the current requests of all steps have completed. A C++
+ * function worker has one thread, so it issues the requests sequentially.
  */
 export function* all<Values extends readonly unknown[]>(
   steps: {
@@ -124,9 +133,9 @@ export function* all<Values extends readonly unknown[]>(
 ): FunctionSteps<Values> {
   const values: unknown[] = [];
   const errors: unknown[] = [];
-  const advance = (index: number, result?: RequestResult): Asked[] => {
+  const advance = (index: number, result?: RequestResult): Pending[] => {
     try {
-      // What the first `next` is given goes nowhere.
+      // A generator ignores the argument of its first `next`.
       const step = steps[index]!.next(result!);
       if (step.done !== true) return [{ index, request: step.value }];
       values[index] = step.value;
@@ -135,11 +144,11 @@ export function* all<Values extends readonly unknown[]>(
     }
     return [];
   };
-  let asked = steps.flatMap((_, index) => advance(index));
-  while (asked.length > 0) {
-    const requests = asked.flatMap(({ request }) => (request.op === "all" ? request.requests : [request]));
+  let pending = steps.flatMap((_, index) => advance(index));
+  while (pending.length > 0) {
+    const requests = pending.flatMap(({ request }) => (request.op === "all" ? request.requests : [request]));
     const results = [...((yield { op: "all", requests }) as readonly RequestResult[])];
-    asked = asked.flatMap(({ index, request }) =>
+    pending = pending.flatMap(({ index, request }) =>
       advance(index, request.op === "all" ? results.splice(0, request.requests.length) : results.shift()),
     );
   }
@@ -147,8 +156,8 @@ export function* all<Values extends readonly unknown[]>(
   return values as unknown as Values;
 }
 
-/** What one of several steps asks for. */
-interface Asked {
+/** The pending request of one concurrent step. */
+interface Pending {
   readonly index: number;
   readonly request: FunctionRequest;
 }

@@ -1,6 +1,6 @@
 /**
- * The arrival scheduler: decides when a load generator starts its next operation. The generator decides what to
- * send and how. The scheduler sets two kinds of timer:
+ * The arrival scheduler: decides when a load generator starts its next operation. The generator decides what
+ * to send and how. The scheduler sets two kinds of timer:
  *
  * - An open loop has one timer, `ARRIVAL`, which fires whether or not earlier operations have completed.
  * - Every other pattern has *lanes*, each with its own timer and at most one operation in flight. A lane is a
@@ -45,7 +45,9 @@ export interface Schedule {
   readonly startNanos: Nanos;
   /** No operation starts at or after this time. */
   readonly stopNanos: Nanos;
-  /** The gap between arrivals at a fixed rate. It is created once, because samplers are cached by identity. */
+  /**
+   * The gap between arrivals at a fixed rate. It is created once, because samplers are cached by identity.
+   */
   readonly gap: Distribution | undefined;
   readonly timetable: TimetableLane[];
   /** How many of the pattern's `moments` have been scheduled or missed. */
@@ -71,7 +73,7 @@ export function hasStopped({ stopNanos }: Schedule, nowNanos: Nanos): boolean {
   return nowNanos >= stopNanos;
 }
 
-// ---- Open loops --------------------------------------------------------------------------------------------
+// ---- Open loops -------------------------------------------------------------------------------------------
 
 export function isOpenLoop({ pattern: { kind } }: Schedule): boolean {
   return kind === "poisson" || kind === "constantRate" || kind === "moments";
@@ -105,11 +107,11 @@ function nextArrivalNanos(schedule: Schedule, sinceNanos: Nanos, out: Clock<neve
   return startNanos + toNanos(momentAfter(pattern.rate, sinceNanos - startNanos, requests));
 }
 
-// ---- Lanes -------------------------------------------------------------------------------------------------
+// ---- Lanes ------------------------------------------------------------------------------------------------
 
 /**
- * Sets the first timer of every lane; an open loop has none. `offsetOf` delays the start of a lane of a closed
- * loop or a timetable.
+ * Sets the first timer of every lane; an open loop has none. `offsetOf` delays the start of a lane of a
+ * closed loop or a timetable.
  */
 export function startLanes<Timer extends TimerName>(
   schedule: Schedule,
@@ -145,8 +147,8 @@ export function startLanes<Timer extends TimerName>(
 }
 
 /**
- * Called when a lane's timer fires and the lane starts an operation. For a timetable, returns when the operation
- * was due: its latency counts from then, which avoids coordinated omission.
+ * Called when a lane's timer fires and the lane starts an operation. For a timetable, returns when the
+ * operation was due: its latency counts from then, which avoids coordinated omission.
  */
 export function wakeLane(schedule: Schedule, lane: number, nowNanos: Nanos): Nanos | undefined {
   const { pattern } = schedule;
@@ -160,9 +162,9 @@ export function wakeLane(schedule: Schedule, lane: number, nowNanos: Nanos): Nan
 }
 
 /**
- * Called when a lane's operation has completed. Usually sets the lane's timer and returns undefined. If the lane
- * is behind its timetable, returns when the next operation was due, and the caller starts it immediately.
- * `extraNanos` is added to a closed loop's think time.
+ * Called when a lane's operation has completed. Usually sets the lane's timer and returns undefined. If the
+ * lane is behind its timetable, returns when the next operation was due, and the caller starts it
+ * immediately. `extraNanos` is added to a closed loop's think time.
  */
 export function continueLane<Timer extends TimerName>(
   schedule: Schedule,

@@ -1,19 +1,22 @@
 /**
- * Bugs of a model that can be switched on, to prove that its checks fire. Each is declared once, beside the others of its model; the lists of the
- * command and docs/reference/mutations.md follow from that.
+ * Mutations: bugs that can be injected into a model to show that its checks can fail. Each model declares its
+ * bugs in one table, from which the CLI's list and docs/reference/mutations.md are generated.
  */
 
-export interface Bug<Promise extends string = string> {
-  /** What is wrong, in a sentence. */
+export interface Bug<Invariant extends string = string> {
+  /** A description of the bug in one sentence. */
   readonly description: string;
-  /** The promises that the slip breaks by reasoning: a run that shows it breaks one of these. None: it breaks nothing in any run. */
-  readonly breaks: readonly Promise[];
-  /** Of a bug that breaks nothing by itself: why not, and the test that shows what it does. */
+  /**
+   * The invariants that the bug is expected to violate; a failing run violates at least one. Empty if the bug
+   * is harmless on its own.
+   */
+  readonly breaks: readonly Invariant[];
+  /** For a bug that violates no invariant: the reason, and the test that shows its effect. */
   readonly shownBy?: { readonly why: string; readonly test: string };
 }
 
-/** A bug that roles know by its number: comparing numbers costs nothing. */
-export interface NumberedBug<Promise extends string = string> extends Bug<Promise> {
+/** A bug with a number, which roles can compare cheaply on the hot path. */
+export interface NumberedBug<Invariant extends string = string> extends Bug<Invariant> {
   readonly number: number;
 }
 
@@ -21,7 +24,7 @@ type Numbers<Bugs> = { readonly none: 0 } & {
   readonly [Name in keyof Bugs]: Bugs[Name] extends { readonly number: infer N } ? N : never;
 };
 
-/** The numbers by which roles know the bugs; 0 is none. */
+/** Maps each bug's name to its number, and `none` to 0. */
 export const numbersOf = <const Bugs extends Readonly<Record<string, NumberedBug>>>(
   bugs: Bugs,
 ): Numbers<Bugs> =>

@@ -2,9 +2,10 @@
  * The generator driver: runs generator functions (requests.ts) as coroutines inside one process. Clients run
  * their operations with it, servers their background tasks, and `sequentialRole` a whole role.
  *
- * A coroutine waits for one request at a time. Every message that it sends gets a number, and a reply resumes the
- * coroutine that waits for that number. Replies that are late, duplicated or meant for an earlier incarnation of
- * the process match no number. All coroutines of a process share one memory (`recall`, `remember`).
+ * A coroutine waits for one request at a time. Every message that it sends gets a number, and a reply resumes
+ * the coroutine that waits for that number. Replies that are late, duplicated or meant for an earlier
+ * incarnation of the process match no number. All coroutines of a process share one memory (`recall`,
+ * `remember`).
  */
 
 import type { Effects, Machine, Tagged, TimerName } from "../../sim/machine.ts";
@@ -175,8 +176,8 @@ interface SequentialState<Config> extends Coroutines<undefined> {
 }
 
 /**
- * Returns a role that runs `round` again and again, such as a manager that monitors other nodes. Rounds pass data
- * on with `remember`. Every round must wait for something.
+ * Returns a role that runs `round` again and again, such as a manager that monitors other nodes. Rounds pass
+ * data on with `remember`. Every round must wait for something.
  */
 export function sequentialRole<Config>(
   round: (config: Config) => Step<void>,

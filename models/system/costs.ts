@@ -9,7 +9,7 @@ import { LOG_WORK_COSTS, MACHINE_COSTS } from "./hardware.ts";
 
 const HEADER_BYTES: Bytes = 64;
 
-/** A message is a header and as many bytes as its `bytes` says. */
+/** The size of a message is a header plus its `bytes` field. */
 const sizeBytes = (message: Tagged): Bytes => {
   const { bytes } = message as Tagged & { readonly bytes?: Bytes };
   return HEADER_BYTES + (bytes ?? 0);
@@ -20,12 +20,12 @@ export const MESSAGE_COSTS: CostModel = {
     Math.round(MACHINE_COSTS.tcpReceive + MACHINE_COSTS.perByte * sizeBytes(message)),
   sendNanos: (message) => Math.round(MACHINE_COSTS.tcpSend + MACHINE_COSTS.perByte * sizeBytes(message)),
   timerNanos: () => LOG_WORK_COSTS.operation,
-  // In nanoseconds, whatever the work is called.
+  // The amount is CPU time in nanoseconds, for every kind of work.
   workNanos: (_, amount) => Math.round(amount),
   sizeBytes,
 };
 
-/** What clients do themselves takes no time: how many machines they are on is not what is measured. */
+/** Clients use no CPU time, so that the load generator is never the bottleneck. */
 export const CLIENT_COSTS: CostModel = {
   receiveNanos: () => 0,
   sendNanos: () => 0,

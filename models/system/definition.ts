@@ -16,40 +16,46 @@ import type { Settings, ValuesOf } from "./settings.ts";
 
 /** The argument of `defineSystem`. The public variant of this type is in models/deprecated.ts. */
 export interface SystemDefinition<S extends Settings = Settings, Topology = unknown> {
-  /** As scenarios say it in `system:`; lower case, digits and hyphens. */
+  /** The value of `system:` in a scenario: lower-case letters, digits and hyphens. */
   readonly name: string;
-  /** What it is, in a line. */
+  /** A description in one line. */
   readonly summary: string;
   readonly settings: S;
-  /** Settings that contradict each other, each with a sentence that says how. */
+  /** Returns the constraints between settings that these values violate. */
   conflicts?(settings: ValuesOf<S>): readonly Conflict<S>[];
-  /** Adds the processes. What it returns, plain data such as addresses, is what clients and checks are told of them. */
+  /** Adds the processes and returns the topology: plain data, such as addresses, for clients and checks. */
   build(deployment: Deployment<ValuesOf<S>>): Topology;
   /** How long the processes need to come up. Loads, faults and the warm-up begin afterwards. Default: 0. */
   startUpNanos?(settings: ValuesOf<S>): Nanos;
-  /** What clients can do, by the names that `mix` has for it. */
+  /** The client operations, by the names that a workload's `mix` uses. */
   readonly operations: Readonly<Record<string, Operation<Topology>>>;
-  /** What must hold: a sentence each, by the name that a failure has. */
+  /** A one-sentence description of each invariant, by name. */
   readonly invariants?: Readonly<Record<string, string>>;
-  /** Watches a run and says what it breaks. */
+  /** Observes a run and reports violations of `invariants`. */
   check?(run: WatchedRun<ValuesOf<S>, Topology>): Checks;
-  /** Whether what goes on without a client has come to its end, too; a campaign waits for that. Default: nothing does. */
+  /** Whether background work has finished. The fuzzer waits for this before it ends a run. Default: true. */
   hasSettled?(run: Omit<WatchedRun<ValuesOf<S>, Topology>, "reportViolation">): boolean;
-  /** Bugs that can be switched on to see a check fire (`mutation:`): what each does, or that and the promises that it breaks. */
+  /**
+   * Bugs that can be injected to test the checks. Each is a description, or a `Bug` that also lists the
+   * invariants it violates.
+   */
   readonly mutations?: Readonly<Record<string, string | Bug>>;
   /**
-   * By role, how many processes may lose their memory in a run without a promise being broken; default: none. Any number of any role may be
-   * slow, paused or cut off.
+   * Returns, by role, how many processes may crash in one run without violating an invariant. Default: none.
+   * The fuzzer may slow, pause or partition any number of processes of any role.
    */
   mayCrash?(settings: ValuesOf<S>): Readonly<Record<string, number>>;
-  /** What pieces of an operation's time are called, by kinds of messages and names of timers; default: these names. */
+  /**
+   * Names for the phases of an operation's latency, by message kind and timer. Default: the kinds and timer
+   * names.
+   */
   readonly phases?: PhaseTable;
 }
 
-/** A setting that cannot be as it is, because of others. */
+/** A violated constraint between settings. */
 export interface Conflict<S extends Settings = Settings> {
   readonly field: keyof S & string;
-  /** Other settings that it follows from. */
+  /** The other settings that the constraint involves. */
   readonly related?: readonly (keyof S & string)[];
   readonly message: string;
 }
@@ -57,36 +63,36 @@ export interface Conflict<S extends Settings = Settings> {
 // biome-ignore lint/suspicious/noExplicitAny: lists hold definitions with different settings.
 export type AnyDefinition = SystemDefinition<any, any>;
 
-/** Something that clients can do, and how they do it. */
+/** An operation that clients can perform. */
 export interface Operation<Topology> {
   readonly description: string;
-  /** What the history has as its input; drawn when it begins. Default: its `id`. */
+  /** Generates the input that the history records for the operation. Default: `{ id }`. */
   input?(draw: InputContext & { readonly topology: Topology }): unknown;
   run(client: ClientArgs<Topology>): Step<OperationResult>;
 }
 
-/** What the input of an operation is drawn with. */
+/** The argument of an operation's `input`: a unique ID and a source of randomness. */
 export interface InputContext {
-  /** Unlike that of any other operation of a run. */
+  /** Unique among the operations of a run. */
   readonly id: number;
-  /** An integer in [0, options). */
+  /** Returns a random integer in [0, options). */
   choose(options: number): number;
 }
 
-/** What an operation is started with. */
+/** The argument of an operation's `run`. */
 export interface ClientArgs<Topology> {
   readonly topology: Topology;
-  /** Unlike that of any other operation of a run. */
+  /** Unique among the operations of a run. */
   readonly id: number;
   readonly input: unknown;
 }
 
-/** Takes the processes of a deployment. */
+/** The argument of a system's `build`, which adds the processes to it. */
 export interface Deployment<Values> {
   readonly settings: Values;
-  /** The bug that is switched on. */
+  /** The name of the injected bug, if any. */
   readonly mutation: string | undefined;
-  /** Adds a process, on a machine of its own unless it is beside another. Addresses are those that `Effects.send` takes. */
+  /** Adds a process and returns its address. The process gets its own host unless `colocateWith` is set. */
   add<Config, State, Message extends Tagged>(
     role: string,
     options: ProcessSpec<Config, State, Message>,
@@ -95,47 +101,53 @@ export interface Deployment<Values> {
   readonly lowLevel: LowLevelDeployment;
 }
 
-/** A process: what it runs, and on what. */
+/** A process to add to a deployment: its state machine, its configuration and its host. */
 export interface ProcessSpec<Config, State, Message extends Tagged> {
   // biome-ignore lint/suspicious/noExplicitAny: timers have names of every kind.
   readonly machine: Machine<Config, State, Message, any>;
-  /** What `start` is given. What it refers to may be filled in until `build` returns: `const peers: Address[] = []`. */
+  /**
+   * The argument of the machine's `start`. It is not copied, so `build` can fill in a shared list of peers
+   * later.
+   */
   readonly config: NoInfer<Config>;
   /** Default: the role and a number from 1, as in `storage-2`. */
   readonly name?: string;
-  /** On the machine of this process. */
+  /** Places the process on the same host as the process with this address. */
   readonly colocateWith?: Address;
-  /** Its machine has a disk, for `Effects.put`, `get` and `sync`. */
+  /** Gives the host a disk, for `Effects.put`, `get` and `sync`. */
   readonly hasDisk?: boolean;
-  /** What is on that disk before the process first starts: a crash that comes before its first sync leaves it. */
+  /** The initial contents of the disk. They are durable, so they survive a crash before the first sync. */
   readonly onDisk?: readonly (readonly [table: string, key: number, value: unknown])[];
-  /** Threads that take its messages, each with its connections. Default: 1. */
+  /** The number of I/O threads, among which the connections are divided. Default: 1. */
   readonly threads?: number;
-  /** Processes of the role have one connection to each other, so that messages arrive in order. Default: several, and one may overtake another. */
+  /**
+   * Connects processes of this role to each other with a single FIFO connection. By default there are several
+   * connections, so messages can be reordered.
+   */
   readonly inOrder?: boolean;
-  /** What its work costs where that is more than taking and sending messages (`models/system/costs.ts`). */
+  /** Overrides of the default CPU costs, which cover only receiving and sending messages. */
   readonly costs?: Partial<CostModel<Message>>;
 }
 
-/** A run as checks see it. */
+/** The argument of a system's `check`: read access to a run, and a way to report violations. */
 export interface WatchedRun<Values, Topology> {
   readonly settings: Values;
   readonly topology: Topology;
-  /** The state of a process now, to be read only; undefined while it is down. */
+  /** Returns the current state of a process, or undefined while it is down. Do not modify it. */
   stateOf(address: Address): unknown;
-  /** Says that a promise is broken. */
-  reportViolation(promise: string, message: string): void;
+  /** Reports a violation of one of the system's `invariants`. */
+  reportViolation(invariant: string, message: string): void;
 }
 
-/** What watches a run. */
+/** The callbacks that check a run. */
 export interface Checks {
-  /** Something that a machine has let observe (`Effects.observe`). */
+  /** Receives each observation that a machine emits with `Effects.observe`. */
   observe?(at: Address, observation: Observed, nowNanos: Nanos): void;
-  /** At the end, when operations have had time to end: with all that clients asked for and were given. */
+  /** Called at the end of the run with the complete client history. */
   finish?(history: readonly HistoryEvent[], nowNanos: Nanos): void;
 }
 
-/** A system as it is, with the types of its settings. */
+/** Declares a system. Returns its argument, with the types of the settings and the topology inferred. */
 export const defineSystem = <S extends Settings, Topology>(
   system: SystemDefinition<S, Topology>,
 ): SystemDefinition<S, Topology> => system;

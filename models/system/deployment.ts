@@ -1,4 +1,4 @@
-/** Builds a system on the kernel: its processes, a machine for each, the links between them, and its clients. */
+/** Builds the simulation of a `defineSystem` value: its processes, their hosts, the links and the clients. */
 
 import type { Address, Observed } from "../../sim/machine.ts";
 import type { LinkProfile } from "../../sim/network/network.ts";
@@ -22,9 +22,9 @@ export interface SystemConfig<S extends Settings = Settings>
   readonly network: SystemNetwork;
   readonly disk: DiskConfig;
   readonly clients: readonly ({ readonly name: string } & Omit<ClientConfig, "topology">)[];
-  /** Steps take no time: what remains are the delays of links, disks and timers. */
+  /** Steps use no CPU time. Only links, disks and timers cause delay. */
   readonly free?: boolean;
-  /** Whether the system's promises are checked; they need the history. */
+  /** Whether to check the system's invariants. Checking also records the history. */
   readonly check: boolean;
   readonly history?: boolean;
 }
@@ -33,22 +33,24 @@ export interface SystemDeployment<Topology = unknown> {
   readonly simulation: Simulation;
   readonly topology: Topology;
   readonly startUpNanos: Nanos;
-  /** All but the clients. */
+  /** All processes except the clients. */
   readonly nodes: readonly Address[];
   readonly clients: readonly Address[];
-  /** Whether what goes on without them has come to its end. */
+  /** Whether the system's background work has finished. */
   hasSettled(): boolean;
-  /** Undefined where nothing is checked. To be finished once, at the end of the run. */
+  /** Undefined if nothing is checked. Call `finish` once, at the end of the run. */
   readonly invariants: InvariantMonitor | undefined;
 }
 
 const NAME = /^[A-Za-z][\w.-]*$/;
-/** More would take longer to build than most runs last. */
+/** A larger deployment would take longer to build than most runs take to simulate. */
 const PROCESSES_MAX = 100_000;
 
-/** Between two processes messages take several connections, on each of which they keep their order: one may overtake another. */
+/**
+ * Connections between each pair of processes. Each is FIFO, but messages on different ones can be reordered.
+ */
 const CONNECTIONS = 8;
-const BESIDE: LinkProfile = {
+const SAME_HOST: LinkProfile = {
   name: "local",
   latency: { kind: "constant", value: 1_000 },
   connections: 1,
@@ -92,7 +94,7 @@ export function createSystem<S extends Settings, Topology>(
       const [sender, receiver] = [simulation.processes[from.address]!, simulation.processes[to.address]!];
       const own = ownRouting?.(sender.role, receiver.role, sender.host === receiver.host);
       if (own !== undefined) return own;
-      if (sender.host === receiver.host) return BESIDE;
+      if (sender.host === receiver.host) return SAME_HOST;
       return sender.role === receiver.role && rolesInOrder.has(sender.role) ? inOrderLink : between;
     },
     ...(check && {
@@ -116,7 +118,8 @@ export function createSystem<S extends Settings, Topology>(
         ...(hasDisk && { disk }),
       }),
     addProcess(process) {
-      if (nodes.length >= PROCESSES_MAX) throw userCodeError(`it has more than ${PROCESSES_MAX} processes`);
+      if (nodes.length >= PROCESSES_MAX)
+        throw userCodeError(`the deployment has more than ${PROCESSES_MAX} processes`);
       const { costs: _costs, pools: _pools, ...withoutCosts } = process;
       const address = simulation.addProcess(free ? withoutCosts : { ...process, wakeLatency, cpuJitter });
       nodes.push(address);
@@ -136,7 +139,7 @@ export function createSystem<S extends Settings, Topology>(
         machine,
         config: given,
         name,
-        colocateWith: beside,
+        colocateWith,
         costs,
         hasDisk = false,
         onDisk = [],
@@ -150,13 +153,15 @@ export function createSystem<S extends Settings, Topology>(
       for (const each of [role, named]) {
         if (!NAME.test(each))
           throw userCodeError(
-            `${JSON.stringify(each)} is no name of letters, digits, dots, dashes and underscores`,
+            `invalid role or process name ${JSON.stringify(each)}; use letters, digits, dots, dashes and underscores`,
           );
       }
       const host =
-        beside === undefined ? lowLevel.addHost(named, hasDisk) : simulation.processes[beside]!.host;
+        colocateWith === undefined
+          ? lowLevel.addHost(named, hasDisk)
+          : simulation.processes[colocateWith]!.host;
       if (onDisk.length > 0 && host.disk === undefined)
-        throw userCodeError(`${named} has no disk for what is to be on it`);
+        throw userCodeError(`${named} has onDisk but no disk; set hasDisk: true`);
       for (const [table, key, value] of onDisk) host.disk!.setUp(table, key, value);
       if (inOrder) rolesInOrder.add(role);
       return lowLevel.addProcess({
@@ -211,5 +216,5 @@ export function createSystem<S extends Settings, Topology>(
   };
 }
 
-/** As the probes of the published machines' connections: who has lost its power is missed after this. */
+/** TCP keep-alive, as in the papers' deployments: a peer notices a host's power loss after this time. */
 const KEEP_ALIVE_NANOS = 10_000_000_000;

@@ -1,6 +1,6 @@
 /**
- * The machines of the published experiments (AWS c5 and c5d, 3.6 GHz) and their kernel. All systems share these
- * constants, so that a comparison shows the differences between the systems.
+ * The machines of the published experiments (AWS c5 and c5d, 3.6 GHz) and their kernel. All systems share
+ * these constants, so that a comparison shows the differences between the systems.
  */
 
 import { MICROSECOND } from "../../sim/units.ts";
@@ -47,7 +47,9 @@ export const MACHINE_COST_SETTINGS = {
 
 export const MACHINE_COSTS = defaultsOf(MACHINE_COST_SETTINGS);
 
-/** CPU times, in nanoseconds, of work that every log does. Sharing them makes logs differ by protocol only. */
+/**
+ * CPU times, in nanoseconds, of work that every log does. Sharing them makes logs differ by protocol only.
+ */
 export const LOG_WORK_SETTINGS = {
   operation: cost(
     1_000,
@@ -70,7 +72,7 @@ export const JSON_GO = cost(
   measured("7 to 17 ns with reflection; more for short values."),
 );
 
-/** How the processors of a machine are shared (docs/guides/kernel.md, "Hosts"). */
+/** The CPU model of a host: hyperthreads, caches, noisy neighbours and run queues (docs/guides/kernel.md). */
 export const PROCESSORS = {
   siblingSlowdown: factor(
     1.6,
@@ -109,13 +111,13 @@ export const PROCESSORS = {
 
 export type Processors = ValuesOf<typeof PROCESSORS>;
 
-/** Of all that is known of a cluster, what a host is told of its processors. */
+/** Extracts the CPU settings of a host from a cluster's configuration. */
 export function processorsOf(cluster: Processors): Processors {
   const { siblingSlowdown, coldCachesNanos, neighbourNoise, runQueues } = cluster;
   return { siblingSlowdown, coldCachesNanos, neighbourNoise, runQueues };
 }
 
-/** What connects machines and wakes their threads. */
+/** The network between hosts, and the timing of threads. */
 export const MACHINES = {
   latency: times(
     {
@@ -167,7 +169,10 @@ export const HOST_NETWORK_DEFAULTS: HostNetworkConfig = defaultsOf(HOST_NETWORK_
 /** A c5d.2xlarge has 8 hyperthreads on 4 cores. */
 export const CORES_PER_HOST = 8;
 
-/** The disk of a storage host: NVMe of a c5d instance, about 100 us a read and a flush of the device's cache, 1 GB/s sequential. */
+/**
+ * The disk of a storage host, a c5d instance's NVMe device: about 100 us per read or sync, and 1 GB/s
+ * sequentially.
+ */
 export const DISK_SETTINGS = {
   readLatency: times(
     { kind: "lognormal", median: 90 * MICROSECOND, sigma: 0.3 },
@@ -179,7 +184,7 @@ export const DISK_SETTINGS = {
     "Latency of making writes durable.",
     assumed("A small local NVMe device."),
   ),
-  bytesPerSecond: byteRate(1_000_000_000, "Bytes that the device reads or writes in a second.", {
+  bytesPerSecond: byteRate(1_000_000_000, "Read and write throughput of the device.", {
     ...assumed("A small local NVMe device."),
     min: 1,
   }),

@@ -1,6 +1,7 @@
 /**
- * The invariant harness, which is the same for every system and for `run` and `fuzz`. A system contributes its rules
- * and a checker. The harness collects the violations that the checker reports, and rejects undeclared names.
+ * The invariant harness, which is the same for every system and for `run` and `fuzz`. A system contributes
+ * its rules and a checker. The harness collects the violations that the checker reports, and rejects
+ * undeclared names.
  *
  * Checking never affects a run: the digest is the same with and without it.
  */
@@ -39,7 +40,9 @@ export function monitorInvariants<Name extends string>(
   const { observe, finish } = createChecker({
     report(invariant, atNanos, message) {
       if (!Object.hasOwn(rules, invariant))
-        throw userCodeError(`its check says that "${invariant}" is broken, which is none of its promises`);
+        throw userCodeError(
+          `the check reported a violation of "${invariant}", which the system's invariants do not declare`,
+        );
       report(invariant, atNanos, oneLine(message));
     },
   });

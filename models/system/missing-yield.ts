@@ -1,19 +1,26 @@
 /**
- * Who asks for something without `yield*` has made a generator that nobody runs: it does not take place, and nothing else would say so. So programs of
- * users are run with a list of what they have asked for and not begun, and it is an error if something is left at the end.
+ * Detects a missing `yield*` in user code. Calling `sleep(...)` without `yield*` creates a generator that
+ * never runs, so the request silently has no effect. This module tracks the generators that a program has
+ * created but not started, and throws if any are left when the program returns.
  */
 
 import { errorAt, expectSteps, userCodeError } from "./user-code-error.ts";
 
 type Steps = Generator<unknown, unknown, unknown>;
 
-/** What the program that runs at this moment has asked for and not begun; undefined: nobody looks. Nothing but that error depends on it. */
-let idle: Map<Steps, string> | undefined;
+/**
+ * The generators that the running program has created but not started, with the name of each function.
+ * Undefined while no user program runs. Only the error depends on this state, so steps stay pure.
+ */
+let unstarted: Map<Steps, string> | undefined;
 
-/** Errors that tell where things were asked for; undefined: nobody wants to know, because each takes longer than what is asked for. */
-let places: Map<Steps, Error> | undefined;
+/**
+ * The stack trace of each generator's creation. Set only while locating an error, because stack traces are
+ * expensive.
+ */
+let callSites: Map<Steps, Error> | undefined;
 
-/** What programs are written with, each function under its name. */
+/** Wraps API functions so that the generators they return are tracked. */
 export function starred<Functions extends object>(functions: Functions, prefix = ""): Functions {
   const watched = Object.entries(functions).map(([name, each]) => [
     name,
@@ -24,19 +31,22 @@ export function starred<Functions extends object>(functions: Functions, prefix =
   return Object.fromEntries(watched) as Functions;
 }
 
-/** Runs the program of `who`, and throws if it has asked for something that has not begun when it ends. What is thrown into it gets its place. */
+/**
+ * Runs a program and throws if it leaves a generator unstarted. An error that is thrown into the program gets
+ * the stack trace of the request that caused it. `who` names the program in messages.
+ */
 export function* expectStars<Request, Value, Result>(
   who: string,
   program: () => Generator<Request, Value, Result>,
 ): Generator<Request, Value, Result> {
-  const its = new Map<Steps, string>();
+  const own = new Map<Steps, string>();
   const within = <Given>(run: () => Given): Given => {
-    const others = idle;
-    idle = its;
+    const others = unstarted;
+    unstarted = own;
     try {
       return run();
     } finally {
-      idle = others;
+      unstarted = others;
     }
   };
   const steps = expectSteps(within(program), who);
@@ -47,60 +57,66 @@ export function* expectStars<Request, Value, Result>(
     try {
       result = yield step.value;
     } catch (error) {
-      throw errorAt(error as Error, placeOf(program, results));
+      throw errorAt(error as Error, callSiteOf(program, results));
     }
     results.push(result);
     step = within(() => steps.next(result));
   }
   const { value } = step;
-  for (const name of its.values())
+  for (const name of own.values())
     throw errorAt(
-      userCodeError(`${who} asks for ${name}(...) without "yield*", so it does not take place`),
-      placeOf(program, results),
+      userCodeError(`${who} calls ${name}(...) without "yield*", so the call has no effect`),
+      callSiteOf(program, results),
     );
   return value;
 }
 
-/** Where a program has asked for what has not begun, or else for what it waits for: it is run once more, on what it was given. */
-function placeOf<Result>(
+/**
+ * Replays a program with its recorded results. Returns the stack trace of the first unstarted generator, or
+ * else of the latest request.
+ */
+function callSiteOf<Result>(
   program: () => Generator<unknown, unknown, Result>,
   results: readonly Result[],
 ): Error | undefined {
-  const others = idle;
-  const its = new Map<Steps, string>();
-  idle = its;
-  places = new Map();
+  const others = unstarted;
+  const own = new Map<Steps, string>();
+  unstarted = own;
+  callSites = new Map();
   try {
     const steps = program();
     steps.next(...([] as unknown as [Result]));
     for (const result of results) steps.next(result);
-    const [first] = its.keys();
-    return first === undefined ? [...places.values()].at(-1) : places.get(first);
+    const [first] = own.keys();
+    return first === undefined ? [...callSites.values()].at(-1) : callSites.get(first);
   } finally {
-    idle = others;
-    places = undefined;
+    unstarted = others;
+    callSites = undefined;
   }
 }
 
-function watch(asked: unknown, name: string): unknown {
-  if (!isSteps(asked)) return isInterface(asked) ? starred(asked) : asked;
-  const its = idle;
-  if (its === undefined) return asked;
-  its.set(asked, name);
-  places?.set(asked, new Error("asked for here"));
-  const { next } = asked;
-  asked.next = (...result) => {
-    its.delete(asked);
-    const step = next.apply(asked, result);
+function watch(steps: unknown, name: string): unknown {
+  if (!isSteps(steps)) return isInterface(steps) ? starred(steps) : steps;
+  const own = unstarted;
+  if (own === undefined) return steps;
+  own.set(steps, name);
+  callSites?.set(steps, new Error("requested here"));
+  const { next } = steps;
+  steps.next = (...result) => {
+    own.delete(steps);
+    const step = next.apply(steps, result);
     return step.done === true && isInterface(step.value) ? { done: true, value: starred(step.value) } : step;
   };
-  return asked;
+  return steps;
 }
 
 const isSteps = (value: unknown): value is Steps =>
   typeof (value as Steps | undefined)?.next === "function" && Symbol.iterator in (value as Steps);
 
-/** Whether this is something to ask more of, such as a transaction. Data has no functions, and its first field tells. */
+/**
+ * Whether a value is an API object, such as a transaction, and not data. Data has no functions, so checking
+ * the first field is enough.
+ */
 function isInterface(value: unknown): value is object {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
   for (const name in value) return typeof (value as Record<string, unknown>)[name] === "function";

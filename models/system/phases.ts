@@ -1,6 +1,6 @@
 /**
- * Names for the pieces of an operation's critical path (sim/trace/critical-path.ts): what a message on its way, the step that takes it in, or
- * the wait for a timer is called in the model's own words. A model has a table of rows, by message or timer.
+ * Names the segments of an operation's critical path (sim/trace/critical-path.ts) in a model's own terms. For
+ * each message kind and timer, a model names the transit, the step that handles it, and any wait.
  */
 
 import type { Tagged, TimerName } from "../../sim/machine.ts";
@@ -9,44 +9,51 @@ import type { InputKind } from "../../sim/trace/records.ts";
 import type { CausalDependency } from "../../sim/trace/search.ts";
 
 export interface PhaseRow {
-  /** Only at processes of this role; a row without comes last. */
+  /** Restricts the row to processes of this role. A row without `at` must come last. */
   readonly at?: string;
-  /** What its way to the process is called, the wait for a thread there included. */
+  /** The name of the transit to the process, including the wait for a thread there. */
   readonly way: string;
-  /** What the step itself is called; default: as its way. */
+  /** The name of the step that handles the input. Default: `way`. */
   readonly step?: string;
-  /** What waiting for it is called, of timers and where it takes up something that has come before. */
+  /**
+   * The name of the wait for this input: a timer's delay, or the time for which an earlier input was held.
+   */
   readonly waiting?: string;
-  /** The same by what waits, where that makes a difference. */
+  /** Overrides `waiting`, by the kind of the held input. */
   readonly waitingWith?: Readonly<Record<string, string>>;
-  /** What the process has taken in before and may have waited for this step: kinds of messages, and timers. */
+  /** The message kinds and timers that the process may have received earlier and held until this step. */
   readonly takesUp?: readonly TimerName[];
-  /** By what it goes on, and as what it is answered (sim/trace/search.ts, `TakesUp`). */
+  /**
+   * The message kinds by which a held input continues (`sends`) and is answered (`answers`). See
+   * `CausalDependency` in sim/trace/search.ts.
+   */
   readonly sends?: readonly TimerName[];
   readonly answers?: readonly TimerName[];
 }
 
 /**
- * By kind of message or name of timer. Of timers with a number in their name what stands before it counts (`retry` of `retry 17`), of
- * those that are a number `#` and the role (`#client`).
+ * Rows by message kind or timer name. A timer such as `retry 17` uses the key `retry`. A numeric timer uses
+ * `#` and the role, such as `#client`.
  */
 export type PhaseTable = Readonly<Record<string, PhaseRow | readonly PhaseRow[]>>;
 
 export interface Phases {
   /** For `TraceOptions.keyOf`. */
   readonly keyOf: (message: Tagged) => number | undefined;
-  /** `waits`: of a wait for a step, the message or timer that had come before and waits for it. */
+  /**
+   * Returns the name of a segment. For a wait, `waits` is the earlier message or timer that is being held.
+   */
   phaseOf(role: string, kind: InputKind, name: TimerName, part: Part, waits?: TimerName): string;
   takenUpBy(role: string, kind: InputKind, name: TimerName): CausalDependency | undefined;
 }
 
-/** What the parts of the step itself are; the rest is on the way to it. */
+/** The segments that belong to the step itself, and those that are waits. All others count as transit. */
 const OF_STEP: ReadonlySet<Part> = new Set<Part>(["wakeUp", "cpu", "diskRead"]);
 const OF_WAIT: ReadonlySet<Part> = new Set<Part>(["timer", "sync", "waiting"]);
 
-export const LATE = "before the client begins it";
-export const UNKNOWN = "before what is recorded";
-const START = "start of a process";
+export const LATE = "delay in the load generator";
+export const UNKNOWN = "before the trace began";
+const START = "process start-up";
 
 export function createPhases(table: PhaseTable, keyOf: Phases["keyOf"]): Phases {
   const rowOf = (role: string, kind: InputKind, name: TimerName): PhaseRow | undefined => {

@@ -20,5 +20,5 @@ export const fromSource = tag("read from source");
 /** Estimated from the work that the step does. */
 export const assumed = tag("assumed");
 
-/** Chosen or adjusted while a published result was in view, even if a measurement bounded the choice. */
+/** Tuned against a published result, even if a measurement bounded the choice. */
 export const fitted = tag("fitted");

@@ -12,8 +12,8 @@ export interface RateStep {
 export type Rate = number | readonly RateStep[];
 
 /**
- * Returns the time at which `requests` more requests have arrived since `sinceNanos`, or FOREVER if they never
- * do. Times count from the start of the load.
+ * Returns the time at which `requests` more requests have arrived since `sinceNanos`, or FOREVER if they
+ * never do. Times count from the start of the load.
  */
 export function momentAfter(rate: Rate, sinceNanos: Nanos, requests: number): number {
   if (typeof rate === "number") return rate > 0 ? sinceNanos + (requests * SECOND) / rate : FOREVER;

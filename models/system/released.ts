@@ -1,12 +1,15 @@
-/** What settings of released systems have in common. */
+/** Helpers for settings that mirror the flags of the released Nightcore and Boki. */
 
 import { THREADS_MAX } from "../../sim/events/events.ts";
 import { count } from "./settings.ts";
 
-/** Where the default of a setting comes from. */
-export const flag = (name: string): string => `flag \`${name}\` of the release`;
+/** Returns the `source` text of a default that comes from a flag. */
+export const flag = (name: string): string => `flag \`${name}\` of the released code`;
 
-/** The kernel tells so many threads of a process apart, and a storage node has two more, for its session and its database. */
+/**
+ * The simulation kernel's thread limit, minus the two threads of a storage node's ZooKeeper session and
+ * database.
+ */
 const IO_THREADS_MAX = THREADS_MAX - 2;
 
 export const ioThreads = (role: string) =>

@@ -3,7 +3,7 @@
  * (docs/guides/custom-protocol.md). coroutines.ts executes the requests.
  *
  *     *append(client) {
- *       const token = yield* ask<Token>(client.places.sequencer, { kind: "token" });
+ *       const token = yield* ask<Token>(client.topology.sequencer, { kind: "token" });
  *       return ok({ position: token.position });
  *     }
  *
@@ -56,8 +56,8 @@ export const failed = (output?: unknown): OperationResult => ({ outcome: "failed
 export const unknown = (output?: unknown): OperationResult => ({ outcome: "unknown", output });
 
 /**
- * Sends a message and returns the reply, which the receiver builds with `answer`. Returns undefined if no reply
- * arrives within `withinNanos`. Without a timeout, waits until the run ends.
+ * Sends a message and returns the reply, which the receiver builds with `replyTo`. Returns undefined if no
+ * reply arrives within `withinNanos`. Without a timeout, waits until the run ends.
  */
 export function* ask<Reply extends Tagged>(
   to: Address,
@@ -72,8 +72,8 @@ export function* ask<Reply extends Tagged>(
 }
 
 /**
- * Sends several messages concurrently and waits for `enough` replies (default: all) or the timeout. Returns the
- * replies in the order of the requests, with undefined for each one that has not arrived.
+ * Sends several messages concurrently and waits for `enough` replies (default: all) or the timeout. Returns
+ * the replies in the order of the requests, with undefined for each one that has not arrived.
  */
 export function* askAll<Reply extends Tagged>(
   questions: readonly RpcRequest[],
@@ -104,7 +104,9 @@ export function* sample(distribution: Distribution): Step<number> {
   return (yield { kind: "sample", distribution }) as number;
 }
 
-/** Returns the value that this process last passed to `remember`; undefined after a crash. Do not modify it. */
+/**
+ * Returns the value that this process last passed to `remember`; undefined after a crash. Do not modify it.
+ */
 export function* recall<Value>(): Step<Value | undefined> {
   return (yield { kind: "recall" }) as Value | undefined;
 }

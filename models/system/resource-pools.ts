@@ -1,24 +1,27 @@
-/** Places that only so many can have at a time, and that are no stations of the kernel: workers, threads of consumers, connections of clients. */
+/**
+ * Resource pools: limited sets of function workers, consumer threads or client connections. They are not
+ * stations of the kernel, but requests can queue for them.
+ */
 
-/** What is so of a kind of place for all of a run. */
+/** The properties of a pool that stay fixed during a run. */
 export interface PlaceTraits {
-  /** `function workers`, `connections of visitors`. */
+  /** A display name, such as `function workers` or `connections of visitors`. */
   readonly name: string;
   readonly kind: "workers" | "connections" | "calls" | "consumers";
-  /** How many there can be at most; undefined: any number. */
+  /** The maximum size, or undefined if the pool is unbounded. */
   readonly countMax?: number | undefined;
-  /** Whether work may wait here that no client waits for, so that no latency shows it. */
+  /** Whether the pool can queue work that no client waits for, so that no latency shows its backlog. */
   readonly background?: boolean;
-  /** The function whose workers these are. */
+  /** For a pool of function workers: the function. */
   readonly fn?: string;
-  /** Functions whose answers are waited for while one of these is kept; undefined: any may be. */
+  /** The functions that a request may call while it holds a slot of this pool. Undefined means any. */
   readonly calls?: readonly string[] | undefined;
 }
 
-/** A kind of place as it is at a moment. Reading changes nothing: a run with a look at it has the digest of one without. */
+/** A snapshot of a pool. Taking one does not change the run or its digest. */
 export interface Places extends PlaceTraits {
   readonly count: number;
   readonly busy: number;
-  /** How many calls, requests or messages wait for one. */
+  /** The number of calls, requests or messages that wait for a slot. */
   readonly waiting: number;
 }

@@ -1,4 +1,6 @@
-/** The description of a run that a system receives: validated, complete, plain data that can cross threads. */
+/**
+ * The description of a run that a system receives: validated, complete, plain data that can cross threads.
+ */
 
 import type { FaultPlan } from "../../sim/faults/fault.ts";
 import type { Nanos } from "../../sim/units.ts";

@@ -1,29 +1,31 @@
 /**
- * Settings of a system: each is declared once, and fields of scenario files, their checks, `--set`, sweeps, the JSON Schema and what campaigns
- * try follow from that.
+ * Declarations of a system's settings. Scenario fields, their validation, `--set`, sweeps, the JSON Schema
+ * and the values that the fuzzer tries are all derived from them.
  */
 
 import type { Distribution } from "../../sim/random/distribution.ts";
 import type { Bytes, Nanos } from "../../sim/units.ts";
 import type { Provenance } from "./provenance.ts";
 
-/** What may be said of a setting beside its default and its meaning. */
+/** The optional properties of a setting. */
 export interface SettingDetails<Value> {
-  /** Where the default comes from, such as a flag of a released program. */
+  /** The origin of the default, such as a flag of the released code. */
   readonly source?: string;
-  /** For a constant of the performance model: whether it was measured, read from source, assumed or fitted. */
+  /**
+   * For a constant of the performance model: whether it was measured, read from source, assumed or fitted.
+   */
   readonly provenance?: Provenance;
-  /** What a campaign (`bokisim fuzz`) tries; default: only the setting's own. */
+  /** The values that `bokisim fuzz` tries. Without them, it uses the default. */
   readonly fuzzValues?: readonly Value[];
 }
 
-/** What a number may be, both ends included. */
+/** The inclusive bounds of a numeric setting. */
 export interface Range {
   readonly min?: number;
   readonly max?: number;
 }
 
-/** A setting; made by `count`, `time`, `size`, `share`, `onOff`, `word` and their like. */
+/** A setting. Create one with `count`, `time`, `size` or another function of this file. */
 export interface Setting<Value = unknown> extends SettingDetails<Value>, Range {
   readonly kind:
     | "count"
@@ -41,16 +43,16 @@ export interface Setting<Value = unknown> extends SettingDetails<Value>, Range {
     | "onOff"
     | "word";
   readonly byDefault: Value;
-  /** What it is, in a sentence. */
+  /** A description in one sentence. */
   readonly description: string;
   readonly words?: readonly Value[];
 }
 
-/** Settings by the names that scenarios have for them. */
-// biome-ignore lint/suspicious/noExplicitAny: settings of every kind side by side.
+/** Settings, by the names that scenario files use. */
+// biome-ignore lint/suspicious/noExplicitAny: the settings have different value types.
 export type Settings = Readonly<Record<string, Setting<any>>>;
 
-/** What settings are in a run: numbers, truth values, words and distributions, as plain data. */
+/** The values of settings in a run, as plain data. */
 export type ValuesOf<S extends Settings> = {
   readonly [Name in keyof S]: S[Name] extends Setting<infer Value> ? Value : never;
 };
@@ -66,48 +68,48 @@ const settingOf =
     ...details,
   });
 
-/** A whole number, from 0 on unless `least` says otherwise. */
+/** An integer. The default `min` is 0. */
 export const count = settingOf<number, Ranged<number>>("count");
 
-/** Whole numbers by names that a file gives. */
+/** A table of integers, with keys that the scenario file chooses. */
 export const counts = settingOf<Readonly<Record<string, number>>, Ranged<Readonly<Record<string, number>>>>(
   "counts",
 );
 
-/** Any number, without a unit. */
+/** A number without a unit. */
 export const number = settingOf<number, Ranged<number>>("number");
 
-/** How many times as much something is. */
+/** A multiplier. */
 export const factor = settingOf<number, Ranged<number>>("factor");
 
-/** A factor that is drawn anew each time. */
+/** A distribution of multipliers, sampled at each use. */
 export const factors = settingOf<Distribution>("factors");
 
-/** A length of time in nanoseconds, written with its unit in a file: `10 * MILLISECOND`, and `10ms` there. */
+/** A duration. Code uses nanoseconds (`10 * MILLISECOND`), and scenario files use a unit (`10ms`). */
 export const time = settingOf<Nanos, Ranged<Nanos>>("time");
 
-/** A length of time that is drawn anew each time. */
+/** A distribution of durations, sampled at each use. */
 export const times = settingOf<Distribution>("times");
 
-/** What a step costs, in nanoseconds and parts of them. */
+/** A CPU cost in nanoseconds, which may be fractional. */
 export const cost = settingOf<Nanos>("cost");
 
-/** A size in bytes, written with its unit in a file. */
+/** A size. Code uses bytes, and scenario files use a unit (`1KiB`). */
 export const size = settingOf<Bytes, Ranged<Bytes>>("size");
 
-/** The line rate of a network interface in bits a second; 0: `unlimited`. */
+/** The line rate of a network interface in bits per second. 0 means unlimited. */
 export const bitRate = settingOf<number>("bitRate");
 
-/** What a disk reads or writes, in bytes a second. */
+/** The throughput of a disk in bytes per second. */
 export const byteRate = settingOf<number, Ranged<number>>("byteRate");
 
-/** A share from 0 to 1, in a file also as a percentage. */
+/** A number from 0 to 1. Scenario files may write it as a percentage. */
 export const fraction = settingOf<number>("share");
 
-/** Something that is on or off. */
+/** A boolean. */
 export const onOff = settingOf<boolean>("onOff");
 
-/** One of several words, the first of which is the default. */
+/** A choice between words. The first word is the default. */
 export const oneOf = <const Word extends string>(
   words: readonly [Word, ...Word[]],
   description: string,
@@ -120,7 +122,7 @@ export const oneOf = <const Word extends string>(
   ...details,
 });
 
-/** All settings at their defaults. */
+/** Returns the default value of every setting. */
 export function defaultsOf<S extends Settings>(settings: S): ValuesOf<S> {
   return Object.fromEntries(
     Object.entries(settings).map(([name, { byDefault }]) => [name, byDefault]),

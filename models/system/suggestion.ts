@@ -2,7 +2,10 @@
 
 import { closest, distance } from "fastest-levenshtein";
 
-/** `; did you mean "x"?` when a name is near enough to be a typo, else the names there are. */
+/**
+ * Returns `; did you mean "x"?` if a name is close enough to be a typo, and otherwise a list of the valid
+ * names.
+ */
 export function suggestion(found: string, names: readonly string[], noun = "allowed here"): string {
   const name = guess(found, names);
   if (name !== "") return name;
@@ -11,16 +14,18 @@ export function suggestion(found: string, names: readonly string[], noun = "allo
   return `; ${noun}: ${names.slice(0, NAMES_MAX).map(apart).join(", ")}${more}`;
 }
 
-/** More than any mapping has fields; processes and functions may be thousands. */
+/**
+ * Large enough to list the fields of any mapping. A deployment can have thousands of processes or functions.
+ */
 const NAMES_MAX = 60;
 
-/** `; did you mean "x"?` behind a text that has all the names already, or nothing. */
+/** Returns `; did you mean "x"?` or an empty string, for a message that already lists the valid names. */
 export function guess(found: string, names: readonly string[]): string {
   const name = nearest(found, names);
   return name === undefined ? "" : `; did you mean "${name}"?`;
 }
 
-/** A name that has a comma itself would look like two. */
+/** Quotes a name that contains a comma, which would otherwise look like two names. */
 const apart = (name: string): string => (name.includes(",") ? JSON.stringify(name) : name);
 
 function nearest(found: string, names: readonly string[]): string | undefined {
@@ -28,12 +33,13 @@ function nearest(found: string, names: readonly string[]): string | undefined {
   const lower = found.toLowerCase();
   const same = names.find((name) => name.toLowerCase() === lower);
   if (same !== undefined) return same;
-  // Two letters in the wrong order are one typo, but two steps of the distance. In digits they make another number.
+  // Swapped letters are one typo but have an edit distance of 2. Swapped digits are a different number, not a
+  // typo.
   const swapped = [...found.matchAll(/(?=(\p{L})(\p{L}))/gu)]
     .map(({ index, 1: a, 2: b }) => `${found.slice(0, index)}${b}${a}${found.slice(index + 2)}`)
     .find((each) => names.includes(each));
   if (swapped !== undefined) return swapped;
   const best = closest(found, names);
-  // Of a name of two letters one is too much to be a typo: P21 is not P1.
+  // Allow one edit per three characters, so that P21 does not suggest P1.
   return distance(found, best) <= Math.min(found.length, best.length) / 3 ? best : undefined;
 }

@@ -1,10 +1,10 @@
 /**
- * The System interface. Every command works on every system through it, and models/built-in.ts lists the systems
- * that ship. Generic code never asks which system it has: if it needs to know something, this interface gains an
- * optional member.
+ * The System interface. Every command works on every system through it, and models/built-in.ts lists the
+ * systems that ship. Generic code never asks which system it has: if it needs to know something, this
+ * interface gains an optional member.
  *
- * A system knows nothing about files. scenarios/systems/ derives its YAML syntax from `settings`, `operations` and
- * `processes`, unless the system has a syntax of its own there.
+ * A system knows nothing about files. scenarios/systems/ derives its YAML syntax from `settings`,
+ * `operations` and `processes`, unless the system has a syntax of its own there.
  */
 
 import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
@@ -30,7 +30,10 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
   readonly settings: Settings;
   /** Returns the constraints between settings that `values` violates. */
   conflicts?(values: SettingValues): readonly Conflict[];
-  /** Returns the names of the processes by role, without clients. The standard syntax checks fault targets with it. */
+  /**
+   * Returns the names of the processes by role, without clients. The standard syntax checks fault targets
+   * with it.
+   */
   processes?(values: SettingValues): ReadonlyMap<string, readonly string[]>;
   /** The operations that a workload can ask for. */
   readonly operations: Readonly<Record<string, { readonly description: string }>>;
@@ -70,8 +73,8 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
   /** The fault model and case generator behind `fuzz --system`. */
   readonly fuzz?: Fuzzing<C>;
   /**
-   * Returns the faults, without times, that `fuzz SCENARIO` injects if the scenario lists none. If a system has this
-   * member, that command runs the scenario itself under random faults instead of generating cases.
+   * Returns the faults, without times, that `fuzz SCENARIO` injects if the scenario lists none. If a system
+   * has this member, that command runs the scenario itself under random faults instead of generating cases.
    */
   scenarioFaults?(scenario: S): readonly UntimedFault[];
 

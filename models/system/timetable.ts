@@ -1,7 +1,7 @@
 /**
- * The published load generator's clock: a modified wrk2 whose connections each have a timetable of their own
- * (docs/models/boki.md, "Workloads"; docs/models/applications.md, "Clients"). Connection by connection: when its requests are due,
- * how fast it may catch up, and how late its timer wakes it.
+ * The timing of the papers' load generator, a modified wrk2 in which each connection follows its own
+ * timetable (docs/models/applications.md). This module computes when a connection's requests are due, how
+ * fast it may catch up, and how late its timer fires.
  */
 
 import type { Effects } from "../../sim/machine.ts";
@@ -10,9 +10,9 @@ import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts
 import { fitted } from "./provenance.ts";
 import { times } from "./settings.ts";
 
-/** A connection that has fallen behind goes through its timetable so many times as fast until it is on time again. */
+/** A connection that is behind its timetable sends at this multiple of its rate until it has caught up. */
 const CATCH_UP = 1.2;
-/** Threads of the generator in the published experiments of Nightcore. */
+/** The generator's thread count in the Nightcore paper's experiments. */
 export const TIMETABLE_THREADS = 4;
 /** Connections of one thread start this far apart. */
 const CONNECTION_STAGGER_NANOS: Nanos = 5 * MILLISECOND;
@@ -23,10 +23,13 @@ export const POLL_DELAY = times(
 );
 const POLL: Distribution = POLL_DELAY.byDefault;
 
-/** Where a connection is on its timetable. */
+/** A connection's position in its timetable. */
 export interface Progress {
   sent: number;
-  /** When it fell behind, and when the request that it made then had been due; ON_TIME: it has caught up. */
+  /**
+   * When the connection fell behind, or `ON_TIME`. `behindFromNanos` is when the request that it sent then
+   * was due.
+   */
   behindSinceNanos: Nanos;
   behindFromNanos: Nanos;
 }
@@ -37,14 +40,14 @@ export function newProgress(): Progress {
 }
 
 /**
- * When the first request of a connection is due. Connections are dealt to threads in blocks, and connection i of every thread
- * shares its phase, as the threads start together.
+ * Returns when a connection's first request is due. Connections are assigned to threads in blocks. The
+ * threads start together, so connection i of every thread has the same phase.
  */
 export function firstDueNanos(startNanos: Nanos, index: number, connections: number, threads: number): Nanos {
   return startNanos + (index % Math.ceil(connections / threads)) * CONNECTION_STAGGER_NANOS;
 }
 
-/** How many requests are due between two moments, counted from the beginning of the load. */
+/** Returns how many requests are due between two times, which count from the start of the load. */
 export function dueBetween(
   { perSecond, connections, threads }: Readonly<Record<"perSecond" | "connections" | "threads", number>>,
   fromNanos: Nanos,
@@ -58,14 +61,15 @@ export function dueBetween(
   return due;
 }
 
-/** When request `sent` of a connection is due, counted from 0. */
+/** Returns when a connection's request number `sent`, counted from 0, is due. */
 export function dueNanos(firstNanos: Nanos, sent: number, periodNanos: number): Nanos {
   return firstNanos + Math.floor(sent * periodNanos);
 }
 
 /**
- * When a connection that is free makes the request that is due at a moment: now, if that has passed, but not faster than it may catch
- * up. The pace counts from when the connection fell behind, so that a request that leaves late does not make all later ones late.
+ * Returns when an idle connection sends the request that is due at `due`. An overdue request is sent as soon
+ * as the catch-up rate allows. That rate counts from when the connection fell behind, so one late request
+ * does not delay all later ones.
  */
 export function sendNanos(progress: Progress, due: Nanos, now: Nanos): Nanos {
   if (due > now) {
@@ -80,14 +84,17 @@ export function sendNanos(progress: Progress, due: Nanos, now: Nanos): Nanos {
   return Math.max(now, behindSinceNanos + Math.floor((due - behindFromNanos) / CATCH_UP));
 }
 
-/** How many requests of a connection are overdue, by more than its timer makes every one of them late. */
+/** Returns how many requests of a connection are overdue by more than the timer's usual delay. */
 export function overdue(due: Nanos, nowNanos: Nanos, periodNanos: number): number {
   const lateNanos = nowNanos - due;
   return lateNanos <= TIMER_NANOS_MAX ? 0 : 1 + Math.floor(lateNanos / periodNanos);
 }
 const TIMER_NANOS_MAX: Nanos = 2 * MILLISECOND;
 
-/** The generator waits with a timer of whole milliseconds in a loop that polls in whole milliseconds, so a request leaves late. */
+/**
+ * Returns the delay until a request is sent. wrk2's timer and event loop have millisecond resolution, so
+ * every request leaves late.
+ */
 export function waitNanos(timeNanos: Nanos, out: Pick<Effects, "now" | "sample">): Nanos {
   return (
     Math.max(0, timeNanos - out.now) + Math.floor(out.sample() * MILLISECOND) + Math.floor(out.sample(POLL))

@@ -1,30 +1,32 @@
 /**
- * A slip in a program that somebody has written, a system's or a function's, and not in what runs it: it does not do what is asked of such. Told by
- * its words, because errors that come from other threads have no class.
+ * The prefix of errors that a user's system or function code caused, as opposed to bugs in bokisim. They are
+ * recognised by this prefix because an error loses its class when it crosses threads.
  */
 
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { compile } from "../../sim/random/sampling.ts";
 
-export const SLIP = "In a program: ";
+export const SLIP = "Error in user code: ";
 
 export const userCodeError = (message: string): Error => new Error(`${SLIP}${message}`);
 
-/** An error as if it had been thrown where another one was made. */
+/** Gives `error` the stack frames of `place`, so that it points at the user's code. */
 export function errorAt(error: Error, place: Error | undefined): Error {
   const [, ...frames] = place?.stack?.split("\n") ?? [];
   if (frames.length > 0) error.stack = [`${error.name}: ${error.message}`, ...frames].join("\n");
   return error;
 }
 
-/** What a program says, on one line: it goes into tables, pages and files as it is. */
+/**
+ * Replaces line breaks and other control characters, because users' text goes into tables, pages and files.
+ */
 export const oneLine = (text: unknown): string => String(text).replaceAll(/\p{Cc}+/gu, " ");
 
-/** Each on one line: people break long sentences in their programs. */
+/** Applies `oneLine` to each description. */
 export const onOneLine = (sentences: Readonly<Record<string, string>> = {}): Record<string, string> =>
   Object.fromEntries(Object.entries(sentences).map(([name, description]) => [name, oneLine(description)]));
 
-/** Fields of requests that measure or count. */
+/** The fields of a request that must be non-negative numbers. */
 const NUMBERS: ReadonlySet<string> = new Set([
   "nanos",
   "withinNanos",
@@ -41,7 +43,10 @@ const NUMBERS: ReadonlySet<string> = new Set([
   "replyBytes",
 ]);
 
-/** Whoever misspells an argument has undefined, and what is reckoned with it is no number: times and results would follow from nothing. */
+/**
+ * Validates the numeric fields of a request. A misspelt argument yields undefined or NaN, which would
+ * silently corrupt times and results.
+ */
 export function expectNumbers(request: object, who: string): void {
   for (const field in request) {
     const value = (request as Record<string, unknown>)[field];
@@ -51,7 +56,7 @@ export function expectNumbers(request: object, who: string): void {
     ) {
       if (field === "withinNanos" && value === undefined) continue;
       throw userCodeError(
-        `${who} asks for something with ${field} ${wordOf(value)}; a number from 0 on is wanted`,
+        `${who} made a request whose ${field} is ${wordOf(value)}; it must be a non-negative number`,
       );
     }
   }
@@ -64,20 +69,20 @@ function expectDistribution(distribution: Distribution, who: string): void {
   try {
     compile(distribution);
   } catch (error) {
-    throw userCodeError(`${who} draws from what is no distribution: ${(error as Error).message}`);
+    throw userCodeError(`${who} samples an invalid distribution: ${(error as Error).message}`);
   }
 }
 
-/** `steps`: what the code of `who` has returned. */
+/** Throws unless `steps`, the value that the user's code returned, is a synchronous generator. */
 export function expectSteps<Steps extends Generator>(steps: Steps, who: string): Steps {
   if (typeof steps?.next === "function" && Symbol.iterator in steps) return steps;
   if (typeof steps === "object" && steps !== null && ("then" in steps || Symbol.asyncIterator in steps))
     throw userCodeError(
-      `${who} is async, and nothing here waits for promises: it is "*run() { ... }", without async`,
+      `${who} is async, but simulated code cannot await promises; write "*run() { ... }" without async`,
     );
-  throw userCodeError(`${who} returns no steps; is it "*run() { ... }" that was meant, with a star?`);
+  throw userCodeError(`${who} did not return a generator; write "*run() { ... }", with a star`);
 }
 
-/** `who` yields something else than what `ask` and the others make. */
+/** Returns the error for code that yields a value other than a request. */
 export const notARequest = (who: string): Error =>
-  userCodeError(`${who} yields what is no request; is it "yield* ask(...)" that was meant, with a star?`);
+  userCodeError(`${who} yielded a value that is not a request; write "yield* ask(...)", with a star`);

@@ -2,12 +2,12 @@
  * The load generator of a Boki deployment: a client outside the cluster that issues function calls
  * (docs/models/boki.md, "Workloads").
  *
- * Closed and paced loops are long calls: the client issues each call once and the function loops inside it, as in
- * the paper's queue experiments. The other arrival patterns issue one call per operation, which the client
- * measures from the time it was due.
+ * Closed and paced loops are long calls: the client issues each call once and the function loops inside it,
+ * as in the paper's queue experiments. The other arrival patterns issue one call per operation, which the
+ * client measures from the time it was due.
  *
- * The client restarts a loop whose call has failed or was lost with its engine. A single-operation call that gets
- * no reply times out with an unknown outcome.
+ * The client restarts a loop whose call has failed or was lost with its engine. A single-operation call that
+ * gets no reply times out with an unknown outcome.
  */
 
 import type { Address, Effects, Machine, OperationId, Outcome } from "../../sim/machine.ts";
@@ -55,7 +55,7 @@ export interface ClientState {
   /** Requests without a reply, in the order they were sent. */
   open: Map<number, OpenRequest>;
   /** Whether the timer that checks for timeouts is set. */
-  giveUpArmed: boolean;
+  timeoutArmed: boolean;
   readonly schedule: Schedule;
   /** The seed for the phases of paced loops (pace.ts). */
   readonly phases: number;
@@ -63,9 +63,9 @@ export interface ClientState {
   readonly logBook: Distribution;
 }
 
-const GIVE_UP = "giveUp";
+const TIMEOUT = "giveUp";
 /** How many times per timeout period the client checks for timeouts. */
-const LOOKS_PER_GIVE_UP = 4;
+const CHECKS_PER_TIMEOUT = 4;
 const PHASES = 2 ** 31;
 /** The delay before a failed loop is restarted. */
 const LOOP_PAUSE_NANOS: Nanos = 10 * MILLISECOND;
@@ -83,7 +83,7 @@ export const client: Machine<ClientConfig, ClientState, BokiMessage> = {
       config,
       nextRequest: firstNumber(out.now),
       open: new Map(),
-      giveUpArmed: false,
+      timeoutArmed: false,
       schedule,
       phases: arrival.kind === "paced" ? out.choose(PHASES) : 0,
       logBook: { kind: "zipf", count: logBooks.count, exponent: logBooks.zipfExponent },
@@ -94,7 +94,7 @@ export const client: Machine<ClientConfig, ClientState, BokiMessage> = {
   },
 
   receive(state, _from, message, out) {
-    if (message.kind !== "reply") throw new Error(`a client does not take ${message.kind}`);
+    if (message.kind !== "reply") throw new Error(`a client received the unexpected message ${message.kind}`);
     const open = state.open.get(message.request);
     if (open === undefined) {
       out.count("client.unknownReply");
@@ -104,12 +104,12 @@ export const client: Machine<ClientConfig, ClientState, BokiMessage> = {
     const failed = typeof message.output === "object" && message.output !== null && "error" in message.output;
     if (failed) out.count("client.callFailed");
     if (open.operation !== undefined) out.complete(open.operation, outcomeOf(message.output), message.output);
-    goOn(state, open, failed, out);
+    continueAfter(state, open, failed, out);
   },
 
   timeout(state, timer, out) {
-    if (timer === GIVE_UP) {
-      giveUp(state, out);
+    if (timer === TIMEOUT) {
+      expireRequests(state, out);
       return;
     }
     const { schedule, config } = state;
@@ -152,7 +152,12 @@ function startLoop(state: ClientState, index: number, out: Effects<BokiMessage>)
 }
 
 /** Continues the loop or the connection whose request has ended. */
-function goOn(state: ClientState, { index }: OpenRequest, failed: boolean, out: Effects<BokiMessage>): void {
+function continueAfter(
+  state: ClientState,
+  { index }: OpenRequest,
+  failed: boolean,
+  out: Effects<BokiMessage>,
+): void {
   const { kind } = state.config.workload.arrival;
   if (kind === "timetable") {
     const due = continueLane(state.schedule, index, index, out);
@@ -170,25 +175,25 @@ function outcomeOf(output: unknown): Outcome {
 }
 
 /** Times out overdue requests, and checks again later if any request is still in flight. */
-function giveUp(state: ClientState, out: Effects<BokiMessage>): void {
+function expireRequests(state: ClientState, out: Effects<BokiMessage>): void {
   const { giveUpNanos } = state.config;
-  state.giveUpArmed = false;
+  state.timeoutArmed = false;
   for (const [number, open] of [...state.open]) {
     if (out.now - open.sentNanos < giveUpNanos!) break;
     if (open.operation === undefined) continue;
     state.open.delete(number);
     out.count("client.callGivenUp");
     out.complete(open.operation, "unknown");
-    goOn(state, open, true, out);
+    continueAfter(state, open, true, out);
   }
-  if (state.open.size > 0) armGiveUp(state, out);
+  if (state.open.size > 0) armTimeout(state, out);
 }
 
-function armGiveUp(state: ClientState, out: Effects<BokiMessage>): void {
+function armTimeout(state: ClientState, out: Effects<BokiMessage>): void {
   const { giveUpNanos } = state.config;
-  if (state.giveUpArmed || giveUpNanos === undefined) return;
-  state.giveUpArmed = true;
-  out.setTimer(GIVE_UP, Math.ceil(giveUpNanos / LOOKS_PER_GIVE_UP));
+  if (state.timeoutArmed || giveUpNanos === undefined) return;
+  state.timeoutArmed = true;
+  out.setTimer(TIMEOUT, Math.ceil(giveUpNanos / CHECKS_PER_TIMEOUT));
 }
 
 /** Issues one function call. A single-operation call is measured from `due`, or else from now. */
@@ -207,6 +212,6 @@ function request(
   const operation =
     program === programs.once ? out.begin(`call ${workload.name}`, undefined, due) : undefined;
   state.open.set(number, { operation, index, sentNanos: out.now });
-  if (operation !== undefined) armGiveUp(state, out);
+  if (operation !== undefined) armTimeout(state, out);
   out.send(gateway, { kind: "request", request: number, logBook, input: { program, args } });
 }

@@ -1,4 +1,4 @@
-/** What clients do, as plain data: who calls when, on which LogBooks and tags, with which operations and sizes. */
+/** A workload of Boki's log, as plain data: its arrival pattern, LogBooks, tags, operations and sizes. */
 
 import type { Nanos } from "../../sim/units.ts";
 import type { Arrival } from "../system/arrivals.ts";
@@ -7,12 +7,15 @@ import type { OperationName, OperationSettings, Popularity } from "./operations.
 export interface WorkloadConfig extends OperationSettings {
   readonly name: string;
   readonly arrival: Arrival;
-  /** Weight of each operation; they need not add up to 1. */
+  /** The weight of each operation. The weights need not add up to 1. */
   readonly mix: Partial<Record<OperationName, number>>;
   readonly logBooks: Popularity;
-  /** Share of the calls, 0 to 1, that invoke a nested call on the same engine for their operation. */
+  /** The fraction of calls that perform their operation in a nested call on the same engine. */
   readonly nestedShare: number;
-  /** Offset of the first action after the start of the run, and when to stop; undefined: until the end. */
+  /**
+   * When the workload starts and stops, counted from the start of the run. Without `stopNanos` it runs until
+   * the end.
+   */
   readonly startNanos: Nanos;
   readonly stopNanos?: Nanos;
 }

@@ -1,8 +1,10 @@
 /**
- * Producers and consumers of BokiQueue that are calls of their own, each as long as the load lasts, as the published experiment has them.
+ * BokiQueue producers and consumers. As in the paper's experiment, each is one function call that lasts as
+ * long as the workload.
  *
- * What they measure is `push`, `pop` where it took something, `delivery` from the beginning of a push until its message is taken, and `done` until a consumer
- * that works on messages has finished with it. With leases only one of those that have had a message measures that.
+ * They measure `push`, non-empty `pop`s, `delivery` (from the start of a push until the message is popped)
+ * and `done` (until a consumer has processed the message). With leases, only the consumer whose confirmation
+ * succeeds records `done`.
  */
 
 import type { Nanos } from "../../sim/units.ts";
@@ -19,7 +21,7 @@ export interface LogProducer {
   readonly shards: number;
   readonly size: number;
   readonly interval: Nanos;
-  /** It ends after so many; 0: it does not. */
+  /** The number of messages to send; 0 means no limit. */
   readonly messages: number;
 }
 
@@ -37,14 +39,17 @@ export function* produceToLog(
 }
 
 export interface LogConsumer {
-  /** Which consumer this is, from 0: it empties the shard of this number, or one that it shares. */
+  /** The consumer's index, from 0. It consumes shard `consumer % shards`. */
   readonly consumer: number;
   readonly shards: number;
-  /** After it has found nothing it looks again so long after it has begun to look. */
+  /** The polling interval while the shard is empty. */
   readonly interval: Nanos;
-  /** How long it works on a message. */
+  /** The time to process a message. */
   readonly work: Nanos;
-  /** How long it has for that before somebody else gets the message; 0: whoever takes a message has it for good. */
+  /**
+   * The time after which an unconfirmed message is redelivered. With 0, a pop removes the message
+   * permanently.
+   */
   readonly lease: Nanos;
 }
 

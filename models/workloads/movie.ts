@@ -1,6 +1,6 @@
 /**
- * Movie reviews, the other published workload of workflows: a review is put together from parts that functions bring at the same time. Whoever brings
- * the last one has it stored.
+ * The movie review workload of the BokiFlow experiments. Several functions upload the parts of a review
+ * concurrently, and the one that adds the last part stores the review.
  */
 
 import type { Workflow } from "../libraries/workflows/api.ts";
@@ -9,7 +9,7 @@ import { workflow } from "../libraries/workflows/workflow.ts";
 const PARTS = 5;
 
 interface Review {
-  /** Names the review, and the item that it is put together in. */
+  /** The review's ID, which is also the key of the item that collects its parts. */
   readonly id: number;
   readonly user: number;
   readonly movie: number;
@@ -26,7 +26,7 @@ const upload = (flow: Workflow, review: Review, name: string, value: unknown) =>
 
 const list = (table: string, owner: "user" | "movie") =>
   workflow({
-    description: `Adds a review to those of its ${owner}.`,
+    description: `Adds a review to its ${owner}'s list.`,
     *run(flow, _, input) {
       const { id, [owner]: key } = input as Review;
       yield* flow.read(table, key);
@@ -36,7 +36,7 @@ const list = (table: string, owner: "user" | "movie") =>
 
 export const MOVIE = {
   "movie.review": workflow({
-    description: "Takes a review, and answers once all who have a part in it have been asked.",
+    description: "Accepts a review, and returns once every function that contributes a part has been called.",
     arguments: { user: 1, movie: 1 },
     *run(flow, { user, movie }) {
       const review: Review = { id: flow.id, user: Math.floor(user), movie: Math.floor(movie) };
@@ -50,27 +50,27 @@ export const MOVIE = {
     },
   }),
   "movie.begin": workflow({
-    description: "Makes the item that a review is put together in.",
+    description: "Creates the item that collects the parts of a review.",
     *run(flow, _, review) {
       yield* flow.write("parts", (review as Review).id, { count: 0 });
     },
   }),
   "movie.uniqueId": workflow({
-    description: "Brings the review's number.",
+    description: "Uploads the review's ID.",
     *run(flow, _, input) {
       const review = input as Review;
       yield* upload(flow, review, "id", review.id);
     },
   }),
   "movie.user": workflow({
-    description: "Looks up who wrote the review.",
+    description: "Looks up the author and uploads that part.",
     *run(flow, _, input) {
       const review = input as Review;
       yield* upload(flow, review, "user", yield* flow.read("users", review.user));
     },
   }),
   "movie.movieId": workflow({
-    description: "Looks up the movie, and has its rating brought.",
+    description: "Looks up the movie, uploads that part, and starts the upload of the rating.",
     *run(flow, _, input) {
       const review = input as Review;
       yield* upload(flow, review, "movie", yield* flow.read("movies", review.movie));
@@ -78,24 +78,24 @@ export const MOVIE = {
     },
   }),
   "movie.rating": workflow({
-    description: "Brings the rating.",
+    description: "Uploads the rating.",
     *run(flow, _, review) {
       yield* upload(flow, review as Review, "rating", 5);
     },
   }),
   "movie.text": workflow({
-    description: "Brings the text.",
+    description: "Uploads the text.",
     *run(flow, _, review) {
       yield* upload(flow, review as Review, "text", "x".repeat(256));
     },
   }),
   "movie.upload": workflow({
-    description: "Adds a part to a review, and has it stored if that was the last one.",
+    description: "Adds a part to a review, and stores the review if it is complete.",
     *run(flow, _, input) {
       const { review, name, value } = input as Part;
       yield* flow.change("parts", review.id, { set: { [name]: value }, add: { count: 1 } });
       const parts = (yield* flow.read("parts", review.id)) as { readonly count: number } | undefined;
-      // Who reads late may find that others have put it together already.
+      // The item is missing if another call has already completed the review.
       if (parts === undefined || parts.count < PARTS) return;
       for (const method of ["ReviewStorage.Store", "UserReview.Add", "MovieReview.Add"])
         yield* flow.callAsync(method, review);

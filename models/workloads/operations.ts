@@ -1,6 +1,6 @@
 /**
- * What a workload can mix: the operations of the function-side API, and those of queues on the log. All that is known of one stands here, and
- * scenario fields, their docs and remarks follow from it.
+ * The operations that a workload of Boki's log can mix: the log API, and BokiQueue's push and pop. Scenario
+ * fields, their documentation and their warnings are derived from this table.
  */
 
 import type { Distribution } from "../../sim/random/distribution.ts";
@@ -24,13 +24,13 @@ import type { QueueView } from "../libraries/queue/queue.ts";
 import { firstTurn, nextTurn, type ShardTurn, shardOf } from "../libraries/queue/shards.ts";
 import { popMessage, pushMessage } from "./queues.ts";
 
-/** How often each of n things is chosen: exponent 0 is uniform, about 1 is the classic web skew. */
+/** A Zipf distribution over `count` items. Exponent 0 is uniform, and about 1 is typical of web traffic. */
 export interface Popularity {
   readonly count: number;
   readonly zipfExponent: number;
 }
 
-/** Where in the log a read looks. */
+/** The position at which a read starts. */
 export type ReadPosition =
   /** Uniformly among the newest `records` that the client knows of. */
   | { readonly kind: "recent"; readonly records: number }
@@ -39,51 +39,51 @@ export type ReadPosition =
   /** The record after the last one this client read: it follows the tail. */
   | { readonly kind: "next" };
 
-/** What operations read of their workload. */
+/** The workload settings that operations use. */
 export interface OperationSettings {
-  /** Where there are pushes and pops: the shards of their queue. */
+  /** For `push` and `pop`, the tags are the shards of the queue. */
   readonly tags: Popularity;
   readonly tagsPerRecord: number;
   /** Payload of an appended record in bytes. */
   readonly recordBytes: Distribution;
   readonly auxBytes: Distribution;
   readonly readPosition: ReadPosition;
-  /** A trim gives up what lies further than so many places of the log behind the newest record of the LogBook. */
+  /** A trim keeps this many log positions before the LogBook's newest record. */
   readonly keepRecords: number;
 }
 
-/** What a looping client remembers of the log from round to round. */
+/** The state that a looping client keeps between rounds. */
 export interface Knowledge {
-  /** Its number among the clients of its workload. */
+  /** The client's index within its workload. */
   readonly index?: number;
-  /** The newest record it knows of. */
+  /** The newest record that the client has seen. */
   readonly newest?: Seqnum | undefined;
-  /** The record it read last, when it follows the log. */
+  /** The record that the client read last, for a client that follows the log. */
   readonly cursor?: Seqnum | undefined;
-  /** What it knows of the shard that it consumes. */
+  /** The client's view of the queue shard that it consumes. */
   readonly queue?: QueueView | undefined;
-  /** Which shard it pushes to next. */
+  /** The shard that the client pushes to next. */
   readonly turn?: ShardTurn | undefined;
 }
 
-/** Settings with distributions as objects that stay the same, so that their samplers are found again. */
+/** Settings with their distributions, which are created once because samplers are cached by identity. */
 export interface OperationPlan {
   readonly config: OperationSettings;
   readonly tag: Distribution;
-  /** One list per tag, shared by all records that carry just that tag: ten million lists of one take half a gigabyte. */
+  /** One shared list per tag, for records with only that tag. Ten million separate lists would use 0.5 GB. */
   readonly single: Map<number, readonly number[]>;
 }
 
 export type Steps<Result> = Generator<LogRequest, Result, RequestResult>;
 
-/** Fields of a workload in a scenario that only some operations have a use for. */
+/** The workload fields that only some operations use. */
 export type OperationField = "recordSize" | "tagsPerRecord" | "auxSize" | "read" | "keepRecords";
 
 export interface Operation {
-  /** What it is, in a sentence. */
+  /** A description in one sentence. */
   readonly description: string;
   readonly uses?: readonly OperationField[];
-  /** Carries it out, and returns what the client has learned: what that leaves out stays as it was. */
+  /** Performs the operation and returns the client's new state. Omitted fields keep their values. */
   readonly steps: (plan: OperationPlan, known: Knowledge) => Steps<Knowledge>;
 }
 
@@ -97,7 +97,7 @@ export const OPERATIONS = {
     },
   },
   readNext: {
-    description: "Read the first record at or after a place in the log.",
+    description: "Read the first record at or after a position in the log.",
     uses: ["read"],
     *steps(plan, known) {
       const from = yield* positionFor(plan, known, 0);
@@ -105,7 +105,7 @@ export const OPERATIONS = {
     },
   },
   readPrev: {
-    description: "Read the last record at or before a place in the log.",
+    description: "Read the last record at or before a position in the log.",
     uses: ["read"],
     *steps(plan, known) {
       const from = yield* positionFor(plan, known, SEQNUM_MAX);
@@ -119,7 +119,7 @@ export const OPERATIONS = {
     },
   },
   readNextBlock: {
-    description: "Read the first record at or after a place, and wait for one if there is none.",
+    description: "Read the first record at or after a position, blocking until there is one.",
     uses: ["read"],
     *steps(plan, known) {
       const from = yield* positionFor(plan, known, 0);
@@ -137,19 +137,19 @@ export const OPERATIONS = {
     },
   },
   trim: {
-    description: "Give up all but the newest records; see `keepRecords`.",
+    description: "Trim all but the newest records; see `keepRecords`.",
     uses: ["keepRecords"],
     *steps({ config: { keepRecords } }, known) {
       const tail = yield* checkTail(TAG_ALL);
       if (tail === undefined) return known;
-      // Positions begin anew in each view: a log that is shorter than what is to be kept is left alone.
+      // Positions restart in each view, so skip the trim while the view has fewer records than are kept.
       if (positionOf(tail.seqnum) >= keepRecords) yield* trim(TAG_ALL, tail.seqnum - keepRecords + 1);
       return { ...known, newest: Math.max(known.newest ?? 0, tail.seqnum) };
     },
   },
   push: {
     description:
-      "Put a message into a queue on the log. A looping client takes the shards, `tags`, in turn; who pushes once, or where some are more popular, draws one.",
+      "Push a message to a BokiQueue with one shard per tag. A looping client uses the shards round-robin. A single push, or one with skewed `tags`, picks a random shard.",
     uses: ["recordSize"],
     *steps({ config, tag }, known) {
       const { count, zipfExponent } = config.tags;
@@ -162,7 +162,7 @@ export const OPERATIONS = {
     },
   },
   pop: {
-    description: "Take a message from the client's shard of that queue, if there is one.",
+    description: "Pop a message from the client's shard of that queue, if there is one.",
     uses: ["recordSize", "auxSize"],
     *steps({ config, tag }, known) {
       // A looping client consumes one shard.
@@ -174,7 +174,7 @@ export const OPERATIONS = {
 
 export type OperationName = keyof typeof OPERATIONS;
 
-/** In the order of the docs, in which campaigns and clients draw from them too. */
+/** The order matters: clients and the fuzzer sample operations by index. */
 export const OPERATION_NAMES = Object.keys(OPERATIONS) as readonly OperationName[];
 
 const wholeBytes = (drawn: number): Bytes => Math.max(1, Math.round(drawn));
@@ -191,14 +191,14 @@ function* drawTags({ config: { tagsPerRecord }, tag, single }: OperationPlan): S
   return shared;
 }
 
-/** The tag a read asks for; a client that follows the log, or reads by position, reads every record. */
+/** Returns the tag to read. A client that follows the log or reads at any position uses `TAG_ALL`. */
 function* tagOf({ config, tag }: OperationPlan): Steps<number> {
   const { tags, tagsPerRecord, readPosition } = config;
   const isOfAll = tags.count === 0 || tagsPerRecord === 0 || readPosition.kind !== "recent";
   return isOfAll ? TAG_ALL : 1 + (yield* sample(tag));
 }
 
-/** Where a read begins; a client that knows of no record yet begins at `end`, the end of the log it reads away from. */
+/** Returns the seqnum at which a read starts. A client that has not seen a record yet starts at `end`. */
 function* positionFor({ config }: OperationPlan, known: Knowledge, end: Seqnum): Steps<Seqnum> {
   const { readPosition } = config;
   const { newest, cursor } = known;
@@ -211,7 +211,7 @@ function* positionFor({ config }: OperationPlan, known: Knowledge, end: Seqnum):
   return newest - back;
 }
 
-/** What a client knows after a read. */
+/** Returns the client's state after a read. */
 export function learn(known: Knowledge, entry: LogEntry | undefined): Knowledge {
   if (entry === undefined) return known;
   const newest = Math.max(known.newest ?? 0, entry.seqnum);

@@ -1,30 +1,33 @@
 /**
- * When clients that keep a pace begin their rounds (docs/models/boki.md, "Workloads"): each at a place of its own within the interval, or
- * all of a host at the same one.
+ * The start times of paced clients' rounds. Each client has its own phase within the interval, or all clients
+ * of a host share one.
  */
 
 import type { Nanos } from "../../sim/units.ts";
 import { hashLogBook } from "../boki/protocol/identifiers.ts";
 
-/** Who keeps a pace: the places of all clients of a workload follow from `phases`, that of one from its number or its host's. */
+/**
+ * A paced client. Its phase is a hash of the workload's seed `phases` and of `who`, the index of the client
+ * or its host.
+ */
 export interface Pace {
   readonly intervalNanos: Nanos;
   readonly phases: number;
   readonly who: number;
 }
 
-/** The first moment from `startNanos` on at which a round begins. */
+/** Returns the first start of a round at or after `startNanos`. */
 export function firstDueNanos(startNanos: Nanos, { intervalNanos, phases, who }: Pace): Nanos {
   const phaseNanos = Math.floor((hashLogBook(who, phases) / 2 ** 32) * intervalNanos);
   return startNanos + ((phaseNanos - (startNanos % intervalNanos) + intervalNanos) % intervalNanos);
 }
 
-/** A round comes earlier or later than an interval after the one before by up to this share of it. */
+/** The jitter of each interval, as a fraction of it. */
 const WANDER = 0.02;
 
 /**
- * When the round after one that was due at `dueNanos` is. No timer is so exact that it meets the same place of a cut's interval for
- * ever; those of one host that are due together stay together.
+ * Returns when the next round is due. The jitter keeps a client from staying in phase with the metalog's
+ * cuts, as no real timer would. Clients that share a phase get the same jitter.
  */
 export function nextDueNanos(dueNanos: Nanos, { intervalNanos, phases, who }: Pace): Nanos {
   const drawn = hashLogBook(dueNanos, phases + who) / 2 ** 32;

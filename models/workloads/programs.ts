@@ -1,9 +1,10 @@
 /**
- * What the functions of a workload do, as programs on the log's API: one operation drawn from the mix, once or in a loop.
+ * The function code of a workload on Boki's log: it samples an operation from the mix and performs it, once
+ * or in a loop.
  *
- * Each round of a loop is a program of its own that ends with `again`, so that its state stays as small as what the client
- * remembers: the newest record it knows of, and how far it has followed the log. An operation that the log could not carry out
- * ends its round, and the loop goes on after a pause; in a call of one operation it ends the call.
+ * Each round of a loop is a separate program that ends with `again`, so the loop's state stays small. A
+ * failed operation ends its round, and the loop continues after a pause. In a single-operation call, it fails
+ * the call.
  */
 
 import type { Distribution } from "../../sim/random/distribution.ts";
@@ -32,13 +33,13 @@ import {
 } from "./operations.ts";
 import { firstDueNanos, nextDueNanos, type Pace } from "./pace.ts";
 
-/** What a looping client remembers from round to round. */
+/** The state that a looping client keeps between rounds. */
 export interface ClientArgs extends Knowledge {
   readonly workload: string;
   readonly stopNanos: Nanos;
   readonly index: number;
   readonly rounds: number;
-  /** Of all paced loops of the workload: from this follows when each begins its rounds (pace.ts). */
+  /** The seed for the phases of the workload's paced loops (pace.ts). */
   readonly phases: number;
   /** When the current round was due, for a paced loop. */
   readonly dueNanos?: Nanos | undefined;
@@ -50,23 +51,25 @@ export interface OnceArgs {
 
 export const PROGRAM_ONCE = "once";
 export const PROGRAM_LOOP = "loop";
-/** What a nested call runs: one operation, and no further nesting. */
+/** The program of a nested call: one operation, without further nesting. */
 const PROGRAM_NESTED = "nested";
 
-/** A loop pauses for this long when an operation has failed, or it would do nothing but fail. */
+/** The pause after a failed operation, which keeps a loop from spinning on errors. */
 const PAUSE_NANOS: Nanos = 10 * MILLISECOND;
 
-/** A client that only reads asks for the tail at its first round and then every so many, to learn of newer records. */
+/**
+ * A read-only client checks the tail in its first round and then at this interval, to learn of newer records.
+ */
 const ROUNDS_BETWEEN_TAILS = 64;
 
-/** Who does one of these learns of new records by itself. */
+/** A client that performs one of these operations learns of new records without checking the tail. */
 const WRITES = ["append", "push", "pop"] as const;
 
 /** The compiled form of a workload. */
 interface Plan extends OperationPlan {
   readonly config: WorkloadConfig;
   readonly operations: readonly Operation[];
-  /** Parallel to `operations`: shares added up, the last is 1. */
+  /** The cumulative probability of each entry of `operations`. The last is 1. */
   readonly cumulative: readonly number[];
   readonly unit: Distribution;
   readonly onlyReads: boolean;
@@ -84,8 +87,8 @@ export function createPrograms(
   };
 }
 
-// Generator functions stand outside `createPrograms`: each that is made anew gives its generators a hidden class of their own, and what runs them
-// is compiled again for every deployment.
+// These generator functions are defined at module level for speed. Each new instance of a generator function
+// gives its generators a new hidden class, so V8 would recompile the driver for every deployment.
 
 function* once(plan: Plan): Steps<ProgramEnd> {
   yield* operateOrNest(plan, {});
@@ -116,7 +119,10 @@ function planOf(config: WorkloadConfig): Plan {
   };
 }
 
-/** One round of a looping client: wait until it is time, operate, remember. */
+/**
+ * One round of a looping client: waits until the round is due, performs an operation, and passes on the
+ * state.
+ */
 function* round(plan: Plan, args: ClientArgs): Steps<ProgramEnd> {
   const { arrival } = plan.config;
   const { workload, index, phases, rounds, stopNanos } = args;
@@ -127,7 +133,7 @@ function* round(plan: Plan, args: ClientArgs): Steps<ProgramEnd> {
     const pace: Pace = { intervalNanos: arrival.intervalNanos, phases, who };
     const due = args.dueNanos ?? firstDueNanos(start, pace);
     if (due > start) yield* sleep(due - start);
-    // A round that took longer than the interval is followed at once, and the pace counts from there.
+    // After a round that overran its interval, the next starts immediately and the pace counts from there.
     next = nextDueNanos(Math.max(due, start), pace);
   } else if (arrival.kind === "closedLoop" && rounds > 0) {
     const thinkNanos = yield* sample(arrival.think);
@@ -137,7 +143,7 @@ function* round(plan: Plan, args: ClientArgs): Steps<ProgramEnd> {
   if (begun >= stopNanos) return { output: null };
   const asksTail = plan.onlyReads && rounds % ROUNDS_BETWEEN_TAILS === 0;
   const known = yield* operateInLoop(plan, args, asksTail);
-  // Field by field: to spread one object over another took a twentieth of a run.
+  // Copied field by field, because an object spread here costs 5% of a run's time.
   const again: Required<ClientArgs> = {
     workload,
     stopNanos,
@@ -153,7 +159,7 @@ function* round(plan: Plan, args: ClientArgs): Steps<ProgramEnd> {
   return { again };
 }
 
-/** The operation of a round; one that fails costs a pause, and leaves the client knowing what it knew. */
+/** Performs the operation of a round. After a failure the client pauses and keeps its previous state. */
 function* operateInLoop(plan: Plan, known: Knowledge, asksTail: boolean): Steps<Knowledge> {
   try {
     const learned = asksTail ? learn(known, yield* checkTail(TAG_ALL)) : known;
@@ -165,7 +171,7 @@ function* operateInLoop(plan: Plan, known: Knowledge, asksTail: boolean): Steps<
   }
 }
 
-/** One operation, here or in a nested call. */
+/** Performs one operation, directly or in a nested call. */
 function operateOrNest(plan: Plan, known: Knowledge): Steps<Knowledge> {
   return plan.config.nestedShare > 0 ? operateOrDrawNested(plan, known) : operate(plan, known);
 }
@@ -177,7 +183,7 @@ function* operateOrDrawNested(plan: Plan, known: Knowledge): Steps<Knowledge> {
   return known;
 }
 
-/** One operation drawn from the mix. */
+/** Performs one operation, sampled from the mix. */
 function operate(plan: Plan, known: Knowledge): Steps<Knowledge> {
   return plan.operations.length > 1 ? operateDrawn(plan, known) : plan.operations[0]!.steps(plan, known);
 }

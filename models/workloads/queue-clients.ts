@@ -1,8 +1,9 @@
 /**
- * Producers and consumers that are calls of their own, each as long as the load lasts: of Pulsar and of SQS, as the published comparison with
- * BokiQueue has them (log-consumers.ts). A producer sends a message, and the next one an interval after it has begun with that. A consumer takes one after the other.
+ * Pulsar and SQS producers and consumers, for the paper's comparison with BokiQueue (log-consumers.ts). Each
+ * is one function call that lasts as long as the workload. A producer starts a send every interval, and a
+ * consumer receives one message at a time.
  *
- * What they measure is `push`, and `delivery`, from the beginning of a push until the message is with its consumer.
+ * They measure `push`, and `delivery` from the start of a push until the consumer has the message.
  */
 
 import { type Nanos, SECOND } from "../../sim/units.ts";
@@ -18,8 +19,8 @@ export function* sleepUntil(atNanos: Nanos): FunctionSteps<void> {
 }
 
 /**
- * Before a producer's first message. Real ones begin together, but their sleeps end late by varying times, and within seconds each has a place of
- * its own in the interval. Simulated ones would stay in step.
+ * Delays a producer's first message by a random part of the interval. Real producers start together, but
+ * timer jitter spreads them over the interval within seconds. Simulated ones would stay synchronised.
  */
 export function* sleepOutOfStep(intervalNanos: Nanos): FunctionSteps<void> {
   const nanos = Math.floor((intervalNanos * (yield* choose(PLACES))) / PLACES);
@@ -27,7 +28,7 @@ export function* sleepOutOfStep(intervalNanos: Nanos): FunctionSteps<void> {
 }
 const PLACES = 2 ** 20;
 
-/** Measures what sends a message, which is when it was begun, and waits until the next one is due. */
+/** Sends a message that holds its start time, measures the send, and waits until the next one is due. */
 function* paced(
   intervalNanos: Nanos,
   send: (begunNanos: Nanos) => FunctionSteps<unknown>,
@@ -38,13 +39,15 @@ function* paced(
   yield* sleepUntil(begun + intervalNanos);
 }
 
-// ---- Pulsar ----------------------------------------------------------------------------------------------------------
+// ---- Pulsar -----------------------------------------------------------------------------------------------
 
-/** Brokers are stores of the application, `broker-1` and so on, which own partitions in turn. */
+/**
+ * Brokers are the application's stores `broker-1`, `broker-2` and so on. Partitions are assigned round-robin.
+ */
 const ownerOf = (partition: number, brokers: number): string => `broker-${1 + (partition % brokers)}`;
 
 const TOPIC = "messages";
-/** Consumers that have several brokers to themselves ask each for so long. */
+/** A consumer that serves several brokers polls each for this long. */
 const TURN_NANOS: Nanos = SECOND / 100;
 
 export interface PulsarProducer {
@@ -54,7 +57,7 @@ export interface PulsarProducer {
   readonly interval: Nanos;
 }
 
-/** Each message has a key of its own, and goes wherever that leads. */
+/** Each message has a unique key, so its partition is uniformly random. */
 export function* produceToPulsar({
   brokers,
   partitions,
@@ -71,19 +74,19 @@ export function* produceToPulsar({
 
 export interface PulsarConsumer {
   readonly brokers: number;
-  /** Which consumer this is, from 0, and of how many. */
+  /** The consumer's index, from 0, among `consumers`. */
   readonly consumer: number;
   readonly consumers: number;
   readonly size: number;
 }
 
 interface PulsarKnown {
-  /** The broker that it asks next. */
+  /** The broker to poll next. */
   readonly broker: number;
   readonly acknowledges?: number;
 }
 
-/** Consumers share the brokers, and each asks its own. */
+/** The brokers are divided among the consumers, and each consumer polls only its own. */
 export function* consumeFromPulsar(
   { brokers, consumer, consumers, size }: PulsarConsumer,
   known: unknown,
@@ -101,11 +104,11 @@ export function* consumeFromPulsar(
     | undefined;
   if (received === undefined) return again({ broker: others });
   yield* measured("delivery", received.message as Nanos);
-  // Its acknowledgement goes with the next request, which is for the same broker.
+  // The acknowledgement is piggybacked on the next request, which goes to the same broker.
   return again({ broker, acknowledges: received.id });
 }
 
-// ---- SQS -------------------------------------------------------------------------------------------------------------
+// ---- SQS --------------------------------------------------------------------------------------------------
 
 const VISIBILITY_NANOS: Nanos = 10 * SECOND;
 
@@ -123,7 +126,7 @@ export function* produceToSqs({
   return again(undefined);
 }
 
-/** Deletes what it has received, ten messages at a time. */
+/** Receives one message per round, and deletes received messages in batches of ten. */
 export function* consumeFromSqs({ size }: { readonly size: number }, known: unknown): FunctionSteps<unknown> {
   const receipts = (known as readonly number[] | undefined) ?? [];
   const question: SqsQuestions["receive"] = {

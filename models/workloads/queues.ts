@@ -1,6 +1,6 @@
 /**
- * What producers and consumers of a queue do, and how it is measured: `push`, `pop` where it took something, and `delivery`, from the
- * beginning of the push to the end of the pop that took it, as the published experiment has them.
+ * Measured BokiQueue operations, defined as in the paper: `push`, non-empty `pop`, and `delivery`, which
+ * lasts from the start of a push to the end of the pop that returns the message.
  */
 
 import type { Nanos } from "../../sim/units.ts";
@@ -11,17 +11,17 @@ import type { QueueTags } from "../libraries/queue/replay.ts";
 
 type Steps<Result> = Generator<LogRequest, Result, RequestResult>;
 
-/** Above every tag that appends of a workload have: of one LogBook, these would be taken for messages. */
+/** Queue tags lie above those of a workload's appends, which would otherwise be mistaken for messages. */
 const FIRST_TAG = 2 ** 28;
 
-/** Above those, what vacuums leave behind. */
+/** The tags of vacuum records lie above the queue tags. */
 const FIRST_VACUUM_TAG = 2 ** 29;
 
 function tagsOf(shard: number): QueueTags {
   return { queue: FIRST_TAG + 2 * shard, pushes: FIRST_TAG + 2 * shard + 1 };
 }
 
-/** Of a shard that somebody vacuums. */
+/** Returns the tags of a shard that is vacuumed. */
 export const vacuumedTags = (shard: number): QueueTags => ({
   ...tagsOf(shard),
   vacuums: FIRST_VACUUM_TAG + shard,
@@ -34,7 +34,7 @@ export function* pushMessage(shard: number, sizeBytes: number): Steps<Seqnum> {
   return seqnum;
 }
 
-/** Takes a message from a shard, if there is one; and what the consumer then knows of the shard. */
+/** Pops a message from a shard, if there is one. Also returns the consumer's updated view of the shard. */
 export function* popMessage(
   shard: number,
   known: QueueView = UNSEEN,

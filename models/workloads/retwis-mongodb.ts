@@ -1,4 +1,7 @@
-/** Retwis on MongoDB, as the published comparison with BokiStore has it (retwis.ts): one document a user, with the numbers of the newest posts. */
+/**
+ * Retwis on MongoDB, for the paper's comparison with BokiStore (retwis.ts). Each user is one document, which
+ * holds the IDs of the newest posts in the user's timeline.
+ */
 
 import { choose } from "../boki/client/log-api.ts";
 import type { FunctionSteps } from "../functions/requests.ts";
@@ -27,7 +30,7 @@ export function* profile(user: number): FunctionSteps<unknown> {
   return (yield* openMongodb(STORE).find("users", { _id: userHex(user) }))?.username;
 }
 
-/** The newest posts of those whom a user follows; undefined: those of all. */
+/** Returns the newest posts of a user's timeline, or of the global timeline if `user` is undefined. */
 export function* list(user: number | undefined, request: number): FunctionSteps<readonly Document[]> {
   return yield* mongodbTransaction(STORE, request, function* (transaction) {
     if (user === undefined) return yield* transaction.newest("posts", SHOWN);
@@ -57,7 +60,7 @@ export function* post(user: number, number: number, bytes: number): FunctionStep
   });
 }
 
-/** What there is before anybody comes. The first of several calls does it all. */
+/** Loads the initial data. If several calls try, the first one loads everything. */
 export function* fill(population: Population): FunctionSteps<void> {
   try {
     yield* insertAll(population);

@@ -1,9 +1,11 @@
 /**
- * Retwis on durable objects (BokiStore): a small Twitter, as the published comparison with MongoDB has it. Users are numbers, and their timelines the
- * numbers of posts.
+ * Retwis, a small Twitter clone, on BokiStore, as in the paper's comparison with MongoDB. It has these
+ * objects:
  *
- * Objects: `username:N` (whose user it is), `userid:N` (the user, whom they follow, who follows them, and the newest posts of whom they follow), `post:N`, and
- * `timeline` (the newest posts of all).
+ * - `username:N` holds the user's ID.
+ * - `userid:N` holds the profile, the followers, the followees, and the post IDs of the user's timeline.
+ * - `post:N` holds a post.
+ * - `timeline` holds the IDs of the newest posts of all users.
  */
 
 import { choose, measured, now } from "../boki/client/log-api.ts";
@@ -12,16 +14,21 @@ import type { Document, Value } from "../libraries/objects/documents.ts";
 import { openObjects } from "../libraries/objects/objects.ts";
 import type { ObjectsOptions } from "../libraries/objects/replay.ts";
 
-/** Posts that a list shows, that a user's and everybody's timeline keep, and followers who get a post at once. */
+/**
+ * Numbers of posts: shown in a list, kept per user, and kept globally. `NOTIFIED` followers receive each
+ * post.
+ */
 export const SHOWN = 8;
 export const KEPT = 24;
 const KEPT_OF_ALL = 96;
 export const NOTIFIED = 4;
 
-/** How far apart users are who follow each other: each follows as many others, and is followed by as many, in no pattern that matters. */
+/**
+ * User u follows u + d for each offset d, so every user has equally many followers. The values are arbitrary.
+ */
 const FOLLOWED = [17, 271, 828, 1_828, 3_141, 4_669, 5_772, 8_314];
 
-/** Above every post that is there before anybody comes. */
+/** New posts get IDs above those of the initial data. */
 const FIRST_NEW = 2 ** 40;
 
 export const userHex = (user: number): string => user.toString(16).padStart(8, "0");
@@ -43,7 +50,7 @@ export function* profile(user: number, options: ObjectsOptions): FunctionSteps<u
   return { username, followed, follows, received };
 }
 
-/** The newest posts of those whom a user follows; undefined: those of all. */
+/** Returns the newest posts of a user's timeline, or of the global timeline if `user` is undefined. */
 export function* list(user: number | undefined, options: ObjectsOptions): FunctionSteps<readonly Document[]> {
   const objects = yield* openObjects(options).snapshot();
   const ids = yield* objects.get(user === undefined ? "timeline" : userId(user), "posts");
@@ -53,7 +60,7 @@ export function* list(user: number | undefined, options: ObjectsOptions): Functi
   return posts;
 }
 
-/** False: somebody else has written to one of the same timelines meanwhile. */
+/** Returns false if the transaction aborted because another one wrote to the same timeline. */
 export function* post(
   user: number,
   number: number,
@@ -88,15 +95,18 @@ export const newPost = (user: number, number: number, bytes: number, author: Doc
   body: "x".repeat(bytes),
 });
 
-/** What there is before anybody comes. */
+/** The size of the initial data. */
 export interface Population {
   readonly users: number;
   readonly posts: number;
-  /** Posts that a user has been given at most. */
+  /** The maximum number of posts in a user's initial timeline. */
   readonly received: number;
 }
 
-/** The work is shared by `parts` calls, which number themselves. */
+/**
+ * Loads the initial data. The work is split among `parts` calls, which get their indexes from a shared
+ * counter.
+ */
 export function* fill(population: Population, parts: number): FunctionSteps<void> {
   const { users, posts } = population;
   const objects = openObjects();
@@ -111,7 +121,10 @@ export function* fill(population: Population, parts: number): FunctionSteps<void
   yield* objects.load(documents);
 }
 
-/** Users have been given from none to all of `received`: a published run begins without posts, and this is what it has on average. */
+/**
+ * Returns a user's initial document. Timelines hold from 0 to `received` posts. The paper's runs start
+ * without posts, so this matches their average over time.
+ */
 export function userOf(user: number, { users, posts, received }: Population): Document {
   const all = (sign: number): Value =>
     Object.fromEntries(FOLLOWED.map((far) => [userHex((user + sign * (far % users) + users) % users), true]));
@@ -132,7 +145,7 @@ export const postOf = (id: number, users: number): Document => ({
   body: "x".repeat(64),
 });
 
-/** So many of the posts, others for each user. */
+/** Returns `count` post IDs, which differ from user to user. */
 function newest(posts: number, count: number, user: number): readonly string[] {
   return Array.from({ length: Math.min(count, posts) }, (_, i) =>
     postHex((user * 7_919 + i * 104_729) % posts),

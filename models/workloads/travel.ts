@@ -1,14 +1,15 @@
 /**
- * Travel reservation, the larger of the two published workloads of workflows: hotels near a place and their rates, recommendations, and
- * reservations of a hotel and a flight together.
+ * The travel reservation workload of the BokiFlow experiments: hotel search with rates, recommendations, and
+ * a transaction that books a hotel and a flight.
  *
- * As published, hotels stand on a line: half of the places that are asked for have five of them within 10 km, and the others none.
+ * As in the authors' data, the hotels lie on a line. Half of the queried locations have five hotels within 10
+ * km, and the others have none.
  */
 
 import { measured, now, work } from "../boki/client/log-api.ts";
 import { workflow } from "../libraries/workflows/workflow.ts";
 
-/** A place in thousandths of degrees from where clients begin to ask. */
+/** A location, in thousandths of a degree from the south-west corner of the queried area. */
 interface Place {
   readonly north: number;
   readonly east: number;
@@ -17,7 +18,7 @@ interface Place {
 const NEAR_KM = 10;
 const HOTELS_SHOWN = 5;
 
-/** Of the hotels that stand beside the line. */
+/** The locations of the first hotels, which are not on the line. */
 const FIRST_HOTELS: readonly Place[] = [
   { north: 3.2, east: -159.2 },
   { north: 1.9, east: -148.5 },
@@ -26,14 +27,14 @@ const FIRST_HOTELS: readonly Place[] = [
   { north: -0.4, east: -166.1 },
   { north: 2.8, east: -149.5 },
 ];
-/** South-west corner of the places that are asked for. */
+/** The latitude of the queried area's south-west corner. */
 const LATITUDE = 37.7835;
 
 function placeOf(hotel: number): Place {
   return FIRST_HOTELS[hotel - 1] ?? { north: 6 * hotel, east: 8 * hotel - 158 };
 }
 
-/** On a sphere, of which so small a part is flat. */
+/** Equirectangular approximation, which is accurate over so small an area. */
 function distanceKm(one: Place, other: Place): number {
   const kmPerThousandth = 0.1112;
   const middle = LATITUDE + (one.north + other.north) / 2_000;
@@ -41,7 +42,7 @@ function distanceKm(one: Place, other: Place): number {
   return kmPerThousandth * Math.hypot(one.north - other.north, east);
 }
 
-/** The nearest hotels that are near, the nearest first. */
+/** Returns the nearest hotels within range, nearest first. */
 export function nearestOf(hotels: readonly number[], place: Place): number[] {
   return hotels
     .map((hotel) => ({ hotel, km: distanceKm(place, placeOf(hotel)) }))
@@ -58,31 +59,31 @@ interface Trip {
 
 const book = (what: string) =>
   workflow({
-    description: `Books a ${what}, as a part of a trip.`,
+    description: `Books a ${what} as part of a trip.`,
     *run(flow, _, input) {
       const key = input as number;
       const free = yield* flow.read(`${what}s`, key);
-      // As published, places do not become fewer.
+      // As in the authors' code, a booking does not reduce the capacity.
       yield* flow.write(`${what}s`, key, free);
     },
   });
 
 export const TRAVEL = {
   "travel.search": workflow({
-    description: "Shows the rates of the hotels near a place.",
+    description: "Returns the rates of the hotels near a location.",
     arguments: { north: 0, east: 0 },
     *run(flow, place) {
       return yield* flow.call("Search.Nearby", place);
     },
   }),
   "travel.recommend": workflow({
-    description: "Shows hotels that others liked.",
+    description: "Returns recommended hotels.",
     *run(flow) {
       return yield* flow.call("Recommendation.Best");
     },
   }),
   "travel.login": workflow({
-    description: "Looks a user up.",
+    description: "Looks up a user.",
     arguments: { user: 1 },
     *run(flow, { user }) {
       return yield* flow.call("User.Check", user);
@@ -96,7 +97,7 @@ export const TRAVEL = {
     },
   }),
   "travel.nearby": workflow({
-    description: "Asks for hotels near a place, then for their rates.",
+    description: "Finds the hotels near a location, then gets their rates.",
     *run(flow, _, place) {
       const hotels = yield* flow.call("Geo.Nearby", place);
       return yield* flow.call("Rate.Of", hotels);
@@ -111,7 +112,7 @@ export const TRAVEL = {
     },
   }),
   "travel.rate": workflow({
-    description: "Reads the rates of hotels, one after the other.",
+    description: "Reads the rates of hotels sequentially.",
     *run(flow, _, input) {
       const rates: unknown[] = [];
       for (const hotel of input as readonly number[]) rates.push(yield* flow.read("rates", hotel));
@@ -119,7 +120,7 @@ export const TRAVEL = {
     },
   }),
   "travel.recommendation": workflow({
-    description: "Looks through all hotels for the best.",
+    description: "Scans all hotels for the best one.",
     *run(flow) {
       const hotels = (yield* flow.scan("recommendations")) as readonly number[];
       yield* work("search", hotels.length);
@@ -133,7 +134,7 @@ export const TRAVEL = {
     },
   }),
   "travel.trip": workflow({
-    description: "Books a hotel and a flight in one transaction, then has the order written down.",
+    description: "Books a hotel and a flight in one transaction, then places the order asynchronously.",
     measures: ["booking"],
     *run(flow, _, input) {
       const begunNanos = yield* now();
@@ -152,7 +153,7 @@ export const TRAVEL = {
   "travel.hotel": book("hotel"),
   "travel.flight": book("flight"),
   "travel.order": workflow({
-    description: "Writes an order down.",
+    description: "Stores an order.",
     *run(flow, _, trip) {
       yield* flow.write("orders", flow.id, trip);
     },

@@ -48,7 +48,7 @@ describe("a program that is of no use ends with status 2 and a sentence that nam
       "exports something else",
       "five.ts",
       "export default 5;\n",
-      "five.ts: this is no system; defineSystem({ ... }) makes one\n",
+      "five.ts: the default export is not a system; create one with defineSystem({ ... })\n",
     ],
     [
       "throws",
@@ -66,7 +66,7 @@ describe("a program that is of no use ends with status 2 and a sentence that nam
       "has a name that is taken",
       "taken.ts",
       edited('name: "register"', 'name: "boki"'),
-      "taken.ts: the name boki is taken by a system that ships; give yours another\n",
+      "taken.ts: the name boki belongs to a built-in system; choose another\n",
     ],
     [
       "has two systems of a name",
@@ -78,7 +78,7 @@ describe("a program that is of no use ends with status 2 and a sentence that nam
       "has a function that does nothing",
       "idle.ts",
       "export default { functions: { pay: { description: 'Pays.' } } };\n",
-      "idle.ts: pay needs *run(): what it does\n",
+      "idle.ts: pay needs a generator method *run() with its code\n",
     ],
     [
       "has a function whose argument is a text",
@@ -207,7 +207,7 @@ describe("results that were made with a program", () => {
     );
     expect(await bokisim("run", "my.yaml", "--load", "outer.mts", "--quiet")).toMatchObject({
       status: 2,
-      err: "In a program: outer.mts, or what it imports, has changed since it was loaded; run the command again\n",
+      err: "Error in user code: outer.mts, or what it imports, has changed since it was loaded; run the command again\n",
     });
   });
 

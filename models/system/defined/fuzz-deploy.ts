@@ -11,26 +11,26 @@ import type { Ended } from "../fuzz/verdict.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../hardware.ts";
 import type { DefinedCase } from "./fuzz-case.ts";
 
-/** Situations that a campaign has to reach, or it has shown little; by name, what each means. */
+/** Coverage marks: the situations that a campaign should reach, each with a description. */
 export const MARKS = {
-  crashed: "a process lost its memory",
-  clientCrashed: "a client was gone in the middle of its operations",
-  paused: "a process stood still for a while",
-  cutOff: "processes could not reach others",
-  reset: "connections broke",
-  disturbed: "messages were lost or late",
+  crashed: "a process crashed",
+  clientCrashed: "a client crashed",
+  paused: "a process was paused",
+  cutOff: "the network was partitioned",
+  reset: "connections were reset",
+  disturbed: "messages were lost or delayed",
   failed: "an operation failed",
-  unknown: "a client did not know what had become of an operation",
+  unknown: "an operation ended with an unknown outcome",
 } as const;
 type Mark = keyof typeof MARKS;
 
-/** A slip may keep a system busy with itself for ever. */
+/** Stops a run in which a bug causes a livelock. */
 const EVENTS_MAX = 500_000;
 const SETTLE_NANOS: Nanos = 30 * SECOND;
-/** What goes on by itself may have to be begun anew several times. */
+/** Background work, which `hasSettled` waits for, may need several retries. */
 const SETTLE_BY_ITSELF_NANOS: Nanos = 1_000 * SECOND;
 
-/** `settings`: all of them, with those that the case does not say. */
+/** `settings` has every setting, including the defaults that the case omits. */
 export function deploy(
   system: AnyDefinition,
   settings: DefinedCase["settings"],
@@ -60,7 +60,7 @@ export function deploy(
   };
 }
 
-/** `client-1` and so on, with a script each. */
+/** Returns one scripted client for each client number in the case. */
 function clientsOf(operations: DefinedCase["requests"]) {
   const numbers = [...new Set(operations.map(({ client }) => client))].sort((a, b) => a - b);
   return numbers.map((number) => ({

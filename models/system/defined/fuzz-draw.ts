@@ -23,7 +23,7 @@ export function drawParts(system: AnyDefinition, { streamOf, given }: Drawing): 
   };
 }
 
-/** What contradicts something else goes back to its default. */
+/** Picks a value from each setting's `fuzzValues`. A value that conflicts with other settings is dropped. */
 function drawSettings(
   draw: Draw,
   system: AnyDefinition,
@@ -44,10 +44,13 @@ function drawSettings(
   return drawn;
 }
 
-/** About as far apart as a few messages take: what never overlaps hides most mistakes, and so does what always does. */
+/**
+ * Spaces operations a few network hops apart. Most bugs stay hidden if operations never overlap, or always
+ * do.
+ */
 function drawOperations(draw: Draw, names: readonly string[], hopNanos: Nanos): CaseOperation[] {
   const used = draw.some(names, draw.between(Math.min(2, names.length), names.length));
-  // Few writes among many reads, or the other way round: in an even mix one hides what the other has done.
+  // Skew the mix: in an even one, later writes tend to hide the damage before a read sees it.
   const weights = Object.fromEntries(used.map((name) => [name, draw.pick([1, 1, 8])]));
   const clients = draw.between(1, CLIENTS_MAX);
   const gapNanos = draw.spread(hopNanos / 10, 10 * hopNanos);
@@ -56,13 +59,13 @@ function drawOperations(draw: Draw, names: readonly string[], hopNanos: Nanos): 
   for (let left = draw.between(1, OPERATIONS_MAX); left > 0; left--) {
     operations.push({ client: draw.between(1, clients), atNanos, operation: draw.weighted(weights) });
     if (draw.chance(0.8)) atNanos += draw.between(0, 2 * gapNanos);
-    // After what has gone wrong there is something left to do.
+    // Occasional long gaps leave operations to run after a fault.
     if (draw.chance(0.05)) atNanos += draw.spread(MILLISECOND, 200 * MILLISECOND);
   }
   return operations;
 }
 
-/** Some with a long tail: a message that is late alone is what finds most. */
+/** Some runs get a long-tailed latency, because a single late message finds the most bugs. */
 function drawLatency(draw: Draw, hopNanos: Nanos): Distribution {
   switch (draw.pick(["constant", "exponential", "exponential", "tail", "tail"] as const)) {
     case "constant":
@@ -74,7 +77,9 @@ function drawLatency(draw: Draw, hopNanos: Nanos): Distribution {
   }
 }
 
-/** `mayCrash`: how many of a role may lose their memory. Anybody may be slow, paused or cut off. */
+/**
+ * Returns the fault model. `mayCrash` limits the crashes per role; any process may be paused or partitioned.
+ */
 export function risksOf(
   draw: Draw,
   roles: ReadonlyMap<string, readonly string[]>,
@@ -82,15 +87,17 @@ export function risksOf(
   mayCrash: Readonly<Record<string, number>> = {},
 ): Readonly<Record<string, Risk>> {
   const nodes = [...roles.values()].flat();
-  // Who loses its memory is chosen first, so that no more do than the system survives.
-  const mortal = Object.entries(mayCrash).flatMap(([role, most]) => {
+  // Choose the crash victims first, so that their number stays within the fault budget.
+  const victims = Object.entries(mayCrash).flatMap(([role, most]) => {
     const names = roles.get(role) ?? [];
     return draw.some(names, Math.min(names.length, draw.between(0, most)));
   });
   const some = (): Selector => ({
     names: draw.some(nodes, draw.between(1, Math.max(1, Math.floor(nodes.length / 2)))),
   });
-  /** Who can't reach some, while others can, tells most: a client that has told half of the nodes. */
+  /**
+   * Prefers partial partitions, which find the most bugs: a client's request then reaches only some nodes.
+   */
   const ends = (): { readonly of: Selector; readonly to?: Selector } => {
     const to = some();
     if (!draw.chance(0.6)) return { of: to };
@@ -103,7 +110,7 @@ export function risksOf(
     crash: {
       weight: 4,
       fault: () =>
-        mortal.length === 0 ? undefined : { kind: "crash", of: one(draw, mortal), wholeHost: true },
+        victims.length === 0 ? undefined : { kind: "crash", of: one(draw, victims), wholeHost: true },
     },
     client: { weight: 1, fault: () => ({ kind: "crash", of: one(draw, clients) }) },
     pause: { weight: 1, fault: () => ({ kind: "pause", of: some() }) },

@@ -20,7 +20,7 @@ export function fuzzingOf(system: AnyDefinition): Fuzzing<DefinedCase> {
   return {
     empty: { ...EMPTY, system: system.name },
     startUpOf: (of) => system.startUpNanos?.(all(of)) ?? 0,
-    failures: { stuck: "every operation ends once faults and load are over" },
+    failures: { stuck: "every operation completes after faults and load have stopped" },
     endless: { name: "stuck", alone: false },
     marks: MARKS,
     sizeOf: (of) => ({ operations: of.requests.length, clients: clientsIn(of).length }),

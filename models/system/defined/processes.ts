@@ -1,4 +1,7 @@
-/** Lists the processes of a `defineSystem` value. Only its `build` knows them, so the deployment is built once. */
+/**
+ * Lists the processes of a `defineSystem` value. Only its `build` knows them, so the deployment is built
+ * once.
+ */
 
 import type { AnyDefinition } from "../definition.ts";
 import { createSystem } from "../deployment.ts";

@@ -1,61 +1,69 @@
 /**
- * A case: everything that determines one run of a campaign, as plain data, whichever system it is of. It crosses threads, is drawn from a seed,
- * written into a file (case-file.ts), run under every check (run-case.ts) and made smaller by leaving parts out (shrink.ts). What a system adds
- * to all that is its `Fuzzing` (fuzzing.ts).
+ * A case is plain data that fully determines one fuzz run of any system. scenarios/cases/ generates it from a
+ * seed, runs it, shrinks it and saves it. The system contributes its own parts through `Fuzzing`
+ * (fuzzing.ts).
  *
- * What differs from the case of nothing is spelled out and nothing else, so that a small case is a short text.
+ * A case lists only the values that differ from the defaults, so that a shrunk case is a short file.
  */
 
 import type { FaultPlan } from "../../../sim/faults/fault.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, type Nanos } from "../../../sim/units.ts";
 
-/** What is the same in cases of all systems. */
+/** The fields that have the same meaning for every system. */
 export interface CommonCase {
   readonly seed: number;
-  /** Whether simultaneous events take a random order instead of that in which they were scheduled. */
+  /** Whether simultaneous events run in random order instead of the order in which they were scheduled. */
   readonly shuffleTies: boolean;
-  /** Whether steps take CPU time and messages have sizes; else only links, disks and timers take time. */
+  /**
+   * Whether steps use CPU time and messages have sizes. Otherwise only links, disks and timers cause delay.
+   */
   readonly costs: boolean;
-  /** Times count from the moment the deployment is up, here and wherever a case has some. */
+  /** All times in a case count from the end of the deployment's start-up. */
   readonly faults: FaultPlan;
-  /** What lasts ends here, and the deployment is whole again, but for those that stay down. */
+  /** The time at which all faults heal. Crashed processes restart, except those in `staysDown`. */
   readonly healNanos: Nanos;
-  /** Processes that a crash of the plan strikes and that never come back. */
+  /** The processes that never restart after a crash. */
   readonly staysDown: readonly string[];
 }
 
-/** Something that clients ask for. */
+/** A client request. */
 export interface CaseRequest {
   readonly atNanos: Nanos;
 }
 
 export interface Case extends CommonCase {
   readonly system: string;
-  /** The bug that is switched on, or `none`. */
+  /** The name of the injected bug, or `none`. */
   readonly mutation: string;
-  /** How many processes there are of a kind, where settings do not say it. What is left out is as always, here and in the next two. */
+  /**
+   * The number of processes of each role, unless settings determine it. Here and in `settings` and `network`,
+   * an omitted value has its default.
+   */
   readonly population: object;
   readonly settings: object;
   readonly network: object;
-  /** What clients ask for, in the words of the system. */
+  /** The client requests, in the system's own format. */
   readonly requests: readonly CaseRequest[];
 }
 
-/** What a system takes of these is for it to say. */
+/** Fixed values for the cases of a campaign. Each system decides which of them it uses. */
 export interface Given extends Partial<Pick<Case, "population" | "settings" | "network">> {
   readonly defects?: readonly string[];
 }
 
-/** What a campaign has in common with each of its cases, and what all of these have. */
+/** The parameters of a campaign, from which all its cases are generated. */
 export interface Campaign {
   readonly system: string;
   readonly seed: number;
-  /** The bug that is switched on, or `none`. */
+  /** The name of the injected bug, or `none`. */
   readonly mutation: string;
-  /** Only requests: nothing goes wrong. */
+  /** Whether to generate fault-free cases. */
   readonly calm: boolean;
-  /** Parts of cases that are given and not drawn, and whatever else the system draws by. */
+  /**
+   * The parts of cases that are fixed instead of generated, and any other parameters of the system's
+   * generator.
+   */
   readonly given: Given;
 }
 
@@ -74,7 +82,7 @@ export const EMPTY = {
   staysDown: [],
 } as const satisfies Omit<Case, "system">;
 
-/** Delays of links where a case says nothing of them. @internal */
+/** The default link latency of a case. @internal */
 export const LATENCY: Distribution = { kind: "exponential", mean: 60 * MICROSECOND, floor: 20 * MICROSECOND };
 
 /** @internal */

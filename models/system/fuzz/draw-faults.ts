@@ -1,4 +1,4 @@
-/** Draws what goes wrong in a case: which of the risks that its system has, when, how long, and how often. */
+/** Generates the fault schedule of a case from the system's fault model. */
 
 import type {
   Fault,
@@ -11,38 +11,44 @@ import type {
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { Draw } from "./draw.ts";
 
-/** Something that may go wrong, and whom it may strike. */
+/** One kind of fault in a system's fault model. */
 export interface Risk {
-  /** How often it is drawn beside others. */
+  /** The relative probability of this kind. */
   readonly weight: number;
-  /** Undefined: there is nobody whom it may strike. */
+  /** Generates a fault, or returns undefined if no process can be its target. */
   fault(): Fault | undefined;
-  /** The host loses its power meanwhile, which is when this shows. */
+  /** Follows the fault with a power loss of the host, because only that makes the fault visible. */
   readonly losesPower?: boolean;
-  /** One is enough: they multiply, and a step, a message or a sync that has begun is not cut short by the healing. */
+  /**
+   * Injects this kind at most once. Slowdowns multiply, and healing does not shorten a step, message or sync
+   * that is already in progress.
+   */
   readonly once?: boolean;
-  /** It lasts as long as this, whatever is drawn, and comes once. */
+  /** The minimum duration. Such a fault never recurs. */
   readonly leastNanos?: Nanos;
 }
 
 const FAULTS_MAX = 6;
-/** Share of the kinds of faults that a run keeps. */
-const KEPT = 0.65;
-/** Share of the faults that come again and again. */
+/** The probability that a run enables a kind of fault (swarm testing). */
+const ENABLED = 0.65;
+/** The probability that a fault recurs. */
 const REPEATED = 0.12;
 
-/** Faults that begin within a time. `leastNanos`: the healing may not come sooner. */
+/**
+ * Generates faults that begin within `spanNanos`. The returned `leastNanos` is the earliest time at which
+ * they may heal.
+ */
 export function drawFaults(
   draw: Draw,
   risks: Readonly<Record<string, Risk>>,
   spanNanos: Nanos,
 ): FaultPlan & { readonly leastNanos: Nanos } {
   const weights = Object.fromEntries(
-    Object.entries(risks).map(([name, { weight }]) => [name, draw.chance(KEPT) ? weight : 0]),
+    Object.entries(risks).map(([name, { weight }]) => [name, draw.chance(ENABLED) ? weight : 0]),
   );
   const timed: TimedFault[] = [];
   const repeated: RepeatedFault[] = [];
-  let wholeNanos: Nanos = 0;
+  let earliestHealNanos: Nanos = 0;
   for (let left = draw.between(1, FAULTS_MAX); left > 0; left--) {
     if (Object.values(weights).every((weight) => weight === 0)) break;
     const name = draw.weighted(weights);
@@ -55,10 +61,10 @@ export function drawFaults(
       repeated.push({ fromNanos: atNanos, ...drawRhythm(draw, fault), fault });
       continue;
     }
-    // A reset takes no time; one in five of the others lasts until everything heals.
+    // A reset is instantaneous. Of the other faults, 20% last until the final healing.
     const endless = fault.kind === "reset" || draw.chance(0.2);
     timed.push({ atNanos, ...(endless ? {} : { forNanos: Math.max(drawLength(draw), leastNanos) }), fault });
-    wholeNanos = Math.max(wholeNanos, atNanos + leastNanos);
+    earliestHealNanos = Math.max(earliestHealNanos, atNanos + leastNanos);
     if (!losesPower) continue;
     const afterNanos = draw.spread(10 * MICROSECOND, 10 * MILLISECOND);
     timed.push({
@@ -68,14 +74,14 @@ export function drawFaults(
     });
   }
   timed.sort((a, b) => a.atNanos - b.atNanos);
-  return { timed, ...(repeated.length > 0 && { repeated }), leastNanos: wholeNanos };
+  return { timed, ...(repeated.length > 0 && { repeated }), leastNanos: earliestHealNanos };
 }
 
 const drawLength = (draw: Draw): Nanos => draw.spread(200 * MICROSECOND, 100 * MILLISECOND);
 
 /**
- * How often something comes, and how long it stays: some of it overlaps with itself. Wrong clocks do not: slow ones add up until they
- * hardly move, and a timer that is set by such a clock outlasts the healing.
+ * Generates the period and duration of a recurring fault. Occurrences may overlap, except for clock faults:
+ * overlapping slowdowns would almost stop the clock, and its timers would fire long after the healing.
  */
 function drawRhythm(draw: Draw, { kind }: Fault): Pick<RepeatedFault, "everyNanos" | "lengthNanos"> {
   const everyNanos = draw.spread(500 * MICROSECOND, 20 * MILLISECOND);
@@ -93,15 +99,15 @@ function drawRhythm(draw: Draw, { kind }: Fault): Pick<RepeatedFault, "everyNano
       };
 }
 
-/** One of these processes. */
+/** Selects one of the processes at random. */
 export const one = (draw: Draw, names: readonly string[]): Selector => ({ names: [draw.pick(names)] });
 
-/** Up to three of them. */
+/** Selects one to three of the processes at random. */
 export const several = (draw: Draw, names: readonly string[]): Selector => ({
   names: draw.some(names, draw.between(1, Math.min(3, names.length))),
 });
 
-/** Faults of links, whatever is sent over them. `ends`: draws between whom. */
+/** Returns generators for the link faults, which suit any protocol. `ends` picks the endpoints. */
 export function linkRisks(
   draw: Draw,
   ends: () => { readonly of: Selector; readonly to?: Selector },

@@ -1,18 +1,18 @@
-/** Drawing from a random stream, in the words of a generator. */
+/** Helpers with which case generators sample from a random stream. */
 
 import { exp, log } from "../../../sim/random/deterministic-math.ts";
 import type { RandomStream } from "../../../sim/random/streams.ts";
 
 export interface Draw {
-  /** An integer from low to high, both included. */
+  /** Returns a uniform integer from `low` to `high`, inclusive. */
   between(low: number, high: number): number;
   chance(share: number): boolean;
   pick<T>(options: readonly T[]): T;
-  /** By weight; what weighs nothing is never drawn. */
+  /** Returns a key with probability proportional to its weight. */
   weighted<T extends string>(weights: Readonly<Record<T, number>>): T;
-  /** A time between two bounds, each order of magnitude alike, in whole microseconds. */
+  /** Returns a log-uniform duration between the bounds, rounded to microseconds. */
   spread(lowNanos: number, highNanos: number): number;
-  /** `count` different ones, in their order. */
+  /** Returns a random subset of `count` options, in their original order. */
   some<T>(options: readonly T[], count: number): T[];
 }
 

@@ -1,26 +1,26 @@
-/** Whom the faults of a case strike. */
+/** Reads and edits the targets of a case's faults. */
 
 import type { Fault, FaultPlan, RepeatedFault, Selector, TimedFault } from "../../../sim/faults/fault.ts";
 import type { Case } from "./case.ts";
 
-/** The ends of a fault that select processes. */
+/** The fields of a fault that select processes. */
 const ENDS = ["of", "from", "to", "and"] as const;
 type Ends = Partial<Record<(typeof ENDS)[number], Selector>>;
 
 /** All processes that a fault names. */
 export const namesOf = (fault: Fault): string[] => ENDS.flatMap((end) => (fault as Ends)[end]?.names ?? []);
 
-/** All parts that a fault strikes. */
+/** All roles, such as `primary`, that a fault targets. */
 export const partsOf = (fault: Fault): string[] => ENDS.flatMap((end) => (fault as Ends)[end]?.part ?? []);
 
-/** A plan in which nothing comes again and again does not speak of it. */
+/** Returns the plan with other faults. Omits `repeated` if it is empty, to keep case files short. */
 export const planWith = (
   { repeated: _, ...rest }: FaultPlan,
   timed: readonly TimedFault[],
   repeated: readonly RepeatedFault[],
 ): FaultPlan => ({ ...rest, timed, ...(repeated.length > 0 && { repeated }) });
 
-/** Without faults that strike only processes that there are not, and without naming these in others. */
+/** Restricts a case's faults to the named processes. Drops a fault if none of its targets remains. */
 export function aimedAt<Subject extends Case>(subject: Subject, names: readonly string[]): Subject {
   const there = new Set(names);
   const aimed = <T extends { readonly fault: Fault }>(each: T): T[] => {

@@ -1,6 +1,6 @@
 /**
- * The fuzzing part of a system: its case generator, its fault model, and how to build the deployment of a case.
- * Running, shrinking and saving cases (scenarios/cases/) is the same for every system.
+ * The fuzzing part of a system: its case generator, its fault model, and how to build the deployment of a
+ * case. Running, shrinking and saving cases (scenarios/cases/) is the same for every system.
  */
 
 import type { FaultPeriod, FaultPlan } from "../../../sim/faults/fault.ts";
@@ -23,11 +23,14 @@ export interface Fuzzing<Subject extends Case = Case> extends Simpler<Subject> {
   validate(subject: Subject): Mistake | undefined;
   /** The fixed parts of cases under `--profile published`. Undefined if the system has no released code. */
   readonly published?: Given;
-  /** The ways a case can fail besides the system's invariants and `EVERY_RUN`, each with the rule that it breaks. */
+  /**
+   * The ways a case can fail besides the system's invariants and `EVERY_RUN`, each with the rule that it
+   * breaks.
+   */
   readonly failures: Readonly<Record<string, string>>;
   /**
-   * The failure to report if the case does not settle. With `alone`, it is reported only if nothing else failed.
-   * Undefined if the system's own checks cover liveness.
+   * The failure to report if the case does not settle. With `alone`, it is reported only if nothing else
+   * failed. Undefined if the system's own checks cover liveness.
    */
   readonly endless?: { readonly name: string; readonly alone: boolean };
   /** Coverage marks: the situations that a campaign should reach, each with a description. */
@@ -41,7 +44,10 @@ export interface Fuzzing<Subject extends Case = Case> extends Simpler<Subject> {
   fromScenario?(scenario: Scenario): Given;
   /** Generates the system's own parts of a case: processes, settings, delays and requests. */
   draw(drawing: Drawing): Partial<Subject>;
-  /** Whether the requests fill `Drawing.spanNanos`. Otherwise faults spread over the time that the requests take. */
+  /**
+   * Whether the requests fill `Drawing.spanNanos`. Otherwise faults spread over the time that the requests
+   * take.
+   */
   readonly fillsSpan?: boolean;
 
   /** The fault model: the kinds of fault that may be injected into a case, by name. */
@@ -97,7 +103,7 @@ export interface Simpler<Subject extends Case = Case> {
 }
 
 export interface Mistake {
-  /** Within the case. */
+  /** The path of the invalid field within the case. */
   readonly path: readonly (string | number)[];
   readonly message: string;
 }

@@ -1,4 +1,4 @@
-/** What a run of a case shows, and to whom. */
+/** The entries of a case's timeline, and the hooks for observing its run. */
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import type { OperationId } from "../../../sim/machine.ts";
@@ -6,26 +6,26 @@ import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
 
-/** Times count from the moment the deployment is up. */
+/** An entry of the timeline. Times count from the end of the deployment's start-up. */
 export interface Happening {
   readonly fromNanos: Nanos;
-  /** Undefined: it is a moment, or had no end. */
+  /** Undefined if the event is instantaneous or never ended. */
   readonly untilNanos: Nanos | undefined;
-  /** A client, a function worker, or what a fault struck. */
+  /** The client, the function worker, or the target of a fault. */
   readonly who: string;
-  /** `append [2, 3]` */
+  /** The action, such as `append [2, 3]`. */
   readonly what: string;
-  /** `0000000100000001`, or how it ended otherwise. */
+  /** The output, such as `0000000100000001`, or else the outcome. */
   readonly result: string;
-  /** Of an operation. */
+  /** Set if the entry is an operation. */
   readonly operation?: OperationId;
 }
 
-/** Who wants to see more of a run. */
+/** Hooks for observing the run of a case. */
 export interface CaseWatcher {
-  /** Is shown what was built before it begins, and may attach a tracer. */
+  /** Called before the simulation starts. It may attach a tracer. */
   readonly onBuilt?: (simulation: Simulation) => void;
-  /** Is shown the faults that happened; without it no history is kept. */
+  /** Called at the end with the faults that occurred. The history is recorded only if this hook is set. */
   readonly onEnd?: (periods: readonly FaultPeriod[]) => void;
 }
 
@@ -36,12 +36,12 @@ export function inWords({ name, value }: HistoryEvent, ended: HistoryEvent | und
     what: [name, ...wordsOf(value)].join(" "),
     result:
       ended === undefined
-        ? "has not ended"
+        ? "did not complete"
         : [...(ended.type === "ok" && result.length > 0 ? [] : [ended.type]), ...result].join(" "),
   };
 }
 
-/** `{ id: 3 }` as `id 3`. */
+/** Formats a value: `{ id: 3 }` becomes `id 3`. */
 function wordsOf(value: unknown): string[] {
   if (value === undefined) return [];
   if (typeof value !== "object" || value === null || Array.isArray(value)) return [JSON.stringify(value)];

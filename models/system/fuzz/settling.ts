@@ -1,29 +1,32 @@
-/** Whether everything that clients of a case have asked for has ended. */
+/** Runs a case until it has settled, which by default means that every client operation has completed. */
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { Deployed } from "./fuzzing.ts";
 
-/** It is looked at so soon, and then each time a quarter later. */
-const LOOK_NANOS: Nanos = MILLISECOND;
-const LOOK_FACTOR = 1.25;
+/** The delay of the first poll. Each further poll is 25% later than the one before. */
+const POLL_NANOS: Nanos = MILLISECOND;
+const POLL_FACTOR = 1.25;
 
-/** Operations that have not ended. A client that has crashed since asks for nothing any more. */
+/** Returns the operations in flight, except those whose client has crashed since it started them. */
 export const pendingIn = ({ recorder, processes }: Simulation, periods: readonly FaultPeriod[]) =>
   recorder
     .pending()
     .filter(({ process, stepNanos }) => !wasStruck(periods, processes[process]!.name, stepNanos));
 
-/** Runs on from a moment until everything has ended. Returns how long that took, or a little more; undefined: it had not when the time was over. */
+/**
+ * Continues the simulation until the case has settled. Returns the time from `fromNanos` to the first
+ * successful poll, or undefined if the case did not settle in time.
+ */
 export function settle(
   simulation: Simulation,
   fromNanos: Nanos,
   { settleNanos, lookNanos, hasSettled }: Deployed,
   periods: readonly FaultPeriod[],
 ): Nanos | undefined {
-  const looks = lookNanos === undefined ? growing(settleNanos) : evenly(lookNanos, settleNanos);
-  for (const afterNanos of looks) {
+  const polls = lookNanos === undefined ? growing(settleNanos) : evenly(lookNanos, settleNanos);
+  for (const afterNanos of polls) {
     simulation.run(fromNanos + afterNanos);
     if (hasSettled?.() ?? pendingIn(simulation, periods).length === 0) return afterNanos;
   }
@@ -31,7 +34,7 @@ export function settle(
 }
 
 function* growing(withinNanos: Nanos): Generator<Nanos> {
-  for (let after = LOOK_NANOS; after < withinNanos; after *= LOOK_FACTOR) yield Math.round(after);
+  for (let after = POLL_NANOS; after < withinNanos; after *= POLL_FACTOR) yield Math.round(after);
 }
 
 function* evenly(everyNanos: Nanos, withinNanos: Nanos): Generator<Nanos> {
@@ -39,7 +42,7 @@ function* evenly(everyNanos: Nanos, withinNanos: Nanos): Generator<Nanos> {
   if (withinNanos > 0) yield withinNanos;
 }
 
-/** Whether a crash has ended one of these processes since a moment. */
+/** Whether the process has crashed at or after `sinceNanos`. */
 export function wasStruck(periods: readonly FaultPeriod[], process: string, sinceNanos: Nanos): boolean {
   return periods.some(
     ({ fault, struck, fromNanos }) =>

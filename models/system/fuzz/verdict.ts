@@ -1,38 +1,41 @@
-/** What came of the run of a case. */
+/** The result of running a case. */
 
 import type { Nanos } from "../../../sim/units.ts";
 
-/** A promise that was broken in a run: which, when, and what was expected and found. */
+/** A violation in a run: the name of the invariant, the time, and what was expected and found. */
 export interface Failure<Name extends string = string> {
   readonly name: Name;
-  /** From the moment the deployment is up. */
+  /** Counted from the end of the deployment's start-up. */
   readonly atNanos: Nanos;
   readonly message: string;
 }
 
-/** What came of a case. */
+/** The result of running a case: its digest, its violations and its coverage. */
 export interface Verdict<Name extends string = string, Mark extends string = string> {
   readonly digest: string;
-  /** Whether no more was to go wrong than the system promises to survive. */
+  /** Whether the case stays within the fault budget that the system claims to tolerate. */
   readonly withinBudget: boolean;
   /** The first failures of each name, in the order they were found. */
   readonly failures: readonly Failure<Name>[];
-  /** How many there were of each. */
+  /** The total number of failures of each name. */
   readonly counts: Readonly<Partial<Record<Name, number>>>;
-  /** Situations that the run reached, and how often. */
+  /** How often the run reached each coverage mark. */
   readonly marks: Readonly<Partial<Record<Mark, number>>>;
-  /** Faults that happened. */
+  /** The number of faults that occurred. */
   readonly faults: number;
-  /** What became of what clients asked for. */
+  /** The outcomes of the client requests. */
   readonly requests: Ended;
   readonly events: number;
-  /** The start-up not included. */
+  /** The simulated time, without the start-up. */
   readonly simulatedNanos: Nanos;
-  /** From the moment that everything was whole and asked for, to everything being answered, or a little more; undefined: it never was. */
+  /**
+   * An upper bound on the time from the last fault or request until the case settled. Undefined if it never
+   * settled.
+   */
   readonly settledNanos: Nanos | undefined;
 }
 
-/** How operations ended; of some nobody knows. */
+/** The number of operations with each outcome. */
 export interface Ended {
   readonly ok: number;
   readonly failed: number;
@@ -41,8 +44,8 @@ export interface Ended {
 
 /** The rules that hold for every system. */
 const EVERY_RUN = {
-  exception: "no role reaches a state that its author held to be impossible",
-  determinism: "the same case always takes the same course",
+  exception: "no role throws an exception or fails an assertion",
+  determinism: "two runs of the same case execute the same events",
 } as const;
 
 /** Returns the rule behind each name that a failure of this system's cases can have. @internal */
@@ -52,13 +55,13 @@ export const rulesOf = (system: {
 }): Readonly<Record<string, string>> => ({ ...EVERY_RUN, ...system.fuzz.failures, ...system.invariants });
 
 /**
- * What tells one kind of failure from another: its name; of errors and of roles that give up also the reason, in which numbers do not count.
- * @internal
+ * Returns the key by which failures are grouped: the name, and for exceptions and aborts also the message
+ * with its numbers masked. @internal
  */
 export const kindOf = ({ name, message }: Failure): string =>
   name === "exception" || name === "abort" ? `${name}: ${message.replaceAll(/\d+/g, "#")}` : name;
 
-/** A failure in a line: `R1, at 3.104 ms: readPrev ... returns nothing`. */
+/** Formats a failure as one line: `R1, at 3.104 ms: readPrev ... returns nothing`. */
 export function describeFailure({ name, atNanos, message }: Failure): string {
   return `${name}, at ${(atNanos / 1e6).toFixed(3)} ms: ${message}`;
 }

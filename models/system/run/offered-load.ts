@@ -7,12 +7,14 @@ import type { Arrival } from "../arrivals.ts";
 export interface OfferedLoad {
   /** Unique within a scenario. */
   readonly name: string;
-  /** Each step lasts until the next. The rate is undefined for a closed loop, where responses determine it. */
+  /**
+   * Each step lasts until the next. The rate is undefined for a closed loop, where responses determine it.
+   */
   readonly steps: readonly { readonly fromNanos: Nanos; readonly perSecond: number | undefined }[];
   readonly stopNanos?: Nanos | undefined;
   /**
-   * The operations that measure its requests: first all requests together, then each kind. Given only by systems
-   * whose functions measure further operations while they handle a request.
+   * The operations that measure its requests: first all requests together, then each kind. Given only by
+   * systems whose functions measure further operations while they handle a request.
    */
   readonly requests?: readonly string[];
 }

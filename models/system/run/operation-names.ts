@@ -1,11 +1,19 @@
-/** What operations are called. By itself, because threads that simulate need no more of how scenarios are read. */
+/**
+ * The names of measured operations. They have their own module so that simulation threads need not load the
+ * scenario parser.
+ */
 
-/** What all requests together are measured as; those of a kind, where there are several, have its name behind it. */
+/**
+ * The operation that measures all requests together. Each kind of request is also measured as `request NAME`.
+ */
 export const ALL_REQUESTS = "request";
 
 const HANDLER = "handler ";
 
-/** What the handlers of a function take, from call to result, where a measurement or an expectation is of that. */
+/**
+ * Returns the operation that measures a function's handlers from call to result. It is recorded only if a
+ * measurement or an expectation names it.
+ */
 export function handlerOperation(name: string): string {
   return `${HANDLER}${name}`;
 }
@@ -14,13 +22,16 @@ export function isHandler(operation: string): boolean {
   return operation.startsWith(HANDLER);
 }
 
-/** What a workload of the log measures. `haveCalls`: each operation is a call of its own, which is measured from outside as well. */
+/**
+ * Returns the operations that a workload measures. With `haveCalls`, each operation runs in its own function
+ * call, which the client measures too.
+ */
 export function operationsOfClients(
   name: string,
   mix: Readonly<Record<string, number | undefined>>,
   haveCalls: boolean,
 ): string[] {
   const asked = Object.keys(mix).filter((operation) => (mix[operation] ?? 0) > 0);
-  // What a pop takes is also measured from the beginning of its push.
+  // `delivery` measures a popped message from the start of its push.
   return [...asked, ...(asked.includes("pop") ? ["delivery"] : []), ...(haveCalls ? [`call ${name}`] : [])];
 }

@@ -27,9 +27,14 @@ export interface Running {
   /** Undefined unless the scenario has `check: on`. */
   readonly invariants?: InvariantMonitor | undefined;
   readonly sections?: ResultSections;
-  /** Returns the resource pools in which calls wait outside any station. Pools that others depend on come first. */
+  /**
+   * Returns the resource pools in which calls wait outside any station. Pools that others depend on come
+   * first.
+   */
   places?(): readonly Places[];
-  /** Returns the result row that a station is merged into: `worker-3.17/main` belongs to `engine-3/workers`. */
+  /**
+   * Returns the result row that a station is merged into: `worker-3.17/main` belongs to `engine-3/workers`.
+   */
   poolOf?(station: string, role: string): string | undefined;
   /** Whether the process that began an operation has since exited by itself and lost the operation. */
   hasForgotten?(process: Address, operation: OperationId): boolean;

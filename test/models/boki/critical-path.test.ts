@@ -77,7 +77,7 @@ describe("the pieces of a path", () => {
           names.add(each.operation.name);
           expectWhole(each);
           expect(each.path.complete).toBe(true);
-          expect(each.phases.has("before what is recorded")).toBe(false);
+          expect(each.phases.has("before the trace began")).toBe(false);
         }
       }),
       { numRuns: 40, seed: 5 },

@@ -37,7 +37,7 @@ const UNIT = { kind: "uniform", low: 0, high: 1 } as const;
 const STORES = Object.keys(NAMES.stores);
 const STORE_SIZES = { requestBytes: 10, replyBytes: 20 };
 
-/** A body that runs, with what it has done so far and what it waits for. */
+/** A running function body, with its completed and pending requests. */
 function running(code: readonly Instruction[], program: FunctionProgram["run"], isSequential = false) {
   const trace: string[] = [];
   const waiting: number[] = [];
@@ -77,7 +77,7 @@ function running(code: readonly Instruction[], program: FunctionProgram["run"], 
     waiting,
     execution,
     hasEnded: () => ended,
-    /** As after a restart from a snapshot: only what is in the state is left. */
+    /** Restores the run from its state alone, as after loading a snapshot. */
     forget: () => programs.clear(),
     answer(index: number, ok: boolean, result?: RequestResult) {
       const [task] = waiting.splice(index, 1);
@@ -126,7 +126,7 @@ const { steps } = fc.letrec<{ steps: Step[]; step: Step; one: Step }>((tie) => (
       share: fc.constantFrom(0.3, 0.7).map(fixed),
       body: tie("steps"),
     }),
-    // Things that are asked for at once have their answers together, so each branch is one.
+    // Concurrent requests complete together, so each branch is a single request.
     fc.record({
       op: fc.constant("parallel" as const),
       branches: fc.array(fc.array(tie("one"), { minLength: 1, maxLength: 1 }), { maxLength: 3 }),
@@ -134,7 +134,7 @@ const { steps } = fc.letrec<{ steps: Step[]; step: Step; one: Step }>((tie) => (
   ),
 }));
 
-/** The same as somebody would write it. */
+/** The equivalent generator code. */
 function* written(body: readonly Step[]): FunctionSteps<void> {
   for (const step of body) {
     switch (step.op) {
@@ -172,8 +172,8 @@ function* written(body: readonly Step[]): FunctionSteps<void> {
   }
 }
 
-describe("a program of a function", () => {
-  test("does what a list of steps does that says the same, and goes on from its state alone", () => {
+describe("a function program", () => {
+  test("behaves like the equivalent list of steps, and resumes from its state alone", () => {
     const answers = fc.infiniteStream(fc.record({ pick: fc.nat(), ok: fc.integer({ min: 0, max: 15 }) }));
     fc.assert(
       fc.property(steps, answers, fc.boolean(), (body, answer, forgets) => {
@@ -196,7 +196,7 @@ describe("a program of a function", () => {
     );
   });
 
-  test("gets what it asked for, and what it returns is the output of its call", () => {
+  test("receives the results of its requests, and its return value is the call's output", () => {
     const record = { localid: 1, logBook: 1, tags: [7], dataBytes: 9, data: 3, value: "paid" };
     const { answer, waiting, execution, trace, hasEnded } = runningProgram(function* () {
       const seqnum = yield* append([7], 9, "paid");
@@ -212,7 +212,7 @@ describe("a program of a function", () => {
     expect(trace).toEqual(["append", "readPrev", "call 1 64 12"]);
   });
 
-  test("may catch what has failed; if it does not, its call has failed", () => {
+  test("can catch a failed request; an uncaught failure fails the call", () => {
     function* careful(): FunctionSteps<string> {
       try {
         yield* call("F.A");
@@ -233,7 +233,7 @@ describe("a program of a function", () => {
     expect([uncaught.hasEnded(), hasFailed(uncaught.execution)]).toEqual([true, true]);
   });
 
-  test("goes on in rounds, each with what the one before hands on, and keeps nothing else of them", () => {
+  test("continues in rounds, and keeps only the value that the previous round passed on", () => {
     const { answer, execution, trace, forget } = runningProgram(function* (_, { value = 0 }) {
       const round = value as number;
       yield* call("F.A", round);
@@ -249,7 +249,7 @@ describe("a program of a function", () => {
     expect(execution.output).toBe("over");
   });
 
-  test("asks for one thing after the other where its worker has one thread", () => {
+  test("issues concurrent requests sequentially on a single-threaded worker", () => {
     const { answer, trace, waiting, execution } = runningProgram(
       () => all([call("F.A"), work("json", 2), call("F.B"), call("F.C")]),
       true,
@@ -276,22 +276,16 @@ describe("a program of a function", () => {
     ["it asks cache for find, which a redis store does not have", () => store("cache", "find")],
     ["it has a message for news, and the application has no such queue", () => publish("news")],
     ["it does the work pray, and there is none", () => work("pray")],
-    ["it asks for something with nanos NaN; a number from 0 on is wanted", () => cpu(Number.NaN)],
-    [
-      "it asks for something with tags seat; a number from 0 on is wanted",
-      () => append(["seat" as never], 1),
-    ],
-    [
-      'it draws from what is no distribution: there is no distribution {"mean":5}',
-      () => sample({ mean: 5 } as never),
-    ],
+    ["it made a request whose nanos is NaN", () => cpu(Number.NaN)],
+    ["it made a request whose tags is seat", () => append(["seat" as never], 1)],
+    ["it samples an invalid distribution", () => sample({ mean: 5 } as never)],
     [
       'it yields what is no request; is it "yield* call(...)" that was meant, with a star?',
       function* () {
         yield call("F.A") as never;
       },
     ],
-  ])("is told that %s", ([message, program]) => {
-    expect(() => runningProgram(program)).toThrow(`In a program: ${message}`);
+  ])("is rejected because %s", ([message, program]) => {
+    expect(() => runningProgram(program)).toThrow(`Error in user code: ${message}`);
   });
 });

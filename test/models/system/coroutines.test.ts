@@ -6,7 +6,7 @@ import { Simulation } from "../../../sim/simulation.ts";
 
 const HOP = 10;
 
-/** Answers every message but each third, twice. */
+/** Drops every third request, and replies twice to the others. */
 const server: Machine<undefined, { heard: number }, Tagged> = {
   start: () => ({ heard: 0 }),
   receive(state, from, message, out) {
@@ -16,7 +16,7 @@ const server: Machine<undefined, { heard: number }, Tagged> = {
   timeout() {},
 };
 
-/** Each round asks once, then twice at a time, and remembers what came. */
+/** Each round sends one request, then two concurrently, and remembers the replies. */
 const asking = sequentialRole<{ readonly server: Address }>(function* ({ server: to }) {
   const before = (yield* recall<(string | undefined)[]>()) ?? [];
   if (before.length >= 6) {
@@ -35,7 +35,7 @@ const asking = sequentialRole<{ readonly server: Address }>(function* ({ server:
   yield* remember([...before, ...[one, ...two].map((reply) => reply?.kind)]);
 });
 
-test.each(["fast", "checked"] as const)("a role goes round by round, in %s mode", (mode) => {
+test.each(["fast", "checked"] as const)("a sequential role runs round by round in %s mode", (mode) => {
   const link = { name: "lan", latency: { kind: "constant", value: HOP }, connections: 1 } as const;
   const simulation = new Simulation({ seed: 1, mode, routing: () => link });
   const to = simulation.addProcess({ name: "server", role: "server", machine: server, config: undefined });

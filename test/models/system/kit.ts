@@ -1,4 +1,4 @@
-/** A system as small as one can be: a register on one server, with a bug to switch on. */
+/** A minimal system: a register on one server, with one mutation. */
 
 import { check, historyOf, MODELS } from "../../../api/histories.ts";
 import { defineSystem } from "../../../models/system/definition.ts";

@@ -1,4 +1,4 @@
-/** Whoever forgets `yield*` is told so. */
+/** A missing `yield*` is reported as an error. */
 
 import { expect, test } from "vitest";
 import { expectStars, starred } from "../../../models/system/missing-yield.ts";
@@ -28,14 +28,14 @@ function ran(program: () => Steps<unknown>): unknown {
   for (let step = steps.next(7); ; step = steps.next(7)) if (step.done) return step.value;
 }
 
-test("by the name of what does not take place", () => {
+test("the error names the call that has no effect", () => {
   const forgetful = function* (): Steps<void> {
     write(yield* read());
   };
-  expect(() => ran(forgetful)).toThrow('the sale asks for write(...) without "yield*"');
+  expect(() => ran(forgetful)).toThrow('the sale calls write(...) without "yield*"');
 });
 
-test("and by the line", () => {
+test("the error points at the line", () => {
   const forgetful = function* (): Steps<void> {
     const found = yield* read();
     write(found);
@@ -51,7 +51,7 @@ test("and by the line", () => {
   expect(error.stack).toMatch(line);
 });
 
-test("also of what a transaction offers", () => {
+test("methods of a transaction are checked too", () => {
   const forgetful = function* (): Steps<boolean> {
     const transaction = yield* begin();
     transaction.note();
@@ -60,7 +60,7 @@ test("also of what a transaction offers", () => {
   expect(() => ran(forgetful)).toThrow("commit(...)");
 });
 
-test("and not who waits for it later", () => {
+test("a generator that is started later is accepted", () => {
   const patient = function* (): Steps<number> {
     const later = read();
     yield* write(2);
@@ -69,7 +69,7 @@ test("and not who waits for it later", () => {
   expect(ran(patient)).toBe(7);
 });
 
-test("nor who runs at the same time as somebody who forgets", () => {
+test("a concurrent program's missing yield is not blamed on a correct one", () => {
   const forgetful = expectStars("the sale", function* (): Steps<void> {
     write(yield* read());
   });

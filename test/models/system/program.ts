@@ -1,4 +1,4 @@
-/** The example of a system as its users would have it: a program in a file, and a scenario for it. */
+/** The example system as a user would have it: a module in a file, and a scenario for it. */
 
 import { readFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
@@ -8,9 +8,9 @@ const KIT = readFileSync(new URL("kit.ts", import.meta.url), "utf8")
   .replaceAll(/"[./]+models\/system\/[\w-]+\.ts"/g, '"bokisim/system"')
   .replaceAll(/"[./]+sim\/\w+\.ts"/g, '"bokisim/kernel"');
 
-/** Has the system as its default export. */
+/** A module whose default export is the system. */
 export const PROGRAM = `${KIT}export default register;\n`;
-/** The same without types. */
+/** The same module in JavaScript. */
 export const PROGRAM_IN_JAVASCRIPT = stripTypeScriptTypes(PROGRAM);
 
 export const SCENARIO = `

@@ -19,11 +19,11 @@ describe("a rate in steps", () => {
     [0, 1_100, 2 * SECOND],
     [0, 1_101, 3 * SECOND + 100 * MILLISECOND],
     [2.5 * SECOND, 1, 3 * SECOND + 100 * MILLISECOND],
-  ])("from %d on, %d requests have come at %d", (since, requests, at) => {
+  ])("counting from %d, %d requests have arrived at %d", (since, requests, at) => {
     expect(momentAfter(STEPS, since, requests)).toBeCloseTo(at, 3);
   });
 
-  test("that ends with nothing never gets there", () => {
+  test("that ends at zero never reaches the count", () => {
     expect(momentAfter([{ fromNanos: 0, perSecond: 0 }], 0, 1)).toBe(FOREVER);
     expect(momentAfter(0, 0, 1)).toBe(FOREVER);
   });
@@ -32,7 +32,7 @@ describe("a rate in steps", () => {
     expect(momentAfter([{ fromNanos: SECOND, perSecond: 1 }], 0, 1)).toBe(2 * SECOND);
   });
 
-  test("adds up: so many requests and then so many more are as many together", () => {
+  test("is additive: n requests and then m more take as long as n + m", () => {
     const step = fc.record({ lengthNanos: fc.integer({ min: 1, max: SECOND }), perSecond: fc.nat(5_000) });
     fc.assert(
       fc.property(fc.array(step), fc.nat(999), fc.nat(999), (steps, some, more) => {

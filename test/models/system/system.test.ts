@@ -44,7 +44,7 @@ function run(
 const think = { kind: "constant", value: 0 } as const;
 
 describe("clients of a system", () => {
-  test("carry out its operations, as many as their load has", () => {
+  test("run its operations at the workload's rate", () => {
     const loads: Arrival[] = [
       { kind: "poisson", perSecond: 10_000 },
       { kind: "constantRate", perSecond: 10_000 },
@@ -58,19 +58,19 @@ describe("clients of a system", () => {
     }
   });
 
-  test("find what a system breaks, and nothing where it keeps its promises", () => {
+  test("reveal a mutation's violation, and none in the correct system", () => {
     const one: Arrival = { kind: "closedLoop", clients: 1, think };
     expect(run(one).violations).toEqual([]);
     expect(run(one, "forgets").violations[0]!.invariant).toBe("latest");
   });
 
-  test("do the same in checked mode", () => {
+  test("behave the same in checked mode", () => {
     const some: Arrival = { kind: "closedLoop", clients: 5, think };
     expect(run(some, undefined, "checked").digest).toBe(run(some).digest);
   });
 });
 
-describe("a slip in the program of a system", () => {
+describe("an error in a system's code", () => {
   type Run = (typeof register.operations)[string]["run"];
   const runOf = (more: Partial<typeof register>) => () => {
     const one: Arrival = { kind: "closedLoop", clients: 1, think };
@@ -80,23 +80,23 @@ describe("a slip in the program of a system", () => {
     operations: { ...register.operations, read: { description: "Read it.", run: read as Run } },
   });
 
-  test("is told in its own words", () => {
+  test("is reported with its cause", () => {
     const forgetsTheStar = function* () {
       yield (function* () {})();
     };
     expect(runOf(reading(forgetsTheStar))).toThrow(/read yields what is no request; is it "yield\* ask/);
-    expect(runOf(reading(() => ok()))).toThrow(/read returns no steps; is it "\*run\(\) \{ ... \}"/);
-    expect(runOf(reading(() => sleep("5ms" as never)))).toThrow(/read asks for something with nanos "5ms"/);
+    expect(runOf(reading(() => ok()))).toThrow(/read did not return a generator/);
+    expect(runOf(reading(() => sleep("5ms" as never)))).toThrow(/read .*nanos is "5ms"/);
     expect(runOf(reading(function* () {}))).toThrow(/read returned no outcome/);
     const check: (typeof register)["check"] = ({ reportViolation }) => ({
       finish: () => reportViolation("latent", ""),
     });
-    expect(runOf({ check })).toThrow(/"latent" is broken, which is none of its promises/);
+    expect(runOf({ check })).toThrow(/violation of "latent"/);
     const build: (typeof register)["build"] = ({ add, ...rest }) =>
       register.build({ ...rest, add: (_, part) => add("<b>", part) });
-    expect(runOf({ build })).toThrow(/"<b>" is no name/);
+    expect(runOf({ build })).toThrow(/invalid .* name "<b>"/);
     const lacksDisk: typeof build = ({ add, ...rest }) =>
       register.build({ ...rest, add: (role, part) => add(role, { ...part, onDisk: [["a", 0, 0]] }) });
-    expect(runOf({ build: lacksDisk })).toThrow(/server-1 has no disk for what is to be on it/);
+    expect(runOf({ build: lacksDisk })).toThrow(/server-1 .*hasDisk/);
   });
 });

@@ -5,7 +5,10 @@ import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 
 const PERIOD = 10 * MILLISECOND;
 
-/** Moments at which a connection makes its requests, if each is answered after the next of these times and timers are late by `lateNanos`. */
+/**
+ * Returns a connection's send times, given the response time of each request and a timer delay of
+ * `lateNanos`.
+ */
 function momentsOf(serviceNanos: readonly Nanos[], lateNanos: Nanos): Nanos[] {
   const progress = newProgress();
   let now = 0;
@@ -24,19 +27,20 @@ function momentsOf(serviceNanos: readonly Nanos[], lateNanos: Nanos): Nanos[] {
 }
 
 describe("a connection of a timetable", () => {
-  test("makes its requests when they are due, as late as its timer is", () => {
+  test("sends each request when it is due, plus the timer's delay", () => {
     const moments = momentsOf([1, 1, 1, 1], MILLISECOND);
     expect(moments).toEqual([0, 11, 21, 31].map((millis) => millis * MILLISECOND));
   });
 
-  test("catches up 1.2 times as fast as it would go, counted from when it fell behind", () => {
-    // Woken 4 ms late for the request that was due at 10 ms, it may make those behind it from 14 ms on, 8.33 ms apart.
+  test("catches up at 1.2 times its rate, counted from when it fell behind", () => {
+    // The timer fires 4 ms late for the request due at 10 ms, so later requests leave from 14 ms on, 8.33 ms
+    // apart.
     const moments = momentsOf([1, 7 * MILLISECOND, 1], 4 * MILLISECOND);
     const paced = 14 * MILLISECOND + Math.floor(PERIOD / 1.2);
     expect(moments).toEqual([0, 14 * MILLISECOND, paced + 4 * MILLISECOND]);
   });
 
-  test("keeps its rate whatever its timer adds, as long as answers are faster than it may catch up", () => {
+  test("keeps its rate despite timer delays, as long as responses are fast enough to catch up", () => {
     const service = fc.integer({ min: 0, max: 8 * MILLISECOND });
     fc.assert(
       fc.property(
@@ -46,7 +50,7 @@ describe("a connection of a timetable", () => {
           const last = momentsOf(services, late).at(-1)!;
           const due = (services.length - 1) * PERIOD;
           expect(last).toBeGreaterThanOrEqual(due);
-          // Behind by no more than two late timers and an answer.
+          // The lag is at most two timer delays and one response time.
           expect(last - due).toBeLessThanOrEqual(2 * late + PERIOD);
         },
       ),

@@ -42,7 +42,7 @@ function createTest(arrival: Arrival, { giveUpNanos = GIVE_UP_NANOS as Nanos | u
     },
     reply: (request: number, output: unknown) =>
       client.receive(state, GATEWAY, { kind: "reply", request, output }, out),
-    /** Numbers and arguments of the requests sent since the last time. */
+    /** Returns the numbers and arguments of the requests sent since the last call. */
     requests: () => takeKind(out, "request").map(({ message }) => [message.request, message.input.args]),
   };
 }
@@ -59,7 +59,7 @@ test("a client that restarts after its load has started resumes immediately", ()
 
 describe("a loop", () => {
   test.each(["lost", "cancelled"])(
-    "whose call ends with %s is begun anew after a pause, and counted",
+    "whose call ends with %s is counted and restarted after a pause",
     (error) => {
       const { out, expire, reply, requests } = createTest(LOOPS);
       expire("arrival");
@@ -73,14 +73,14 @@ describe("a loop", () => {
     },
   );
 
-  test("that is over stays so", () => {
+  test("that has finished is not restarted", () => {
     const { out, expire, reply } = createTest(LOOPS);
     expire("arrival");
     reply(0, null);
     expect(out.timers.size).toBe(0);
   });
 
-  test("has as long as it takes", () => {
+  test("has no timeout", () => {
     const { out, expire } = createTest(LOOPS);
     expire("arrival");
     expect(out.timers.size).toBe(0);
@@ -102,14 +102,14 @@ describe("a call of one operation", () => {
     [{ error: "discarded" }, "failed"],
     [{ error: "lost" }, "unknown"],
     [{ error: "timedOut" }, "unknown"],
-  ] as const)("with the output %j has ended as %s, and its connection goes on", (output, outcome) => {
+  ] as const)("with the output %j has the outcome %s, and its connection continues", (output, outcome) => {
     const { out, reply } = asked();
     reply(0, output);
     expect(out.operations).toMatchObject([{ ended: { outcome } }]);
     expect(out.timers.has(0)).toBe(true);
   });
 
-  test("without a reply for long is given up, and its connection goes on", () => {
+  test("times out without a reply, and its connection continues", () => {
     const { out, expire, reply, state } = asked();
     for (let i = 0; i < 4; i++) {
       expect(out.operations[0]!.ended).toBeUndefined();
@@ -125,7 +125,7 @@ describe("a call of one operation", () => {
   });
 });
 
-test("requests have numbers that no earlier life of the client gave", () => {
+test("request numbers differ from those of the client's earlier incarnations", () => {
   const { expire, requests } = createTest(LOOPS, { now: 7 * MILLISECOND });
   expire("arrival");
   expect(requests()[0]![0]).toBe(7_000);

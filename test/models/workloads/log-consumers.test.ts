@@ -4,7 +4,9 @@ import { MILLISECOND } from "../../../sim/units.ts";
 
 const PRODUCER = { shards: 4, size: 100, interval: 8 * MILLISECOND, messages: 0 };
 
-/** How long a producer sleeps before it pushes, where every draw is at this share of its options. */
+/**
+ * Returns a producer's sleep before its push, when every random choice falls at this fraction of its range.
+ */
 function sleepBeforePush(known: unknown, share: number): number {
   const steps = produceToLog(PRODUCER, known);
   let nanos = 0;
@@ -16,7 +18,7 @@ function sleepBeforePush(known: unknown, share: number): number {
   return nanos;
 }
 
-test("a producer begins at any place of its interval, and keeps its pace from there", () => {
+test("a producer starts at a random offset within its interval, and then keeps its pace", () => {
   expect([0, 0.25, 0.75].map((share) => sleepBeforePush(undefined, share) / MILLISECOND)).toEqual([0, 2, 6]);
   expect(sleepBeforePush({ order: 1, taken: 1 }, 0.75)).toBe(0);
 });

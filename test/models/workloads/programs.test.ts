@@ -27,13 +27,13 @@ function workload(operation: OperationName, changes: Partial<WorkloadConfig> = {
   };
 }
 
-/** Where and when a program runs; the clock moves with its sleeps only. */
+/** The host and the clock of a program. Only sleeps advance the clock. */
 interface Surroundings {
   readonly host?: number;
   readonly nowNanos?: number;
 }
 
-/** Runs a program to its end; the log's operations have the results given, draws are 0. */
+/** Runs a program to completion. Log operations return the given results, and random choices return 0. */
 function runProgram(
   config: WorkloadConfig,
   program: string,
@@ -76,13 +76,13 @@ function resultOf(outcome: OperationOutcome, seqnum = 0): RequestResult {
 const LOOP = { stopNanos: 1_000, index: 0, rounds: 1 };
 
 describe("a loop", () => {
-  test("remembers the newest record and goes on", () => {
+  test("remembers the newest record and continues", () => {
     const { end } = runProgram(workload("append"), PROGRAM_LOOP, LOOP, [resultOf("ok", 5)]);
     expect(end).toMatchObject({ again: { rounds: 2, newest: 5 } });
   });
 
   test.each(["discarded", "timedOut", "dataLost"] as const)(
-    "pauses behind an operation that ends %s, and goes on with what it knew",
+    "pauses after an operation that ends with %s, and keeps its state",
     (outcome) => {
       const known = { ...LOOP, newest: 7, cursor: 6 };
       const { asked, end } = runProgram(workload("append"), PROGRAM_LOOP, known, [resultOf(outcome), 0]);
@@ -98,7 +98,7 @@ describe("a paced loop", () => {
     readonly together?: boolean;
   }
 
-  /** When a round begins, and when the next is due; `dueNanos`: when it was due itself, if it is not the first. */
+  /** Returns when a round starts and when the next is due. `dueNanos` is undefined for the first round. */
   function roundOf(
     { index = 0, together = false, ...surroundings }: Loop,
     phases: number,
@@ -123,14 +123,14 @@ describe("a paced loop", () => {
 
   const eight = [1, 2, 3, 4, 5, 6, 7, 8];
 
-  test("begins its rounds at a place of its own within the interval, on whatever host", () => {
+  test("has its own phase within the interval, regardless of its host", () => {
     const begins = (phases: number) => eight.map((index) => roundOf({ index, host: 3 }, phases).begins);
     expect(new Set(begins(7)).size).toBe(8);
     expect(begins(8)).not.toEqual(begins(7));
     expect(roundOf({ index: 1, host: 4 }, 7)).toEqual(roundOf({ index: 1, host: 3 }, 7));
   });
 
-  test("begins them with the others of its host where they are to, whenever their calls came", () => {
+  test("with `together` shares its phase with the other clients of its host", () => {
     const first = roundOf({ host: 3, nowNanos: 5_000, together: true }, 7);
     for (const nowNanos of [5_001, 5_400, 5_999]) {
       const other = roundOf({ host: 3, index: 5, nowNanos, together: true }, 7);
@@ -141,14 +141,14 @@ describe("a paced loop", () => {
     expect(new Set(begins).size).toBe(8);
   });
 
-  test("keeps its pace, and goes on from where it is when a round has taken longer", () => {
+  test("keeps its pace, and restarts it after a round that overran", () => {
     const next = roundOf({ nowNanos: 5_100 }, 7, 5_300).next;
     expect(Math.abs(next - 6_300)).toBeLessThanOrEqual(20);
     const late = roundOf({ nowNanos: 5_400 }, 7, 5_300).next;
     expect(Math.abs(late - 6_400)).toBeLessThanOrEqual(20);
   });
 
-  test("wanders, and keeps its interval on average", () => {
+  test("has jitter, and keeps its interval on average", () => {
     let due = 0;
     const lengths = Array.from({ length: 500 }, () => {
       const before = due;
@@ -160,7 +160,7 @@ describe("a paced loop", () => {
   });
 });
 
-test("a client of a queue empties the shard with its number, and remembers what it knows of it", () => {
+test("a consumer pops from the shard with its index, and remembers its view of the shard", () => {
   const config = workload("pop", { tags: { count: 4, zipfExponent: 0 } });
   const { asked, end } = runProgram(config, PROGRAM_LOOP, { ...LOOP, index: 6 }, [resultOf("empty")]);
   expect(asked).toMatchObject([{ op: "readPrev", tag: 2 ** 28 + 4 }]);
@@ -168,7 +168,7 @@ test("a client of a queue empties the shard with its number, and remembers what 
 });
 
 describe("a producer", () => {
-  /** The shards that it pushes to, one push after the other. */
+  /** Returns the shards of successive pushes. */
   function shardsOf(tags: WorkloadConfig["tags"], pushes: number, order: number): number[] {
     let args: object = { ...LOOP, turn: { order, taken: 0 } };
     return Array.from({ length: pushes }, () => {
@@ -179,7 +179,7 @@ describe("a producer", () => {
     });
   }
 
-  test("takes all shards of its queue in turn, in an order of its own", () => {
+  test("uses all shards round-robin, in its own order", () => {
     const orders = fc.integer({ min: 0, max: 2 ** 31 - 1 });
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 40 }), orders, (count, order) => {
@@ -195,7 +195,7 @@ describe("a producer", () => {
     expect(shardsOf(sixteen, 16, 1)).not.toEqual(shardsOf(sixteen, 16, 2));
   });
 
-  test("draws a shard for each push where some are more popular", () => {
+  test("samples a shard for each push if popularity is skewed", () => {
     expect(shardsOf({ count: 16, zipfExponent: 1 }, 3, 1)).toEqual([0, 0, 0]);
   });
 });
@@ -211,12 +211,12 @@ test("a message has no tag that another workload's records may have in the same 
 describe("a trim", () => {
   test.each([
     {
-      name: "gives up what lies further behind the newest record than is to be kept",
+      name: "removes all but the newest keepRecords records",
       position: 25,
       from: 16,
     },
     {
-      name: "of a log that is as long as what is to be kept gives up nothing but what older views have",
+      name: "of a view with exactly keepRecords records removes only older views",
       position: 10,
       from: 1,
     },
@@ -226,12 +226,12 @@ describe("a trim", () => {
     const { asked, end } = runProgram(workload("trim"), PROGRAM_LOOP, { ...LOOP, cursor: 3 }, results);
     const trims = asked.filter(({ op }) => op === "trim");
     expect(trims).toEqual(from === undefined ? [] : [{ op: "trim", tag: 0, seqnum: join(LOG, from) }]);
-    // Who follows the log is not moved to its end by a trim.
+    // A trim does not move the cursor of a client that follows the log.
     expect(end).toMatchObject({ again: { newest: join(LOG, position), cursor: 3 } });
   });
 });
 
-test("a call of one operation fails with it", () => {
+test("a failed operation fails a single-operation call", () => {
   expect(() => runProgram(workload("append"), PROGRAM_ONCE, {}, [resultOf("discarded")])).toThrow(
     "append: discarded",
   );

@@ -25,20 +25,20 @@ endless.self = endless;
 const missing = undefined as unknown as number;
 
 test.each<[slip: () => unknown, description: string]>([
-  [() => flow.read("stock", missing), 'flow.read("stock", ...) needs a number or a text, and has undefined'],
-  [() => flow.read(missing as never, 1), "flow.read(...) needs the name of a table, and has undefined"],
   [
-    () => flow.write("stock", 1, { at: new Date(0) }),
-    'is given an instance of Date as "at", which no store keeps',
+    () => flow.read("stock", missing),
+    'flow.read("stock", ...) needs a number or a string as its key, but got undefined',
   ],
-  [() => flow.write("stock", 1, 1 + missing), "is given NaN, which no store keeps"],
+  [() => flow.read(missing as never, 1), "flow.read(...) needs the name of a table, and has undefined"],
+  [() => flow.write("stock", 1, { at: new Date(0) }), 'got an instance of Date in "at"'],
+  [() => flow.write("stock", 1, 1 + missing), "got NaN"],
   [() => flow.write("stock", 1, [1n]), 'is given a BigInt as "0"'],
   [() => flow.write("stock", 1, endless), "contains itself"],
-  [() => flow.write("stock", 1, { ...Object.assign(nothing(), { next: nothing }) }), 'without "yield*"'],
+  [() => flow.write("stock", 1, { ...Object.assign(nothing(), { next: nothing }) }), 'missing "yield*"'],
   [() => flow.change("till", 1, { inc: { cents: 1 } } as never), "takes { set, add }, and has inc"],
   [() => flow.change("till", 1, { add: { cents: missing } }), "adds undefined to cents; a number is wanted"],
   [() => flow.call("Money.Charge", () => 1), 'flow.call("Money.Charge", ...) is given a function'],
-  [() => flow.transaction((() => undefined) as never), "returns no steps"],
+  [() => flow.transaction((() => undefined) as never), "did not return a generator"],
 ])("%s", (slip, description) => {
   expect(slip).toThrow(description);
 });

@@ -29,7 +29,7 @@ test.for(["bokiflow", "beldi"] as const)("each effect of a workflow on %s takes 
   }
 });
 
-const OTHERWISE = "In a program: ";
+const OTHERWISE = "Error in user code: ";
 
 test.for<[Partial<WorkflowSettings>, string, Crowd?]>([
   [{ library: "unsafe" }, "ended"],

@@ -21,7 +21,7 @@ test("settings are held to what the system says of them", () => {
     ["{ retryWait: 10 }", "case.settings.retryWait: found 10, but it is a number from 1000 to "],
     [
       "{ spares: 1000000 }",
-      "case.settings: corfu cannot be built with these settings: it has more than 100000",
+      "case.settings: corfu cannot be built with these settings: the deployment has more than 100000",
     ],
   ] as const) {
     expect(() => opened(settings)).toThrow(description);
