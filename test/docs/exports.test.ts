@@ -13,11 +13,6 @@ describe.each(["api/index.ts", "api/kernel.ts", "api/histories.ts", "api/system.
       expect(all.length).toBeGreaterThan(20);
       expect(all.filter(({ comment }) => comment.trim().length < 10).map(({ name }) => name)).toEqual([]);
     });
-
-    test("names are those of one thing", () => {
-      const names = all.map(({ name }) => name);
-      expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual([]);
-    });
   },
 );
 

@@ -3,7 +3,7 @@
  * as designed nor at changes that keep its promises, and reaches every situation it has a mark for.
  */
 
-import { describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { runBatch } from "../../../../experiments/fuzz/batch.ts";
 import { hunt } from "../../../../experiments/fuzz/hunt.ts";
 import { MARKS } from "../../../../models/boki/fuzz/marks.ts";
@@ -14,9 +14,14 @@ import { describeFailure } from "../../../../models/system/fuzz/verdict.ts";
 
 const DESIGNED: Campaign = { system: "boki", seed: 1, mutation: "none", calm: false, given: {} };
 const RUNS = 500;
+type Batch = ReturnType<typeof runBatch>;
 
 describe("the protocol as designed", () => {
-  const { failed, marks } = runBatch(DESIGNED, 0, RUNS);
+  let failed: Batch["failed"];
+  let marks: Batch["marks"];
+  beforeAll(() => {
+    ({ failed, marks } = runBatch(DESIGNED, 0, RUNS));
+  });
 
   test("breaks nothing in a short campaign", () => {
     expect(failed.map(({ run, first }) => `run ${run}: ${describeFailure(first)}`)).toEqual([]);

@@ -1,6 +1,6 @@
 /** A slice of the runtime's campaign: the design keeps every promise, and what breaks one is found and made small. */
 
-import { describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { runBatch } from "../../../../experiments/fuzz/batch.ts";
 import { hunt } from "../../../../experiments/fuzz/hunt.ts";
 import { applicationOf, type RuntimeCase } from "../../../../models/nightcore/fuzz/case.ts";
@@ -18,9 +18,15 @@ const INTENDED = { system: "nightcore", seed: 7, mutation: "none", calm: false, 
 const runCase = (subject: RuntimeCase) => run(RUNTIME, subject);
 const parsed = (text: string) => openCase(text, "x.yaml").case as RuntimeCase;
 const RUNS = 400;
+type Batch = ReturnType<typeof runBatch>;
 
 describe("a slice of the campaign, as designed", () => {
-  const { failed, marks, settledNanosMax } = runBatch(INTENDED, 0, RUNS);
+  let failed: Batch["failed"];
+  let marks: Batch["marks"];
+  let settledNanosMax: Batch["settledNanosMax"];
+  beforeAll(() => {
+    ({ failed, marks, settledNanosMax } = runBatch(INTENDED, 0, RUNS));
+  });
 
   test("breaks no invariant, takes the same course twice, and answers everything", () => {
     expect(failed).toEqual([]);
