@@ -1,6 +1,7 @@
 /**
- * What held the load back, at the moment when it was worst: an average over the run hides a station that drowned for a fifth of a second, and
- * calls also wait where nothing works, for a worker or a connection.
+ * Identifies a run's bottleneck and describes it. The analysis looks at the worst period, because an average
+ * over the run hides a station that was saturated for only 200 ms. It also looks at pools of workers and
+ * connections, where calls queue without using a CPU.
  */
 
 import { RATE, readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
@@ -16,24 +17,29 @@ import {
   worstPlace,
 } from "./saturated-pools.ts";
 
-/** From this utilisation on something is worth a word. */
+/** The utilisation from which a station or pool is reported as close to saturation. */
 const NOTABLE_SHARE = 0.7;
-/** A queue with fewer waiting for each server is work as usual. */
+/** A shorter queue per server is normal operation, not overload. */
 const WAITING_PER_SERVER_MIN = 10;
-/** Full for so much of the measured time is full all the time. */
+/** A pool that is saturated for this fraction of the measured time counts as permanently saturated. */
 const THROUGHOUT = 0.9;
 
-/** One or two sentences: whether everything was served that was asked for, and what limits the system. */
+/**
+ * Describes the bottleneck. If the system did not serve the offered load, the text starts with the shortfall.
+ */
 export function limitSentence(limits: Limits): string {
   const { short } = limits;
   const limit = limitOf(limits);
   if (short === undefined) return limit;
   const { offeredPerSecond, servedPerSecond } = short;
-  const served = servedPerSecond === 0 ? "None" : `Only ${readable(RATE, servedPerSecond)}`;
-  return `${served} of the ${readable(RATE, offeredPerSecond)} requests offered were served. ${limit}`;
+  const served = servedPerSecond === 0 ? "none" : `only ${readable(RATE, servedPerSecond)}`;
+  return `Served ${served} of the ${readable(RATE, offeredPerSecond)} offered. ${limit}`;
 }
 
-/** What was full all the time: of several the one where most waits, because the others have to wait for it. */
+/**
+ * Returns the station that was saturated throughout. If several were, the one with the longest queue is the
+ * cause.
+ */
 export function limitingStation(stations: readonly StationResult[]): StationResult | undefined {
   const always = stations.filter(({ utilisation }) => utilisation.mean >= LIMITING_SHARE);
   return greatest(always, ({ queueLength }) => queueLength.mean);
@@ -44,11 +50,12 @@ function limitOf(limits: Limits): string {
   const constant = limitingStation(stations);
   if (constant !== undefined) {
     const queue = constant.queueLength.mean.toFixed(constant.queueLength.mean < 10 ? 1 : 0);
-    return `${constant.station} limits the load: it is busy ${percentOf(constant)} of the time, with ${queue} jobs waiting on average${peersOf(constant, stations)}.`;
+    return `${constant.station} is the bottleneck: it is busy ${percentOf(constant)} of the time, with ${queue} jobs waiting on average${peersOf(constant, stations)}.`;
   }
   const station = worstStation(limits);
   const place = worstPlace(limits);
-  // Calls that wait for a station keep what they occupy: that is full as well then, and for not much longer.
+  // Calls keep their worker while they wait for a station, so a saturated station also saturates the pool.
+  // Blame the pool only if it was saturated for much longer.
   if (place !== undefined && (station === undefined || lengthOf(place.full) > 2 * lengthOf(station.full)))
     return causeSentences(place, limits);
   if (station !== undefined) return stationSentence(station);
@@ -56,12 +63,12 @@ function limitOf(limits: Limits): string {
   const bounded = busiestBounded(limits);
   if (bounded !== undefined && bounded.share >= Math.max(NOTABLE_SHARE, busiest?.utilisation.mean ?? 0)) {
     const { name, count } = bounded.place;
-    return `Nothing was overloaded. The nearest to their limit are the ${name}, busy ${(bounded.share * 100).toFixed(0)} % of the time; there can be no more than ${readableCount(Math.max(...count))}.`;
+    return `No bottleneck. Close to saturation: the ${name}, at ${(bounded.share * 100).toFixed(0)}% utilisation with a maximum of ${readableCount(Math.max(...count))}.`;
   }
   if (busiest === undefined) return "No station did any work.";
   return busiest.utilisation.mean >= NOTABLE_SHARE
-    ? `Nothing was overloaded. The nearest to its limit is ${busiest.station}, busy ${percentOf(busiest)} of the time${peersOf(busiest, stations)}.`
-    : `Nothing is near its limit: the busiest station, ${busiest.station}, is busy ${percentOf(busiest)} of the time.`;
+    ? `No bottleneck. Close to saturation: ${busiest.station} at ${percentOf(busiest)} utilisation${peersOf(busiest, stations)}.`
+    : `No bottleneck. Highest utilisation: ${busiest.station} at ${percentOf(busiest)}.`;
 }
 
 // ---- Stations --------------------------------------------------------------------------------------------------------
@@ -76,7 +83,7 @@ function worstStation({ stations, series, warmupNanos }: Limits) {
       (i) => utilisation[i]! >= LIMITING_SHARE,
     );
     if (full === undefined) continue;
-    // Looked for among all of them, so only for the few that were full.
+    // This search is linear, so it is done only for the few stations that were saturated.
     const station = stations.find((each) => each.station === name);
     if (station === undefined) continue;
     const mean = (full.waiting * series.intervalNanos) / lengthOf(full);
@@ -88,12 +95,14 @@ function worstStation({ stations, series, warmupNanos }: Limits) {
 
 function stationSentence({ station, full }: NonNullable<ReturnType<typeof worstStation>>): string {
   const most = readableCount(Math.max(station.queueLengthMax, full.waitingMax));
-  return `${station.station} was overloaded for ${readable(TIME, lengthOf(full))}, from ${readable(TIME, full.fromNanos)} on, with up to ${most} jobs waiting. Over the whole run it was busy ${percentOf(station)} of the time.`;
+  return `${station.station} was saturated for ${readable(TIME, lengthOf(full))}, starting at ${readable(TIME, full.fromNanos)}, with up to ${most} jobs waiting. Over the whole run it was busy ${percentOf(station)} of the time.`;
 }
 
-const percentOf = ({ utilisation }: StationResult): string => `${(utilisation.mean * 100).toFixed(0)} %`;
+const percentOf = ({ utilisation }: StationResult): string => `${(utilisation.mean * 100).toFixed(0)}%`;
 
-/** Others of the same kind that are about as busy. */
+/**
+ * Returns a clause that counts the stations of the same kind that are about as busy, or "" if there are none.
+ */
 function peersOf(station: StationResult, stations: readonly StationResult[]): string {
   const peers = stations.filter(
     (each) =>
@@ -103,7 +112,7 @@ function peersOf(station: StationResult, stations: readonly StationResult[]): st
       partOf(each.station) === partOf(station.station) &&
       each.utilisation.mean > station.utilisation.mean * 0.9,
   ).length;
-  return peers === 0 ? "" : `; ${peers} more like it ${peers === 1 ? "is" : "are"} as busy`;
+  return peers === 0 ? "" : `; ${peers} similar ${peers === 1 ? "station is" : "stations are"} about as busy`;
 }
 
 function greatest(
@@ -116,9 +125,12 @@ function greatest(
   );
 }
 
-// ---- Places ----------------------------------------------------------------------------------------------------------
+// ---- Pools ----
 
-/** Names what those who had the place waited for, if that was full too; the queue is then mostly at the place. */
+/**
+ * Describes a saturated pool. If its members were waiting for a saturated pool or station, names that as the
+ * cause.
+ */
 function causeSentences(held: FullPlace, limits: Limits): string {
   const place = placeAwaited(held, limits);
   const station = stationAwaited(place ?? held, limits);
@@ -137,11 +149,11 @@ function placeSentence(
   const what = `${name[0]!.toUpperCase()}${name.slice(1)}`;
   const all = most === 1 ? "the only one" : `all ${readableCount(most)}`;
   const queue = queueOf({ place, full });
-  const when = `for ${readable(TIME, lengthOf(full))}, from ${readable(TIME, full.fromNanos)} on`;
+  const when = `for ${readable(TIME, lengthOf(full))}, starting at ${readable(TIME, full.fromNanos)}`;
   if (most === 0) return `There were no ${name} ${when}, and ${queue} waited for one.`;
   if (lengthOf(full) >= THROUGHOUT * measured)
-    return `${what} limit the load: ${all} ${most === 1 ? "is" : "are"} busy, and ${queue} ${full.waitingMax === 1 ? "waits" : "wait"} for one.`;
-  return `${what} limited the load: ${all} ${most === 1 ? "was" : "were"} busy ${when}, and ${queue} waited for one.`;
+    return `${what} are the bottleneck: ${all} ${most === 1 ? "is" : "are"} busy, and ${queue} ${full.waitingMax === 1 ? "waits" : "wait"} for one.`;
+  return `${what} were the bottleneck: ${all} ${most === 1 ? "was" : "were"} busy ${when}, and ${queue} waited for one.`;
 }
 
 const WAITERS = { workers: "call", calls: "call", connections: "request", consumers: "message" } as const;

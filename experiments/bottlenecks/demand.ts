@@ -1,19 +1,19 @@
-/** When clients are at work and how much they ask for, operation by operation: what was measured is held against it. */
+/** The offered load of each operation over time, against which measured throughput is compared. */
 
 import { systemOf } from "../../models/registry.ts";
 import type { OfferedLoad } from "../../models/system/run/offered-load.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 
-/** A stretch in which a load is the same; times count from the start of the warm-up. */
+/** A period of constant load. Times count from the start of the warm-up. */
 export interface Demand {
   readonly fromNanos: Nanos;
   readonly untilNanos: Nanos;
-  /** Undefined: clients that ask again once they are answered, so that the system says how much comes. */
+  /** Undefined for closed-loop clients, whose rate depends on how fast the system responds. */
   readonly perSecond: number | undefined;
 }
 
-/** What is asked of an operation, by all workloads that have it, as long as the run lasts. */
+/** Returns the load that all workloads offer to an operation during the run. */
 export const demandFor = (scenario: AnyScenario, operation: string): Demand[] =>
   demandOf(scenario, systemOf(scenario).offeredLoad(scenario, operation));
 
@@ -30,7 +30,7 @@ export function demandOf(scenario: AnyScenario, loads: readonly OfferedLoad[]): 
   );
 }
 
-/** The stretches in which anything is asked at all, within two moments; those that touch are one. */
+/** Returns the periods between two times in which any load is offered. Adjacent periods are merged. */
 export function activeWithin(
   demand: readonly Demand[],
   fromNanos: Nanos,
@@ -48,7 +48,9 @@ export function activeWithin(
   return merged;
 }
 
-/** How many requests come between two moments; undefined where answers decide that. */
+/**
+ * Returns the expected number of requests between two times, or undefined if closed-loop clients are active.
+ */
 export function requestsWithin(
   demand: readonly Demand[],
   fromNanos: Nanos,
@@ -64,23 +66,29 @@ export function requestsWithin(
   return requests;
 }
 
-/** When the load of an operation changes next: from then on throughput is another without a fault. */
+/** Returns the time of the next load change. After it, throughput would differ even without a fault. */
 export function nextChange(demand: readonly Demand[], atNanos: Nanos): Nanos {
   const changes = demand.flatMap(({ fromNanos, untilNanos }) => [fromNanos, untilNanos]);
   return Math.min(Number.POSITIVE_INFINITY, ...changes.filter((each) => each > atNanos));
 }
 
-/** How much was asked for and how much was answered, each second, over all clients that do not wait for answers. */
+/** Offered and served requests per second, summed over all open-loop clients. */
 export interface Service {
   readonly offeredPerSecond: number;
   readonly servedPerSecond: number;
 }
 
-/** A difference of so many standard deviations, and of this share, is none of chance. */
+/**
+ * A shortfall is significant only if it exceeds both this many standard deviations and this fraction of the
+ * load.
+ */
 const DEVIATIONS_MIN = 4;
 const SHORTFALL_MIN = 0.02;
 
-/** What came and what was answered in the measured time, where that was less; undefined where it was not, or where answers decide what comes. */
+/**
+ * Returns the offered and served rates if significantly fewer requests were served than offered in the
+ * measured time. Returns undefined otherwise, and if there are closed-loop clients.
+ */
 export function shortfall(
   scenario: AnyScenario,
   operations: readonly { readonly operation: string; readonly count: number }[],

@@ -6,14 +6,14 @@ import type { StationResult } from "../run/result.ts";
 import type { Service } from "./demand.ts";
 
 export interface Limits {
-  /** Over all of the measured time and all replications. */
+  /** Aggregated over the measured time and all replications. */
   readonly stations: readonly StationResult[];
-  /** Of the first replication, the warm-up included. */
+  /** Time series of the first replication, including the warm-up. */
   readonly series: Pick<ReplicationResult["series"], "intervalNanos" | "stations">;
   readonly places: PlacesSeries;
   readonly warmupNanos: Nanos;
-  /** Stretches in which a fault kept calls waiting: whatever they occupy meanwhile is not what limits the load. */
+  /** Periods in which a fault kept calls waiting. A pool that fills up during one is not a bottleneck. */
   readonly disturbed: readonly { readonly fromNanos: Nanos; readonly untilNanos: Nanos }[];
-  /** Set where less was answered than was asked for. */
+  /** Set if fewer requests were served than offered. */
   readonly short: Service | undefined;
 }

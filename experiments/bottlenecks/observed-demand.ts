@@ -1,6 +1,7 @@
 /**
- * What was asked for, as a run has shown. Functions do things of their own for as long as their calls last, and no scenario tells how long that is: a call may go
- * on after its load has stopped, and one that lasts as long as the run may find nothing left to do.
+ * Corrects the scenario's offered load with what a run observed. Functions issue operations for as long as
+ * their calls last, and the scenario does not specify that duration. A call may continue after its workload
+ * has stopped, and a long-running call may run out of work.
  */
 
 import { systemOf } from "../../models/registry.ts";
@@ -11,8 +12,11 @@ import type { Completions } from "../faults/impact.ts";
 import { type Demand, demandFor, demandOf } from "./demand.ts";
 
 /**
- * What is asked of an operation. Loads that were never answered, though others were, are calls that serve those, such as consumers of a queue: no answer of
- * theirs is missing, and when all others have ended, they work until nothing is left.
+ * Returns a function that gives the demand for an operation.
+ *
+ * If some workloads got responses and others never did, the others are taken to be long-running service
+ * calls, such as queue consumers. Their responses are not counted as missing. Once all other workloads have
+ * ended, their demand lasts only until their last operation.
  */
 export function demandSeen(
   scenario: AnyScenario,

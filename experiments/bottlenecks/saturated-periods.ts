@@ -1,23 +1,25 @@
-/** Stretches of a run in which a station or a place was full all the time. */
+/** Finds the periods of a run in which a station or a pool was continuously saturated. */
 
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 
-/** At this utilisation something is full, and limits the system. */
+/** The utilisation at which a station or pool counts as saturated. */
 export const LIMITING_SHARE = 0.9;
-/** A queue that is full for less is a burst. */
+/** A shorter period of saturation is only a burst. */
 const FULL_NANOS_MIN: Nanos = 20 * MILLISECOND;
 const FULL_INTERVALS_MIN = 2;
 
-/** A stretch in which something was full all the time. */
+/** A period of continuous saturation. */
 export interface Full {
   readonly fromNanos: Nanos;
   readonly untilNanos: Nanos;
-  /** How many waited, added up over the intervals. */
+  /** The queue length, summed over the sampling intervals. */
   readonly waiting: number;
   readonly waitingMax: number;
 }
 
-/** The stretch of the measured time, full in every interval, in which most waited; undefined where there is none that counts. */
+/**
+ * Returns the saturated period with the most queueing after the warm-up, or undefined if none is long enough.
+ */
 export function worstStretch(
   intervalNanos: Nanos,
   warmupNanos: Nanos,
@@ -50,7 +52,7 @@ const isWorse = (a: Full, b: Full): boolean =>
 export const lengthOf = ({ fromNanos, untilNanos }: Pick<Full, "fromNanos" | "untilNanos">): Nanos =>
   untilNanos - fromNanos;
 
-/** The values of the intervals that lie mostly in a stretch. */
+/** Returns the samples whose intervals lie mostly within the period. */
 export const within = (
   values: readonly number[],
   intervalNanos: Nanos,

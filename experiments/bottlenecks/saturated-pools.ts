@@ -1,6 +1,9 @@
 /**
- * Which place was full, and because of what. A caller keeps its worker while it waits for an answer, so the longest queue is often in
- * front of the caller, and only a few calls wait where the cause is.
+ * Finds the saturated pool (function workers, connections or consumer threads) and its root cause. Result
+ * files call a pool a "place".
+ *
+ * A caller keeps its worker while it waits for a response. The longest queue is therefore often at the
+ * caller, while only a few calls wait at the real bottleneck.
  */
 
 import { type Nanos, SECOND } from "../../sim/units.ts";
@@ -9,10 +12,16 @@ import type { StationResult } from "../run/result.ts";
 import type { Limits } from "./limits.ts";
 import { type Full, LIMITING_SHARE, lengthOf, meanOf, within, worstStretch } from "./saturated-periods.ts";
 
-/** Others wait for a place that has a queue at so many of the looks, and for stations at which so many of them queue. */
+/**
+ * A downstream pool is the cause if it has a queue in this fraction of the samples. Stations are the cause if
+ * this fraction of the pool's members queue at them.
+ */
 const AWAITED_SHARE = 0.5;
 const ABOUT_AS_BUSY = 0.95;
-/** A queue of fewer is work as usual, unless it stays for so long, or for so much of the measured time. */
+/**
+ * A shorter queue is ignored, unless it persists for `LASTING_NANOS` or for `LASTING_SHARE` of the measured
+ * time.
+ */
 const WAITING_MIN = 10;
 const LASTING_NANOS: Nanos = SECOND;
 const LASTING_SHARE = 0.25;
@@ -24,7 +33,10 @@ export interface FullPlace {
   readonly full: Full;
 }
 
-/** The first that was full about as long as any: others are full because of those that they wait for. */
+/**
+ * Returns the first pool that was saturated at least half as long as any other. Callees are listed before
+ * their callers, which fill up as a consequence.
+ */
 export function worstPlace(limits: Limits): FullPlace | undefined {
   const { intervalNanos, places } = limits.places;
   const full = places.flatMap((place) => {
@@ -33,7 +45,8 @@ export function worstPlace(limits: Limits): FullPlace | undefined {
     const its = worstStretch(intervalNanos, limits.warmupNanos, place.waiting, isFull);
     if (its === undefined) return [];
     const measuredNanos = intervalNanos * place.waiting.length - limits.warmupNanos;
-    // No client waits for a consumer, and it has worked off what the warm-up left.
+    // A consumer that only drained a backlog from the warm-up is no bottleneck, because no client waits for
+    // it.
     const isLeftOver =
       its.fromNanos < limits.warmupNanos + intervalNanos && !isFull(place.waiting.length - 1);
     if (place.kind === "consumers" && isLeftOver) return [];
@@ -51,7 +64,7 @@ function isDisturbed(look: number, { disturbed, places: { intervalNanos } }: Lim
   );
 }
 
-/** Of the places that those who have this one wait for, the first that was full in the same stretch, if not at every look. */
+/** Returns the first downstream pool that was saturated in the same period, even if not in every sample. */
 export function placeAwaited({ place, full }: FullPlace, limits: Limits): FullPlace | undefined {
   const { intervalNanos, places } = limits.places;
   const reached = functionsReached(place, places);
@@ -60,7 +73,8 @@ export function placeAwaited({ place, full }: FullPlace, limits: Limits): FullPl
     if (other.fn !== undefined && reached?.has(other.fn) === false) continue;
     const waiting = within(other.waiting, intervalNanos, full);
     const queued = waiting.filter((each) => each > 0).length;
-    // While the caller has no more workers than it, a place that cannot grow has no queue, and is the limit all the same.
+    // A pool at its maximum size has little queueing while its caller has no more workers than it does. It is
+    // still the bottleneck.
     if (queued === 0 || (queued < AWAITED_SHARE * waiting.length && !isAtBound(other))) continue;
     const busy = meanOf(within(other.busy, intervalNanos, full));
     if (busy < LIMITING_SHARE * meanOf(within(other.count, intervalNanos, full))) continue;
@@ -72,7 +86,10 @@ export function placeAwaited({ place, full }: FullPlace, limits: Limits): FullPl
 const isAtBound = ({ count, countMax }: Place): boolean =>
   countMax !== undefined && Math.max(...count) >= countMax;
 
-/** Where most of those who had the place queued at stations that were full in the same stretch, the one with the longest queue. */
+/**
+ * If most of the pool's members were queued at saturated stations, returns the station with the longest
+ * queue.
+ */
 export function stationAwaited(
   { place, full }: FullPlace,
   { stations, series, places }: Limits,
@@ -94,7 +111,10 @@ export function stationAwaited(
   return station && { station, full: withQueue(full, first.queue) };
 }
 
-/** The function of a place and all that it waits for, however indirectly; undefined where that may be any. */
+/**
+ * Returns the pool's function and all functions that it calls, transitively. Undefined means that it may call
+ * any.
+ */
 function functionsReached(place: Place, places: readonly Place[]): Set<string> | undefined {
   if (place.calls === undefined) return undefined;
   const callsOf = new Map(places.map(({ fn, calls }) => [fn, calls]));
@@ -107,17 +127,23 @@ function functionsReached(place: Place, places: readonly Place[]): Set<string> |
   return reached;
 }
 
-/** The same stretch with the queue of something else. */
+/** Returns the same period with the queue lengths of another pool or station. */
 const withQueue = (full: Full, waiting: readonly number[]): Full => ({
   ...full,
   waiting: meanOf(waiting) * waiting.length,
   waitingMax: Math.ceil(Math.max(0, ...waiting)),
 });
 
-/** `io` of `storage-1/io`: what a process has several kinds of. Of the threads of workers it is their function. */
+/**
+ * Returns the last part of a station's name, such as `io` for `storage-1/io`. For worker threads it names the
+ * function.
+ */
 export const partOf = (station: string): string => station.slice(station.lastIndexOf("/") + 1);
 
-/** Of the places that cannot grow, the first that was about as busy as any: callers are a little busier than those that they wait for. */
+/**
+ * Returns the busiest of the pools that cannot grow. A near tie goes to the first pool, because callers are
+ * always slightly busier than the callees that they wait for.
+ */
 export function busiestBounded(
   limits: Limits,
 ): { readonly place: Place; readonly share: number } | undefined {

@@ -1,4 +1,7 @@
-/** How busy everything was where work queues, as rows of a result: pools, single processes, cores, lines, disks. */
+/**
+ * Utilisation and queueing of every station, as rows of a result: thread pools, single processes, cores,
+ * network interfaces and disks.
+ */
 
 import type { Running } from "../../models/system/run/running.ts";
 import { type Host, stationMeans } from "../../sim/simulation.ts";
@@ -16,7 +19,7 @@ export interface StationRow {
   readonly jobsPerSecond: number;
 }
 
-/** Stations of one pool are one row. */
+/** Returns one row per station. The stations of one pool are merged into a single row. */
 export function stationRows({ simulation, poolOf }: Running, windowNanos: Nanos): StationRow[] {
   const rows: StationRow[] = [];
   const pools = new Map<
@@ -57,7 +60,7 @@ export function stationRows({ simulation, poolOf }: Running, windowNanos: Nanos)
       area: 0,
       max: 0,
     };
-    // Several alike have done nothing.
+    // A row stands for several stations only if all of them were idle, so only the capacity is multiplied.
     pool.servers += alike * servers;
     pool.capacityNanos += alike * capacityNanos;
     pool.busyNanos += counts.busyNanos;

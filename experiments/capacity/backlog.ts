@@ -1,20 +1,25 @@
-/** Work that piles up where no client waits for it: every answer comes at once, and still the load is not carried. */
+/**
+ * Detects a growing backlog of background work. No client waits for such work, so latencies can look good
+ * although the system does not sustain the load.
+ */
 
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import type { PlacesSeries } from "../run/replication.ts";
 
-/** The measured time is looked at in so many parts, whose means even out what chance does to single looks. */
+/** The measured time is split into this many parts. Their means smooth out the noise of single samples. */
 const PARTS = 4;
-/** Fewer more in the last part than in the first are a burst. */
+/** Smaller growth between the first and the last part is only a burst. */
 const GROWTH_MIN = 10;
 
 export interface Backlog {
-  /** `threads of consumer Mail` */
+  /** The pool that the work waits for, such as `threads of consumer Mail`. */
   readonly place: string;
   readonly growthPerSecond: number;
 }
 
-/** Of the backlogs that were still growing at the end of the measured time, the one that grew fastest. */
+/**
+ * Returns the fastest-growing backlog among those that were still growing at the end of the measured time.
+ */
 export function growingBacklog(
   { intervalNanos, places }: PlacesSeries,
   warmupNanos: Nanos,
@@ -29,7 +34,10 @@ export function growingBacklog(
   return worst;
 }
 
-/** How many more wait from one look to the next; 0 where the queue ran empty in the second half, or has been longer than in the last part. */
+/**
+ * Returns the queue's growth per sample, or 0 if it ran empty in the second half or peaked before the last
+ * part.
+ */
 function growthOf(waiting: readonly number[]): number {
   const looks = Math.floor(waiting.length / PARTS);
   if (looks === 0 || waiting.includes(0, (PARTS / 2) * looks)) return 0;

@@ -1,6 +1,6 @@
 /**
- * `bokisim capacity`: the largest load at which a scenario keeps what is asked of it, for each of its variants, with a
- * confidence interval over seeds (docs/guides/capacity.md).
+ * `bokisim capacity`: finds the highest load at which each variant of a scenario meets a service-level
+ * objective (SLO), with a confidence interval over seeds (docs/guides/experiments.md, "Capacity").
  */
 
 import pLimit from "p-limit";
@@ -35,33 +35,44 @@ import { arrivalNoise, type RateField, rateFields, settingsFor, totalPerSecond }
 import { probesExpected, type SearchResult, searchCapacity, startOf } from "./search.ts";
 import { searchesAtATime } from "./turns.ts";
 
-/** Of what was offered, this share must be answered: a queue that only grows may look fast for a while. */
+/**
+ * The fraction of offered calls that must complete. Latency alone is not enough: a growing queue looks fast
+ * at first.
+ */
 const ANSWERED_SHARE_MIN = 0.95;
-/** The load of the file is taken to be within this factor of the answer. */
+/** The search covers loads within this factor of the scenario's load, in both directions. */
 const SPREAD = 64;
-/** What lifts a limit has to carry so many times what was found: clearly more, and less than twice, because something else is next. */
+/**
+ * A suggested fix must sustain this multiple of the capacity. The factor is well below 2, because doubling
+ * one resource usually exposes the next bottleneck.
+ */
 const LIFTED_SHARE = 1.25;
-/** Loads of the curve, as shares of what was found. Behind the knee there is little to see: what waits there depends on how long the run is. */
+/**
+ * The loads of the latency curve, as fractions of the capacity. Few lie past the knee, where latency only
+ * depends on the length of the run.
+ */
 const CURVE_SHARES = [0.1, 0.25, 0.4, 0.55, 0.7, 0.8, 0.88, 0.94, 1, 1.05];
 const LATENCIES: ReadonlySet<Metric> = new Set(["p50", "p75", "p90", "p95", "p99", "p999", "mean", "max"]);
-/** In the place of an operation: all of them. */
+/** A wildcard for the operation name. */
 const EVERY = "*";
 
 export interface CapacityOptions {
-  /** What must hold, such as `p99<20ms` (of every operation) or `append.p99 < 2ms`. */
+  /** The conditions to meet, such as `p99<20ms` (for every operation) or `append.p99 < 2ms`. */
   readonly slo: readonly string[];
-  /** The answer of one seed is known to this share of it. */
+  /** The relative precision of each search, such as 0.02. */
   readonly precision: number;
-  /** Seeds, each with a search of its own: the interval comes from them. */
+  /** The number of seeds. Each has a separate search, and their spread gives the confidence interval. */
   readonly seeds: number;
   readonly jobs: number;
-  /** Who makes the runs; threads of this process unless somebody else does. @internal */
+  /** Executes the runs. Default: threads of this process. @internal */
   readonly workers?: Workers | undefined;
   readonly set: readonly string[];
   readonly seed?: number | undefined;
-  /** Only this variant, where the scenario has several. */
+  /** Searches only this variant. */
   readonly variant?: string | undefined;
-  /** Whether to run each variant at loads on both sides of what was found, for the curve of latency over throughput. */
+  /**
+   * Whether to also run each variant at loads below and above its capacity, for a latency-throughput curve.
+   */
   readonly curve?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onProbe?: ((probe: ProbeProgress) => void) | undefined;
@@ -81,24 +92,24 @@ export interface ProbeProgress {
   readonly seed: number;
   readonly perSecond: number;
   readonly held: boolean;
-  /** Searches that are over, and all. */
+  /** The number of finished searches, out of `searches`. */
   readonly searchesDone: number;
   readonly searches: number;
   readonly runsDone: number;
-  /** Of all searches together, about: how many a search needs depends on what it finds. */
+  /** An estimate of the runs that all searches need. The exact number depends on their results. */
   readonly runsExpected: number;
 }
 
 export interface CapacityProbe {
   readonly perSecond: number;
   readonly held: boolean;
-  /** What was measured of each condition; null: nothing. */
+  /** The measured value for each condition, or null if there was nothing to measure. */
   readonly measured: readonly { readonly expression: string; readonly value: number | null }[];
-  /** What a backlog waited for that kept growing, such as `workers of Mail`; absent where none did. */
+  /** The pool with a growing backlog, such as `workers of Mail`. Absent if there was none. */
   readonly backlog?: string;
 }
 
-/** What a run at one load says about the limit. */
+/** The measurements of one run that explain why it met or missed the SLO. */
 interface Evidence extends BusyStations, Pick<VariantResult, "violationCounts"> {
   readonly measured: CapacityProbe["measured"];
   readonly broken: readonly BrokenCondition[];
@@ -107,9 +118,12 @@ interface Evidence extends BusyStations, Pick<VariantResult, "violationCounts"> 
 export interface CapacitySearch {
   readonly seed: number;
   readonly kind: "found" | "never" | "always";
-  /** Where it lies, to the precision asked for; the largest load tried where all held, null where none did. */
+  /**
+   * The capacity, to the requested precision. If every load met the SLO, the highest load tried. Null if none
+   * did.
+   */
   readonly perSecond: number | null;
-  /** In the order they were run. */
+  /** The runs of the search, in order. */
   readonly probes: readonly CapacityProbe[];
 }
 
@@ -127,51 +141,60 @@ export interface CurvePoint {
 
 export interface CapacityVariant extends Violated {
   readonly variant: string;
-  /** Over the seeds, those that found an answer. Null: none did. */
+  /** The capacity, estimated from the searches that found one. Null if none did. */
   readonly perSecond: Estimate | null;
   readonly searches: readonly CapacitySearch[];
-  /** Absent where no capacity was found, and in results of earlier versions. */
+  /** The bottleneck. Absent if no capacity was found, and in results of earlier versions. */
   readonly limit?: CapacityLimit;
-  /** With `curve`, in the order of loads and seeds; empty where no capacity was found. */
+  /**
+   * The latency-throughput curve, ordered by load and seed. Empty without `curve`, or if no capacity was
+   * found.
+   */
   readonly curve: readonly CurvePoint[];
 }
 
-/** The largest load that each variant carries, what was tried to find it, and the latency over the load. */
+/** The highest load that each variant sustains, the runs that found it, and the latency at each load. */
 export interface CapacityResult {
   readonly format: "bokisim-capacity-1";
   readonly bokisimVersion: string;
   readonly scenario: string;
   readonly file: string;
   readonly slo: readonly string[];
-  /** Upper bounds of latencies among them. */
+  /** The conditions of `slo` that are upper bounds on a latency. */
   readonly bounds: readonly { readonly expression: string; readonly latencyNanos: number }[];
   readonly precision: number;
-  /** The fields that were multiplied, and what they are in the file. */
+  /** The rate fields that the search scaled, with their values in the scenario. */
   readonly load: readonly RateField[];
   readonly variants: readonly CapacityVariant[];
-  /** The warm-up at the load that is written, where it had to be found. */
+  /** With `warmup: auto`, the warm-up detected at the scenario's own load. */
   readonly warmup?: FoundWarmup;
-  /** Somebody stopped it: searches that were not over, and variants without any, are missing. */
+  /**
+   * Whether the command was interrupted. Unfinished searches are omitted, as are variants with no finished
+   * search.
+   */
   readonly stopped?: boolean;
 }
 
-/** What `capacity` throws where the question is wrong, such as a promise about an operation that there is not. */
+/** Thrown by `capacity` if its options are invalid, for example if a condition names an unknown operation. */
 export class CapacityError extends InputError {
   override readonly name = "CapacityError";
 }
 
 interface Search {
   readonly variant: string;
-  /** The scenario as it was when the search began. */
+  /** The scenario as loaded when the search began. */
   readonly base: AnyScenario;
   readonly settings: readonly string[];
   readonly fields: readonly RateField[];
   readonly seed: number;
-  /** The factor it begins with. */
+  /** The first load factor to try. */
   readonly start: number;
 }
 
-/** Throws a `ScenarioError` for a file that is wrong, and a `CapacityError` for a question that is. @internal */
+/**
+ * Throws `ScenarioError` if the scenario file is invalid, and `CapacityError` if the search options are
+ * invalid. @internal
+ */
 export async function findCapacity(
   text: string,
   file: string,
@@ -183,7 +206,7 @@ export async function findCapacity(
   const base = loadAny(text, file, overridesOf(given, []));
   const options = { ...given, set: [...given.set, ...expecting(text, file, conditions, given)] };
   const { jobs, workers, signal } = options;
-  // At the load that is written: it is looked for once, and not anew at every load.
+  // The warm-up is detected once, at the scenario's own load, and used at every load.
   const warmup = await findWarmup(variantsOf(base), { jobs, workers, ...(signal && { signal }) });
   const searches = searchesOf(base, options, warmup);
   let searchesDone = 0;
@@ -220,7 +243,7 @@ export async function findCapacity(
   };
   await eachOf(searches, atATime, searchOne, signal);
   if (searchesDone === 0) throw signal?.reason;
-  // A variant whose searches were all cut short is left out.
+  // A variant with no finished search is omitted.
   const variants = [...new Set(results.flatMap(({ search }) => search.variant))].map((variant) => {
     const own = results.filter(({ search }) => search.variant === variant);
     const found = own
@@ -262,7 +285,7 @@ interface SearchedVariant {
   readonly perSecond: Estimate | null;
 }
 
-/** What limits each variant with an answer; and, for that a run or two more, which setting lifts it. */
+/** Identifies each variant's bottleneck, and spends a few more runs on finding a setting that removes it. */
 async function limitsOf(
   text: string,
   file: string,
@@ -302,7 +325,9 @@ async function limitsOf(
   return limits;
 }
 
-/** More of one thing may need more of another: such a setting is none that can be recommended alone. */
+/**
+ * Whether the scenario is valid with these settings. A setting that requires another change is not suggested.
+ */
 function isRight(text: string, file: string, { settings, base }: Search): boolean {
   try {
     loadAny(text, file, { set: settings, ...applicationsOf(base) });
@@ -313,7 +338,7 @@ function isRight(text: string, file: string, { settings, base }: Search): boolea
   }
 }
 
-/** Each variant with an answer, at its share of it, with every seed. */
+/** Runs each variant that has a capacity at fractions of that capacity, with every seed. */
 async function runCurves(
   text: string,
   file: string,
@@ -358,7 +383,7 @@ async function runCurves(
   };
   await eachOf(wanted, options.jobs, runOne, options.signal);
   const curves = new Map<string, CurvePoint[]>();
-  // Where it was stopped there are holes, which `forEach` leaves out.
+  // An interrupted command leaves holes in the array, which `forEach` skips.
   points.forEach((point, index) => {
     const { variant } = wanted[index]!.search;
     curves.set(variant, [...(curves.get(variant) ?? []), point]);
@@ -378,7 +403,7 @@ function searchesOf(
       ...set,
       ...(base.variants.length === 0 ? [] : settingsAlone({ settings })),
       ...(warmup !== undefined && scenario.detectWarmup ? [warmupSetting(warmup.nanos)] : []),
-      // A run of its own for each seed; what the file expects is not what is asked here.
+      // Each seed is a separate run, and the SLO replaces the scenario's expectations.
       "replications=1",
       "expect=[]",
     ];
@@ -393,7 +418,7 @@ function searchesOf(
   });
 }
 
-/** The scenario at `factor` times its load, once. */
+/** Runs the scenario once at `factor` times its load. */
 async function runAt(
   text: string,
   file: string,
@@ -471,7 +496,7 @@ interface Condition {
   readonly everyOperation: boolean;
 }
 
-/** `p99<20ms` is said of every operation. */
+/** Parses a condition. One without an operation, such as `p99<20ms`, applies to every operation. */
 function conditionOf(text: string): Condition {
   const everyOperation = /^\s*\w+\s*[<>=]/.test(withPlainMetric(text));
   const parsed = parseExpectation(everyOperation ? `${EVERY}.${text.trim()}` : text);
@@ -480,8 +505,8 @@ function conditionOf(text: string): Condition {
 }
 
 /**
- * Conditions of single operations are expectations of the scenario: so an operation that there is not is found out at once, and what
- * is measured only where it is asked for is measured.
+ * Returns the `--set` value that turns conditions on named operations into expectations of the scenario. This
+ * rejects unknown operations before any run, and enables measurements that are taken only on demand.
  */
 function expecting(
   text: string,
@@ -504,8 +529,8 @@ function expecting(
 }
 
 /**
- * A condition of no operation in particular is for the calls of clients, which is what the load is counted in: all of them
- * together where they are counted so, and otherwise every operation.
+ * Returns the operations that a condition applies to. A condition without an operation applies to `request`,
+ * the total of all client calls, if the system reports it. Otherwise it applies to every operation.
  */
 function operationsMeant(
   { expectation, everyOperation }: Condition,
@@ -516,10 +541,13 @@ function operationsMeant(
   return names.includes(ALL_REQUESTS) ? [ALL_REQUESTS] : names;
 }
 
-/** What all requests of an application together are measured as. */
+/** The operation that covers all requests of an application. */
 const ALL_REQUESTS = "request";
 
-/** Which share of the calls that were offered had an answer within the run; 1 where calls are not measured by themselves. */
+/**
+ * Returns the fraction of offered calls that completed within the run, or 1 if the system does not measure
+ * calls.
+ */
 function answeredOf(operations: readonly OperationResult[], offeredPerSecond: number): number {
   const calls = operations.filter(
     ({ operation }) => operation === ALL_REQUESTS || operation.startsWith("call "),

@@ -1,27 +1,42 @@
-/** Why a system carries no more: what no longer held just beyond its capacity, what was full there, and which setting lifts it. */
+/**
+ * Describes what limits a system's capacity: the conditions that fail just above it, the saturated station,
+ * and the setting that removes the bottleneck.
+ */
 
 import { limitingStation } from "../bottlenecks/bottleneck.ts";
 import type { StationResult, VariantResult } from "../run/result.ts";
 
-/** A condition that did not hold. */
+/** A condition that was not met. */
 export interface BrokenCondition {
-  /** As it was asked for, or `answered`: too few of the calls had an answer within the run, or `backlog`: work piled up that no client waits for. */
+  /**
+   * The condition as given, or one of two built-in conditions. `answered` means that too few calls completed
+   * within the run. `backlog` means that background work kept piling up.
+   */
   readonly expression: string;
-  /** Of which operation; null: of all. */
+  /** The operation, or null if the condition covers all operations. */
   readonly operation: string | null;
-  /** Nanoseconds, per second or a count, as the metric has it, of `answered` a share, and of `backlog` its growth per second; null: nothing was measured. */
+  /**
+   * The measured value in the metric's unit: nanoseconds, a rate per second or a count. It is a fraction for
+   * `answered` and the growth per second for `backlog`. Null if there was nothing to measure.
+   */
   readonly value: number | null;
-  /** Of `backlog`: what it waits for, such as `workers of Mail`. */
+  /** For `backlog`, the pool that the work waits for, such as `workers of Mail`. */
   readonly place?: string;
 }
 
-/** What was busy at one load. */
+/** The busiest stations at one load. */
 export interface BusyStations {
-  /** What is full, and holds up the rest. Null: no station is. */
+  /** The saturated station, or null if there is none. */
   readonly full: BusyStation | null;
-  /** The busiest station of another role, or of all where none is full: how far the rest is from its own limit. */
+  /**
+   * The busiest station of any other role, which shows how much headroom the rest of the system has. If no
+   * station is saturated, the busiest station overall. Clients are excluded.
+   */
   readonly next: BusyStation | null;
-  /** What held the load back, in a sentence: also workers and connections that all were taken. */
+  /**
+   * A description of the bottleneck. Unlike `full`, it also covers exhausted pools of workers and
+   * connections.
+   */
   readonly bottleneck: string;
 }
 
@@ -29,7 +44,7 @@ export interface BusyStation extends Pick<StationResult, "station" | "role" | "k
   readonly utilisation: number;
 }
 
-/** What would carry more, as it was tried: one run at `perSecond` with twice as much of a setting. */
+/** An attempt to remove the bottleneck: one run at `perSecond` with one setting doubled. */
 export interface LiftedLimit {
   readonly path: string;
   readonly from: number;
@@ -38,12 +53,12 @@ export interface LiftedLimit {
   readonly held: boolean;
 }
 
-/** Why a variant carries no more than it does. */
+/** The bottleneck that limits a variant's capacity. */
 export interface CapacityLimit extends BusyStations {
-  /** The least load that did not hold. */
+  /** The lowest load that missed the SLO. */
   readonly perSecond: number;
   readonly broken: readonly BrokenCondition[];
-  /** In the order they were tried; the last may have held. */
+  /** The fixes that were tried, in order. Only the last can have succeeded. */
   readonly lifted: readonly LiftedLimit[];
 }
 
@@ -69,7 +84,7 @@ const busy = ({ station, role, kind, servers, utilisation }: StationResult): Bus
   utilisation: utilisation.mean,
 });
 
-/** Of several searches what most of them ended at: the same station, or none. */
+/** Returns the most common outcome of several searches, by the station that was saturated (or none). */
 export function usualLimit<Of extends BusyStations>(limits: readonly Of[]): Of | undefined {
   const counts = new Map<string | undefined, number>();
   const nameOf = ({ full }: BusyStations): string | undefined => full?.station;

@@ -1,10 +1,10 @@
-/** The load of a scenario: which of its fields are rates of calls, and how to multiply them. */
+/** Finds and scales the request rates of a scenario. */
 
 import { formatQuantity, parseQuantity, RATE } from "../../scenarios/format/quantity.ts";
 
-/** A field with a rate. */
+/** A scenario field that holds a request rate. */
 export interface RateField {
-  /** As `--set` takes it. */
+  /** The field's path, as `--set` takes it. */
   readonly path: string;
   readonly perSecond: number;
 }
@@ -13,7 +13,7 @@ export type LoadFields =
   | { readonly ok: true; readonly fields: readonly RateField[] }
   | { readonly ok: false; readonly reason: string };
 
-/** The rates of the workloads of a scenario, as its `written` form has them. */
+/** Returns the rate fields of all workloads, given the scenario's `written` form. */
 export function rateFields(written: Readonly<Record<string, unknown>>): LoadFields {
   const workloads = Array.isArray(written.workload) ? (written.workload as unknown[]) : [];
   const fields: RateField[] = [];
@@ -26,7 +26,7 @@ export function rateFields(written: Readonly<Record<string, unknown>>): LoadFiel
       if (parsed?.ok !== true) {
         return {
           ok: false,
-          reason: `the rate of workload "${name}" changes over time, and cannot be searched`,
+          reason: `the rate of workload "${name}" changes over time; a capacity search needs constant rates`,
         };
       }
       fields.push({ path: `workload.${name}.arrival.${kind}.rate`, perSecond: parsed.value });
@@ -34,11 +34,11 @@ export function rateFields(written: Readonly<Record<string, unknown>>): LoadFiel
   }
   if (fields.length > 0) return { ok: true, fields };
   const reason =
-    "no workload has a rate (poisson, constantRate or timetable): clients that wait for their answers offer no more than the system carries";
+    "no workload has a rate, and closed-loop clients cannot overload a system; give a workload a poisson, constantRate or timetable arrival";
   return { ok: false, reason };
 }
 
-/** What sets every rate to `factor` times its own, as `--set` takes it. */
+/** Returns the `--set` values that multiply every rate by `factor`. */
 export function settingsFor(fields: readonly RateField[], factor: number): string[] {
   return fields.map(({ path, perSecond }) => `${path}=${formatQuantity(RATE, rounded(perSecond * factor))}`);
 }
@@ -47,17 +47,20 @@ export function totalPerSecond(fields: readonly RateField[], factor = 1): number
   return fields.reduce((sum, { perSecond }) => sum + rounded(perSecond * factor), 0);
 }
 
-/** A run has so many standard deviations fewer calls once in a thousand. */
+/** About one run in a thousand falls short of its expected arrivals by more standard deviations than this. */
 const NOISE_DEVIATIONS = 3;
 
-/** By which share a run may have fewer calls than its rates say, by chance: of few random arrivals, many may be missing. */
+/**
+ * Returns the fraction by which Poisson arrivals may fall short of their rate by chance. It is large in short
+ * runs.
+ */
 export function arrivalNoise(fields: readonly RateField[], factor: number, seconds: number): number {
   const random = fields.filter(({ path }) => path.includes(".arrival.poisson."));
   const calls = totalPerSecond(fields, factor) * seconds;
   return (NOISE_DEVIATIONS * Math.sqrt(totalPerSecond(random, factor) * seconds)) / calls;
 }
 
-/** Five digits: what a load was can be written down and asked for again. */
+/** Rounds to five digits, so that a reported load can be typed in to reproduce the run. */
 function rounded(perSecond: number): number {
   return Number(perSecond.toPrecision(5));
 }

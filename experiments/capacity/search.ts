@@ -1,9 +1,9 @@
 /**
- * How much load a scenario carries while what is asked of it holds: bisection on a factor of its load. Knows nothing of
- * scenarios; `holds` runs one.
+ * Bisection search for the highest load factor that meets an SLO. It is independent of scenarios: the `holds`
+ * callback does the runs.
  *
- * Whether a run holds is taken to be monotonic in the load, up to noise: each search has its own seed and sees the same
- * random numbers at every load, and the spread of several searches says how much noise there is.
+ * The search assumes that the outcome is monotonic in the load, apart from noise. Each search has one seed
+ * and uses the same random numbers at every load. The spread between several searches measures the noise.
  */
 
 export interface Probe<Evidence> {
@@ -13,11 +13,11 @@ export interface Probe<Evidence> {
 }
 
 export interface SearchOptions {
-  /** The interval that is left is at most this share of its lower end, such as 0.02. */
+  /** The search ends when the bracket's width is at most this fraction of its lower end, such as 0.02. */
   readonly precision: number;
-  /** Loads tried lie within 1 / `spread` and `spread` times the first. */
+  /** The search tries factors between `start / spread` and `start * spread`. */
   readonly spread: number;
-  /** The first factor that is tried. Searches that begin apart do not all end on the same few values. */
+  /** The first factor to try. Different starts keep several searches from ending on the same few values. */
   readonly start: number;
 }
 
@@ -25,23 +25,24 @@ export type SearchResult<Evidence> = {
   readonly probes: readonly Probe<Evidence>[];
 } & (
   | { readonly kind: "found"; readonly factor: number }
-  /** What is asked for does not hold even at the smallest load that was tried. */
+  /** The SLO is missed even at the lowest load tried. */
   | { readonly kind: "never" }
-  /** It holds even at the largest load that was tried. */
+  /** The SLO is met even at the highest load tried. */
   | { readonly kind: "always" }
 );
 
 /**
- * The first factor of one of several searches: apart within an octave. Halving an octave again and again meets each even fraction of it, so
- * that searches would end on the same values; it never meets those of an odd number.
+ * Returns the first factor for one of several searches, spaced evenly between 1 and 2 on a log scale. The
+ * divisor is odd, because bisection visits the power-of-two fractions of that range: with an even divisor,
+ * searches would end on the same values.
  */
 export const startOf = (search: number, searches: number): number => 2 ** (search / (searches | 1));
 
-/** What a search takes that begins within a factor of four of its answer, which most do. */
+/** Returns the number of runs for a search that starts within a factor of four of its result, as most do. */
 export const probesExpected = (precision: number): number =>
   3 + Math.ceil(Math.log2(Math.log(2) / Math.log(1 + precision)));
 
-/** The middle, by ratio, between the largest factor that was seen to hold and one that was seen not to. */
+/** Brackets the capacity by doubling or halving, bisects the bracket, and returns its geometric mean. */
 export async function searchCapacity<Evidence>(
   holds: (factor: number) => Promise<{ readonly held: boolean; readonly evidence: Evidence }>,
   { precision, spread, start }: SearchOptions,
@@ -73,7 +74,7 @@ export async function searchCapacity<Evidence>(
     } while (!(await probe(low)));
   }
   while (high / low > 1 + precision) {
-    // The middle by ratio: precision is a ratio, too.
+    // Bisects at the geometric mean, because the precision is relative.
     const middle = Math.sqrt(low * high);
     if (await probe(middle)) low = middle;
     else high = middle;

@@ -1,9 +1,13 @@
 /**
- * Searches that share the processors. A search has one run at a time, because each depends on the one before: where three are left for two
- * processors, all three take turns, or the last would have one processor to itself and leave the other idle.
+ * Decides how many capacity searches run concurrently. A search is sequential, because each run depends on
+ * the previous one. Three searches on two cores should therefore be interleaved. Otherwise the third would
+ * run alone and leave one core idle.
  */
 
-/** As few as keep all jobs busy to the end: those that are over early are kept if somebody stops the rest. */
+/**
+ * Returns the lowest concurrency that keeps all jobs busy to the end. Low concurrency lets some searches
+ * finish early, so that their results survive an interruption.
+ */
 export function searchesAtATime(searches: number, jobs: number): number {
   const rounds = Math.max(1, Math.floor(searches / jobs));
   return Math.ceil(searches / rounds);

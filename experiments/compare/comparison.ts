@@ -1,10 +1,11 @@
 /**
- * `bokisim compare`: variants of a scenario, or scenarios, side by side (docs/guides/experiments.md, "Comparing variants").
+ * `bokisim compare`: a paired comparison of variants or scenarios (docs/guides/experiments.md, "Comparing
+ * variants").
  *
- * All of them are run with the same seeds. A seed's named random streams give each of them the same arrivals, sizes and delays, as far as
- * what they do is the same; so what a replication of one measured is held against the same replication of the other, and what both have in common by
- * chance drops out of the difference. Replications are added until the interval of every difference is narrow enough, or there are as many as
- * were allowed.
+ * It uses common random numbers. All variants run with the same seeds, and named random streams give them the
+ * same arrivals, sizes and delays for as long as they behave alike. Each replication is compared with the
+ * baseline's replication of the same seed, so shared noise cancels out of the difference. Replications are
+ * added until every confidence interval is narrow enough or the maximum is reached.
  */
 
 import { InputError } from "../../scenarios/format/input-error.ts";
@@ -25,7 +26,7 @@ import type { Workers } from "../runner/workers.ts";
 
 export type ComparedMetric = (typeof COMPARED_METRICS)[number];
 
-/** What is told of every operation, besides what was asked for. */
+/** The metrics reported for every operation, in addition to the requested one. */
 const TOLD: readonly ComparedMetric[] = ["throughput", "p50", "p99"];
 
 export interface ScenarioText {
@@ -34,19 +35,25 @@ export interface ScenarioText {
 }
 
 export interface ComparisonOptions {
-  /** `append.p99`; undefined: the p99 of all requests, of appends, or of the first operation. */
+  /**
+   * The metric to compare, such as `append.p99`. Default: the p99 of `request`, `append` or else the first
+   * operation.
+   */
   readonly metric: string | undefined;
-  /** Half the width of an interval that is narrow enough, as a share of the first variant's value or the variant's own, whichever is more. */
+  /**
+   * The target half-width of the confidence interval, as a fraction of the first variant's value or the
+   * variant's own, whichever is larger.
+   */
   readonly precision: number;
   readonly replicationsMin: number;
   readonly replicationsMax: number;
   readonly jobs: number;
-  /** Who makes the runs; threads of this process unless somebody else does. @internal */
+  /** Executes the runs. Default: threads of this process. @internal */
   readonly workers?: Workers | undefined;
   readonly set: readonly string[];
   readonly seed?: number | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Told the name of the result before anything runs; where it throws, nothing does. */
+  /** Called with the result's name before any run starts. If it throws, nothing runs. */
   readonly onStart?: ((scenario: string) => Promise<void>) | undefined;
   readonly onRun?: ((run: ComparisonProgress) => void) | undefined;
 }
@@ -55,7 +62,7 @@ export interface ComparisonProgress {
   readonly variant: string;
   readonly seed: number;
   readonly runsDone: number;
-  /** Of the round; there may be another. */
+  /** The number of runs in the current round. More rounds may follow. */
   readonly runs: number;
 }
 
@@ -63,52 +70,64 @@ export interface ComparisonProgress {
 export interface ComparedValue {
   readonly operation: string;
   readonly metric: ComparedMetric;
-  /** Over replications: nanoseconds, or per second. */
+  /** The estimate over all replications, in nanoseconds or per second. */
   readonly value: Estimate;
-  /** By replication, in the order of seeds. */
+  /** The value of each replication, in seed order. */
   readonly values: readonly number[];
-  /** Against the first variant, as a share of its value, from pairs of replications; null for the first. Nothing is less by more than all of it. */
+  /**
+   * The paired difference from the first variant, as a fraction of that variant's value. The interval is
+   * clamped at -1. Null for the first variant.
+   */
   readonly difference: Estimate | null;
 }
 
 export interface ComparedVariant extends Violated {
   readonly variant: string;
   readonly file: string;
-  /** What differs from the file, as a variant sets it. */
+  /** The fields that the variant overrides. */
   readonly settings: Readonly<Record<string, unknown>>;
-  /** What was asked for first. Operations that not every variant has in every replication are left out. */
+  /**
+   * The requested metric, then the others. Only operations that completed in every run of every variant are
+   * included.
+   */
   readonly compared: readonly ComparedValue[];
   readonly digests: readonly string[];
-  /** In how many replications not all that was offered was served, so that latencies hang on the length of the run; absent where in none. */
+  /**
+   * The number of replications that did not serve the offered load. Their latencies depend on the length of
+   * the run. Absent if zero.
+   */
   readonly overloaded?: number;
-  /** Of the operation that was asked for, the share that failed or ended unknown and so has no latency; absent where there is none. */
+  /**
+   * The fraction of the compared operation's calls that failed or had an unknown outcome, and so have no
+   * latency. Absent if zero.
+   */
   readonly unsuccessfulShare?: number;
 }
 
-/** Variants against the first, by pairs of replications, with 95 % intervals. */
+/** A paired comparison of each variant with the first, with 95% confidence intervals. */
 export interface ComparisonResult {
   readonly format: "bokisim-comparison-1";
   readonly bokisimVersion: string;
   readonly scenario: string;
   readonly metric: { readonly operation: string; readonly metric: ComparedMetric };
   readonly precision: number;
-  /** One replication of each variant for each. */
+  /** The seeds. Every variant ran once with each. */
   readonly seeds: readonly number[];
-  /** Whether every interval came out as narrow as asked for. */
+  /** Whether every interval reached the requested precision. */
   readonly precise: boolean;
-  /** Somebody stopped it before it was precise. */
+  /** Whether the comparison was interrupted. */
   readonly stopped?: boolean;
   readonly variants: readonly ComparedVariant[];
-  /** The warm-up of all of them, where it had to be found. */
+  /** With `warmup: auto`, the detected warm-up, which all variants share. */
   readonly warmup?: FoundWarmup;
 }
 
-/** What `compare` throws where the question is wrong, such as a metric that there is not. */
+/** Thrown by `compare` if its options are invalid, for example if the metric is unknown. */
 export class ComparisonError extends InputError {
   override readonly name = "ComparisonError";
 }
 
-/** What is kept of each replication: of a large deployment a whole result has megabytes. */
+/** The part of a replication's result that a comparison needs. A full result can take megabytes. */
 interface ReplicationKept extends Pick<VariantResult, "digests" | "events" | "violationCounts"> {
   readonly isOverloaded: boolean;
   readonly operations: readonly Omit<OperationResult, "cdf">[];
@@ -117,16 +136,19 @@ interface ReplicationKept extends Pick<VariantResult, "digests" | "events" | "vi
 interface Contender extends ScenarioText {
   readonly name: string;
   readonly settings: Readonly<Record<string, unknown>>;
-  /** As `--set` takes them. */
+  /** The overrides, as `--set` takes them. */
   readonly set: readonly string[];
 }
 
 interface PlannedContender extends Contender {
-  /** As it was when the comparison began. */
+  /** The scenario as loaded when the comparison began. */
   readonly scenario: AnyScenario;
 }
 
-/** Throws a `ScenarioError` for a file that is wrong, and a `ComparisonError` for a question that is. @internal */
+/**
+ * Throws `ScenarioError` if a scenario file is invalid, and `ComparisonError` if the options are invalid.
+ * @internal
+ */
 export async function compareScenarios(
   texts: readonly ScenarioText[],
   version: string,
@@ -191,12 +213,18 @@ export async function compareScenarios(
   }
 }
 
-/** Four times as much that is known to 8 % of the first variant's value is known to 2 % of its own. */
+/**
+ * Whether a relative difference is precise enough. The bound scales with the larger of the two values: for a
+ * variant with four times the baseline's value, 8% of the baseline is 2% of its own value.
+ */
 function isNarrow({ mean, low, high }: Estimate, precision: number): boolean {
   return low !== null && high !== null && (high - low) / 2 <= precision * Math.max(1, 1 + mean);
 }
 
-/** How many replications all variants have: one that was stopped may have left holes. */
+/**
+ * Returns the number of leading replications that every variant has finished. An interruption can leave
+ * holes.
+ */
 function wholeReplications(results: readonly (readonly (ReplicationKept | undefined)[])[]): number {
   const first = results.map((runs) => {
     const hole = Array.from(runs).indexOf(undefined);
@@ -205,14 +233,14 @@ function wholeReplications(results: readonly (readonly (ReplicationKept | undefi
   return Math.min(...first);
 }
 
-/** The variants of a file, or files, each of which has none. */
+/** Returns the scenarios to compare: the variants of one file, or several files without variants. */
 function contendersOf(texts: readonly ScenarioText[], options: ComparisonOptions): Contender[] {
   if (texts.length > 1) {
     const names = new Set<string>();
     return texts.map(({ text, file }) => {
       const { name, variants } = loadAny(text, file, overridesOf(options));
       if (variants.length > 0) {
-        throw new ComparisonError(`${file} has variants: compare them by themselves, or files without`);
+        throw new ComparisonError(`${file} has variants, so it cannot be compared with other files; pass it alone to compare its variants`);
       }
       const own = names.has(name) ? file : name;
       names.add(name);
@@ -238,7 +266,7 @@ function contendersOf(texts: readonly ScenarioText[], options: ComparisonOptions
 /** One replication of one contender. */
 interface Replicated {
   readonly seed: number;
-  /** Within its round. */
+  /** The replication's index within its round. */
   readonly i: number;
   readonly contender: PlannedContender;
   readonly which: number;
@@ -253,7 +281,8 @@ async function runRound(
   const before = results[0]!.length;
   const runs = seeds.length * contenders.length;
   const eventsOf = (which: number): number => results[which]!.find((each) => each !== undefined)?.events ?? 0;
-  // One replication of each after the other: what is stopped early has pairs. The longest come first, so that none of them is left to the end.
+  // Runs seed by seed, so that an interrupted comparison has complete pairs. Within a seed the longest runs
+  // start first, so that no core is left waiting for one at the end.
   function* wanted(): Iterable<Replicated> {
     for (const [i, seed] of seeds.entries()) {
       const each = contenders.map((contender, which) => ({ seed, i, contender, which }));
@@ -263,7 +292,7 @@ async function runRound(
   let runsDone = 0;
   const runOne = async ({ seed, i, contender, which }: Replicated, signal: AbortSignal): Promise<void> => {
     const { text, file, set, name } = contender;
-    // A run of its own for each seed; what the file expects is not what is asked here.
+    // Each seed is a separate run, and a comparison ignores the scenario's expectations.
     const alone = [...set, "replications=1", "expect=[]"];
     const scenario = loadAny(text, file, { set: alone, seed, ...applicationsOf(contender.scenario) });
     const result = await runScenario(scenario, { jobs: 1, workers, checked: false, signal });
@@ -283,12 +312,12 @@ function readMetric(text: string): ComparisonResult["metric"] {
   const [, operation, metric = ""] = METRIC.exec(withPlainMetric(text)) ?? [];
   if (operation === undefined) {
     throw new ComparisonError(
-      `--metric ${JSON.stringify(text)}: an operation, a dot and a metric are wanted, such as append.p99`,
+      `--metric ${JSON.stringify(text)}: expected OPERATION.METRIC, such as append.p99`,
     );
   }
   if (!isMetric(metric)) {
     throw new ComparisonError(
-      `--metric ${JSON.stringify(text)}: there is no metric "${metric}"${suggestion(metric, COMPARED_METRICS.map(shownMetric), "metrics")}`,
+      `--metric ${JSON.stringify(text)}: unknown metric "${metric}"${suggestion(metric, COMPARED_METRICS.map(shownMetric), "metrics")}`,
     );
   }
   return { operation, metric };
@@ -298,7 +327,7 @@ function isMetric(text: string): text is ComparedMetric {
   return (COMPARED_METRICS as readonly string[]).includes(text);
 }
 
-/** What people ask of first: all requests of an application, or appends. */
+/** The operations to compare by default, in order of preference. */
 const USUAL = ["request", "append"];
 
 function defaultMetric(results: readonly (readonly ReplicationKept[])[]): ComparisonResult["metric"] {
@@ -309,7 +338,7 @@ function defaultMetric(results: readonly (readonly ReplicationKept[])[]): Compar
   return { operation, metric: "p99" };
 }
 
-/** Operations that completed in every replication of every variant, in the first one's order. */
+/** Returns the operations that completed in every run of every variant, in the order of the first run. */
 function commonOperations(results: readonly (readonly ReplicationKept[])[]): string[] {
   const runs = results.flat();
   const completed = ({ operations }: ReplicationKept): string[] =>
@@ -325,7 +354,7 @@ function summarise(
   const names = commonOperations(results);
   if (!names.includes(asked.operation)) {
     throw new ComparisonError(
-      `--metric: no operation "${asked.operation}" completed in all runs${suggestion(asked.operation, names, "there are")}`,
+      `--metric: operation "${asked.operation}" did not complete in every run${suggestion(asked.operation, names, "operations")}`,
     );
   }
   const others = names.flatMap((operation) => TOLD.map((metric) => ({ operation, metric })));

@@ -1,11 +1,11 @@
-/** Explains on a thread. */
+/** The worker side of `bokisim explain`. */
 
 import { type Explanation, ExplanationError } from "../../scenarios/tracing/explanation.ts";
 import type { ReplicationProgress } from "../run/replication.ts";
 import { onThread } from "../runner/on-thread.ts";
 import { type ExplainSpec, explain } from "./explain.ts";
 
-/** A string says why it cannot be explained: errors lose their class on the way between threads. */
+/** Returns an `ExplanationError` as its message, because errors lose their class when they cross threads. */
 export default onThread<ExplainSpec, Explanation | string, ReplicationProgress>((spec, report) => {
   try {
     return explain(spec, report);

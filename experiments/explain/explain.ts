@@ -1,4 +1,7 @@
-/** Explains a percentile: runs one replication with a tracer, and compares the operations around it with those around the median. */
+/**
+ * Explains a latency percentile. It traces one replication and compares the critical paths of the operations
+ * near that percentile with those of the operations near the median.
+ */
 
 import { suggestion } from "../../scenarios/format/problems.ts";
 import {
@@ -16,17 +19,17 @@ export interface ExplainSpec extends Omit<ReplicationSpec, "history" | "mode"> {
   readonly variant: string;
   readonly operation: string;
   readonly percentile: number;
-  /** What is compared with, in percent: 50 for the median. */
+  /** The baseline percentile, such as 50 for the median. */
   readonly usualPercentile: number;
-  /** Of the result that is explained. */
+  /** The digest that the run had in the result being explained. */
   readonly digest?: string;
 }
 
-/** Records kept while a run is traced: what an operation needs of its past. 80 MB. */
+/** The size of the trace buffer, which must reach back to the start of an operation. It takes 80 MB. */
 const RECORDS_MAX = 2 ** 19;
-/** Fewer say nothing about a percentile. */
+/** The minimum sample size for a percentile. */
 const OPERATIONS_MIN = 30;
-/** Ranks to both sides of a percentile that belong to it. */
+/** A percentile's group extends this many percentage points to each side. */
 const HALF_WIDTH_PERCENT = 0.5;
 
 export function explain(
@@ -54,7 +57,7 @@ export function explain(
   if (completed === 0) throw new ExplanationError(noneOf(operation, [...counts.keys()], operations));
   if (paths.length < 2 * OPERATIONS_MIN) {
     throw new ExplanationError(
-      `${completed} operations ${operation} completed after the warm-up; for a percentile it takes ${2 * OPERATIONS_MIN}: let it run longer`,
+      `only ${completed} ${operation} operations completed after the warm-up, but a percentile needs ${2 * OPERATIONS_MIN}; increase the duration`,
     );
   }
   paths.sort((a, b) => a.latencyNanos - b.latencyNanos);
@@ -94,13 +97,16 @@ function noneOf(
 ): string {
   const known = operations.find((each) => each.operation === operation);
   if (known !== undefined && known.count > 0) {
-    return `operation ${operation} is measured from what workers report, and nothing is known of its way${suggestion(operation, followed, "there are")}`;
+    return `operation ${operation} cannot be traced, because its latency is reported by function workers${suggestion(operation, followed, "operations")}`;
   }
-  if (known !== undefined) return `no operation ${operation} completed after the warm-up`;
-  return `there is no operation ${operation}${suggestion(operation, followed, "there are")}`;
+  if (known !== undefined) return `no ${operation} operation completed after the warm-up`;
+  return `unknown operation "${operation}"${suggestion(operation, followed, "operations")}`;
 }
 
-/** Those within half a percent of ranks, or half of what is left above; and as many as it takes. */
+/**
+ * Returns the operations ranked near a percentile. The window narrows near 0 and 100, and widens if it has
+ * fewer than `OPERATIONS_MIN` operations.
+ */
 function groupAround(sorted: readonly KeptPath[], percentile: number): readonly KeptPath[] {
   const count = sorted.length;
   const half = Math.min(HALF_WIDTH_PERCENT, (100 - percentile) / 2, percentile / 2);

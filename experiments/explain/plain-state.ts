@@ -1,33 +1,33 @@
 /**
- * The state of a machine as data that can be shown, and what differs between two: objects, lists and primitives only. The kernel's structures
- * (sim/structures) appear as what they hold.
+ * Converts a state machine's state to JSON-like data, and computes the difference between two such states.
+ * The kernel's data structures (sim/structures) are shown by their contents.
  */
 
 import { entries, type GrowMap } from "../../sim/structures/grow-map.ts";
 import { type IntList, IntStore, slice as sliceOfInts } from "../../sim/structures/int-list.ts";
 import { type List, ListStore, slice } from "../../sim/structures/list.ts";
 
-/** Keys of maps as text; sets and lists as lists. */
+/** JSON-like data. Maps become objects with string keys, and sets become arrays. */
 export type Plain = string | number | boolean | null | readonly Plain[] | { readonly [key: string]: Plain };
 
-/** As Immer writes changes: what to do at a path. */
+/** One change at a path, in the format of Immer's patches. */
 export interface Patch {
   readonly op: "add" | "remove" | "replace";
   readonly path: readonly (string | number)[];
-  /** Absent where something was removed. */
+  /** The new value. Absent for a removal. */
   readonly value?: Plain;
-  /** What was there; absent where something was added. */
+  /** The old value. Absent for an addition. */
   readonly was?: Plain;
 }
 
-/** A copy: it does not change when the state does. */
+/** Returns a deep copy of a state as plain data. */
 export function plainOf(value: unknown): Plain {
   switch (typeof value) {
     case "string":
     case "boolean":
       return value;
     case "number":
-      // JSON has neither, and a state may: a timer that never comes.
+      // JSON has no Infinity or NaN, but a state can, for example as the time of a timer that never fires.
       return Number.isFinite(value) ? value : String(value);
     case "undefined":
       return null;
@@ -48,7 +48,7 @@ function plainObject(value: object): Plain {
   if (store instanceof ListStore) return slice(value as List<unknown>).map(plainOf);
   if (store instanceof IntStore) return sliceOfInts(value as IntList);
   if (typeof size === "number" && (root instanceof Map || Array.isArray(root))) {
-    // Their order is that of hashes.
+    // A `GrowMap` iterates in hash order, so sort its keys.
     return named([...entries(value as GrowMap<string, unknown>)].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
   const prototype = Object.getPrototypeOf(value) as object | null;
@@ -61,7 +61,7 @@ const named = (pairs: Iterable<readonly [unknown, unknown]>): Plain =>
 
 const keyText = (key: unknown): string => (typeof key === "object" ? JSON.stringify(key) : String(key));
 
-/** What makes one state of the other when it is done one after the other. Lists are compared by position. */
+/** Returns the patches that, applied in order, turn `before` into `after`. Arrays are compared by index. */
 export function patchesBetween(before: Plain, after: Plain): Patch[] {
   const patches: Patch[] = [];
   collect(before, after, [], patches);
@@ -72,7 +72,7 @@ function collect(before: Plain, after: Plain, path: readonly (string | number)[]
   if (before === after) return;
   if (isList(before) && isList(after)) {
     for (let i = 0; i < after.length; i++) each(i, before[i], after[i], path, patches);
-    // From the end, so that nothing moves up before it is removed.
+    // Removes from the end, so that the remaining indexes stay valid.
     for (let i = before.length - 1; i >= after.length; i--) each(i, before[i], undefined, path, patches);
     return;
   }

@@ -1,4 +1,7 @@
-/** Explains on a thread of its own, so that progress shows and Ctrl-C works. */
+/**
+ * Runs explanations and state inspections on a worker thread, so that progress output and Ctrl-C keep
+ * working.
+ */
 
 import { suggestion } from "../../scenarios/format/problems.ts";
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
@@ -19,9 +22,9 @@ export interface ExplainRequest {
   readonly operation: string;
   readonly percentile: number;
   readonly usualPercentile: number;
-  /** Which variant, where there are several; undefined: the only one. */
+  /** The variant to explain. Required if the scenario has several. */
   readonly variant?: string | undefined;
-  /** From 0. */
+  /** The replication's index, from 0. */
   readonly replication: number;
 }
 
@@ -34,15 +37,15 @@ const STATES: Work<StatesSpec, States | string, ReplicationProgress> = {
   module: new URL("./states-worker.ts", import.meta.url),
 };
 
-/** How a run is told of its progress and told to stop. */
+/** Progress reporting and cancellation for a traced run. */
 export interface TracedRunOptions {
   readonly onProgress?: (progress: Progress) => void;
   readonly signal?: AbortSignal;
 }
 
 /**
- * `result`: the one that is explained; the run must have its digest, unless another version made it. An `ExplanationError` says why it cannot be
- * explained.
+ * Explains a percentile, or throws an `ExplanationError`. If `result` is given, the traced run must reproduce
+ * its digest, unless another version of bokisim produced it.
  * @internal
  */
 export async function runExplain(
@@ -63,7 +66,7 @@ export async function runExplain(
   const names = theirs?.operations.map((each) => each.operation);
   if (names !== undefined && !names.includes(operation)) {
     throw new ExplanationError(
-      `there is no operation ${operation} in the result${suggestion(operation, names, "there are")}`,
+      `the result has no operation "${operation}"${suggestion(operation, names, "operations")}`,
     );
   }
   const spec: ExplainSpec = {
@@ -81,7 +84,9 @@ export async function runExplain(
   return explained;
 }
 
-/** By its seed: a result that was stopped early may lack replications in between. @internal */
+/**
+ * Looks up a run's digest by its seed, because an interrupted result may lack some replications. @internal
+ */
 export function digestOf(
   variant: RunsBefore["variants"][number] | undefined,
   seed: number,
@@ -90,15 +95,21 @@ export function digestOf(
   return digest === undefined ? {} : { digest };
 }
 
-/** A run that is not that of the result. Versions may simulate differently, and then that of this one has to do; within one version something is wrong. @internal */
+/**
+ * Handles a run whose digest differs from the result's. That is an error within one version. It is accepted
+ * across versions, which may simulate differently. @internal
+ */
 export function refuseOtherRun(digest: string, { bokisimVersion }: RunsBefore): void {
   if (bokisimVersion !== BOKISIM_VERSION) return;
   throw new ExplanationError(
-    `the run has another digest than the result, ${digest}: the code is not that which made it, or a file that the scenario or --load names has changed; run the scenario again, or name the scenario itself`,
+    `the run has digest ${digest}, which differs from the result's. The code has changed, or a file named by the scenario or --load has. Run the scenario again, or pass the scenario instead of the result`,
   );
 }
 
-/** The variant of that name without the others; of a scenario without variants the scenario. @internal */
+/**
+ * Returns the named variant as a standalone scenario. A scenario without variants is returned as "base".
+ * @internal
+ */
 export function chooseVariant(
   scenario: AnyScenario,
   wanted: string | undefined,
@@ -115,7 +126,7 @@ export function chooseVariant(
   throw new ExplanationError(wanted === undefined ? whichVariant(variants) : noVariant(variants, wanted));
 }
 
-/** What is made of a spec on a thread; a text says why nothing is. */
+/** Performs the work on a thread. A string result is rethrown as an `ExplanationError`. */
 async function perform<Spec extends Replicated, Result>(
   work: Work<Spec, Result | string, ReplicationProgress>,
   spec: Spec,
@@ -132,7 +143,7 @@ async function perform<Spec extends Replicated, Result>(
 /** One replication of one variant. */
 type Replicated = Pick<ExplainSpec, "scenario" | "variant" | "replication">;
 
-/** The progress of the only run. @internal */
+/** Converts a replication's progress into the progress of a command with a single run. @internal */
 export function progressOf(
   { scenario, variant, replication }: Replicated,
   { simulatedNanos, events }: ReplicationProgress,
@@ -149,7 +160,10 @@ export interface StatesRequest {
   readonly replication: number;
 }
 
-/** The state of a process at a moment, and its changes; an `ExplanationError` says why there is nothing to see. @internal */
+/**
+ * Returns the state of a process at a given time and its later changes, or throws an `ExplanationError`.
+ * @internal
+ */
 export async function runStates(
   scenario: AnyScenario,
   { node, atNanos, untilNanos, variant: wanted, replication }: StatesRequest,
@@ -171,8 +185,9 @@ export async function runStates(
 }
 
 /**
- * Whether a run still has the digest that it had in the result. A state is taken before the end, where it has none, and programs of users may read what nobody
- * knows of.
+ * Whether a run still reproduces the digest that it has in the result. This takes a full extra run, because a
+ * state is captured before the end of the run, when there is no digest yet. It matters for user programs,
+ * which can read inputs that bokisim does not track.
  * @internal
  */
 export async function isStillSo(
@@ -194,7 +209,9 @@ export async function isStillSo(
   return run!.digest === digest;
 }
 
-/** Before the run, where that is known: nobody should wait for it to hear of a slip. @internal */
+/**
+ * Rejects an unknown operation before the run if possible, so that a typo is reported immediately. @internal
+ */
 export function checkOperation(scenario: AnyScenario, operation: string): void {
   const missing = operationMissing([scenario], operation);
   if (missing !== undefined) throw new ExplanationError(missing);
@@ -204,6 +221,6 @@ export function checkOperation(scenario: AnyScenario, operation: string): void {
 export function checkReplication({ replications }: AnyScenario, replication: number): void {
   if (replication < replications) return;
   throw new ExplanationError(
-    `there is no replication ${replication}: they are numbered from 0, and there are ${replications}`,
+    `there is no replication ${replication}: the scenario has ${replications}, numbered from 0`,
   );
 }

@@ -1,4 +1,4 @@
-/** Runs a scenario once more for the space-time diagram of a part of it. */
+/** Repeats a run with tracing, to build a space-time diagram of part of it. */
 
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { findNamed } from "../../scenarios/format/variants.ts";
@@ -22,11 +22,14 @@ import {
 
 export interface SpaceTimeRequest extends DiagramRequest {
   readonly variant?: string | undefined;
-  /** From 0. */
+  /** The replication's index, from 0. */
   readonly replication: number;
 }
 
-/** `result`: the one that is looked into; the run must have its digest, unless another version made it. @internal */
+/**
+ * Builds the diagram. If `result` is given, the traced run must reproduce its digest, unless another version
+ * of bokisim produced it. @internal
+ */
 export async function runSpaceTime(
   given: AnyScenario,
   request: SpaceTimeRequest,
@@ -42,7 +45,7 @@ export async function runSpaceTime(
   const endNanos = scenario.warmupNanos + scenario.durationNanos;
   if ("fromNanos" in of && of.fromNanos >= endNanos) {
     throw new ExplanationError(
-      `the run is over before that: it ends at ${endNanos / 1e9} s, warm-up included`,
+      `the time window starts after the run ends at ${endNanos / 1e9} s (including the warm-up)`,
     );
   }
   const wanted: TraceRequest =
@@ -72,7 +75,7 @@ export async function runSpaceTime(
   return { format: "bokisim-space-time-1", ...about, ...diagram, marks };
 }
 
-/** The moments of a change of the view, those that came. */
+/** Returns a mark for each stage that a view change reached. */
 function marksOf({
   viewId,
   frozenNanos,

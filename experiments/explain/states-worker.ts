@@ -1,4 +1,4 @@
-/** Looks into a run on a thread. */
+/** The worker side of state inspection. */
 
 import { ExplanationError } from "../../scenarios/tracing/explanation.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
@@ -6,7 +6,7 @@ import type { ReplicationProgress } from "../run/replication.ts";
 import { onThread } from "../runner/on-thread.ts";
 import { type States, type StatesSpec, statesOf } from "./states.ts";
 
-/** A string says why there is nothing to see: errors lose their class on the way between threads. */
+/** Returns an `ExplanationError` as its message, because errors lose their class when they cross threads. */
 export default onThread<StatesSpec, States | string, ReplicationProgress>((spec, report) => {
   try {
     return statesOf(spec, BOKISIM_VERSION, report);

@@ -1,4 +1,7 @@
-/** The state of one process at a moment of a run, and what each of its steps changed up to another (docs/guides/reports.md, "States"). */
+/**
+ * Captures the state of one process at a given time, and the changes that each later step makes
+ * (docs/guides/reports.md).
+ */
 
 import { suggestion } from "../../scenarios/format/problems.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
@@ -15,22 +18,25 @@ export interface StatesSpec {
   readonly replication: number;
   /** Name of the process. */
   readonly node: string;
-  /** From the start of the warm-up. */
+  /** The time of the snapshot, counted from the start of the warm-up. */
   readonly atNanos: Nanos;
-  /** Undefined: only the state at that moment. */
+  /** The end of the period whose changes are recorded. Undefined records only the snapshot. */
   readonly untilNanos: Nanos | undefined;
 }
 
-/** A step, and what it changed. */
+/** One step of a process and the changes that it made. */
 export interface StateChange {
-  /** When it began: the state changes then, what the step sends leaves when its CPU time is over. */
+  /**
+   * The start of the step. The state changes at this time; the step's messages leave after its CPU time has
+   * elapsed.
+   */
   readonly atNanos: Nanos;
-  /** What it took in; none where the process began anew. */
+  /** The inputs that the step handled. Empty if the change is a restart of the process. */
   readonly inputs: readonly { readonly kind: string; readonly name: string; readonly from: string | null }[];
   readonly patches: readonly Patch[];
 }
 
-/** The state of a process at a moment, and its changes step by step until another. */
+/** The state of a process at a given time, and its changes step by step until a later time. */
 export interface States {
   readonly format: "bokisim-states-1";
   readonly bokisimVersion: string;
@@ -41,17 +47,21 @@ export interface States {
   readonly node: string;
   readonly atNanos: Nanos;
   readonly untilNanos: Nanos | null;
-  /** Whether the process was up; of one that is down the state is what it left. */
+  /** Whether the process was up. If it was down, `state` is its last state. */
   readonly up: boolean;
   readonly state: Plain;
   readonly changes: readonly StateChange[];
 }
 
-/** Each copies the state twice, and nobody reads more. */
+/**
+ * The maximum number of recorded steps. Each copies the state twice, and a longer list would be unreadable.
+ */
 export const STEPS_MAX = 500;
 const SLICES = 100;
 
-/** An `ExplanationError` says what is wrong with the question. @internal */
+/**
+ * Runs the simulation and captures the states. Throws `ExplanationError` if the request is invalid. @internal
+ */
 export function statesOf(
   spec: StatesSpec,
   version: string,
@@ -62,7 +72,7 @@ export function statesOf(
   const last = untilNanos ?? atNanos;
   if (last > endNanos) {
     throw new ExplanationError(
-      `the run ends at ${endNanos / 1e9} s, warm-up included, before ${last / 1e9} s`,
+      `${last / 1e9} s is after the run ends at ${endNanos / 1e9} s (including the warm-up)`,
     );
   }
   const { running } = buildReplication({ scenario, seed, replication, mode: "fast" });
@@ -70,9 +80,9 @@ export function statesOf(
   const names = simulation.processes.map(({ name }) => name);
   const address = names.indexOf(node);
   if (address < 0) {
-    throw new ExplanationError(`no process is named ${node}${suggestion(node, names, "there are")}`);
+    throw new ExplanationError(`no process is named ${node}${suggestion(node, names, "processes")}`);
   }
-  // One that would start late starts with the others, which changes nothing for anybody.
+  // Starts a lazily started process now, so that it has a state. This does not affect the run.
   const { cell } = simulation.wake(address);
   simulation.start();
   simulation.run(startUpNanos);
@@ -93,12 +103,12 @@ export function statesOf(
       changes.push({ atNanos: simulation.nowNanos - startUpNanos, inputs, patches });
       if (changes.length > STEPS_MAX) {
         throw new ExplanationError(
-          `${node} takes more than ${STEPS_MAX} steps in that time: ask for a shorter one, up to ${changes.at(-1)!.atNanos / 1e9}s for instance`,
+          `${node} takes more than ${STEPS_MAX} steps in that period; choose a shorter one that ends before ${changes.at(-1)!.atNanos / 1e9}s`,
         );
       }
     };
     simulation.followSteps(address, {
-      // What differs before a step no step has done: the process began anew.
+      // If the state changed between two steps, the process has restarted.
       before: () => changed([]),
       after: (kind, name, from) =>
         changed([{ kind, name: String(name), from: from === undefined ? null : names[from]! }]),

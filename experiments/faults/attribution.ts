@@ -1,6 +1,9 @@
 /**
- * Which fault is charged with what. A fault is held against the time before it and looked at until the next one. That is fair only where nothing
- * else differs: faults that overlap are judged together, what earlier ones disturbed is not taken for usual, and a change of load is noted.
+ * Attributes changes in throughput and latency to faults. Each fault is compared with the time before it and
+ * observed until the next fault. That comparison is fair only if nothing else changes, so:
+ * - overlapping faults are evaluated together;
+ * - periods disturbed by earlier faults are excluded from the baseline;
+ * - a change of load is flagged.
  */
 
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
@@ -21,18 +24,21 @@ import { type Misses, unservedOf } from "./unserved.ts";
 export type Period = Pick<FaultPeriodResult, "fault" | "kind" | "struck" | "fromNanos" | "untilNanos">;
 type Attributed = Omit<FaultPeriodResult, "replication">;
 
-/** What a run has shown of one operation. */
+/** The observations of one operation in a run. */
 export interface Observed {
   readonly completions: Completions;
   readonly misses: Misses;
   readonly demand: readonly Demand[];
 }
 
-/** An operation as the faults so far have left it. */
+/** An operation's observations, plus the effects of the faults processed so far. */
 interface Followed extends Observed {
-  /** The times that no fault has disturbed, ascending; the last has no end yet. */
+  /** The intervals that no fault has disturbed, in time order. The last one extends to the end of the run. */
   calm: Interval[];
-  /** The last fault was still felt when it was last looked at: that state is what the next has to be held against. */
+  /**
+   * Whether the previous fault's effects lasted to the end of its observation. If so, that degraded state is
+   * the next fault's baseline.
+   */
   isDisturbed: boolean;
 }
 
@@ -41,14 +47,17 @@ interface Run {
   readonly measured: Interval;
 }
 
-/** Faults that come by the thousand are alike; what the first ones did says it. */
+/** Only this many faults are analysed. A run with thousands of faults repeats the same few. */
 const IMPACTS_MAX = 100;
-/** What had to wait for a fault completes after it, even where that is too little to be told as slowness. */
+/**
+ * Operations delayed by a fault complete after it, even if they are too few to count as a slowdown. Up to
+ * this much time after a fault is therefore excluded from baselines.
+ */
 const AFTERMATH_NANOS_MAX: Nanos = 50 * MILLISECOND;
-/** A smaller change of load is well within what counts as normal throughput. */
+/** Smaller load changes are ignored, because they lie within the tolerance for normal throughput. */
 const LOAD_CHANGE_SHARE = 0.05;
 
-/** @param periods In the order of time. */
+/** Returns the impact of each fault on each operation. `periods` must be in time order. */
 export function attribute(
   periods: readonly Period[],
   observed: readonly Observed[],
@@ -80,7 +89,7 @@ export function attribute(
   return results;
 }
 
-/** A fault and those that follow it before it is over. */
+/** Returns the fault at index `first` and the following faults that overlap with it or with its effects. */
 function overlapping(run: Run, periods: readonly Period[], first: number): Period[] {
   const own = [periods[first]!];
   let lastsUntilNanos = own[0]!.untilNanos ?? 0;
@@ -98,8 +107,9 @@ function overlapping(run: Run, periods: readonly Period[], first: number): Perio
 }
 
 /**
- * Whether faults that are over, or never will be, leave nothing to hold another against: an operation still stands still, or one without an end is
- * so recent that the time before the next is partly with it and partly without. Later, life with it is the normal state.
+ * Whether earlier faults leave no usable baseline for a fault at `atNanos`. That is the case if an operation
+ * is still in an outage. It is also the case if a permanent fault is so recent that the baseline would mix
+ * times with and without it. An older permanent fault is part of the baseline.
  */
 function isUnsettled(run: Run, own: readonly Period[], atNanos: Nanos): boolean {
   const impacts = impactsOf(run, own, atNanos);
@@ -124,14 +134,14 @@ function spanOf(own: readonly Period[]): FaultSpan & { readonly lastNanos: Nanos
   return { fromNanos: own[0]!.fromNanos, untilNanos: isEndless ? undefined : lastNanos, lastNanos };
 }
 
-/** What some faults did together to each operation, up to a moment. */
+/** Returns the combined impact of some faults on each operation, observed until `nextNanos`. */
 function impactsOf({ operations, measured }: Run, own: readonly Period[], nextNanos: Nanos): Impact[] {
   const span = spanOf(own);
   const { fromNanos } = span;
   const allDemand = operations.flatMap(({ demand }) => demand);
   return operations.flatMap((each): Impact[] => {
     const { completions, misses, demand } = each;
-    // Nobody asked for it when the fault struck.
+    // The operation had no load when the fault began.
     if (activeWithin(demand, fromNanos, fromNanos + 1).length === 0) return [];
     const horizonNanos = Math.min(nextNanos, nextChange(demand, fromNanos));
     const calm = calmBefore(each, fromNanos);
@@ -139,7 +149,7 @@ function impactsOf({ operations, measured }: Run, own: readonly Period[], nextNa
     const { before } = impact;
     if (before === null) return [impact];
     const unserved = unservedOf(misses, span, calm.length > 0 ? calm : [before], horizonNanos);
-    // Operations share the machines, so the load of the others counts as well.
+    // Operations share hosts, so a change in the load of other operations counts too.
     const loadChanged = [demand, allDemand].some((asked) =>
       changesWithin(asked, before.fromNanos, own.at(-1)!.fromNanos),
     );
@@ -147,7 +157,7 @@ function impactsOf({ operations, measured }: Run, own: readonly Period[], nextNa
   });
 }
 
-/** The undisturbed times before a moment that had its load. */
+/** Returns the undisturbed intervals before `atNanos` that had the same load. */
 function calmBefore({ calm, isDisturbed, demand }: Followed, atNanos: Nanos): Interval[] {
   if (isDisturbed) return [];
   const sinceNanos = changesOf(demand).reduce(
@@ -172,13 +182,13 @@ function noteDisturbance(
   const feltUntilNanos = Math.max(lastNanos, slowUntilNanos, fromNanos + (unserved?.nanos ?? 0));
   const calmNanos = feltUntilNanos + Math.min(AFTERMATH_NANOS_MAX, feltUntilNanos - fromNanos);
   operation.calm = [
-    // After a fault without an end the system is another.
+    // A permanent fault changes the system, so earlier intervals are no longer a valid baseline.
     ...(untilNanos === undefined ? [] : within(operation.calm, 0, fromNanos)),
     ...within(operation.calm, calmNanos, Number.POSITIVE_INFINITY),
   ];
 }
 
-/** Whether the load is another at some moment of (from, until] than at its beginning. */
+/** Whether the load at any time in (from, until] differs from the load at `fromNanos`. */
 function changesWithin(demand: readonly Demand[], fromNanos: Nanos, untilNanos: Nanos): boolean {
   const first = loadAt(demand, fromNanos);
   return changesOf(demand).some((atNanos) => {

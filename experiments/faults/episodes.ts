@@ -1,16 +1,19 @@
-/** The faults of a result as far as a run can tell them apart: each by itself, or together with those that it overlaps. */
+/**
+ * Groups a result's faults into episodes. An episode is a single fault, or several overlapping faults whose
+ * effects cannot be separated.
+ */
 
 import { groupBy } from "../../sim/structures/group-by.ts";
 import type { FaultPeriodResult } from "../run/result.ts";
 import type { Impact } from "./impact.ts";
 
 export interface Episode {
-  /** Of one replication, in the order of time; not empty. */
+  /** The faults, all from one replication and in time order. Never empty. */
   readonly periods: readonly FaultPeriodResult[];
   readonly operations: readonly Impact[];
 }
 
-/** In the order of time. */
+/** Returns the episodes in time order. */
 export function episodesOf(periods: readonly FaultPeriodResult[]): Episode[] {
   const groups = groupBy(
     periods.toSorted((a, b) => a.fromNanos - b.fromNanos),
@@ -23,6 +26,9 @@ export function episodesOf(periods: readonly FaultPeriodResult[]): Episode[] {
   }));
 }
 
-/** Whether there was time enough to recover, and throughput was still down or operations still went unserved. */
+/**
+ * Whether throughput was still low, or operations were still unserved, although there was enough time to
+ * recover.
+ */
 export const hasNotRecovered = ({ recovery, unserved }: Impact): boolean =>
   recovery.kind === "notRecovered" || (recovery.kind === "recovered" && unserved?.goesOn === true);

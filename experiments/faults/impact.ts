@@ -1,141 +1,190 @@
 /**
- * What faults did to a run, from the moments at which its operations completed: throughput and latency before, during and
- * after each fault, how long it took to recover, and the longest outage (docs/guides/scenarios.md, "What faults did").
+ * Measures the impact of a fault from the completion times of operations: throughput and latency before,
+ * during and after the fault, the recovery time, and the longest outage (docs/guides/faults.md).
+ *
+ * The "baseline" is the throughput or latency before the fault. The "horizon" is the time until which the
+ * fault is observed.
  */
 
 import { log } from "../../sim/random/deterministic-math.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 
-/** Completions of one operation in the order of time, parallel. Times count from the start of the warm-up. */
+/**
+ * The completions of one operation in time order, as parallel arrays. Times count from the start of the
+ * warm-up.
+ */
 export interface Completions {
   readonly operation: string;
   readonly atNanos: readonly Nanos[];
   readonly latenciesNanos: readonly Nanos[];
-  /** For up to so long the machines stall now and then without any fault. Absent: they do not. */
+  /** The longest stall that hosts have occasionally even without faults. Absent if they never stall. */
   readonly stallNanos?: Nanos;
-  /** When views began to change: what is held up then is so for a reason. */
+  /** The start times of view changes. A delay at such a time is not dismissed as a random stall. */
   readonly viewChangesNanos?: readonly Nanos[];
 }
 
-/** What completed in a stretch of time. */
+/** Statistics of the operations that completed in a period. */
 export interface Stretch {
   readonly fromNanos: Nanos;
   readonly untilNanos: Nanos;
   readonly completed: number;
   readonly throughputPerSecond: number;
-  /** null where nothing completed. */
+  /** Null if nothing completed. */
   readonly p50Nanos: Nanos | null;
   readonly p99Nanos: Nanos | null;
   readonly maxNanos: Nanos | null;
 }
 
-/** All null where no operation counts. */
+/** Latency statistics. All are null if there were no operations. */
 export interface Latencies {
   readonly p50Nanos: Nanos | null;
   readonly p99Nanos: Nanos | null;
   readonly maxNanos: Nanos | null;
 }
 
-/** Latencies by when operations were under way: what a fault holds up completes only after it. */
+/**
+ * Latencies grouped by when operations were in flight, because an operation delayed by a fault completes only
+ * after it.
+ */
 export interface ImpactLatencies {
-  /** Of those that were under way at some moment of `during`, and completed in it or in `after`. */
+  /** Operations that were in flight at some time in `during`, and completed in `during` or `after`. */
   readonly during: Latencies;
-  /** Of those that began and completed in `after`; null where there is no such time. */
+  /** Operations that began and completed in `after`. Null if that period is empty. */
   readonly after: Latencies | null;
 }
 
 export interface Impact {
   readonly operation: string;
-  /** Up to a second before the fault, without the warm-up; null where that leaves nothing. */
+  /** Up to one second before the fault, excluding the warm-up. Null if that period is empty. */
   readonly before: Stretch | null;
-  /** From the beginning of the fault to its end, or to the recovery where that is later or the fault has no end. */
+  /**
+   * From the start of the fault to its end. Extends to the recovery if that is later or the fault is
+   * permanent.
+   */
   readonly during: Stretch;
-  /** From there to the beginning of the next fault, or to the end of the run; null where that leaves nothing. */
+  /** From the end of `during` to the next fault or the end of the run. Null if that period is empty. */
   readonly after: Stretch | null;
-  /** What reports show as latencies during and after the fault. Absent in results of earlier versions. */
+  /**
+   * The latencies that reports show for during and after the fault. Absent in results of earlier versions.
+   */
   readonly latencies?: ImpactLatencies;
   readonly recovery: Recovery;
-  /** How long nothing completed, where that was longer than usual; else 0. Absent in results of earlier versions, as `slow`. */
+  /**
+   * The longest time without a completion, or 0 if that was no longer than usual. Like `slow`, absent in
+   * results of earlier versions.
+   */
   readonly outageNanos?: Nanos;
-  /** null: latencies stayed as they were, or there were too few before to tell. */
+  /** The increase in latency. Null if there was none, or if the baseline had too few samples. */
   readonly slow?: Slowness | null;
-  /** Absent where no more failed or stayed without an answer than is usual, and in results of earlier versions. */
+  /**
+   * Absent if no more operations than usual failed or went unanswered, and in results of earlier versions.
+   */
   readonly unserved?: Unserved;
-  /** The load was another before the fault than with it, so what differs from `before` need not be the fault's doing. */
+  /**
+   * The load changed between `before` and the fault, so a difference from `before` may not be caused by the
+   * fault.
+   */
   readonly loadChanged?: true;
 }
 
-/** Operations that a fault left without success, whatever throughput and latencies did. */
+/** Operations that did not succeed because of a fault. Throughput and latency may not show them. */
 export interface Unserved {
   readonly failed: number;
   readonly unknown: number;
-  /** Still without an answer when the run ended, and long overdue. */
+  /** Operations that were long overdue and still had no response when the run ended. */
   readonly unanswered: number;
-  /** Of those, the ones whose function a fault has killed. Absent where there are none, and in results of earlier versions. */
+  /**
+   * The unanswered operations whose calling function was killed by a fault. Absent if zero, and in results of
+   * earlier versions.
+   */
   readonly killed?: number;
-  /** How many of all these the same time would have had without the fault. */
+  /** The number of unsuccessful operations expected in the same period without the fault. */
   readonly usual: number;
-  /** From the beginning of the fault to that of the last of them; 0 if all were under way when it struck. */
+  /**
+   * The time from the start of the fault to the start of the last unserved operation. 0 if all were already
+   * in flight.
+   */
   readonly nanos: Nanos;
-  /** They had not ceased when the next fault began, the load changed or the run ended. */
+  /**
+   * Whether operations were still going unserved when the next fault began, the load changed or the run
+   * ended.
+   */
   readonly goesOn: boolean;
 }
 
-/** What a fault did to latencies, whatever throughput did. */
+/** The effect of a fault on latency, independent of throughput. */
 export interface Slowness {
-  /** From the beginning of the fault to the last completion of those that took longer than usual. */
+  /** The time from the start of the fault to the completion of the last unusually slow operation. */
   readonly nanos: Nanos;
-  /** Of the completions in that time, those that took longer than usual. */
+  /** The fraction of completions in that time that were unusually slow. */
   readonly share: number;
   readonly p50Nanos: Nanos;
   readonly p99Nanos: Nanos;
   readonly maxNanos: Nanos;
-  /** The 99th percentile before, without what an earlier fault had slowed down. Absent in results of earlier versions. */
+  /** The baseline p99, excluding periods slowed by earlier faults. Absent in results of earlier versions. */
   readonly usualP99Nanos?: Nanos;
 }
 
 export type Recovery =
-  /** From the beginning of the fault; 0 when the throughput never fell. */
+  /** `nanos` counts from the start of the fault. It is 0 if throughput never dropped. */
   | { readonly kind: "recovered"; readonly nanos: Nanos }
-  /** Still below when the next fault began, or the run ended. */
+  /** Throughput was still below the baseline when the next fault began or the run ended. */
   | { readonly kind: "notRecovered" }
-  /** There was too little before the fault, or too little time after its end, to tell. */
+  /** Undetermined: there was too little data before the fault, or too little time after it. */
   | { readonly kind: "untold" };
 
-/** The level before a fault is that of so much time at most. */
+/** The maximum length of the baseline period. */
 export const BEFORE_NANOS: Nanos = SECOND;
-/** An operation has recovered when this share of the level before is reached for good. */
+/** An operation has recovered once its throughput stays at or above this fraction of the baseline. */
 const RECOVERED_SHARE = 0.9;
-/** Throughput is judged over this much time, or more where that has fewer completions than a rate can be told from. */
+/**
+ * Throughput is measured in sliding windows of this length, or longer if needed to span `WINDOW_COMPLETIONS`.
+ */
 const WINDOW_NANOS: Nanos = 100 * MILLISECOND;
 const WINDOW_COMPLETIONS = 1_000;
-/** So much of it at its end may be the beginning of a recovery. */
+/** If this many tenths at the end of the last window are back at the baseline, a recovery may have begun. */
 const BACK_TENTHS = 3;
-/** What a tenth of a window counts for at most, in levels. */
+/** Each tenth of a window counts for at most this multiple of the baseline. */
 const BURST_MOST = 1.5;
-/** Longer than this, in p99s before the fault, is longer than usual; with fewer completions there is no p99. */
+/**
+ * An operation is slow if it takes more than this multiple of the baseline p99, which needs
+ * `USUAL_COMPLETIONS_MIN` samples.
+ */
 const SLOW_P99S = 1.5;
 const USUAL_COMPLETIONS_MIN = 100;
-/** Completions are looked at by so many; that many slow ones among them are none of chance. */
+/**
+ * Completions are examined in groups of this size. `SLOW_IN_GROUP_MIN` slow ones in a group are significant.
+ */
 export const GROUP = 20;
 const SLOW_IN_GROUP_MIN = 3;
-/** After so much as usual, and so long, what is slow later is of another cause. */
+/**
+ * A slowdown is over after this many normal groups and this much time. Later slow operations have another
+ * cause.
+ */
 const USUAL_GROUPS = 25;
 const USUAL_NANOS: Nanos = 50 * MILLISECOND;
-/** What a stall has held up is worked off in so many times its length, and all stalls together disturb less than this share of the time. */
+/**
+ * The backlog from a stall drains within `STALL_LENGTHS` times its length. All stalls together affect less
+ * than `STALL_SHARE` of the time.
+ */
 const STALL_LENGTHS = 3;
 const STALL_SHARE = 0.02;
-/** An outage is longer than the longest gap before by this factor. */
+/** An outage must exceed the longest gap in the baseline by this factor. */
 const OUTAGE_GAPS = 2;
-/** By so many standard deviations chance makes the level before too high, and one of many windows too low. */
+/**
+ * Noise margins in standard deviations: for a baseline that is too high, and for the lowest of many windows.
+ */
 const LEVEL_DEVIATIONS = 3;
 const WINDOW_DEVIATIONS = 4.5;
-/** Of n gaps between independent completions the longest has ln n mean gaps; so many more in one run of a thousand. */
+/**
+ * The longest of n exponential gaps is about ln n mean gaps. It exceeds that by 7 mean gaps in one run of
+ * 1,000.
+ */
 const CHANCE_GAPS = 7;
-/** How much counts vary is told from so many parts of the time before. */
+/** The baseline period is split into this many parts to estimate the variance of completion counts. */
 const PARTS = 20;
 
-/** A time without a completion. */
+/** A period without completions. */
 interface Gap {
   readonly fromNanos: Nanos;
   readonly lengthNanos: Nanos;
@@ -144,7 +193,7 @@ interface Gap {
 export interface FaultSpan {
   readonly fromNanos: Nanos;
   readonly untilNanos: Nanos | undefined;
-  /** Of faults that are taken together: the last moment at which one of them began or ended. */
+  /** For overlapping faults, the last time at which any of them began or ended. */
   readonly lastNanos?: Nanos;
 }
 
@@ -154,8 +203,10 @@ export interface Interval {
 }
 
 /**
- * @param calm The times before it that no earlier fault disturbed, ascending; none: the time before it is taken as it was.
- * @param horizonNanos Until when the fault is looked at: the beginning of the next one or the end of the load.
+ * Returns the impact of a fault on one operation.
+ * @param horizonNanos The end of the observation: the start of the next fault, or the end of the load.
+ * @param calm The earlier intervals that no fault disturbed, in time order. If empty, the time just before
+ * the fault is the baseline.
  * @internal
  */
 export function impactOf(
@@ -191,7 +242,7 @@ export function impactOf(
   };
 }
 
-/** What completes beyond the horizon is left out: the next fault may have held it up. */
+/** Excludes completions after the horizon, because the next fault may have delayed them. */
 function latenciesAround(
   { atNanos, latenciesNanos }: Completions,
   fromNanos: Nanos,
@@ -217,7 +268,10 @@ function latenciesOf(latenciesNanos: readonly Nanos[]): Latencies {
   };
 }
 
-/** The longest gap after a fault, if it is longer than those before and than chance makes one. */
+/**
+ * Returns the longest gap after the fault began, if it exceeds both the baseline's gaps and what noise
+ * explains.
+ */
 function outageOf(
   completions: Completions,
   before: Stretch | null,
@@ -234,7 +288,10 @@ function outageOf(
   return longest.lengthNanos > Math.max(OUTAGE_GAPS * usual, chanceNanos) ? longest : undefined;
 }
 
-/** A gap that a stall can make is the fault's only where that begins or ends, or a view changes. */
+/**
+ * Returns the longest gap that the fault may have caused. A gap no longer than a stall counts only near the
+ * start or end of the fault, or near a view change.
+ */
 function longestOfFault(
   completions: Completions,
   { fromNanos, lastNanos = fromNanos, untilNanos = lastNanos }: FaultSpan,
@@ -251,8 +308,9 @@ function longestOfFault(
 }
 
 /**
- * The variance of counts of completions over their mean: 0 if they are regular, 1 if they are independent, more if they come in bursts. Below 1
- * it is doubled, as so few counts may show half of it.
+ * Returns the index of dispersion (variance over mean) of completion counts: 0 for regular completions, 1 for
+ * a Poisson process, and more for bursts. An estimate below 1 is doubled, up to 1, because so few counts can
+ * underestimate it by half.
  */
 function dispersionOf({ atNanos }: Completions, { fromNanos, untilNanos, completed }: Stretch): number {
   const upTo = (part: number) =>
@@ -264,16 +322,22 @@ function dispersionOf({ atNanos }: Completions, { fromNanos, untilNanos, complet
   return Math.max(dispersion, Math.min(1, 2 * dispersion));
 }
 
-/** The share of the level before that a window of so many completions has to reach: less where chance alone would keep it below. */
+/**
+ * Returns the fraction of the baseline that a window must reach. It is lower if noise alone could miss
+ * `RECOVERED_SHARE`.
+ */
 function normalShare(completions: Completions, before: Stretch, inWindow: number): number {
-  // More is as likely the end of an earlier fault, and would hide this one.
+  // A higher dispersion may come from the end of an earlier fault, and would hide this one.
   const dispersion = Math.min(1, dispersionOf(completions, before));
   const ofLevel = 1 + LEVEL_DEVIATIONS * Math.sqrt(dispersion / before.completed);
   const ofWindow = 1 - WINDOW_DEVIATIONS * Math.sqrt(dispersion / inWindow);
   return Math.min(RECOVERED_SHARE, ofWindow / ofLevel);
 }
 
-/** The p99 of the last second that the intervals make up together; null where that has too few completions. */
+/**
+ * Returns the p99 over the last second of time that the intervals cover, or null if there are too few
+ * completions.
+ */
 function usualP99Of({ atNanos, latenciesNanos }: Completions, intervals: readonly Interval[]): Nanos | null {
   const parts: Nanos[][] = [];
   let leftNanos = BEFORE_NANOS;
@@ -287,7 +351,7 @@ function usualP99Of({ atNanos, latenciesNanos }: Completions, intervals: readonl
   return latencies.length < USUAL_COMPLETIONS_MIN ? null : percentile(latencies, 0.99);
 }
 
-/** How long a fault was felt in latencies: a node that is slow but not dead need not cost any throughput. */
+/** Measures how long a fault raised latencies. A slow node can do that without reducing throughput. */
 function slownessOf(
   { atNanos, latenciesNanos, stallNanos = 0, viewChangesNanos = [] }: Completions,
   usualP99Nanos: Nanos | null,
@@ -302,7 +366,10 @@ function slownessOf(
   let usualGroups = 0;
   let usualSince = fromNanos;
   let slowSinceLast = 0;
-  /** Whether the slow ones of a group come by themselves, and are with those since `last` no more than stalls make. */
+  /**
+   * Whether ordinary stalls explain a group's slow completions: they are isolated, and rare enough since
+   * `last`.
+   */
   const areOfStall = (slow: readonly number[], groupEnd: number): boolean => {
     const sinceNanos = last === undefined ? fromNanos : atNanos[last]!;
     const firstNanos = atNanos[slow[0]!]!;
@@ -343,9 +410,10 @@ function slownessOf(
 }
 
 /**
- * When the throughput was back: the first completion from which on every window, up to the horizon, has at least nine tenths
- * of the completions that the level before the fault would bring. A tenth of a window counts for no more than one and a half times
- * that level: the burst of what had to wait does not make up for the time of waiting. An outage of a tenth of a window counts in any case.
+ * Returns the recovery time: the first completion after which every window up to the horizon reaches 90% of
+ * the baseline throughput. Each tenth of a window is capped at 1.5 times the baseline, so that a catch-up
+ * burst cannot make up for a stall. A window that contains an outage longer than a tenth of its length always
+ * fails.
  */
 function recoveryOf(
   completions: Completions,
@@ -361,7 +429,7 @@ function recoveryOf(
   const level = perNano * tenthNanos;
   const tenths = Math.floor((horizonNanos - fromNanos) / tenthNanos);
   if (tenths < 10) return { kind: "untold" };
-  // Counted back from the horizon, so that the last window ends there.
+  // Windows are aligned to the horizon, so that the last one ends there.
   const startOf = (tenth: number): Nanos => horizonNanos - (tenths - tenth) * tenthNanos;
   const reached: number[] = [];
   for (let tenth = 0; tenth < tenths; tenth++) {
@@ -379,7 +447,7 @@ function recoveryOf(
     return sum < share * 10 * level;
   };
   let tenth = tenths - 10;
-  // The last window has to lie behind the fault: what it shows else is the fault, not the time after.
+  // A low last window shows a failure to recover only if it starts after the fault has ended.
   const isBehind = untilNanos === undefined || startOf(tenth) >= untilNanos;
   if (isBelow(tenth))
     return { kind: isBehind && !isBack(reached, share * level) ? "notRecovered" : "untold" };
@@ -388,13 +456,16 @@ function recoveryOf(
   return { kind: "recovered", nanos: atNanos[firstAtOrAfter(atNanos, startOf(tenth))]! - fromNanos };
 }
 
-/** Whether the end of a window that is below the level is at it: the operation may be back, and time was too short to tell. */
+/**
+ * Whether the end of a low window is back at the baseline, in which case the observation was too short to
+ * decide.
+ */
 function isBack(reached: readonly number[], normal: number): boolean {
   const last = reached.slice(-BACK_TENTHS);
   return last.reduce((sum, each) => sum + each, 0) >= BACK_TENTHS * normal;
 }
 
-/** What completed in [from, until). @internal */
+/** Returns statistics of the completions in [from, until). @internal */
 export function stretchOf(
   { atNanos, latenciesNanos }: Completions,
   fromNanos: Nanos,
@@ -413,7 +484,7 @@ export function stretchOf(
   };
 }
 
-/** The longest time between two completions, with the beginning and the end of the stretch as if they were some. @internal */
+/** Returns the longest gap between completions. The ends of the period count as completions. @internal */
 export function longestOutage({ atNanos }: Completions, fromNanos: Nanos, untilNanos: Nanos): Gap {
   let longest = { fromNanos, lengthNanos: 0 };
   let last = fromNanos;
@@ -427,13 +498,15 @@ export function longestOutage({ atNanos }: Completions, fromNanos: Nanos, untilN
   return longest;
 }
 
-/** The value that the share of all values is at or below; null of none. @internal */
+/**
+ * Returns the nearest-rank percentile for a fraction from 0 to 1, or null if there are no values. @internal
+ */
 export function percentile(ascending: ArrayLike<number>, share: number): number | null {
   if (ascending.length === 0) return null;
   return ascending[Math.max(0, Math.ceil(ascending.length * share) - 1)]!;
 }
 
-/** @internal */
+/** Binary search: returns the index of the first element that is at least `value`. @internal */
 export function firstAtOrAfter(ascending: readonly number[], value: number): number {
   let low = 0;
   let high = ascending.length;

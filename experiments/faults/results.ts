@@ -1,4 +1,7 @@
-/** What a replication with faults leaves behind: each fault and what it did, the ends of views, and close-ups. */
+/**
+ * The fault results of one replication: each fault's impact, the view changes, and close-ups (fine-grained
+ * time series around a fault).
+ */
 
 import type { ViewChange } from "../../models/system/run/result-sections.ts";
 import { formatQuantity, TIME } from "../../scenarios/format/quantity.ts";
@@ -29,22 +32,22 @@ export interface ReplicationFaults {
 
 const CLOSE_UPS_MAX = 3;
 const CLOSE_UP_POINTS = 120;
-/** Fewer completions in an interval show chance, not the fault. */
+/** An interval with fewer completions is dominated by noise. */
 const CLOSE_UP_COMPLETIONS = 50;
-/** Of a close-up's length, before and after what it is about. */
+/** The margin before and after the fault, as a fraction of the time until recovery. */
 const CLOSE_UP_MARGIN = 0.2;
 const CLOSE_UP_MARGIN_NANOS_MIN = 20 * MILLISECOND;
 
 export interface FaultsSeen {
   readonly recorder: Recorder;
-  /** In virtual time, as `changes`. */
+  /** In simulation time, like `changes`. */
   readonly periods: readonly FaultPeriod[];
   readonly changes: readonly ViewChange[];
-  /** When the warm-up began. */
+  /** The start of the warm-up, in simulation time. */
   readonly startNanos: Nanos;
-  /** Those of the run: their threads take so long to wake that now and then all waits for one. */
+  /** The run's processes. Their wake-up latencies determine how long a stall can be without any fault. */
   readonly processes: readonly Process[];
-  /** Operations that are open at the end because a fault has killed their function. */
+  /** Operations that never completed because a fault killed their function. */
   readonly killed: ReadonlySet<OperationId>;
 }
 
@@ -83,7 +86,7 @@ export function faultsOf(scenario: AnyScenario, replication: number, seen: Fault
     periods: results,
     viewChanges,
     outages: completions.map((each) => {
-      // Where nothing is asked for, nothing is missing.
+      // A period without load is not an outage.
       const active = activeWithin(demandFor(each.operation), warmupNanos, endNanos);
       const lengths = active.map(
         (stretch) => longestOutage(each, stretch.fromNanos, stretch.untilNanos).lengthNanos,
@@ -94,7 +97,7 @@ export function faultsOf(scenario: AnyScenario, replication: number, seen: Fault
   };
 }
 
-/** From each fault on until it was over and its operations had recovered. */
+/** Returns the period from the start of each fault until it had ended and all operations had recovered. */
 export function disturbedBy(
   faults: ReplicationFaults | undefined,
 ): { readonly fromNanos: Nanos; readonly untilNanos: Nanos }[] {
@@ -107,7 +110,10 @@ export function disturbedBy(
   }));
 }
 
-/** Faults that found nobody to strike, such as a running worker while all were idle: a result must not pass for one with them. */
+/**
+ * Returns a warning for each fault that had no target, such as `any running worker` while all workers were
+ * idle. Without the warning, the result would suggest that the system tolerated the fault.
+ */
 export function missedFaults(
   { faults: { plan, labels } }: AnyScenario,
   replications: readonly { readonly faults?: ReplicationFaults | undefined }[],
@@ -120,11 +126,14 @@ export function missedFaults(
     ).length;
     if (missed === 0) return [];
     const where = replications.length === 1 ? "" : ` in ${missed} of ${replications.length} replications`;
-    return [`"${labels[i]}" at ${formatQuantity(TIME, atNanos)} found nobody to strike${where}.`];
+    return [`"${labels[i]}" at ${formatQuantity(TIME, atNanos)} had no target${where}.`];
   });
 }
 
-/** A delay that hardly any draw is above, even of the rarest part of a mixture: one in some 700 of that part. */
+/**
+ * Returns a practical upper bound on a delay: about 1 sample in 700 exceeds it, even in the slowest part of a
+ * mixture.
+ */
 function longest(delay: Distribution): Nanos {
   if (delay.kind === "exponential") return (delay.floor ?? 0) + 6.5 * delay.mean;
   if (delay.kind === "lognormal") return (delay.floor ?? 0) + delay.median * exp(3 * delay.sigma);
@@ -132,7 +141,7 @@ function longest(delay: Distribution): Nanos {
   return Math.max(0, ...delay.parts.filter((_, i) => delay.weights[i]! > 0).map(longest));
 }
 
-/** Completions are recorded in the order of steps, which is nearly that of time. */
+/** Sorts completions by time. They are recorded in step order, which differs slightly. */
 function completionsOf({ recorder, startNanos, processes, changes }: FaultsSeen): Completions[] {
   const wakes = new Set(processes.flatMap(({ options }) => (options.costs && options.wakeLatency) ?? []));
   const stallNanos = Math.max(0, ...Array.from(wakes, longest));
@@ -165,7 +174,7 @@ function spanOf(
   };
 }
 
-/** An order of the operator is no fault, but does the same to the clients. */
+/** An operator's reconfiguration is not a fault, but it affects clients like one. */
 function orderOf({ atNanos }: { readonly atNanos: Nanos }): Period {
   return {
     fault: "reconfiguration",
@@ -176,7 +185,10 @@ function orderOf({ atNanos }: { readonly atNanos: Nanos }): Period {
   };
 }
 
-/** The workers of an engine go with it: to name them all would say nothing. */
+/**
+ * Omits the workers of affected engines from a fault's targets, because an engine's workers always fail with
+ * it.
+ */
 function withoutOwnWorkers(struck: readonly string[]): string[] {
   const engines = new Set(struck.filter((name) => name.startsWith("engine-")));
   return struck.filter((name) => {
@@ -207,7 +219,7 @@ function viewChangesOf(
   });
 }
 
-/** The first faults that were not in the picture of the one before. */
+/** Returns close-ups of the first faults, skipping those that an earlier close-up already covers. */
 function closeUpsOf(
   periods: readonly FaultPeriodResult[],
   changes: readonly ViewChangeResult[],

@@ -1,6 +1,7 @@
 /**
- * The operations that a fault made fail or left without an answer. Throughput does not show them where it is judged over seconds, and latencies
- * never do, being those of successes (docs/guides/scenarios.md, "What faults did").
+ * Counts the operations that a fault made fail or left unanswered (docs/guides/faults.md). Throughput can
+ * hide them, because it is averaged over long windows. Latency never shows them, because it covers only
+ * successful operations.
  */
 
 import type { Nanos } from "../../sim/units.ts";
@@ -14,39 +15,55 @@ import {
   type Unserved,
 } from "./impact.ts";
 
-/** An operation without success. Times count from the start of the warm-up. */
+/** An unsuccessful operation. Times count from the start of the warm-up. */
 export interface Miss {
   readonly outcome: "failed" | "unknown" | "unanswered";
   readonly startNanos: Nanos;
-  /** Absent where it has not ended. */
+  /** Absent if the operation never ended. */
   readonly endNanos?: Nanos;
-  /** It is unanswered because whoever had asked has died. */
+  /** Whether the operation is unanswered because its caller was killed. */
   readonly isKilled?: boolean;
 }
 
-/** Those of one operation, in the order in which they were missed. */
+/** The misses of one operation type, ordered by `atNanos`. */
 export interface Misses {
   readonly all: readonly Miss[];
   /**
-   * When each ended or its answer was due, whichever came first; parallel. So a fault has those that were under way when it struck, and keeps
-   * those whose time-out comes after the next fault.
+   * For each miss, the time when it ended or its response was due, whichever is earlier. A fault is thus
+   * charged with the operations that were in flight when it began, even if they time out only after the next
+   * fault.
    */
   readonly atNanos: readonly Nanos[];
-  /** What is missed later cannot be told from what is merely under way at the end of the run. */
+  /**
+   * After this time, a miss cannot be distinguished from an operation that is merely in flight when the run
+   * ends.
+   */
   readonly knownUntilNanos: Nanos;
 }
 
-/** An operation is overdue at so many times the longest latency, of the healthy time or of the last completions. */
+/**
+ * An operation is overdue after this multiple of the longest latency in the healthy period or the last
+ * completions.
+ */
 const OVERDUE_LATENCIES = 2;
 const LAST_COMPLETIONS = 100;
-/** Chance adds so many standard deviations to the usual misses, and so many more where they are few. */
+/**
+ * The noise margin above the expected misses: this many standard deviations, plus a constant for small
+ * counts.
+ */
 const CHANCE_DEVIATIONS = 4;
 const CHANCE_MISSES = 2;
-/** Misses have ceased after so many of their mean gaps without one; fewer than so many have no rhythm to tell it by. */
+/**
+ * Misses have ceased once none occurs for this many mean gaps. Estimating the mean gap needs
+ * `RHYTHM_MISSES_MIN` misses.
+ */
 const CEASED_GAPS = 7;
 const RHYTHM_MISSES_MIN = 10;
 
-/** @param healthy From the end of the warm-up to the first fault. */
+/**
+ * Orders the misses, and drops open operations that are not yet overdue.
+ * @param healthy The period from the end of the warm-up to the first fault.
+ */
 export function missesOf(
   completions: Completions,
   found: readonly Miss[],
@@ -68,8 +85,9 @@ export function missesOf(
 }
 
 /**
- * The misses from the beginning of a fault up to that one with which they are furthest above what is usual; undefined where they never are.
- * @param usual Times before the fault that show how many are missed without it; not empty.
+ * Returns the misses from the start of a fault up to the point where their count most exceeds the baseline.
+ * Returns undefined if the count never exceeds it significantly.
+ * @param usual The intervals before the fault that give the baseline rate of misses. Must not be empty.
  */
 export function unservedOf(
   { all, atNanos, knownUntilNanos }: Misses,
@@ -91,7 +109,7 @@ export function unservedOf(
     const expected = usualMisses * lengths;
     const chance =
       usualMisses === 0 ? 0 : CHANCE_MISSES + CHANCE_DEVIATIONS * Math.sqrt(expected * (1 + lengths));
-    // What is too rare to have been seen before the fault may still come after it.
+    // Allows for misses after the fault that are too rare to have appeared in the baseline.
     const unseen = Math.max(0, all[i]!.startNanos - untilNanos) / usualNanos;
     const excess = i + 1 - begin - expected - chance - unseen;
     if (excess > best.excess) best = { excess, end: i + 1, expected };

@@ -43,7 +43,7 @@ export function runBatch(campaign: Campaign, from: number, count: number, untilF
     const names = Object.keys(verdict.counts);
     let first: Failure | undefined = verdict.failures[0];
     if (again !== verdict.digest) {
-      const message = `the same case ran to digest ${verdict.digest} and then to ${again}`;
+      const message = `two runs of the same case gave different digests: ${verdict.digest} and ${again}`;
       first = { name: NONDETERMINISM, atNanos: 0, message };
       names.unshift(NONDETERMINISM);
     }

@@ -1,4 +1,4 @@
-/** What stands above a case in its file, for people. */
+/** The comment at the top of a case file. */
 
 import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
@@ -6,7 +6,7 @@ import { describeFailure, rulesOf } from "../../models/system/fuzz/verdict.ts";
 import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
 import type { Finding } from "./campaign.ts";
 
-/** The lines of prose above a case in its file. `command`: what found it. */
+/** Returns the comment's lines. `command` is the command line that found the case. */
 export function headingOf(
   campaign: Campaign,
   { name, original, run, verdict, ...finding }: Finding,
@@ -20,9 +20,9 @@ export function headingOf(
     `${name}: ${rulesOf(system)[name]}.`,
     "",
     ...shown.map(describeFailure),
-    ...(others.length === 0 ? [] : [`It breaks ${others.join(", ")} as well.`]),
+    ...(others.length === 0 ? [] : [`It also violates ${others.join(", ")}.`]),
     "",
-    `Found by \`${command}\`, run ${run}: ${sizeIn(original)}; ${finding.attempts === 0 ? "not made small yet" : `made small: ${sizeIn(finding.case)}`}.`,
-    "Replay it with `bokisim run` and the name of this file. Times are in nanoseconds, from the moment the deployment is up.",
+    `Found by \`${command}\`, run ${run}: ${sizeIn(original)}; ${finding.attempts === 0 ? "not shrunk yet" : `shrunk to ${sizeIn(finding.case)}`}.`,
+    "Replay it by passing this file to `bokisim run`. Times are in nanoseconds since the deployment came up.",
   ];
 }

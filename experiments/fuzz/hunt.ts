@@ -1,4 +1,6 @@
-/** Looks for one bug with the generator of all campaigns, until a run shows it, and makes that run small. */
+/**
+ * Searches for one injected bug with the ordinary case generator, and shrinks the first case that exposes it.
+ */
 
 import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
@@ -14,14 +16,14 @@ export interface Hunt {
   readonly shrinkAttempts: number;
 }
 
-/** What the hunt for one bug brought home: the run that showed it, and how small its case became. */
+/** The outcome of a search for one bug: the run that exposed it and the size of the shrunk case. */
 export interface Quarry {
-  /** Runs until it showed, that one included; without a find: all that were made. */
+  /** The number of runs up to and including the failing one, or all runs if none failed. */
   readonly runs: number;
   readonly found:
     | {
         readonly first: string;
-        /** Everything that the run broke. */
+        /** The names of all failures of that run. */
         readonly names: readonly string[];
         readonly shrunk: Readonly<Record<string, number>>;
       }

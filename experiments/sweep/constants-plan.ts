@@ -1,6 +1,7 @@
 /**
- * A sweep over the constants of machines, one at a time: each a share less and a share more than it is, with everything else as in the
- * scenario. Of some eighty constants most scenarios use half, and hang on a dozen: short runs find out which are worth long ones.
+ * Plans a one-at-a-time sensitivity analysis. Each hardware or cost constant is decreased and increased by a
+ * fraction while all others keep their values. A typical scenario uses half of the roughly 80 constants and
+ * is sensitive to a dozen, so short probe runs first screen out the rest.
  */
 
 import { ScenarioError } from "../../scenarios/format/problems.ts";
@@ -14,26 +15,29 @@ import { applicationsHash, type Subject } from "./subject.ts";
 import { SweepError } from "./sweep-error.ts";
 import type { SweepRun } from "./sweep-types.ts";
 
-/** A constant as it may be written: less, usual, more. */
+/** A constant with its decreased, usual and increased values, as `--set` takes them. */
 interface Varied {
   readonly path: string;
   readonly values: readonly [less: string, usual: string, more: string];
-  /** Much more than that. */
+  /** The much larger value used in the probe run. */
   readonly probed: string;
 }
 
-/** What is asked, and of which variant. */
+/** The constants to vary, and the variant to vary them in. */
 export interface ConstantsQuestion {
-  /** How much less and more. */
+  /** The relative change, such as 0.2. */
   readonly share: number;
-  /** Undefined: the scenario has none. */
+  /** Undefined if the scenario has no variants. */
   readonly variant: string | undefined;
-  /** What was measured of the real system. */
+  /** The operation that has real-system measurements, if any. */
   readonly operation: string | undefined;
   readonly constants: readonly Varied[];
 }
 
-/** All constants that the scenario may use. Of several variants that differ in their load that with the lowest, where chance does least. */
+/**
+ * Selects all constants that the scenario may use. If variants differ in load, selects the one with the
+ * lowest load, which has the least noise.
+ */
 export function constantsQuestion(subject: Subject, share: number): ConstantsQuestion {
   const variant = subject.scenario.variants.length === 0 ? undefined : lowestLoad(subject);
   const scenario = variantsOf(subject.scenario).find(
@@ -47,7 +51,8 @@ export function constantsQuestion(subject: Subject, share: number): ConstantsQue
     const [less, usual, more, probed] = values;
     if (less === undefined || usual === undefined || more === undefined || less === more) return [];
     const { path } = constant;
-    // A factor of 1.1 that must not be below 1 has no 20 % less.
+    // Skips a constant whose range is too narrow. For example, a factor of 1.1 with a minimum of 1 cannot
+    // drop by 20%.
     if (![less, more, probed!].every((value) => isPossible(subject, [`${path}=${value}`], variant)))
       return [];
     return [{ path, values: [less, usual, more], probed: probed! }];
@@ -72,14 +77,20 @@ function isPossible(subject: Subject, settings: readonly string[], variant: stri
   }
 }
 
-/** So much more of a constant shows in a short run whether it matters. */
+/** A probe multiplies the constant by this factor, so that even a short run shows whether it matters. */
 const PROBE_FACTOR = 5;
-/** Of the measured time: long enough for every kind of request to have come. */
+/** A probe's length as a fraction of the duration. It must be long enough for every request type to occur. */
 const PROBE_SHARE = 0.05;
-/** A median or a mean that changes by less than this share would not change measurably with a little more of the constant. */
+/**
+ * If a probe changes medians and means by less than this fraction, the real variation would have no
+ * measurable effect.
+ */
 const PROBE_CHANGE_MIN = 0.04;
 
-/** Whether a constant is worth long runs, by two short ones. Of what was not run nobody knows. */
+/**
+ * Whether a constant deserves full-length runs, judging by two short runs. Returns true if either run is
+ * missing.
+ */
 export function isWorthwhile(usual: SweepRun | undefined, probe: SweepRun | undefined): boolean {
   if (usual === undefined || probe === undefined) return true;
   if (usual.digest === probe.digest) return false;
@@ -92,10 +103,10 @@ export function isWorthwhile(usual: SweepRun | undefined, probe: SweepRun | unde
     return isChanged("p50Nanos") || isChanged("meanNanos");
   });
 }
-/** The median of fewer changes by chance. */
+/** The median of fewer samples is too noisy. */
 const PROBE_COUNT_MIN = 300;
 
-/** A short run as usual, and one with much more of each constant. */
+/** Plans the probes: one short baseline run, and one short run per constant with a much larger value. */
 export function probePlan(subject: Subject, question: ConstantsQuestion): Plan {
   const { variant, constants } = question;
   const scenario = loadPoint(subject, [], variant);
@@ -104,24 +115,24 @@ export function probePlan(subject: Subject, question: ConstantsQuestion): Plan {
     `duration=${formatQuantity(TIME, Math.ceil(PROBE_SHARE * alone.durationNanos))}`,
     "warmup=0s",
   ];
-  // What faults need may be used late.
+  // Scenarios with faults run at full length, because some constants matter only after a fault.
   const short = !hasFaults(alone) && isPossible(subject, length, variant) ? length : [];
-  return starPlan(subject, question, short, (i) => [[constants[i]!.probed, "much more"]]);
+  return starPlan(subject, question, short, (i) => [[constants[i]!.probed, `x${PROBE_FACTOR}`]]);
 }
 
-/** A run as usual, and one with less and one with more of each. */
+/** Plans the full-length runs: one baseline, and one decrease and one increase per constant. */
 export function constantsPlan(subject: Subject, question: ConstantsQuestion): Plan {
-  const share = formatShare(question.share).replace("%", " %");
+  const share = formatShare(question.share);
   return starPlan(subject, question, [], (i) => {
     const [less, , more] = question.constants[i]!.values;
     return [
-      [less, `${share} less`],
-      [more, `${share} more`],
+      [less, `-${share}`],
+      [more, `+${share}`],
     ];
   });
 }
 
-/** The usual values, and others of one constant at a time. */
+/** Plans a baseline point, plus points that each change one constant. */
 function starPlan(
   subject: Subject,
   { variant, constants }: ConstantsQuestion,
@@ -140,10 +151,10 @@ function starPlan(
   return {
     over: constants,
     points: [
-      pointOf(usual, [], "as usual"),
+      pointOf(usual, [], "baseline"),
       ...constants.flatMap(({ path }, i) =>
         othersOf(i).map(([value, told]) =>
-          pointOf(usual.with(i, value), [`${path}=${value}`], `${told} of ${path}`),
+          pointOf(usual.with(i, value), [`${path}=${value}`], `${path} ${told}`),
         ),
       ),
     ],

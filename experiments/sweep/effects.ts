@@ -1,15 +1,18 @@
-/** Which of the swept fields moves a result most: a ranking by main effects. */
+/** Ranks the swept fields by their main effect on a metric. */
 
 import { type Estimate, estimate } from "../../sim/metrics/statistics.ts";
 import { measuredIn, type SweepQuestion, type SweepResult } from "./sweep.ts";
 
-/** How far a field moves what was asked for: the means at each of its values, over everything else. */
+/** A field's main effect: the metric's mean at each of the field's values, averaged over all other fields. */
 export interface Effect {
   readonly path: string;
   readonly levels: readonly { readonly value: string; readonly mean: number }[];
-  /** From the least to the greatest of them, as a share of the mean of all. */
+  /** The difference between the highest and the lowest mean, as a fraction of the overall mean. */
   readonly range: number;
-  /** The same by seeds, each of which has run at every point; null with fewer than two such. */
+  /**
+   * The same difference with a confidence interval over the seeds that ran at every point. Null with fewer
+   * than two such seeds.
+   */
   readonly bySeed: Estimate | null;
 }
 
@@ -19,7 +22,7 @@ interface Measured {
   readonly value: number;
 }
 
-/** Fields by how far they move it, the furthest first. */
+/** Returns the main effect of each field, largest first. */
 export function effectsOf(result: SweepResult, question: SweepQuestion): Effect[] {
   const { over, points, seeds } = result;
   const measured = points.flatMap(({ values, runs }) =>
@@ -32,7 +35,7 @@ export function effectsOf(result: SweepResult, question: SweepQuestion): Effect[
   const overall = meanOf(measured);
   const bySeed = new Map<number, Measured[]>(seeds.map((seed) => [seed, []]));
   for (const each of measured) bySeed.get(each.seed)!.push(each);
-  // With points missing, a seed's means would differ by what is missing.
+  // A seed with missing points would have biased means.
   const whole = [...bySeed.values()].filter(({ length }) => length === points.length);
   return over
     .map(({ path, values }, place): Effect => {

@@ -1,30 +1,36 @@
-/** The lines of a journal as they are written and read: first what all runs have in common, then a run on each. */
+/** The line format of a sweep journal: a header, then one line per run. */
 
 import { createHash } from "node:crypto";
 import { z } from "zod";
 import { type Stored, storedAs } from "../../scenarios/format/files/stored.ts";
 import type { SweepRun } from "./sweep-types.ts";
 
-/** What the runs of a journal have in common. */
+/** The header, which describes all runs of the journal. */
 export interface JournalHead {
   readonly format: "bokisim-sweep-journal-1";
-  /** The version that began it. */
+  /** The version that created the journal. */
   readonly bokisimVersion: string;
-  /** The scenario's text and what was set for all runs. */
+  /** The scenario's text, and the `--set` values that apply to all runs. */
   readonly text: string;
   readonly set: readonly string[];
-  /** What was asked for when everything was to be made anew, where programs were loaded. */
+  /**
+   * The sweep options of the `--renew` command that created the journal. Recorded only if user programs were
+   * loaded.
+   */
   readonly renewedFor?: string;
 }
 
-/** A run by what tells it from the others of its sweep. */
+/** Identifies a run within its sweep. */
 export interface RunOf {
-  /** Of which variant of the scenario; absent where that is set for all runs, or there is none. */
+  /** The run's variant. Absent if all runs have the same variant or the scenario has none. */
   readonly variant?: string;
-  /** What was swept, as `--set` takes it: `boki.globalCut=100us`. */
+  /** The swept values, as `--set` takes them: `boki.globalCut=100us`. */
   readonly settings: readonly string[];
   readonly seed: number;
-  /** A hash of the applications that it runs, or of the program that describes its system. Undefined: none, or version 0.1.0 made it, which did not write it down. */
+  /**
+   * A hash of the run's applications, or of the program that defines its system. Undefined if it has neither,
+   * and in runs of version 0.1.0.
+   */
   readonly applications?: string | undefined;
 }
 
@@ -80,36 +86,42 @@ const finishedRun: z.ZodType<FinishedRun> = z.object({
   settings: texts,
   seed: z.int(),
   applications: z.string().exactOptional(),
-  // In the order of what was just made: a sweep that was resumed writes the same files.
+  // Keys are in the same order as in a fresh run, so that a resumed sweep writes identical files.
   run: z.object({ bokisimVersion: z.string(), ...run.shape }),
 });
 
-/** As version 0.1.0 wrote it. It takes other lines for none, so if it is used again it makes the runs of later versions itself. */
+/**
+ * The line format of version 0.1.0. That version ignores newer lines, so it repeats those runs if it is used
+ * again.
+ */
 const keyedRun = z.object({ key: z.string().regex(/ seed \d+$/), run });
 
 export function readHead(line: string): Stored<JournalHead> {
   const found = parsed(line);
-  return found === undefined ? { ok: false, mistake: "there is no JSON" } : storedAs(head, found);
+  return found === undefined ? { ok: false, mistake: "not valid JSON" } : storedAs(head, found);
 }
 
 export const headLine = (content: JournalHead): string => `${JSON.stringify(content)}\n`;
 
-/** With a checksum: a digit that has changed leaves JSON, and a run that looks like any other. */
+/** Formats a run with a checksum, because a corrupted digit would still be valid JSON and a plausible run. */
 export const runLine = (finished: FinishedRun): string =>
   `${JSON.stringify({ ...finished, checksum: checksumOf(finished) })}\n`;
 
-/** Of what a line says, whatever spaces a tool has put between. */
+/** Hashes the parsed content, so that reformatting the whitespace does not invalidate a line. */
 const checksumOf = (content: object): string =>
   createHash("sha256").update(JSON.stringify(content)).digest("hex").slice(0, 16);
 
 export interface RunLine {
   readonly key: string;
   readonly finished: FinishedRun;
-  /** "none": it was lost, or its version wrote none. "never": lines of this form have none. */
+  /**
+   * "none" means that the checksum was lost or the version wrote none. "never" marks the 0.1.0 format, which
+   * has none.
+   */
   readonly checksum: "right" | "none" | "never";
 }
 
-/** Undefined: it is no line of a journal, as disks and editors leave them. */
+/** Parses a run's line. Returns undefined if the line is damaged or is not a run. */
 export function readLine(line: string, { bokisimVersion }: JournalHead): RunLine | undefined {
   const { checksum, ...found } = (parsed(line) ?? {}) as Record<string, unknown>;
   if (checksum !== undefined && checksum !== checksumOf(found)) return undefined;
@@ -120,7 +132,7 @@ export function readLine(line: string, { bokisimVersion }: JournalHead): RunLine
   if (!keyed.success) return undefined;
   const { key, run: made } = keyed.data;
   const [, swept = "", seed] = /^(.*) seed (\d+)$/s.exec(key) ?? [];
-  // Values may have spaces in them, paths have none.
+  // Values may contain spaces, but paths cannot.
   const settings = swept.split(/ (?=[^\s=<>]+=)/).filter((each) => each !== "");
   return {
     key,

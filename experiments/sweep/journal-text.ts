@@ -1,4 +1,4 @@
-/** The text of a journal, which may be longer than a string can be, and than Node reads at once. */
+/** Reads a journal in blocks, because it may exceed Node's limits on string length and on a single read. */
 
 import { createReadStream } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -10,14 +10,15 @@ const LINE_END = 0x0a;
 const BLOCK_BYTES = 16 * 2 ** 20;
 
 /**
- * The lines, some at a time. What a loss of power has cut off is no line, and may end within a letter; a line that is no text is empty.
+ * Yields the complete lines in batches. A last line truncated by a power failure is dropped, even if it ends
+ * within a multi-byte character. A line that cannot be decoded is returned as "".
  */
 export async function* wholeLines(file: string, blockBytes = BLOCK_BYTES): AsyncGenerator<readonly string[]> {
   let rest: Buffer = Buffer.alloc(0);
   let isFirst = true;
   for await (const block of blocksOf(file, blockBytes)) {
     const bytes = Buffer.concat([rest, block]);
-    // Somebody has saved it in UTF-16, where a line ends with two bytes.
+    // An editor has saved the file as UTF-16, whose two-byte line ends cannot be split bytewise.
     if (isFirst && (bytes[0] === 0xff || bytes[0] === 0xfe)) {
       yield linesOf(await readFile(file), file);
       return;
@@ -49,7 +50,7 @@ function linesOf(bytes: Buffer, file: string): readonly string[] {
   return lines;
 }
 
-/** Undefined: it has bytes that no text has. */
+/** Returns undefined if the bytes are not valid text. */
 function textOf(bytes: Buffer, file: string): string | undefined {
   try {
     return decodeText(bytes, file);

@@ -30,11 +30,11 @@ import { wholeLines } from "./journal-text.ts";
 
 /** A run that a version repeated before it added to the runs of other versions. */
 export interface RepeatedRun extends Omit<RunOf, "applications"> {
-  /** The version that had made it. */
+  /** The version of the original run. */
   readonly bokisimVersion: string;
-  /** The version that made it again. */
+  /** The version that repeated it. */
   readonly repeatedBy: string;
-  /** Whether the digests are the same, so that the two versions did not differ in anything that happened in this run. */
+  /** Whether both runs have the same digest. */
   readonly same: boolean;
 }
 
@@ -43,7 +43,7 @@ export interface Finished {
   readonly head: JournalHead;
   /** The runs that belong together, by key. For a repeated run, this is the original. */
   readonly runs: Map<string, FinishedRun>;
-  /** One at most for each version. */
+  /** At most one per version. */
   readonly repeated: RepeatedRun[];
   /** The runs of each version, in the order in which the versions first wrote. */
   readonly byVersion: ReadonlyMap<string, ReadonlyMap<string, FinishedRun>>;
@@ -81,7 +81,7 @@ export async function readJournal(file: string): Promise<Finished | undefined> {
   let latest: JournalHead | undefined;
   let heads = 0;
   const found: FoundLine[] = [];
-  /** Writers that have checksums. */
+  /** The writers that use checksums. */
   const checking = new Set<string>();
   const damaged: number[] = [];
   let number = 0;
@@ -94,7 +94,7 @@ export async function readJournal(file: string): Promise<Finished | undefined> {
       }
       const read = readLine(line, latest);
       if (read === undefined) {
-        // The journal before it may end within a line.
+        // The line may be the header of a concatenated journal, possibly joined to a truncated line.
         const begin = Math.max(0, line.indexOf(HEAD_BEGIN));
         const joined = readHead(line.slice(begin));
         if (joined.ok) {
@@ -121,7 +121,7 @@ export async function readJournal(file: string): Promise<Finished | undefined> {
   return head && { head, byVersion, damaged: damaged.sort((a, b) => a - b), ...together(byVersion) };
 }
 
-/** A line with a run, while it is not known whether it should have a checksum. */
+/** A run's line, before it is known whether the line should have a checksum. */
 interface FoundLine extends RunLine {
   readonly number: number;
   /** One version within one concatenated journal. A writer checksums either all of its lines or none. */
@@ -136,11 +136,14 @@ function headOf(line: string, file: string): JournalHead {
   );
 }
 
-/** Runs of another scenario would pass for those of this one: their lines do not say whose they are. */
+/**
+ * Rejects a concatenated journal of another scenario. Run lines do not name their scenario, so they would be
+ * mixed up.
+ */
 function checkJoined(joined: JournalHead, { text, set }: JournalHead, place: string): JournalHead {
   if (joined.text === text && isDeepStrictEqual(joined.set, set)) return joined;
   throw new UnreadableJournal(
-    `${place}: here begin runs of another scenario, or with other settings: take this line and what follows out, name another directory with --out, or put the file aside with --renew`,
+    `${place}: the runs from this line on belong to another scenario or other settings. Delete this line and all that follow, choose another directory with --out, or pass --renew to archive this journal and start a new one`,
   );
 }
 

@@ -1,6 +1,7 @@
 /**
- * The loads of a sweep that is told nothing else to vary: from a tenth of the highest to that itself. Where the variants of a scenario
- * differ in their load, as those of published experiments do, each load has the settings of the variant nearest to it.
+ * Chooses the points of a load sweep, which is a sweep without `--over`: from 10% to 100% of the scenario's
+ * highest load. If variants differ in load, as in the published experiments, each point takes the other
+ * settings of the variant with the nearest load.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -8,19 +9,19 @@ import { formatQuantity, parseQuantity, RATE, TIME } from "../../scenarios/forma
 import type { AnyScenario, Measurement, VariantOf } from "../../scenarios/format/scenario.ts";
 import { variantsOf, whichVariant } from "../../scenarios/format/variants.ts";
 
-/** What a point of such a sweep offers. */
+/** The load at one point of a load sweep. */
 export interface PointLoad {
-  /** Of all workloads whose load is varied. */
+  /** The total rate of the workloads whose load is varied. */
   readonly offeredPerSecond: number;
-  /** Whose other settings it has; absent in a scenario without variants. */
+  /** The variant that supplies the other settings. Absent if the scenario has no variants. */
   readonly variant?: string;
-  /** What was measured of the real system at this load. */
+  /** Measurements of the real system at this load. */
   readonly measured: readonly Measurement[];
 }
 
 export interface LoadPoint {
   readonly load: PointLoad;
-  /** What changes the load of the variant, as `--set` takes it; nothing at its own. */
+  /** The `--set` values that scale the variant's load. Empty at the variant's own load. */
   readonly settings: readonly string[];
 }
 
@@ -28,15 +29,15 @@ export type LoadPoints =
   | { readonly ok: true; readonly points: readonly LoadPoint[] }
   | { readonly ok: false; readonly reason: string };
 
-/** Of the highest load. */
+/** The loads to run, as fractions of the highest. */
 const SHARES = [0.1, 0.25, 0.4, 0.55, 0.7, 0.85, 1];
-/** A load this near to that of a variant, as a share of the highest, would show the same. */
+/** A load is skipped if a variant's load is this close to it, as a fraction of the highest load. */
 const NEAR_SHARE = 0.07;
 
-/** A field that sets how many calls a workload makes. */
+/** A field that determines a workload's request rate. */
 interface LoadField {
   readonly perSecond: number;
-  /** What makes it so many, as `--set` takes it. */
+  /** Returns the `--set` value that produces the given rate. */
   setting(perSecond: number): string;
 }
 
@@ -92,11 +93,14 @@ interface Workload {
   readonly arrival: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 }
 
-/** With defaults filled in, so that what is the same is written the same. */
+/** Returns the workloads with defaults filled in, so that equivalent ones compare equal. */
 const workloadsOf = ({ scenario }: VariantOf<AnyScenario>): readonly Workload[] =>
   scenario.written.workload as readonly Workload[];
 
-/** Those that the variants give different arrivals; all where there is nothing to compare. */
+/**
+ * Returns the workloads whose arrivals differ between variants, or all workloads if there is only one
+ * variant.
+ */
 function variedWorkloads(variants: readonly VariantOf<AnyScenario>[]): ReadonlySet<string> {
   const [first, ...others] = variants.map(workloadsOf);
   const isVaried = ({ name, arrival }: Workload): boolean =>
@@ -104,7 +108,10 @@ function variedWorkloads(variants: readonly VariantOf<AnyScenario>[]): ReadonlyS
   return new Set(first!.filter((each) => others.length === 0 || isVaried(each)).map(({ name }) => name));
 }
 
-/** Or why there are none. Clients that wait for their answers have no load of their own, and stay as they are. */
+/**
+ * Returns the fields that set the load, or a reason why it cannot be varied. Closed-loop clients have no rate
+ * and are skipped.
+ */
 function loadFields(workloads: readonly Workload[]): LoadField[] | string {
   const fields: LoadField[] = [];
   for (const { name, arrival } of workloads) {
@@ -125,10 +132,10 @@ function loadFields(workloads: readonly Workload[]): LoadField[] | string {
       fields.push({ perSecond: perNano / numberOf(TIME, interval), setting });
     }
   }
-  return fields.length > 0 ? fields : "all clients wait for their answers, so that the system decides it";
+  return fields.length > 0 ? fields : "all clients are closed-loop, so there is no rate to vary";
 }
 
-/** Of a field that has been checked. */
+/** Parses a field that has already been validated. */
 function numberOf(kind: typeof RATE, text: string): number {
   const parsed = parseQuantity(kind, text);
   if (!parsed.ok) throw new Error(`${text} ${parsed.reason}`);

@@ -1,17 +1,18 @@
-/** In which order the runs of a sweep are made. */
+/** Orders the runs of a sweep. */
 
 import { operationsOf } from "./agreement.ts";
 import { type Finished, findRun } from "./journal.ts";
 import type { RunOf } from "./journal-lines.ts";
 
 interface Missing extends RunOf {
-  /** The load, where that is what is varied. */
+  /** The offered load, in a load sweep. */
   readonly perSecond: number | undefined;
 }
 
 /**
- * Seed after seed, as they come, so that whoever stops the sweep has a part of everything. Of each seed those runs come first that take longest, as far as
- * the seed before or the load tells: if one of them were the last, all processors but one would wait for it.
+ * Yields runs seed by seed, so that an interrupted sweep still covers every point. Within a seed the longest
+ * runs come first, so that no core is left waiting for one at the end. A run's length is estimated from the
+ * previous seed, or else from the load.
  */
 export function* longestFirst<One extends Missing>(
   missing: readonly One[],

@@ -1,4 +1,4 @@
-/** What a sweep varies: `cluster.storages=3,5,9` or `boki.globalCut=50us..2ms:log:8`. */
+/** Parses the `--over` option: `cluster.storages=3,5,9` or `boki.globalCut=50us..2ms:log:8`. */
 
 import {
   BIT_RATE,
@@ -12,7 +12,7 @@ import {
   TIME,
 } from "../../scenarios/format/quantity.ts";
 
-/** A field of the scenario and its values, as `--set` takes them. */
+/** A scenario field and its values, as `--set` takes them. */
 export interface Swept {
   readonly path: string;
   readonly values: readonly string[];
@@ -22,18 +22,18 @@ export type Over =
   | { readonly ok: true; readonly swept: Swept }
   | { readonly ok: false; readonly reason: string };
 
-/** Values of one field: more make a page that nobody reads. */
+/** The maximum number of values in a range. More would make the report unreadable. */
 const VALUES_MAX = 1_000;
 const KINDS: readonly QuantityKind[] = [FACTOR, TIME, SIZE, RATE, BIT_RATE, BYTE_RATE];
 const RANGE = /^(.+?)\.\.(.+?)(?::(lin|log))?(?::(\d+))?$/;
-/** Digits of a value within a range. */
+/** The significant digits of generated values. */
 const DIGITS = 4;
 
 export function parseOver(text: string): Over {
   const [, path, written] = /^([^=\s]+)=(.+)$/.exec(text.trim()) ?? [];
   if (path === undefined || written === undefined) {
     return wrong(
-      "it has the form path=values, such as cluster.storages=3,5,9 or boki.globalCut=50us..2ms:log:8",
+      "expected PATH=VALUES, such as cluster.storages=3,5,9 or boki.globalCut=50us..2ms:log:8",
     );
   }
   const range = RANGE.exec(written.trim());
@@ -41,21 +41,21 @@ export function parseOver(text: string): Over {
     const values = written.split(",").map((each) => each.trim());
     const repeated = values.find((each, i) => each === "" || values.indexOf(each) !== i);
     if (repeated !== undefined)
-      return wrong(repeated === "" ? "a value is missing between commas" : `${repeated} is there twice`);
+      return wrong(repeated === "" ? "a value is missing between commas" : `${repeated} is listed twice`);
     return { ok: true, swept: { path, values } };
   }
   const [, from = "", to = "", spacing = "lin", count] = range;
-  if (count === undefined) return wrong("a range says how many values it has, such as 50us..2ms:log:8");
+  if (count === undefined) return wrong("a range must end with the number of values, such as 50us..2ms:log:8");
   return expand(path, from.trim(), to.trim(), spacing === "log", Number(count));
 }
 
 function expand(path: string, from: string, to: string, logarithmic: boolean, count: number): Over {
-  if (count < 2 || count > VALUES_MAX) return wrong(`a range has 2 to ${VALUES_MAX} values, not ${count}`);
+  if (count < 2 || count > VALUES_MAX) return wrong(`a range must have 2 to ${VALUES_MAX} values, not ${count}`);
   for (const kind of KINDS) {
     const [low, high] = [parseQuantity(kind, from), parseQuantity(kind, to)];
     if (!low.ok || !high.ok) continue;
-    if (!(low.value < high.value)) return wrong(`${from} is not below ${to}`);
-    if (logarithmic && low.value <= 0) return wrong(`a logarithmic range cannot begin at ${from}`);
+    if (!(low.value < high.value)) return wrong(`the start of the range, ${from}, must be less than its end, ${to}`);
+    if (logarithmic && low.value <= 0) return wrong(`a logarithmic range must start above zero, not at ${from}`);
     const values = Array.from({ length: count }, (_, i) => {
       const share = i / (count - 1);
       const value = logarithmic
@@ -70,7 +70,7 @@ function expand(path: string, from: string, to: string, logarithmic: boolean, co
     });
     return { ok: true, swept: { path, values: [...new Set(values)] } };
   }
-  return wrong(`${from} and ${to} are not two values of one kind, such as 50us and 2ms`);
+  return wrong(`${from} and ${to} must be quantities of the same kind, such as 50us and 2ms`);
 }
 
 const isWhole = (text: string): boolean => /^\d+$/.test(text);

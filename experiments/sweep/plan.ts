@@ -1,4 +1,4 @@
-/** The points of a sweep: what runs at each, and what people are told of it. What is wrong with a value is said before anything runs. */
+/** Plans the points of a sweep. Every point is validated before anything runs. */
 
 import { setImmediate } from "node:timers/promises";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
@@ -12,20 +12,20 @@ import { applicationsHash, type Subject } from "./subject.ts";
 import { SweepError } from "./sweep-error.ts";
 import type { SweepOptions, SweepPoint } from "./sweep-types.ts";
 
-/** Combinations of values: more are a mistake. */
+/** The maximum number of combinations. More almost certainly means a typo. */
 const POINTS_MAX = 100_000;
-/** Of all points together, with their seeds. */
+/** The maximum number of points times seeds. */
 const RUNS_MAX = 1_000_000;
-/** Checked without a pause: each takes from half a millisecond to some tens. */
+/** The points validated between yields to the event loop. Each takes from 0.5 ms to tens of milliseconds. */
 const POINTS_AT_A_TIME = 20;
 
-/** A combination of values, and what runs there. */
+/** One combination of values and the settings that produce it. */
 export interface Point extends Omit<RunOf, "seed">, Pick<SweepPoint, "values" | "load"> {
-  /** What people are told of it: `boki.globalCut=100us cluster.storages=3`. */
+  /** The label shown in progress output: `boki.globalCut=100us cluster.storages=3`. */
   readonly told: string;
 }
 
-/** What is swept, and its points. */
+/** The swept fields and the points to run. */
 export interface Plan {
   readonly over: readonly Swept[];
   readonly points: readonly Point[];
@@ -38,36 +38,37 @@ export const runOf = ({ variant, settings, applications }: Point, seed: number):
   applications,
 });
 
-/** Every combination of the values. */
+/** Plans a full factorial sweep: every combination of the values. */
 export async function gridPlan(
   subject: Subject,
   over: readonly Swept[],
   { seeds, signal, onChecked }: Pick<SweepOptions, "seeds" | "signal" | "onChecked">,
 ): Promise<Plan> {
   const repeated = over.find(({ path }, i) => over.findIndex((each) => each.path === path) !== i);
-  if (repeated !== undefined) throw new SweepError(`--over ${repeated.path} is there twice`);
+  if (repeated !== undefined) throw new SweepError(`--over ${repeated.path} is given twice`);
   const combinations = over.reduce((product, { values }) => product * values.length, 1);
   if (combinations > POINTS_MAX)
-    throw new SweepError(`${combinations} combinations are more than ${POINTS_MAX}`);
+    throw new SweepError(`the sweep has ${combinations} combinations, but the maximum is ${POINTS_MAX}`);
   if (combinations * seeds > RUNS_MAX)
-    throw new SweepError(`${combinations} combinations with ${seeds} seeds are more than ${RUNS_MAX} runs`);
+    throw new SweepError(`${combinations} combinations with ${seeds} seeds exceed the maximum of ${RUNS_MAX} runs`);
   const points: Point[] = [];
   const usual = applicationsHash(subject.scenario);
   for (const values of grid(over)) {
     if (points.length % POINTS_AT_A_TIME === POINTS_AT_A_TIME - 1 && signal?.aborted !== true) {
       onChecked?.(points.length, combinations);
-      // Signals are heard only between two turns.
+      // Yields to the event loop, so that Ctrl-C is handled.
       await setImmediate();
     }
     const settings = over.map(({ path }, i) => `${path}=${values[i]}`);
-    // Nothing runs any more. What was finished is still found, unless the point has applications of its own.
+    // After an interruption nothing runs, so validation is skipped. Finished runs are still found, unless the
+    // point changes the applications.
     const applications = signal?.aborted === true ? usual : applicationsHash(loadPoint(subject, settings));
     points.push({ values, settings, applications, told: settings.join(" ") });
   }
   return { over, points };
 }
 
-/** Every combination, the last field's values changing first. */
+/** Returns the Cartesian product, with the last field changing fastest. */
 function grid(over: readonly Swept[]): string[][] {
   return over.reduce<string[][]>(
     (points, { values }) => points.flatMap((point) => values.map((value) => [...point, value])),
@@ -75,7 +76,7 @@ function grid(over: readonly Swept[]): string[][] {
   );
 }
 
-/** From a tenth of the highest load on. */
+/** Plans a load sweep, from 10% to 100% of the highest load. */
 export function loadPlan(subject: Subject): Plan {
   const found = loadPoints(subject.scenario);
   if (!found.ok)
@@ -95,7 +96,7 @@ export function loadPlan(subject: Subject): Plan {
   return { over: [{ path: "load", values: points.map(({ values: [load] }) => load!) }], points };
 }
 
-/** A value that is wrong is told of as it was given. */
+/** Loads the scenario at one point. An invalid swept value is reported against `--over`, not `--set`. */
 export function loadPoint(
   { text, file, set }: Subject,
   settings: readonly string[],

@@ -1,4 +1,4 @@
-/** What is swept, and a single run of it. */
+/** The scenario that a sweep runs, and the execution of one run. */
 
 import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
@@ -14,7 +14,7 @@ import { measuredHandlers, whatRuns } from "../run/what-runs.ts";
 import type { FinishedRun, JournalHead, RunOf } from "./journal-lines.ts";
 import type { SweepOptions, SweepRun } from "./sweep-types.ts";
 
-/** A scenario without variants, and what makes it of a text. */
+/** The swept scenario, with the text and `--set` values that it was loaded from. */
 export interface Subject {
   readonly text: string;
   readonly file: string;
@@ -22,7 +22,10 @@ export interface Subject {
   readonly scenario: AnyScenario;
 }
 
-/** Whether a journal's runs are of this: its text may have other comments, or say the same in other words. */
+/**
+ * Whether a journal belongs to this scenario. The text may differ in ways that do not affect the runs, such
+ * as comments.
+ */
 export function isJournalOf({ text, set }: JournalHead, subject: Subject): boolean {
   if (text === subject.text && isDeepStrictEqual(set, subject.set)) return true;
   try {
@@ -39,8 +42,8 @@ export function isJournalOf({ text, set }: JournalHead, subject: Subject): boole
 }
 
 /**
- * Of what the applications say that a scenario names, whatever their comments, or of the program that describes its system; undefined: there is
- * none.
+ * Hashes the loaded programs and the scenario's applications, ignoring comments in the applications. Returns
+ * undefined if the scenario uses no application and no user code.
  */
 export function applicationsHash(scenario: AnyScenario): string | undefined {
   const { source } = scenario;
@@ -52,7 +55,9 @@ export function applicationsHash(scenario: AnyScenario): string | undefined {
   return hash.digest("hex").slice(0, 16);
 }
 
-/** With the applications as they were when the sweep began. Throws where the signal comes before the end. */
+/**
+ * Executes one run, with the applications as they were when the sweep began. Throws if the signal aborts it.
+ */
 export async function runOnce(
   { text, file, set, scenario: begun }: Subject,
   { variant: ofVariant, settings, seed }: RunOf,

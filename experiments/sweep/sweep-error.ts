@@ -1,6 +1,6 @@
 import { InputError } from "../../scenarios/format/input-error.ts";
 
-/** A mistake of whoever asked, in words for them. */
+/** Thrown by `sweep` if its options are invalid. */
 export class SweepError extends InputError {
   override readonly name = "SweepError";
 }

@@ -19,53 +19,61 @@ export const SWEEP_METRICS = [
 export type SweepMetric = (typeof SWEEP_METRICS)[number];
 
 export interface SweepOptions {
-  /** Undefined: the load, or constants. */
+  /**
+   * The fields to vary. If undefined, the sweep varies the load, or the constants if `constantsBy` is set.
+   */
   readonly over?: readonly Swept[] | undefined;
-  /** Instead: each constant of the machines that the scenario uses, one at a time, by this share less and more. */
+  /**
+   * Runs a sensitivity analysis: each constant that the scenario uses is decreased and increased by this
+   * fraction.
+   */
   readonly constantsBy?: number | undefined;
   readonly seeds: number;
   readonly seed?: number | undefined;
-  /** For all runs. */
+  /** The `--set` values that apply to all runs. */
   readonly set: readonly string[];
-  /** Which variant, where the scenario has several. */
+  /** The variant to sweep, if the scenario has several. */
   readonly variant?: string | undefined;
   /** The metric that will be reported, such as `append.p99`. It is validated before anything runs. */
   readonly metric?: string | undefined;
   readonly jobs: number;
   /** Executes the runs. Default: threads of this process. @internal */
   readonly workers?: Workers | undefined;
-  /** Where finished runs are kept. */
+  /** The path of the journal, the file that stores finished runs. */
   readonly journal: string;
   /** Archives runs of another version or scenario and repeats them. */
   readonly renew?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Told of lines of the journal that cannot be read. What they held counts as not run. */
+  /** Called with the numbers of damaged journal lines. Their runs count as missing. */
   readonly onDamaged?: ((lines: readonly number[]) => void) | undefined;
   /** Called if a loaded program no longer reproduces a finished run. The journal is archived and all runs repeated. */
   readonly onStale?: (() => void) | undefined;
-  /** Told again and again how many combinations of values were checked, before anything runs. */
+  /** Called periodically while the combinations are validated, before anything runs. */
   readonly onChecked?: ((checked: number, combinations: number) => void) | undefined;
   readonly onRun?: ((run: SweepProgress) => void) | undefined;
 }
 
 export interface SweepProgress {
-  /** `boki.globalCut=100us cluster.storages=3`, `load=500/s` */
+  /** The point's label, such as `boki.globalCut=100us cluster.storages=3` or `load=500/s`. */
   readonly point: string;
   readonly seed: number;
   readonly runsDone: number;
   readonly runs: number;
-  /** The version that had made this run before, with the same digest. */
+  /** If this run repeated one of another version and reproduced its digest, that version. */
   readonly repeats?: string;
-  /** A short run that shows whether a constant is used. */
+  /** Marks a short probe run, which shows whether a constant matters. */
   readonly isProbe?: true;
 }
 
-/** One run, by operation. */
+/** The results of one run, by operation. */
 export interface SweepRun extends Violated {
-  /** The version that made it; where there is none, that of the result. */
+  /** The version that executed the run. If absent, the version of the result. */
   readonly bokisimVersion?: string;
   readonly digest: string;
-  /** How much was asked for and how much was answered, each second; absent where that was the same, and in runs of earlier versions. */
+  /**
+   * Offered and served requests per second. Absent if the offered load was served, and in runs of earlier
+   * versions.
+   */
   readonly shortfall?: { readonly offeredPerSecond: number; readonly servedPerSecond: number };
   readonly operations: readonly ({
     readonly operation: string;
@@ -73,23 +81,23 @@ export interface SweepRun extends Violated {
     readonly failed: number;
     readonly unknown: number;
     readonly throughputPerSecond: number;
-    /** Absent in runs of earlier versions, as `p95Nanos`. */
+    /** Like `p95Nanos`, absent in runs of earlier versions. */
     readonly p75Nanos?: number;
     readonly p95Nanos?: number;
   } & Readonly<Record<`${Exclude<SweepMetric, "throughput" | "p75" | "p95">}Nanos`, number>>)[];
 }
 
 /**
- * Undefined, in JSON null: not run yet.
+ * A run, or undefined (null in JSON) if it has not been executed yet.
  * @nullable
  */
 type MadeRun = SweepRun | undefined;
 
 export interface SweepPoint {
-  /** Parallel to `over`. */
+  /** One value for each field of `over`. */
   readonly values: readonly string[];
-  /** Parallel to `seeds`. */
+  /** One run for each of `seeds`. */
   readonly runs: readonly MadeRun[];
-  /** Only in a sweep over the load. */
+  /** Present only in a load sweep. */
   readonly load?: PointLoad;
 }

@@ -1,6 +1,7 @@
 /**
- * `bokisim sweep`: a scenario at every combination of some fields' values, with several seeds each (docs/guides/experiments.md, "Sweeps"). Every
- * point has the same seeds, so points differ by what was varied and not by chance.
+ * `bokisim sweep`: runs a scenario at every combination of some fields' values, with several seeds each
+ * (docs/guides/experiments.md, "Sweeps"). All points use the same seeds, which reduces the noise in their
+ * differences.
  */
 
 import { dirname } from "node:path";
@@ -45,13 +46,13 @@ import type { SweepMetric, SweepOptions, SweepPoint, SweepProgress, SweepRun } f
 import { SWEEP_METRICS } from "./sweep-types.ts";
 
 export interface SweptConstants {
-  /** How much less and more: 0.2 is 20 %. */
+  /** The relative change of each constant: 0.2 is 20%. */
   readonly share: number;
-  /** Absent in a scenario without variants. */
+  /** Absent if the scenario has no variants. */
   readonly variant?: string;
-  /** What was measured of the real system, if anything was. */
+  /** The operation that has real-system measurements, if any. */
   readonly operation?: string;
-  /** Constants that the scenario does not use, or hardly. */
+  /** The constants that had little or no effect in the probe runs. */
   readonly unused: readonly string[];
 }
 
@@ -63,28 +64,35 @@ export interface SweepResult {
   readonly over: readonly Swept[];
   readonly seeds: readonly number[];
   readonly points: readonly SweepPoint[];
-  /** Only in a sweep over constants: the first point has the usual values, every other one less or more of one constant. */
+  /**
+   * Present only in a sensitivity analysis. The first point is the baseline, and each other point changes one
+   * constant.
+   */
   readonly constants?: SweptConstants;
-  /** Only where no run is finished: the operations that the scenario is known to have. */
+  /** The operations that the scenario is known to have. Present only if no run has finished. */
   readonly operations?: readonly string[];
-  /** Runs that had been finished before. */
+  /** The number of runs taken from the journal. */
   readonly resumed: number;
-  /** Not all runs were made. */
+  /** Whether some runs are still missing. */
   readonly stopped: boolean;
-  /** What versions have made again before they went on with runs of others. */
+  /** The runs that a version repeated before it added to the runs of another version. */
   readonly repeated?: readonly RepeatedRun[];
   /**
-   * Why this version has added nothing to runs of another. "model": a run that was made again has another digest now. "scenario": the
-   * scenario has changed since, and the runs are of the scenario as it was.
+   * Why this version did not add to the runs of another version. "model" means that a repeated run gave a
+   * different digest. "scenario" means that the scenario has changed, and the result shows the runs of the
+   * old scenario.
    */
   readonly notContinued?: "model" | "scenario";
 }
 
-/** Throws a `ScenarioError` for a file, or a value, that is wrong, a `SweepError` for a question that is, and a `JournalError`. */
+/**
+ * Runs or resumes a sweep. Throws `ScenarioError` if the scenario or a swept value is invalid, `SweepError`
+ * if the options are invalid, and `JournalError` if the journal cannot be used.
+ */
 export async function runSweep(
   text: string,
   file: string,
-  /** Of the code (`codeVersion`). */
+  /** The result of `codeVersion`. */
   version: string,
   options: SweepOptions,
 ): Promise<SweepResult> {
@@ -101,25 +109,28 @@ export async function runSweep(
 
 function expectConstants({ constantsBy, over, seeds }: SweepOptions): void {
   if (over !== undefined)
-    throw new SweepError("either values of fields are varied (--over), or all constants (--sensitivity)");
+    throw new SweepError("--over and --sensitivity cannot be combined");
   if (!(constantsBy! > 0 && constantsBy! < 1))
-    throw new SweepError(`constants cannot be varied by ${constantsBy}: a share between 0 and 1 is wanted`);
-  if (seeds < 2) throw new SweepError("--seeds 1: with fewer than two nobody knows which effects are chance");
+    throw new SweepError(`cannot vary constants by ${constantsBy}: expected a fraction between 0 and 1`);
+  if (seeds < 2) throw new SweepError("--seeds 1: a sensitivity analysis needs at least 2 seeds to distinguish effects from noise");
 }
 
 type PlanOf = (subject: Subject) => Plan | Promise<Plan>;
 
-/** One sweep of a journal, which may hold several. */
+/** Runs one plan. Several plans can share a journal. */
 type Sweep = (planOf: PlanOf, changed?: Partial<OneOptions>) => Promise<SweepResult>;
 
 interface OneOptions extends SweepOptions {
-  /** What tells one question about a scenario from another, all its sweeps together. */
+  /** The serialised options, which identify the command across all of its plans. */
   readonly words: string;
-  /** Others follow, and are asked for in the same words. */
+  /** Marks the first plan of a command that has more to follow. */
   readonly isFirst?: true;
 }
 
-/** Which constants are used is found out first, and kept in the journal as well. */
+/**
+ * Runs a sensitivity analysis: first the probes, then full runs for the constants that matter. The journal
+ * stores both.
+ */
 async function sweepConstants(sweep: Sweep, share: number, { onRun }: SweepOptions): Promise<SweepResult> {
   let question: ConstantsQuestion | undefined;
   const probes = await sweep(
@@ -181,7 +192,9 @@ async function sweepAlone(
   const isMissing = (one: RunOf): boolean => findRun(finished.runs, one) === undefined;
   let finished = before ?? nothingFinished(head);
   if (before !== undefined && renew) {
-    // Who asks for it may know of a change that nothing shows. One that was stopped goes on when it is asked for in the same words.
+    // With user programs, `--renew` discards this version's runs too, because the user may know of a change
+    // that bokisim cannot detect. The exception is an interrupted `--renew`, which resumes if it is repeated
+    // with the same options.
     const goesOn =
       before.head.renewedFor === renewedFor && (options.isFirst === true || wanted.some(isMissing));
     finished = await renewJournal(options.journal, before, head, isOther || (hasPrograms() && !goesOn));
@@ -238,7 +251,7 @@ async function sweepAlone(
       if (agrees) await goOn(again);
       else notContinued = "model";
     } catch (error) {
-      // A run that was cut short is not finished; what was, is kept.
+      // An interruption is not an error: the result reports the runs that finished.
       if (options.signal?.aborted !== true) throw error;
     }
   }
@@ -263,7 +276,7 @@ async function sweepAlone(
   };
 }
 
-/** Whether the applications of a finished run still say what they said. */
+/** Whether the applications of a finished run are unchanged. */
 function isAsItWas(subject: Subject, { variant, settings, applications }: FinishedRun): boolean {
   if (applications === undefined) return true;
   try {
@@ -274,21 +287,24 @@ function isAsItWas(subject: Subject, { variant, settings, applications }: Finish
   }
 }
 
-/** A slip in the question is found before hours are spent. */
+/** Validates the metric before any run, so that a typo does not cost hours. */
 function expectMetric({ scenario }: Subject, { metric }: SweepOptions): void {
   if (metric === undefined) return;
   const missing = operationMissing([scenario], readQuestion(metric).operation);
   if (missing !== undefined) throw new SweepError(`--metric ${JSON.stringify(metric)}: ${missing}`);
 }
 
-/** What of the options says which scenario is swept. */
+/** The options that determine which scenario is swept. */
 export type SubjectOptions = Pick<SweepOptions, "set" | "variant" | "over">;
 
-/** The scenario, or one of its variants: what makes it of the file is set for all runs. @internal */
+/**
+ * Loads the scenario or one of its variants. A variant's settings become `--set` values for all runs.
+ * @internal
+ */
 export function subjectOf(text: string, file: string, { set, variant, over }: SubjectOptions): Subject {
   const scenario = loadAny(text, file, { set, ...(variant === undefined ? {} : { variant }) });
   const [only, ...others] = scenario.variants;
-  // Over the load, variants are what was measured at single loads.
+  // A load sweep keeps all variants, because each holds the measurements at one load.
   if (only === undefined || (over === undefined && variant === undefined))
     return { text, file, set, scenario };
   if (others.length > 0) throw new SweepError(`${file}: ${whichVariant(scenario.variants)}`);
@@ -297,8 +313,9 @@ export function subjectOf(text: string, file: string, { set, variant, over }: Su
 }
 
 /**
- * The scenario that a journal is of, where it is not the one that is asked for. Scenarios that ship may change with the version: what was
- * finished before is still shown then. Who changes a scenario, or its settings, has the old ones and asks for something else.
+ * Returns the journal's scenario if it differs from the requested one because of an upgrade. Shipped
+ * scenarios can change between versions, and the finished runs should still be reported. Throws if the user
+ * changed the scenario or its settings.
  */
 function subjectBefore(
   { head, byVersion }: Finished,
@@ -308,33 +325,36 @@ function subjectBefore(
 ): Subject {
   const refuse = (reason: string): never => {
     throw new JournalError(
-      `${options.journal} is of another sweep (${reason}): name another directory with --out, or put it aside with --renew`,
+      `${options.journal} belongs to another sweep (${reason}). Choose another directory with --out, or pass --renew to archive this journal and start a new one`,
     );
   };
-  if (head.text === asked.text) return refuse("with other settings");
+  if (head.text === asked.text) return refuse("the settings differ");
   if (head.bokisimVersion === version || byVersion.has(version))
-    return refuse("of a scenario that has changed since");
+    return refuse("the scenario has changed");
   try {
     const subject = subjectOf(head.text, asked.file, options);
     if (isJournalOf(head, subject)) return subject;
   } catch (error) {
-    // What is wrong with the journal's scenario is not wrong with the one that was asked for.
+    // An error in the journal's scenario must not be reported as an error in the requested one.
     if (!(error instanceof InputError)) throw error;
   }
-  return refuse("of another scenario, with other settings");
+  return refuse("the scenario and the settings differ");
 }
 
 export interface SweepQuestion {
   readonly operation: string;
   readonly metric: SweepMetric;
-  /** Somebody asked for this; otherwise it is what people usually want. */
+  /** Set if the user chose this metric. Otherwise it is the default. */
   readonly isAsked?: true;
 }
 
-/** What people ask of first: all requests of an application, or appends. */
+/** The operations to report by default, in order of preference. */
 const USUAL = ["request", "append"] as const;
 
-/** `append.p99`; undefined: the p99 of all requests, of appends, or of the first operation. */
+/**
+ * Parses a metric such as `append.p99`. The default is the p99 of `request`, `append` or else the first
+ * operation.
+ */
 export function questionOf(
   { points, constants, operations = [] }: SweepResult,
   text: string | undefined,
@@ -354,7 +374,7 @@ export function questionOf(
   const question = readQuestion(text);
   if (names.length > 0 && !names.includes(question.operation)) {
     throw new SweepError(
-      `--metric ${JSON.stringify(text)}: there is no operation "${question.operation}"${suggestion(question.operation, names, "there are")}`,
+      `--metric ${JSON.stringify(text)}: unknown operation "${question.operation}"${suggestion(question.operation, names, "operations")}`,
     );
   }
   return question;
@@ -364,23 +384,23 @@ function readQuestion(text: string): SweepQuestion {
   const [, operation, metric = ""] = /^\s*(\S(?:.*\S)?)\.(\w+)\s*$/.exec(withPlainMetric(text)) ?? [];
   if (operation === undefined)
     throw new SweepError(
-      `--metric ${JSON.stringify(text)}: an operation, a dot and a metric are wanted, such as append.p99`,
+      `--metric ${JSON.stringify(text)}: expected OPERATION.METRIC, such as append.p99`,
     );
   const known = SWEEP_METRICS.find((each) => each === metric);
   if (known === undefined)
     throw new SweepError(
-      `--metric ${JSON.stringify(text)}: there is no metric "${metric}"${suggestion(metric, SWEEP_METRICS.map(shownMetric), "metrics")}`,
+      `--metric ${JSON.stringify(text)}: unknown metric "${metric}"${suggestion(metric, SWEEP_METRICS.map(shownMetric), "metrics")}`,
     );
   return { operation, metric: known, isAsked: true };
 }
 
-/** What was measured at a point, over seeds; undefined where the operation never completed. */
+/** Estimates the metric at a point over all seeds. Returns undefined if the operation never completed. */
 export function measuredAt({ runs }: SweepPoint, question: SweepQuestion): Estimate | undefined {
   const values = runs.flatMap((run) => measuredIn(run, question) ?? []);
   return values.length === 0 ? undefined : estimate(values);
 }
 
-/** Undefined where the run was not made, or the operation never completed in it. */
+/** Returns the metric of one run, or undefined if the run is missing or the operation never completed. */
 export function measuredIn(
   run: SweepRun | undefined,
   { operation, metric }: SweepQuestion,

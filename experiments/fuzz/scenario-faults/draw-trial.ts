@@ -1,4 +1,7 @@
-/** Draws runs of a search. Run i of a seed is the same wherever it is drawn, and for all variants that the same may happen to. */
+/**
+ * Generates the trials of a fault search. A trial depends only on the seed, the run number and the fault
+ * space, so variants with the same fault space get the same trials.
+ */
 
 import { type Draw, drawFrom } from "../../../models/system/fuzz/draw.ts";
 import { formatQuantity, TIME } from "../../../scenarios/format/quantity.ts";
@@ -7,10 +10,10 @@ import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { FaultSpace, Happening, Trial } from "./fault-space.ts";
 
 const FAULTS_MAX = 12;
-/** Times are read by people, and nothing here is over in less. */
+/** Times are rounded to this resolution for readability. No generated fault is shorter. */
 const GRAIN_NANOS: Nanos = MILLISECOND / 10;
 
-/** The first run has no faults: what fails there needs none. */
+/** Generates one trial. Run 0 has no faults, which exposes failures that need none. */
 export function drawTrial(space: FaultSpace, seed: number, run: number): Trial {
   const draw = drawFrom(streamFor(seed, `fault search run ${run}`));
   const simulation = { seed: draw.between(1, 1_000_000_000), load: 1 };
@@ -31,7 +34,7 @@ function drawFault(
   const lastsNanos = Math.round(draw.spread(MILLISECOND, mostNanos) / GRAIN_NANOS) * GRAIN_NANOS;
   const times = {
     at: formatQuantity(TIME, atNanos),
-    // A reset takes no time.
+    // A connection reset is instantaneous.
     ...("reset" in happening ? {} : { for: formatQuantity(TIME, lastsNanos) }),
   };
   return { atNanos, fault: { ...times, ...happening } };

@@ -11,7 +11,7 @@ import { loadAny, type Overrides } from "../../../scenarios/systems/load.ts";
 import { rateFields, settingsFor } from "../../capacity/load.ts";
 import { hasInvariants } from "../../run/system-queries.ts";
 
-/** A fault as scenarios have it, without its times: `{ crash: any running worker of Shop }`. */
+/** A fault in scenario syntax, without its times: `{ crash: any running worker of Shop }`. */
 export type Happening = Readonly<Record<string, unknown>>;
 
 /** One case of a fault search. */
@@ -24,13 +24,13 @@ export interface Trial {
 
 /** One variant of a scenario, with the faults that may be injected and their time window. */
 export interface FaultSpace {
-  /** `base` where there is only one. */
+  /** `base` if the scenario has no variants. */
   readonly variant: string;
   readonly file: string;
   readonly text: string;
   readonly overrides: Overrides;
   readonly mayFail: readonly Happening[];
-  /** Faults strike from then on, counted from the start of the warm-up, and are over by `healNanos`. */
+  /** Faults start at or after this time, counted from the start of the warm-up, and end by `healNanos`. */
   readonly fromNanos: number;
   readonly healNanos: number;
 }
@@ -50,7 +50,8 @@ export function faultSpacesOf(scenario: AnyScenario): FaultSpace[] {
           ...set,
           ...(isAlone ? [] : settingsAlone({ settings })),
           "replications=1",
-          // Checks cost a third of the time, and find what nobody expected.
+          // Invariant checks take about a third of the run time, but find failures that no expectation
+          // covers.
           ...(hasInvariants(alone) ? ["check=on"] : []),
         ],
         ...(applications && { applications }),
@@ -86,7 +87,7 @@ export function settingsOf(
     const found = rateFields({ workload: [each] });
     return found.ok ? found.fields : [];
   });
-  // Outages and recoveries are those of faults.
+  // Expectations on outage and recovery time are dropped from a trial without faults.
   const [others, ofFaults] = [false, true].map((isOne) =>
     expectations.flatMap(({ metric, expression }) =>
       (FAULT_METRICS as readonly Metric[]).includes(metric) === isOne ? expression : [],

@@ -1,4 +1,6 @@
-/** What a search has found, as a scenario: the one that it was given, as one variant, with the faults that break it. */
+/**
+ * Writes a finding of a fault search as a scenario: the failing variant, with the faults that make it fail.
+ */
 
 import { relative } from "node:path";
 import { fileNamed } from "../../../scenarios/format/files/named-files.ts";
@@ -9,7 +11,10 @@ import { loadAny } from "../../../scenarios/systems/load.ts";
 import { settingsOf } from "./fault-space.ts";
 import type { FoundTrial } from "./search.ts";
 
-/** `directory`: where its file will be, from which the application is named. */
+/**
+ * Returns the scenario's YAML. The application's path is made relative to `directory`, where the file will be
+ * saved.
+ */
 export function scenarioText(
   { space, trial }: Pick<FoundTrial, "space" | "trial">,
   name: string,

@@ -1,4 +1,4 @@
-/** Runs a scenario with drawn faults once, and says what did not hold. */
+/** Runs one trial and reports its failures. */
 
 import { describeError } from "../../../scenarios/cases/describe-error.ts";
 import {
@@ -13,25 +13,25 @@ import { evaluateExpectation } from "../../run/expectations.ts";
 import { type ReplicationResult, runReplication } from "../../run/replication.ts";
 import type { ExpectationResult, FaultsResult } from "../../run/result.ts";
 
-/** Something that did not hold. */
+/** One failure of a trial. */
 export type Broken =
-  /** `number`: its place among those that the scenario has with faults, from 1. */
+  /** `number` is the expectation's position in the original scenario, from 1. */
   | { readonly kind: "expectation"; readonly number: number; readonly expectation: ExpectationResult }
   | { readonly kind: "invariant"; readonly name: string; readonly rule: string; readonly message: string }
-  /** The run came to no end: a program threw, or bokisim has a defect. */
+  /** The run did not finish, because a user program threw or bokisim has a bug. */
   | { readonly kind: "error"; readonly message: string }
-  /** The same run took another course when it was made again. */
+  /** Nondeterminism: repeating the run gave a different digest. */
   | { readonly kind: "unsteady"; readonly message: string };
 
 export interface Judgement {
   readonly broken: readonly Broken[];
-  /** Each fault by its label, and whether there was anybody to strike. */
+  /** Each fault's label, and whether the fault had a target. */
   readonly faults: readonly { readonly label: string; readonly struck: boolean }[];
   readonly digest: string;
   readonly events: number;
 }
 
-/** What failures of several runs have in common; a part of the names of files. */
+/** Returns the key by which failures are grouped. It also becomes part of a file name. */
 export function kindOf(broken: Broken): string {
   switch (broken.kind) {
     case "expectation":
@@ -43,7 +43,7 @@ export function kindOf(broken: Broken): string {
   }
 }
 
-/** `all`: what the scenario expects where there are faults. */
+/** Runs a trial's scenario. Failed expectations are numbered by their position in the second argument. */
 export function judge(
   scenario: AnyScenario,
   { expectations: all }: Pick<AnyScenario, "expectations"> = scenario,
@@ -82,7 +82,10 @@ export function judge(
   };
 }
 
-/** Where no fault has struck, nothing is to be said of outages and recoveries. */
+/**
+ * Whether an outage or recovery expectation has nothing to measure, for example because no fault had a
+ * target.
+ */
 const isUntold = (
   { metric }: Expectation,
   { measured }: ExpectationResult,

@@ -48,7 +48,7 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
 function unsteady(scenario: AnyScenario, { digest }: Judgement): Broken[] {
   const again = judge(scenario).digest;
   if (again === digest) return [];
-  const message = `the same run had digest ${digest || "none"} and then ${again || "none"}: a program keeps something between runs, reads a clock or draws numbers`;
+  const message = `two runs of the same trial gave different digests: ${digest || "none"} and ${again || "none"}. Check your programs for module-level state, Date.now and Math.random`;
   return [{ kind: "unsteady", message }];
 }
 
@@ -75,7 +75,10 @@ export function shrinkTrial(space: FaultSpace, trial: Trial, kind: string, attem
 
 const OTHER_SEEDS = [1, 2, 3, 4];
 
-/** Whether less load makes the failure rarer and nothing else: of fewer requests percentiles are others, and counts and rates are lower by themselves. */
+/**
+ * Whether a lower load only makes this failure rarer, so that shrinking may lower the load. This is not true
+ * of percentiles or of lower bounds on counts and rates, which a lower load could fail by itself.
+ */
 function isRare({ expectations }: AnyScenario, kind: string): boolean {
   const expectation = expectations.find((_, i) => `expect${i + 1}` === kind);
   if (expectation === undefined) return true;
@@ -83,7 +86,7 @@ function isRare({ expectations }: AnyScenario, kind: string): boolean {
   return ["failed", "unknown", "count"].includes(metric) && !comparison.startsWith(">");
 }
 
-/** Of the scenario's load; no less, or there is nothing to see. */
+/** The load factors that shrinking tries. A lower load would leave too few requests to observe. */
 const LOADS = [1 / 64, 1 / 16, 1 / 4, 1 / 2];
 
 const fewerFaults: Pass<Trial> = (trial) =>
