@@ -317,7 +317,7 @@ function readMetric(text: string): ComparisonResult["metric"] {
   }
   if (!isMetric(metric)) {
     throw new ComparisonError(
-      `--metric ${JSON.stringify(text)}: unknown metric "${metric}"${suggestion(metric, COMPARED_METRICS.map(shownMetric), "metrics")}`,
+      `--metric ${JSON.stringify(text)}: there is no metric "${metric}"${suggestion(metric, COMPARED_METRICS.map(shownMetric), "metrics")}`,
     );
   }
   return { operation, metric };

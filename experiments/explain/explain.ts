@@ -100,7 +100,7 @@ function noneOf(
     return `operation ${operation} cannot be traced, because its latency is reported by function workers${suggestion(operation, followed, "operations")}`;
   }
   if (known !== undefined) return `no ${operation} operation completed after the warm-up`;
-  return `unknown operation "${operation}"${suggestion(operation, followed, "operations")}`;
+  return `there is no operation "${operation}"${suggestion(operation, followed, "operations")}`;
 }
 
 /**

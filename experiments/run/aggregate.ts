@@ -1,4 +1,6 @@
-/** From replications to what a result says of a variant: estimates with intervals, distributions, verdicts, warnings. */
+/**
+ * Aggregates a variant's replications into estimates with confidence intervals, distributions and warnings.
+ */
 
 import { systemOf } from "../../models/registry.ts";
 import type { Scenario } from "../../models/system/scenario.ts";
@@ -19,7 +21,7 @@ import type {
 
 const HIT = ".hit";
 const MISS = ".miss";
-/** Points of a distribution that reach a chart; more cannot be told apart. */
+/** The approximate number of points in a latency CDF. A chart cannot resolve more. */
 const CDF_POINTS = 400;
 
 export function operationResults(
@@ -55,7 +57,7 @@ export function operationResults(
   });
 }
 
-/** The pooled distribution at points that keep the tail: every value of the rarest percent, and steps below. */
+/** Returns the pooled latency CDF, thinned so that the tail keeps its detail. */
 function distribution(
   runs: readonly { latencies: readonly number[]; counts: readonly number[] }[],
 ): { latencyNanos: number; share: number }[] {
@@ -73,7 +75,7 @@ function distribution(
   for (const [latencyNanos, count] of ascending) {
     below += count;
     const share = below / total;
-    // Equal steps on the axis of the chart, which shows 1 - share on a logarithmic scale.
+    // Points are evenly spaced on the chart's axis, which shows 1 - share on a logarithmic scale.
     const place = share === 1 ? Number.POSITIVE_INFINITY : -Math.log10(1 - share) * (CDF_POINTS / 6);
     if (points.length > 0 && Math.floor(place) === Math.floor(shown)) {
       points[points.length - 1] = { latencyNanos, share };
@@ -87,7 +89,7 @@ function distribution(
 
 export function stationResults(replications: readonly ReplicationResult[]): StationResult[] {
   const names = namesInOrder(replications.map(({ stations }) => stations.map(({ station }) => station)));
-  // A large deployment has hundreds of thousands.
+  // Indexed by name, because a large deployment has hundreds of thousands of stations.
   const byName = new Map(names.map((name) => [name, [] as ReplicationResult["stations"][number][]]));
   for (const { stations } of replications) for (const row of stations) byName.get(row.station)!.push(row);
   return names.map((name) => {
@@ -124,7 +126,7 @@ export function messageResults(replications: readonly ReplicationResult[], secon
   });
 }
 
-/** Counters named `<cache>.hit` and `<cache>.miss` are caches; the others are reported as they are. */
+/** Derives cache statistics from the counters named `<cache>.hit` and `<cache>.miss`. */
 export function cacheResults(replications: readonly ReplicationResult[]): CacheResult[] {
   const counters = counterSums(replications);
   const caches = new Set(
@@ -150,7 +152,7 @@ function counterSums(replications: readonly ReplicationResult[]): Map<string, nu
   return sumsByName(replications.map(({ counters }) => counters));
 }
 
-/** How often each invariant was broken, in all replications together. */
+/** Returns the number of violations of each invariant, summed over replications. */
 export function violationCounts(replications: readonly ReplicationResult[]): Record<string, number> {
   return Object.fromEntries(sumsByName(replications.map((each) => each.violationCounts)));
 }
@@ -163,7 +165,7 @@ function sumsByName(lists: readonly Readonly<Record<string, number>>[]): Map<str
   return sums;
 }
 
-/** What faults did in all replications; undefined where there were none to come. */
+/** Merges the fault results of all replications. Returns undefined if the scenario has no faults. */
 export function faultsResult(replications: readonly ReplicationResult[]): FaultsResult | undefined {
   const runs = replications.flatMap(({ faults }) => (faults === undefined ? [] : [faults]));
   if (runs.length === 0) return undefined;
@@ -219,22 +221,22 @@ export function anatomyResults(replications: readonly ReplicationResult[]): Anat
   ];
 }
 
-/** The median of an operation may differ by this between the halves of the measured part of a steady run. */
+/** In a steady run, the two halves of the measured time differ in median latency by at most this fraction. */
 const DRIFT_MAX = 0.25;
-/** More than that, in standard errors, is none of chance; with fewer completions nothing is said. */
+/** Drift must also exceed this many standard errors, and needs `DRIFT_COMPLETIONS_MIN` completions. */
 const DRIFT_ERRORS_MIN = 3;
 const DRIFT_COMPLETIONS_MIN = 100;
-/** The operation that has all requests of an application; that of one kind is `request NAME`. */
+/** The operation that covers all requests of an application. A single request type is `request NAME`. */
 const ALL_REQUESTS = "request";
 
-/** What a reader must know before believing the figures. */
+/** Returns warnings about conditions that make the results unreliable. */
 export function warningsOf(scenario: Scenario, replications: readonly ReplicationResult[]): string[] {
   const { warmupNanos } = scenario;
-  // What another replication has done right is seldom, and no slip.
+  // A warning about user code counts only if every replication raised it. Otherwise the case was merely rare.
   const [first, ...others] = replications.map(({ slips = [] }) => slips);
   return [
     ...first!.filter((slip) => others.every((each) => each.includes(slip))),
-    // With faults nobody expects a steady state.
+    // A run with faults is not expected to be steady.
     ...(replications[0]!.faults === undefined ? driftOf(replications[0]!.series, warmupNanos) : []),
     ...undeliveredOf(replications),
     ...(systemOf(scenario).warnings?.(counterSums(replications)) ?? []),
@@ -242,12 +244,14 @@ export function warningsOf(scenario: Scenario, replications: readonly Replicatio
   ];
 }
 
-/** Operations whose latency changed in the measured part. Where all requests together did, their kinds say nothing more. */
+/**
+ * Warns of operations whose latency drifted. If `request` drifted, the individual request types are omitted.
+ */
 function driftOf({ intervalNanos, operations }: ReplicationResult["series"], warmupNanos: number): string[] {
   const from = Math.ceil(warmupNanos / intervalNanos);
   const drifting = operations.flatMap(({ operation, p50Nanos, completed }) => {
     const medians = p50Nanos.slice(from).filter((value) => value !== null);
-    // A handful of requests has no state, steady or not.
+    // Too few samples to detect drift.
     if (medians.length < 8 || sum(completed.slice(from)) < DRIFT_COMPLETIONS_MIN) return [];
     const half = Math.floor(medians.length / 2);
     const halves = [medians.slice(0, half), medians.slice(half)] as const;
@@ -267,11 +271,13 @@ function driftOf({ intervalNanos, operations }: ReplicationResult["series"], war
     );
 }
 
-/** With so many messages left, and this share of all, a queue is behind and not only under way. */
+/**
+ * Consumers are behind if at least this many messages, and this fraction of all messages, are undelivered.
+ */
 const UNDELIVERED_MIN = 100;
 const UNDELIVERED_SHARE_MIN = 0.1;
 
-/** Consumers that cannot keep up wait for answers most of the time, so no station shows it. */
+/** Warns of lagging consumers. They mostly wait for responses, so no station appears saturated. */
 function undeliveredOf(replications: readonly ReplicationResult[]): string[] {
   const [pushed, delivered] = ["push", "delivery"].map((name) =>
     sum(replications.map(({ operations }) => operations.find((each) => each.operation === name)?.count ?? 0)),
@@ -279,7 +285,7 @@ function undeliveredOf(replications: readonly ReplicationResult[]): string[] {
   const isBehind = pushed - delivered >= Math.max(UNDELIVERED_MIN, UNDELIVERED_SHARE_MIN * pushed);
   if (delivered === 0 || !isBehind) return [];
   return [
-    `Consumers fell behind: ${readableCount(pushed)} messages were pushed and ${readableCount(delivered)} delivered. The latency of delivery is of these only.`,
+    `Consumers fell behind: ${readableCount(pushed)} messages were pushed and ${readableCount(delivered)} delivered. The delivery latency covers only the delivered messages.`,
   ];
 }
 
@@ -298,7 +304,7 @@ function unfinishedOf(replications: readonly ReplicationResult[]): string[] {
     );
   const lines = (counts: ReadonlyMap<string, number>, said: (amount: string, isOne: boolean) => string) =>
     [...counts].flatMap(([operation, count]) => {
-      // What became of all requests says nothing more when it is told kind by kind.
+      // The total for `request` already includes the individual request types.
       const isToldBefore = operation.startsWith(`${ALL_REQUESTS} `) && (counts.get(ALL_REQUESTS) ?? 0) > 0;
       return count === 0 || isToldBefore ? [] : [said(amountOf(count, operation), count === 1)];
     });
@@ -306,7 +312,7 @@ function unfinishedOf(replications: readonly ReplicationResult[]): string[] {
     ...lines(
       sums("stuck"),
       (them, isOne) =>
-        `${them} ${isOne ? "was" : "were"} still unanswered after a second when the run ended.`,
+        `${them} had been waiting for a response for more than 1 s when the run ended.`,
     ),
     ...lines(
       sums("lost"),
@@ -318,7 +324,7 @@ function unfinishedOf(replications: readonly ReplicationResult[]): string[] {
   ];
 }
 
-/** `7 appends`, `1 readPrev operation`, `574 calls of writers`. */
+/** Formats a count of operations: `7 appends`, `1 readPrev operation`, `574 calls of writers`. */
 function amountOf(count: number, operation: string): string {
   const [kind = "", ...rest] = operation.split(" ");
   const ending = count === 1 ? "" : "s";

@@ -1,4 +1,4 @@
-/** Which code it is that simulates. */
+/** Identifies the exact code that runs simulations. */
 
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
@@ -7,13 +7,16 @@ import { fileURLToPath } from "node:url";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
-/** What a run depends on. */
+/** The source folders that can affect a run. */
 const FOLDERS = ["sim", "histories", "models", "scenarios", "experiments"];
 
-/** What a build has in the place of this name (build/rolldown.config.ts): there is no code beside it that could be read. */
+/**
+ * The code hash, substituted at build time (build/rolldown.config.ts), because a package has no sources to
+ * hash.
+ */
 declare const BUILT_OF: string | undefined;
 
-/** Of all code that a run depends on, in the folder of a checkout. */
+/** Hashes all sources in a checkout that can affect a run. */
 export function codeHash(root: string): string {
   const hash = createHash("sha256");
   for (const folder of FOLDERS) {
@@ -27,18 +30,22 @@ export function codeHash(root: string): string {
   return hash.digest("hex").slice(0, 8);
 }
 
-/** Nothing that changes while a process has it loaded. */
+/** Cached, because loaded code does not change during a process's lifetime. */
 let ownHash: string | undefined;
 
 /**
- * The version with a hash of the code: `0.2.0+1f0c3a5e`. The number stays while a checkout changes, and so it does between two installations from a git URL;
- * a checkout and what was built of it have the same. What is kept from one run to the next is filed under this.
+ * Returns the version with a hash of the code, such as `0.2.0+1f0c3a5e`. Cached runs are keyed by it. The
+ * version number alone is not enough: it stays the same while a checkout changes, and between two
+ * installations from a git URL. A checkout and the package built from it have the same hash.
  */
 export function codeVersion(): string {
   ownHash ??= typeof BUILT_OF === "string" ? BUILT_OF : codeHash(ROOT);
   return `${BOKISIM_VERSION}+${ownHash}`;
 }
 
-/** The same of a package; undefined in a checkout, where reading all code takes longer than a short run. */
+/**
+ * Returns `codeVersion()` in a built package. Returns undefined in a checkout, where hashing takes longer
+ * than a short run.
+ */
 export const builtVersion = (): string | undefined =>
   typeof BUILT_OF === "string" ? codeVersion() : undefined;

@@ -1,12 +1,13 @@
-/** Judging what a scenario expects of its operations. */
+/** Evaluates a scenario's expectations against its results. */
 
 import type { Expectation, FaultMetric } from "../../scenarios/format/scenario.ts";
 import { episodesOf, hasNotRecovered } from "../faults/episodes.ts";
 import type { ExpectationResult, FaultsResult, OperationResult } from "./result.ts";
 
 /**
- * What a run says to all that was expected of it. Where nothing was answered nothing has failed either, and whoever expects only that would take a system
- * that stands still for one that works. Who expects something of counts or rates has said whether it may.
+ * Evaluates all expectations. If no operation ended at all, expectations on `failed` and `unknown` do not
+ * hold, because otherwise a stalled system would pass `failed = 0`. This rule is off if the scenario has an
+ * expectation on `count` or `throughput`, which states whether a stall is acceptable.
  */
 export function evaluateExpectations(
   expectations: readonly Expectation[],
@@ -24,9 +25,11 @@ export function evaluateExpectations(
 }
 
 /**
- * Compares the mean over replications with what was expected. An operation that was never carried out has a count and a
- * throughput of 0 and no latency, so an expectation of its latency does not hold. Of outages and recoveries the longest of
- * all replications counts; an operation that did not recover has none, and none has recovered while a fault still makes it fail.
+ * Compares the mean over replications with the expected value.
+ *
+ * An operation that never completed has a count and throughput of 0 and no latency, so a latency expectation
+ * on it fails. Outage and recovery times use the maximum over replications. An operation that did not recover
+ * has no recovery time, and an operation has not recovered while a fault still makes it fail.
  */
 export function evaluateExpectation(
   { expression, operation, metric, comparison, value }: Expectation,
@@ -55,7 +58,8 @@ function measureFaults(
   }
   const meant = episodesOf(faults.periods).flatMap(({ operations }) => operations.filter(isMeant));
   const comparable = meant.filter(({ loadChanged }) => loadChanged !== true);
-  // Who changes the load with the only fault and expects a recovery means the level before.
+  // Faults that coincide with a load change are ignored unless there are no others. In that case the user
+  // must mean recovery to the earlier throughput.
   const impacts = comparable.length > 0 ? comparable : meant;
   if (impacts.some(hasNotRecovered)) return null;
   const nanos = impacts.flatMap(({ recovery }) => (recovery.kind === "recovered" ? [recovery.nanos] : []));

@@ -1,4 +1,4 @@
-/** What was measured of the real system, beside what the run had of the same operations. */
+/** Compares simulated latencies with the scenario's measurements of the real system. */
 
 import type { Measurement } from "../../scenarios/format/scenario.ts";
 import { exp } from "../../sim/random/deterministic-math.ts";
@@ -32,10 +32,13 @@ export function measurementResults(
   });
 }
 
-/** No percentile moves by more standard deviations. */
+/** Bounds the search: clock error moves no percentile by more standard deviations than this. */
 const REACH = 5;
 
-/** A percentile of latencies that begin by one clock and end by another, each of which is off by a normal error with this standard deviation. */
+/**
+ * Returns a latency percentile as it would be measured between two skewed clocks. Each clock has a normally
+ * distributed error with standard deviation `errorNanos`.
+ */
 export function percentileByClocks(
   { latencies, counts }: Histogram,
   share: number,
@@ -58,8 +61,8 @@ export function percentileByClocks(
 }
 
 /**
- * The standard normal distribution within 1e-7 (Abramowitz and Stegun, 26.2.17). That of a library would take `Math.exp`, and results would
- * depend on the version of Node.
+ * The standard normal CDF, accurate to 1e-7 (Abramowitz and Stegun, 26.2.17). A library would use `Math.exp`,
+ * which would make results depend on the Node version.
  */
 function normalBelow(z: number): number {
   const t = 1 / (1 + 0.2316419 * Math.abs(z));

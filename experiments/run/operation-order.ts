@@ -1,6 +1,6 @@
-/** The order of operations in every table and chart, whichever a run happened to see first. */
+/** The order of operations in tables and charts. It does not depend on which operation a run saw first. */
 
-/** Those that people ask of first: all requests of an application, then the log's, as they are asked of it. */
+/** The standard operations: an application's requests, then queue operations, then log operations. */
 const FIRST = [
   "request",
   "push",
@@ -15,7 +15,7 @@ const FIRST = [
   "trim",
 ];
 
-/** Known operations first, then everything with its own name: `request compose_post`, `call appends`. */
+/** Sorts the standard operations first, then the others alphabetically, such as `request compose_post`. */
 export function inOrder(operations: readonly string[]): string[] {
   const rank = (operation: string): number => {
     const place = FIRST.indexOf(operation);
@@ -24,7 +24,7 @@ export function inOrder(operations: readonly string[]): string[] {
   return [...operations].sort((a, b) => rank(a) - rank(b) || (a < b ? -1 : a > b ? 1 : 0));
 }
 
-/** The same of what is known of each operation. */
+/** Sorts records by their operation, in the same order. */
 export function inOrderOf<Of extends { readonly operation: string }>(all: readonly Of[]): Of[] {
   const names = inOrder(all.map(({ operation }) => operation));
   return [...all].sort((a, b) => names.indexOf(a.operation) - names.indexOf(b.operation));

@@ -1,8 +1,9 @@
 /**
- * What programs call: the commands, by their names, with their options and defaults (docs/guides/experiments.md, "From TypeScript").
+ * The library functions that correspond to the commands, with the same options and defaults
+ * (docs/guides/experiments.md, "From TypeScript").
  *
- * A scenario is named as on the command line, by a path or a name of the catalogue, or given as text. What is wrong with it is a
- * `ScenarioError` with every mistake; what is wrong with the question is an error that says so.
+ * An invalid scenario throws a `ScenarioError` that lists every problem. Invalid options throw an error that
+ * names the option.
  */
 
 import { readFileSync, statSync } from "node:fs";
@@ -41,21 +42,27 @@ import { codeVersion } from "./code-version.ts";
 import type { ScenarioResult } from "./result.ts";
 import { type RunOptions, runScenario } from "./run.ts";
 
-/** A path, a name of the catalogue, or a text with the name that errors and reports call it by and other files are looked up beside. */
+/**
+ * A path, the name of a scenario in the catalogue, or `{ text, file }`. In the last form, `file` is the name
+ * used in errors and reports, and relative paths are resolved against it.
+ */
 export type ScenarioSource = string | ScenarioText;
 
-/** As `--set` and `--seed`. */
+/** Overrides of a scenario, like `--set` and `--seed`. */
 export interface Changes {
   readonly set?: readonly string[];
   readonly seed?: number | undefined;
 }
 
-/** As `--on`: the address of a queue, whose workers make the runs (docs/guides/distributed-runs.md). */
+/**
+ * Like `--on`: the address of a queue whose remote workers execute the runs
+ * (docs/guides/distributed-runs.md).
+ */
 interface Elsewhere {
   readonly on?: string | undefined;
 }
 
-/** What is optional on the command line is optional here. */
+/** A command's options, of which only `Required` are mandatory. */
 type Given<Options, Required extends keyof Options = never> = Partial<
   Omit<Options, Required | keyof Changes>
 > &
@@ -75,7 +82,7 @@ export async function simulate(
   return by({ on, ...others }, (hands) => runScenario(scenario, { checked: false, ...others, ...hands }));
 }
 
-/** Variants of a scenario, or several scenarios, by pairs of replications. */
+/** Compares the variants of a scenario, or several scenarios, using paired replications. */
 export async function compare(
   sources: ScenarioSource | readonly ScenarioSource[],
   options: Given<ComparisonOptions> = {},
@@ -90,9 +97,13 @@ export async function compare(
 }
 
 /**
- * `over`: as on the command line, such as `boki.globalCut=100us..2ms:log:5`. Without it the load is varied, or with `constantsBy: 0.2` each
- * constant of the machines by 20 %. `journal`: the file where finished runs are kept. Where another version of bokisim has made some, the
- * result says whether this one went on with them (`notContinued`); `renew` makes all anew.
+ * Runs a parameter sweep.
+ *
+ * - `over` lists the fields to vary, in command-line syntax such as `boki.globalCut=100us..2ms:log:5`.
+ *   Without it, the sweep varies the load.
+ * - `constantsBy: 0.2` instead varies each hardware and cost constant by 20%.
+ * - `journal` is the file that stores finished runs. If another version of bokisim wrote to it and this
+ *   version cannot continue, the result's `notContinued` gives the reason. `renew` starts a new journal.
  */
 export async function sweep(
   source: ScenarioSource,
@@ -102,7 +113,7 @@ export async function sweep(
   const { text, file } = textOf(source);
   const swept = over?.map((each) => {
     const parsed = parseOver(each);
-    if (!parsed.ok) throw new RangeError(`"${each}" cannot be swept: ${parsed.reason}`);
+    if (!parsed.ok) throw new RangeError(`cannot sweep "${each}": ${parsed.reason}`);
     return parsed.swept;
   });
   const usual = { seeds: others.constantsBy === undefined ? SEEDS : SENSITIVITY.seeds, set: [] };
@@ -111,7 +122,7 @@ export async function sweep(
   );
 }
 
-/** The largest load at which a scenario keeps what is asked of it, such as `p99<20ms`. */
+/** Finds the highest load at which a scenario meets a service-level objective, such as `p99<20ms`. */
 export async function capacity(
   source: ScenarioSource,
   options: Given<CapacityOptions, "slo">,
@@ -124,7 +135,7 @@ export async function capacity(
   );
 }
 
-/** Where the time of slow operations went, against ordinary ones. */
+/** Explains a latency percentile by comparing where slow and typical operations spent their time. */
 export async function explain(
   source: ScenarioSource,
   options: Given<ExplainRequest, "operation"> & Changes & TracedRunOptions,
@@ -141,7 +152,9 @@ export async function explain(
   return runExplain(load(source, rest), request, undefined, rest);
 }
 
-/** Who sent what to whom, in a stretch of time or for one operation. */
+/**
+ * Returns a space-time diagram: the messages between processes in a time window, or those of one operation.
+ */
 export async function spaceTime(
   source: ScenarioSource,
   options: Given<SpaceTimeRequest, "of"> & Changes & TracedRunOptions,
@@ -150,7 +163,10 @@ export async function spaceTime(
   return runSpaceTime(load(source, rest), { of, nodes, variant, replication }, undefined, rest);
 }
 
-/** The state of a process at a moment, and what changed until another. Times count from the start of the warm-up. */
+/**
+ * Returns the state of a process at a given time and its changes until a later time. Times count from the
+ * start of the warm-up.
+ */
 export async function states(
   source: ScenarioSource,
   options: Given<StatesRequest, "node" | "atNanos"> & Changes & TracedRunOptions,
@@ -159,7 +175,7 @@ export async function states(
   return runStates(load(source, rest), { node, atNanos, untilNanos, variant, replication }, rest);
 }
 
-/** Reads and checks a scenario, without running it. */
+/** Loads and validates a scenario without running it. */
 export function load(source: ScenarioSource, changes: Changes = {}): AnyScenario {
   const { set = [], seed } = given(changes);
   const { text, file } = textOf(source);
@@ -168,7 +184,10 @@ export function load(source: ScenarioSource, changes: Changes = {}): AnyScenario
 
 const LISTS = ["set", "over", "slo", "nodes"];
 
-/** What was given of the options, where nobody may have checked its types: a time that is no number would never come. */
+/**
+ * Validates options at run time and drops undefined ones. JavaScript callers have no type checks, and a run
+ * to a time of NaN would never end.
+ */
 function given<Options extends object>(
   options: Options,
   ...required: readonly (keyof Options & string)[]
@@ -179,26 +198,26 @@ function given<Options extends object>(
     const wanted = wantedOf(name, value);
     if (wanted !== undefined)
       throw new TypeError(
-        `${name} is ${typeof value === "string" ? `"${value}"` : value}; ${wanted} is wanted`,
+        `${name} must be ${wanted}, but is ${typeof value === "string" ? `"${value}"` : value}`,
       );
   }
   return Object.fromEntries(entries) as Options;
 }
 
-/** Undefined: the value will do. */
+/** Describes the values that an option accepts. Returns undefined if the given value is valid. */
 function wantedOf(name: string, value: unknown): string | undefined {
-  if (LISTS.includes(name)) return Array.isArray(value) ? undefined : "a list";
+  if (LISTS.includes(name)) return Array.isArray(value) ? undefined : "an array";
   if (name === "jobs")
-    return Number.isInteger(value) && (value as number) > 0 ? undefined : "a whole number from 1 on";
+    return Number.isInteger(value) && (value as number) > 0 ? undefined : "a positive integer";
   if (name.endsWith("ercentile"))
     return (value as number) > 0 && (value as number) < 100 ? undefined : "a number between 0 and 100";
   const isTime = name.endsWith("Nanos");
   return (isTime || typeof value === "number") && !((value as number) >= 0)
-    ? "a number from 0 on"
+    ? "a non-negative number"
     : undefined;
 }
 
-/** Threads of this process, or the workers of a queue. */
+/** Runs an experiment on local threads or, with `on`, on remote workers. */
 async function by<T>(
   { on, jobs, workers }: Elsewhere & { readonly jobs?: number; readonly workers?: Workers | undefined },
   make: (hands: { readonly jobs: number; readonly workers: Workers | undefined }) => Promise<T>,
@@ -214,16 +233,18 @@ function isSeveral(
   return Array.isArray(sources);
 }
 
-/** With all that belongs to it as it is now. */
+/**
+ * Reads a scenario's text. Also retires the threads that ran user programs, whose inputs may have changed.
+ */
 function textOf(source: ScenarioSource): ScenarioText {
   retireProgramThreads();
   if (typeof source !== "string") {
     if (typeof source?.text === "string" && typeof source.file === "string") return source;
     throw new TypeError(
-      "a scenario is a path, a name of the catalogue, or a text with a name: { text, file }",
+      "a scenario must be a path, a name from the catalogue, or { text, file }",
     );
   }
-  // A report may lie in a directory that has the name of its scenario.
+  // Directories are skipped, because a report's directory may have the same name as its scenario.
   if (statSync(source, { throwIfNoEntry: false })?.isDirectory() === false)
     return { text: readTextFileSync(source), file: source };
   const entries = catalogue();
@@ -231,7 +252,7 @@ function textOf(source: ScenarioSource): ScenarioText {
   if (entry === undefined) {
     const names = entries.map(({ name }) => name);
     throw new Error(
-      `no file and no scenario of the catalogue is named ${source}${suggestion(source, names)}`,
+      `${source} is neither a file nor a scenario in the catalogue${suggestion(source, names)}`,
     );
   }
   return { text: readFileSync(entry.file, "utf8"), file: entry.file };

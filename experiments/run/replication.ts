@@ -1,6 +1,4 @@
-/**
- * One replication: a scenario run once with one seed, and what it leaves behind as plain data that crosses threads.
- */
+/** Runs one replication: a scenario with one seed. The result is plain data, so that it can cross threads. */
 
 import { systemOf } from "../../models/registry.ts";
 import { wasStruck } from "../../models/system/fuzz/settling.ts";
@@ -27,11 +25,11 @@ export interface ReplicationSpec {
   readonly seed: number;
   readonly replication: number;
   readonly mode: "fast" | "checked";
-  /** Keep the history of what functions asked of the log and were given. */
+  /** Whether to record the history of client operations and their results. */
   readonly history?: boolean;
-  /** Record what causes what; carried out by whoever runs it (`runTraced`). */
+  /** The causal trace to record. Only `runTraced` reads this field. */
   readonly trace?: TraceRequest | undefined;
-  /** About how many intervals the series have; as many as charts need if absent. */
+  /** The approximate number of intervals in the time series. The default suits charts. */
   readonly points?: number;
 }
 
@@ -40,10 +38,10 @@ export interface ReplicationProgress {
   readonly events: number;
 }
 
-/** Looked at once in each interval, from the start of the warm-up on. @internal */
+/** The occupancy of each resource pool, sampled once per interval from the start of the warm-up. @internal */
 export interface PlacesSeries {
   readonly intervalNanos: Nanos;
-  /** Those that others wait for come first. */
+  /** Pools that others depend on come first. */
   readonly places: (PlaceTraits & {
     readonly count: number[];
     readonly busy: number[];
@@ -69,7 +67,7 @@ export interface ReplicationResult {
     readonly p95Nanos: number;
     readonly p99Nanos: number;
     readonly p999Nanos: number;
-    /** The whole distribution as ascending latencies and how many had each; parallel. */
+    /** The latency histogram: ascending latencies, and their counts in a parallel array. */
     readonly latencies: readonly number[];
     readonly counts: readonly number[];
   }[];
@@ -92,49 +90,57 @@ export interface ReplicationResult {
     }[];
     readonly pools: PoolSeries | undefined;
   };
-  /** Where calls waited that were at no station. */
+  /** The resource pools, in which calls wait outside any station. */
   readonly places: PlacesSeries;
   /** Phases of sampled appends, in nanoseconds. */
   readonly anatomy:
     | { readonly phases: readonly string[]; readonly appends: readonly (readonly number[])[] }
     | undefined;
   readonly violations: readonly ViolationResult[];
-  /** How many there were in all, by invariant. */
+  /** The total number of violations, by invariant. */
   readonly violationCounts: Readonly<Record<string, number>>;
-  /** Undefined where nothing was to go wrong and nothing to be reconfigured. */
+  /** Undefined if the scenario has no faults and no reconfigurations. */
   readonly faults: ReplicationFaults | undefined;
-  /** Operations that began more than a second before the end and have no result. */
+  /** Operations that were still pending at the end, more than a second after they began. */
   readonly stuck: readonly { readonly operation: string; readonly count: number }[];
-  /** Operations whose function died before their result came. */
+  /** Operations whose function was killed before they completed. */
   readonly lost: readonly { readonly operation: string; readonly count: number }[];
-  /** What programs have done that nobody can have meant. Absent in replications of earlier versions. */
+  /** Warnings about probable bugs in user code. Absent in replications of earlier versions. */
   readonly slips?: readonly string[];
-  /** A line an operation (history.ts); undefined unless asked for. */
+  /** The history, one line per operation. Undefined unless requested. */
   readonly history: readonly string[] | undefined;
-  /** What `ReplicationSpec.trace` asks for. */
+  /** The trace requested by `ReplicationSpec.trace`. */
   readonly trace?: Trace;
 }
 
-/** Steps of the clock between two reports of progress: often enough to see it move, seldom enough to cost nothing. */
+/** A run is simulated in this many slices. Each ends with a progress report and a sample of the pools. */
 const SLICES = 200;
-/** Places are looked at so much of a slice earlier each time (the golden ratio): in step with a constant rate, every look would see the same. */
+/**
+ * Each sample is taken earlier by this fraction of a slice (the golden ratio). Evenly spaced samples could
+ * alias with a constant arrival rate.
+ */
 const LOOK_SHIFT = (Math.sqrt(5) - 1) / 2;
-/** Intervals of the series, up to what a warm-up and a run of seven days each need. */
+/**
+ * The interval lengths for time series. The longest suffices for a warm-up and a duration of seven days each.
+ */
 const INTERVALS_MILLIS = [
   1, 2, 5, 10, 20, 50, 100, 200, 400, 600, 1_200, 2_400, 6_000, 12_000, 30_000, 60_000, 120_000, 300_000,
   600_000, 1_200_000, 3_600_000, 7_200_000, 18_000_000,
 ];
-/** Longer ones are put together of these, whose ends are events of the run: without them it would have another digest. */
+/**
+ * Longer intervals are built from steps of this length. Step ends are events of the run, so changing them
+ * would change the digest.
+ */
 const STEP_NANOS_MAX = 1_200 * MILLISECOND;
 const POINTS_WANTED = 80;
-/** A fault is short beside the run. */
+/** Runs with faults need a finer resolution, because a fault is short compared with the run. */
 const POINTS_WANTED_WITH_FAULTS = 300;
 const STUCK_NANOS: Nanos = SECOND;
 
-/** A deployment with the names of its phases, as a tracer needs it. @internal */
+/** A running deployment together with its system's phase names, as a tracer needs it. @internal */
 export type Traceable = Running & Pick<System, "phases">;
 
-/** A replication that is built and has not begun: its simulation is to be started, and run from `startUpNanos` on. @internal */
+/** A replication that is built but not started. Its warm-up begins at `running.startUpNanos`. @internal */
 export interface Replication {
   readonly running: Traceable;
   readonly periods: readonly FaultPeriod[];
@@ -144,7 +150,7 @@ export interface Replication {
 /** @internal */
 export function buildReplication(spec: ReplicationSpec): Replication {
   const { scenario, seed, mode, history = false } = spec;
-  if (scenario.detectWarmup) throw new Error("the scenario runs before anybody found its warm-up");
+  if (scenario.detectWarmup) throw new Error("warmup: auto must be resolved before a replication is built");
   const withFaults = hasFaults(scenario);
   const { points = withFaults ? POINTS_WANTED_WITH_FAULTS : POINTS_WANTED } = spec;
   const intervalNanos = intervalFor(scenario.warmupNanos + scenario.durationNanos, points);
@@ -166,7 +172,10 @@ export function buildReplication(spec: ReplicationSpec): Replication {
   return { running, periods, intervalNanos };
 }
 
-/** `prepare` may look at what was built before it starts, and attach a tracer. @internal */
+/**
+ * Runs a replication. `prepare` is called before the simulation starts, for example to attach a tracer.
+ * @internal
+ */
 export function runReplication(
   spec: ReplicationSpec,
   report: (progress: ReplicationProgress) => void = () => {},
@@ -229,7 +238,7 @@ export function runReplication(
   };
 }
 
-/** The same, with the trace that the spec asks for. @internal */
+/** Runs a replication and records the trace that the spec requests. @internal */
 export function runTraced(
   spec: ReplicationSpec,
   report?: (progress: ReplicationProgress) => void,
@@ -247,7 +256,7 @@ function linesOf(system: System, { simulation: { recorder, processes }, startUpN
   return [...(system.historyLines?.(recorder.history, startUpNanos, nameOf) ?? [])];
 }
 
-/** Pools of workers from now on, as often as one looks at them; undefined where there are none. */
+/** Returns a sampler for the sizes of worker pools, or undefined if the system has none. */
 function watchPools({ sections: { pools } = {} }: Running, intervalNanos: Nanos) {
   if (pools === undefined) return undefined;
   const functions = pools.functions.map((name) => ({
@@ -268,7 +277,7 @@ function watchPools({ sections: { pools } = {} }: Running, intervalNanos: Nanos)
   return { look, series: { intervalNanos, functions } };
 }
 
-/** The same of other places that calls wait for. */
+/** Returns a sampler for all resource pools in which calls can wait. */
 function watchPlaces({ places }: Running, intervalNanos: Nanos) {
   const seen = new Map<string, PlacesSeries["places"][number]>();
   const series: PlacesSeries = { intervalNanos, places: [] };
@@ -289,7 +298,7 @@ function watchPlaces({ places }: Running, intervalNanos: Nanos) {
   return { look, series };
 }
 
-/** A plan whose times are later by so much. */
+/** Shifts all times of a fault plan by `byNanos`. */
 function later({ timed, repeated = [], healAtNanos }: FaultPlan, byNanos: Nanos): FaultPlan {
   return {
     timed: timed.map((each) => ({ ...each, atNanos: each.atNanos + byNanos })),
@@ -302,7 +311,9 @@ function later({ timed, repeated = [], healAtNanos }: FaultPlan, byNanos: Nanos)
   };
 }
 
-/** From when on everything is whole, in time since the start-up: what the model promises of liveness holds from there on. */
+/**
+ * Returns the time since start-up at which all faults have healed. Liveness invariants apply from then on.
+ */
 function calmFrom({ faults: { plan } }: AnyScenario): Nanos {
   const { timed, repeated = [], healAtNanos = Number.POSITIVE_INFINITY } = plan;
   if (timed.length + repeated.length === 0) return 0;
@@ -324,7 +335,7 @@ function operationsOf(simulation: Simulation): ReplicationResult["operations"] {
   return simulation.recorder.results().map((stats) => {
     const { latency } = stats;
     const { latencies, counts } = latencyBuckets(latency);
-    // A histogram answers with the end of a bucket, which may lie beyond the largest value.
+    // The histogram returns the upper bound of a bucket, which may exceed the largest value.
     const percentile = (percent: number) => Math.min(latency.getValueAtPercentile(percent), stats.maxNanos);
     return {
       operation: stats.name,
@@ -345,14 +356,17 @@ function operationsOf(simulation: Simulation): ReplicationResult["operations"] {
   });
 }
 
-/** Of more stations only those have series that did anything: a zero for each interval of the others would be most of a result. */
+/**
+ * With more stations than this, the series of idle ones are omitted. Their zeros would make up most of the
+ * result.
+ */
 const QUIET_SERIES_MAX = 10_000;
 
 function seriesOf(
   { simulation, startUpNanos, poolOf }: Running,
   intervalNanos: Nanos,
 ): Omit<ReplicationResult["series"], "pools"> {
-  // The start-up is an interval of its own.
+  // Skips the first interval, which covers the start-up.
   const startUp = startUpNanos > 0 ? 1 : 0;
   const pools = new Map<string, { role: string; members: number; busy: number[]; queued: number[] }>();
   const isPooled = (station: string, role: string) => poolOf?.(station, role) !== undefined;
@@ -397,7 +411,7 @@ function seriesOf(
   };
 }
 
-/** Operations that are open because a fault has ended their function. */
+/** Returns the operations that are still pending because a fault killed their function. */
 function killedIn({ simulation, hasForgotten }: Running, periods: readonly FaultPeriod[]): Set<OperationId> {
   const killed = simulation.recorder
     .pending()
@@ -409,7 +423,10 @@ function killedIn({ simulation, hasForgotten }: Running, periods: readonly Fault
   return new Set(killed.map(({ operation }) => operation));
 }
 
-/** What is still open at the end: with a function that waits for it, or with one that a fault has ended. */
+/**
+ * Counts the operations pending at the end: `stuck` if their function is still waiting, `lost` if it was
+ * killed.
+ */
 function unfinished(
   { simulation, loopingSince }: Running,
   killed: ReadonlySet<OperationId>,

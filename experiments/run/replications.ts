@@ -1,4 +1,4 @@
-/** Replications side by side: one piece of work each, with the progress of all of them together. */
+/** Runs replications in parallel and combines their progress. */
 
 import { relative } from "node:path";
 import { InputError } from "../../scenarios/format/input-error.ts";
@@ -16,7 +16,7 @@ export interface Progress {
   readonly replication: number;
   readonly runs: number;
   readonly runsDone: number;
-  /** Over all runs of the scenario; only grows. */
+  /** Summed over all runs of the scenario. Never decreases. */
   readonly simulatedNanos: number;
   readonly totalNanos: number;
   readonly events: number;
@@ -26,14 +26,14 @@ export interface Progress {
 export interface Run {
   readonly variant: string;
   readonly spec: ReplicationSpec;
-  /** What the scenario of the spec was read from, where that is of a variant. */
+  /** The source of the whole scenario, if the spec holds one of its variants. */
   readonly source?: ScenarioSource | undefined;
 }
 
 export interface ThreadOptions {
-  /** Runs at a time. */
+  /** The number of concurrent runs. */
   readonly jobs: number;
-  /** Who makes them; threads of this process unless somebody else does. @internal */
+  /** Executes the runs. Default: threads of this process. @internal */
   readonly workers?: Workers | undefined;
   readonly onProgress?: (progress: Progress) => void;
   readonly signal?: AbortSignal;
@@ -46,10 +46,10 @@ export const REPLICATION: Work<ReplicationSpec, ReplicationResult, ReplicationPr
   dependsOn: ({ scenario, ...spec }) => [spec, whatRuns(scenario), measuredHandlers(scenario)],
 };
 
-/** Starts a thread for the next runs. @internal */
+/** Starts a thread in advance for the next runs. @internal */
 export const startThreadAhead = (): void => startAhead(REPLICATION);
 
-/** The results in the order of the runs. Throws where it is stopped. @internal */
+/** Returns the results in the order of `runs`. Throws if the signal aborts any run. @internal */
 export async function runAll(runs: readonly Run[], options: ThreadOptions): Promise<ReplicationResult[]> {
   const results = await runUntilStopped(runs, options);
   return results.map((result) => {
@@ -58,7 +58,7 @@ export async function runAll(runs: readonly Run[], options: ThreadOptions): Prom
   });
 }
 
-/** The results in the order of the runs; undefined for those that were not over when the signal came. @internal */
+/** Returns the results in the order of `runs`, with undefined for runs that the signal aborted. @internal */
 export async function runUntilStopped(
   runs: readonly Run[],
   { jobs, workers = threads, onProgress, signal }: ThreadOptions,
@@ -79,7 +79,7 @@ export async function runUntilStopped(
     });
   };
   const results = new Array<ReplicationResult | undefined>(runs.length).fill(undefined);
-  // In their order: what is stopped early should have the first ones.
+  // Runs start in order, so that an interrupted command has the first replications.
   await eachOf(
     runs,
     jobs,
@@ -91,7 +91,7 @@ export async function runUntilStopped(
       const result = await workers.perform(REPLICATION, run.spec, asked).catch((error: unknown) => {
         throw error instanceof WorkLost ? lostRun(run, error) : error;
       });
-      // Charts show the first replication, or if that was stopped another.
+      // Charts show the first replication, or another one if the first was interrupted.
       const { replication } = run.spec;
       const isCharted = replication === 0 || results[i - replication] === undefined;
       results[i] = isCharted ? result : withoutSeries(result);
@@ -103,14 +103,17 @@ export async function runUntilStopped(
   return results;
 }
 
-/** Series are most of what a replication has: a thousand of a large deployment would not fit into memory. */
+/**
+ * Drops the time series, which are most of a result. 1,000 full results of a large deployment would not fit
+ * in memory.
+ */
 const withoutSeries = ({ series, places, ...rest }: ReplicationResult): ReplicationResult => ({
   ...rest,
   series: { ...series, operations: [], stations: [], pools: undefined },
   places: { ...places, places: [] },
 });
 
-/** Says how to see it happen. */
+/** Returns the error for a run that crashed its processes, with a command line that reproduces the run. */
 function lostRun(
   { variant, spec: { scenario, seed }, source = scenario.source }: Run,
   { message }: WorkLost,
@@ -127,7 +130,7 @@ function lostRun(
     ...loadedPrograms().files.map((file) => `--load ${shellWord(relative(process.cwd(), file))}`),
   ];
   return new InputError(
-    `a run ended every process that made it: ${message}. It may need more memory than the workers have. To see it: ${words.join(" ")}`,
+    `a run crashed every process that executed it: ${message}. It may need more memory than the workers have. To reproduce it: ${words.join(" ")}`,
   );
 }
 

@@ -1,12 +1,15 @@
 /**
- * What a run leaves behind: `result.json`, written for people and programs, and all that reports may see. Every number
- * has its unit in its name; times are integer nanoseconds of virtual time unless the name says otherwise.
+ * The types of `result.json`, which is the only input of reports. Every number has its unit in its name.
+ * Times are integer nanoseconds of simulated time unless the name says otherwise.
  */
 
 import type { ScenarioSource } from "../../scenarios/format/scenario.ts";
 import type { Impact } from "../faults/impact.ts";
 
-/** A mean over replications with its 95 % confidence interval (Student's t); no interval with fewer than two. */
+/**
+ * A mean over replications with its 95% confidence interval (Student's t). The bounds are null for a single
+ * replication.
+ */
 export interface Estimate {
   readonly mean: number;
   readonly low: number | null;
@@ -15,36 +18,42 @@ export interface Estimate {
 
 export interface OperationResult {
   readonly operation: string;
-  /** Completed in the measured window, all replications together. */
+  /** The operations that completed in the measured time, summed over replications. */
   readonly count: number;
   readonly failed: number;
-  /** Nobody knows what became of them: a time-out, or a function that died. */
+  /** The operations with an unknown outcome, because they timed out or their function died. */
   readonly unknown: number;
   readonly throughputPerSecond: Estimate;
   readonly meanNanos: Estimate;
   readonly p50Nanos: Estimate;
-  /** Absent in results of earlier versions, as `p95Nanos`. */
+  /** Like `p95Nanos`, absent in results of earlier versions. */
   readonly p75Nanos?: Estimate;
   readonly p90Nanos: Estimate;
   readonly p95Nanos?: Estimate;
   readonly p99Nanos: Estimate;
   readonly p999Nanos: Estimate;
   readonly maxNanos: Estimate;
-  /** The latency distribution of all replications together, as (latency, share at or below it), ascending. */
+  /**
+   * The latency CDF over all replications, in ascending order. `share` is the fraction at or below the
+   * latency.
+   */
   readonly cdf: readonly { readonly latencyNanos: number; readonly share: number }[];
 }
 
-/** A place where work queues: the I/O threads of a process, the cores of a host, a network interface, a disk. */
+/**
+ * A station is a resource with a queue: a process's I/O threads, a host's cores, a network interface or a
+ * disk.
+ */
 export interface StationResult {
-  /** `storage-1/io`. */
+  /** The station's name, such as `storage-1/io`. */
   readonly station: string;
-  /** The role the process plays, to group by: `storage`. */
+  /** The role of the process, such as `storage`. */
   readonly role: string;
   readonly kind: "threads" | "cores" | "disk" | "nic";
   readonly servers: number;
-  /** Busy share of all its servers, 0 to 1. */
+  /** The fraction of time that its servers were busy, from 0 to 1. */
   readonly utilisation: Estimate;
-  /** Time-weighted mean number waiting, not in service. */
+  /** The time-weighted mean number of waiting jobs, excluding those in service. */
   readonly queueLength: Estimate;
   readonly queueLengthMax: number;
   readonly waitMeanNanos: Estimate;
@@ -63,54 +72,56 @@ export interface CacheResult {
   readonly cache: string;
   readonly hits: number;
   readonly misses: number;
-  /** hits / (hits + misses); null when it was never asked. */
+  /** hits / (hits + misses), or null if there were no lookups. */
   readonly hitRate: number | null;
 }
 
-/** From when on an operation of a run without warm-up was steady. */
+/** The time at which one metric of one operation reached steady state in the pilot run of `warmup: auto`. */
 export interface SettledSeries {
   readonly variant: string;
   readonly operation: string;
   readonly of: "p50" | "throughput";
-  /** null: it was not within the run. */
+  /** Null if the metric never reached steady state. */
   readonly endNanos: number | null;
 }
 
-/** Pools of workers, looked at in regular intervals from the start of the warm-up on; all nodes together. */
+/** Worker pools, summed over all nodes and sampled at regular intervals from the start of the warm-up. */
 export interface PoolSeries {
   readonly intervalNanos: number;
   readonly functions: readonly {
     readonly name: string;
     readonly workers: readonly number[];
-    /** Calls that ran, and calls that waited for a worker. */
+    /** The number of running calls. `waiting` counts the calls that were queued for a worker. */
     readonly running: readonly number[];
     readonly waiting: readonly number[];
   }[];
 }
 
-/** Values per interval of virtual time, over the whole run including the warm-up; the first replication. */
+/**
+ * Time series of the first replication, with one value per interval of simulated time, including the warm-up.
+ */
 export interface SeriesResult {
   readonly intervalNanos: number;
   readonly operations: readonly {
     readonly operation: string;
     readonly completedPerSecond: readonly number[];
-    /** null in an interval without a completion. */
+    /** Null in an interval without completions. */
     readonly p50Nanos: readonly (number | null)[];
     readonly p99Nanos: readonly (number | null)[];
   }[];
-  /** Of more than 10,000, those that did anything. */
+  /** If there are more than 10,000 stations, the idle ones are omitted. */
   readonly stations: readonly {
     readonly station: string;
     readonly role: string;
     readonly utilisation: readonly number[];
-    /** Mean number waiting, not in service. Absent in results of earlier versions. */
+    /** The mean number of waiting jobs, excluding those in service. Absent in results of earlier versions. */
     readonly queueLength?: readonly number[];
   }[];
-  /** Absent in systems without. */
+  /** Absent if the system has no worker pools. */
   readonly pools?: PoolSeries;
 }
 
-/** Where the time of an operation went: mean time per phase, in the order an operation passes them. */
+/** The latency breakdown of an operation: the time spent in each phase, in the order of the phases. */
 export interface AnatomyResult {
   readonly operation: string;
   readonly sampled: number;
@@ -121,55 +132,58 @@ export interface AnatomyResult {
   }[];
 }
 
-/** A fault, or an order of the operator, as it happened in one replication. Times count from the start of the warm-up. */
+/** One occurrence of a fault or an operator's reconfiguration. Times count from the start of the warm-up. */
 export interface FaultPeriodResult {
   readonly replication: number;
-  /** Which fault of the scenario, as tables and charts call it: `crash primary`. */
+  /** The fault's label in tables and charts, such as `crash primary`. */
   readonly fault: string;
-  /** As in sim/faults/fault.ts, or `reconfigure`. */
+  /** A kind from sim/faults/fault.ts, or `reconfigure`. */
   readonly kind: string;
-  /** The processes it struck, without the workers of engines that it struck. */
+  /** The affected processes. The workers of an affected engine are not listed. */
   readonly struck: readonly string[];
   readonly fromNanos: number;
-  /** null: it lasted to the end of the run. */
+  /** Null if the fault lasted to the end of the run. */
   readonly untilNanos: number | null;
-  /** What it did to each operation; empty for faults beyond the first hundred of a replication. */
+  /** The impact on each operation. Empty after the first 100 faults of a replication. */
   readonly operations: readonly Impact[];
-  /** Where it overlaps other faults: when the first of them began. Its `operations` then show their doing as well as its own. */
+  /**
+   * If this fault overlaps others, the start of the first of them. `operations` then includes their effects
+   * too.
+   */
   readonly togetherFromNanos?: number;
-  /** Only of the first of faults that overlap: what they did together, from its beginning on. */
+  /** The combined impact of overlapping faults. Present only on the first of them. */
   readonly together?: readonly Impact[];
 }
 
-/** The end of a view in one replication, and what followed; null for what never came. */
+/** The timeline of one view change in one replication. A stage that was never reached is null. */
 export interface ViewChangeResult {
   readonly replication: number;
   /** The view that ended. */
   readonly viewId: number;
-  /** The last fault or order of the operator that began before it; null for none. */
+  /** The last fault or reconfiguration that began before the view change, or null if there was none. */
   readonly cause: string | null;
   readonly causeNanos: number | null;
-  /** The first node learned of the freeze. */
+  /** When the first node learned that the view was frozen. */
   readonly frozenNanos: number;
-  /** The controller had what it needs to end the logs. */
+  /** When the controller had enough seal reports to close the logs. */
   readonly sealedNanos: number | null;
-  /** The first node learned of the next view. */
+  /** When the first node learned of the next view. */
   readonly nextViewNanos: number | null;
-  /** The first append of a later view completed. */
+  /** When the first append in a later view completed. */
   readonly firstAppendNanos: number | null;
 }
 
-/** The time around a fault of the first replication, finely divided. */
+/** A fine-grained time series around one fault of the first replication. */
 export interface CloseUpResult {
   readonly fault: string;
-  /** When it began, and when the picture of it begins. */
+  /** The start of the fault. The series starts at `fromNanos`. */
   readonly atNanos: number;
   readonly fromNanos: number;
   readonly intervalNanos: number;
   readonly operations: readonly {
     readonly operation: string;
     readonly completedPerSecond: readonly number[];
-    /** null in an interval without a completion. */
+    /** Null in an interval without completions. */
     readonly p50Nanos: readonly (number | null)[];
     readonly maxNanos: readonly (number | null)[];
   }[];
@@ -177,13 +191,13 @@ export interface CloseUpResult {
 
 export interface OutageResult {
   readonly operation: string;
-  /** The longest time of a replication's measured part without a completion. */
+  /** The longest gap between completions in a replication's measured time. */
   readonly longestNanos: Estimate;
-  /** Of all replications. */
+  /** The longest gap in any replication. */
   readonly maxNanos: number;
 }
 
-/** What faults and orders of the operator did. */
+/** The effects of faults and reconfigurations. */
 export interface FaultsResult {
   readonly periods: readonly FaultPeriodResult[];
   readonly viewChanges: readonly ViewChangeResult[];
@@ -194,27 +208,30 @@ export interface FaultsResult {
 export interface ExpectationResult {
   /** As written in the scenario: `append.p50 < 2ms`. */
   readonly expression: string;
-  /** The measured value, in nanoseconds, per second or as a share. */
+  /** The measured value: nanoseconds, a rate per second or a count. Null if there was nothing to measure. */
   readonly measured: number | null;
   readonly held: boolean;
 }
 
-/** A latency that was measured of the real system, and what the run had. */
+/** A latency measured on the real system, compared with the simulated one. */
 export interface MeasurementResult {
   readonly operation: string;
   readonly metric: "p50" | "p75" | "p90" | "p95" | "p99" | "p999" | "mean";
   readonly measuredNanos: number;
   readonly simulatedNanos: Estimate;
-  /** Of the simulated mean over the measured value: 0.1 is 10 % too slow. */
+  /** The relative error of the simulated value: 0.1 means 10% higher than measured. */
   readonly difference: number;
-  /** The scenario's `clockError` of the operation: the simulated value is what clocks that are off by so much would show. Absent: it is the true one. */
+  /**
+   * The scenario's `clockError` for this operation. If present, the simulated value includes that clock
+   * error.
+   */
   readonly clockErrorNanos?: number;
 }
 
 export interface ViolationResult {
-  /** The invariant: `A3`. */
+  /** The invariant's name, such as `A3`. */
   readonly invariant: string;
-  /** What the invariant says. */
+  /** The invariant's description. */
   readonly rule: string;
   readonly replication: number;
   readonly atNanos: number;
@@ -224,59 +241,68 @@ export interface ViolationResult {
 export interface VariantResult {
   /** The variant's name; `base` when the scenario has no variants. */
   readonly variant: string;
-  /** What the variant changes, as path and value as written. */
+  /** The fields that the variant overrides, with paths and values as written. */
   readonly settings: Readonly<Record<string, unknown>>;
   readonly replications: number;
-  /** One per replication, in order of their seeds. */
+  /** One per replication, in seed order. */
   readonly digests: readonly string[];
   readonly seeds: readonly number[];
   readonly events: number;
   readonly operations: readonly OperationResult[];
   readonly stations: readonly StationResult[];
-  /** A sentence or two that name what limits the system, or say that nothing is near its limit. */
+  /** A description of the bottleneck, or a statement that there is none. */
   readonly bottleneck: string;
-  /** How much was asked for and how much was answered, each second; absent where that was the same, and where answers decide what is asked. */
+  /**
+   * Offered and served requests per second. Absent if the offered load was served, or if there are
+   * closed-loop clients.
+   */
   readonly shortfall?: { readonly offeredPerSecond: number; readonly servedPerSecond: number };
   readonly messages: readonly MessageResult[];
   readonly caches: readonly CacheResult[];
-  /** Other named counts of the models, summed over replications. */
+  /** The models' other counters, summed over replications. */
   readonly counters: Readonly<Record<string, number>>;
   readonly series: SeriesResult;
   readonly anatomy: readonly AnatomyResult[];
-  /** Absent where nothing was to go wrong and nothing to be reconfigured. */
+  /** Absent if the scenario has no faults and no reconfigurations. */
   readonly faults?: FaultsResult;
   readonly expectations: readonly ExpectationResult[];
-  /** Absent where the scenario names no measurement. */
+  /** Absent if the scenario lists no measurements of a real system. */
   readonly measurements?: readonly MeasurementResult[];
   /** The first violations of each invariant in each replication. */
   readonly violations: readonly ViolationResult[];
-  /** How many there were in all, by invariant. */
+  /** The total number of violations, by invariant. */
   readonly violationCounts: Readonly<Record<string, number>>;
-  /** Things a reader must know: no steady state, operations still running at the end. */
+  /**
+   * Conditions that make the results unreliable, such as no steady state or operations still pending at the
+   * end.
+   */
   readonly warnings: readonly string[];
 }
 
-/** All that was measured of a scenario, variant by variant: what `result.json` holds. Times are nanoseconds. */
+/** The results of a scenario, by variant: the content of `result.json`. Times are in nanoseconds. */
 export interface ScenarioResult {
   readonly format: "bokisim-result-1";
   readonly bokisimVersion: string;
   readonly scenario: string;
   readonly summary: string;
   readonly file: string;
-  /** The text of the file, and what the command line changed: with it and the version the run can be had again. */
+  /** The scenario's text and the command line's overrides. With the same version, they reproduce the run. */
   readonly source?: ScenarioSource;
   readonly seed: number;
   readonly warmupNanos: number;
-  /** What the length of the warm-up was found from; only of scenarios with `warmup: auto`. */
+  /** The pilot results from which the warm-up was chosen. Present only with `warmup: auto`. */
   readonly settled?: readonly SettledSeries[];
   readonly durationNanos: number;
   readonly checked: boolean;
   readonly invariantsChecked: boolean;
-  /** The system has none that could be checked. */
+  /** Set if the system has no invariants to check. */
   readonly withoutInvariants?: true;
   readonly variants: readonly VariantResult[];
-  /** Where somebody stopped it: how many runs it is made of, and how many there should have been. Variants without any are missing. */
+  /**
+   * If the command was interrupted, the numbers of finished and planned runs. Variants with no finished run
+   * are omitted.
+   */
   readonly stopped?: { readonly runsDone: number; readonly runs: number };
-  /** No expectation and no invariant failed in any variant. */
+  /** Whether all expectations and invariants held in all variants. */
   readonly held: boolean;
 }

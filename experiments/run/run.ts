@@ -1,4 +1,4 @@
-/** Runs a scenario: every variant, every replication, on as many threads as asked for, to one result. */
+/** Runs every variant and replication of a scenario in parallel, and combines them into one result. */
 
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
 import { variantsOf } from "../../scenarios/format/variants.ts";
@@ -30,28 +30,30 @@ import { hasInvariants, runsUserCode } from "./system-queries.ts";
 import { settleWarmup, unsettled } from "./warmup.ts";
 
 export interface RunOptions extends ThreadOptions {
-  /** Run in checked mode: slower by a factor of twenty or more, and every state is immutable. */
+  /** Runs in checked mode, in which every state is immutable. It is at least 20 times slower. */
   readonly checked: boolean;
-  /** Takes the history of the first replication of the first variant, a line an operation, once everything has run. */
+  /**
+   * Called after all runs with the history of the first variant's first replication, one line per operation.
+   */
   readonly onHistory?: ((lines: readonly string[]) => void) | undefined;
-  /** What is traced of the first replication of the first variant; `onTrace` takes it once everything has run. */
+  /** The trace to record for the first variant's first replication. `onTrace` receives it after all runs. */
   readonly trace?: TraceRequest | undefined;
   readonly onTrace?: ((trace: Trace) => void) | undefined;
 }
 
-/** For experiments that judge a run by more than its result has. @internal */
+/** Options for experiments that need more of a run than its result contains. @internal */
 export interface LookingOptions extends RunOptions {
-  /** Takes what waited for workers and the like in the first replication of the first variant, once everything has run. */
+  /** Called after all runs with the pool samples of the first variant's first replication. */
   readonly onPlaces?: ((places: PlacesSeries) => void) | undefined;
 }
 
 /**
- * Variants see the same seeds, so that their arrivals and link delays are the same and differences are paired. Where the signal comes in
- * between, the result is made of the runs that are over; without any it throws.
+ * Runs a scenario. Variants use the same seeds, so they get the same arrivals and link delays and can be
+ * compared in pairs. If the signal aborts, returns the finished runs, or throws if there are none.
  * @internal
  */
 export async function runScenario(given: AnyScenario, options: LookingOptions): Promise<ScenarioResult> {
-  // Whoever waits for a run may change them meanwhile.
+  // Hashed first, because the user may edit the programs during the run.
   const programs = runsUserCode(given) ? programsHash() : undefined;
   const code = builtVersion();
   const { scenario, found } = await settleWarmup(given, options);
@@ -60,7 +62,7 @@ export async function runScenario(given: AnyScenario, options: LookingOptions): 
   const mode = options.checked ? "checked" : "fast";
   const runs: Run[] = variants.flatMap((variant, i) =>
     Array.from({ length: variant.scenario.replications }, (_, replication) => {
-      // The variants of a scenario are not sent along with each of them.
+      // Avoids sending the list of all variants with every run.
       const alone: AnyScenario = { ...variant.scenario, variants: [] };
       const seed = variant.scenario.seed + replication;
       const isFirst = i === 0 && replication === 0;

@@ -1,10 +1,10 @@
 import { InputError } from "../../scenarios/format/input-error.ts";
 
-/** More runs of the same tell nobody more, and a mistyped number would fill the memory. */
+/** More seeds would add no information, and a mistyped count could exhaust memory. */
 const SEEDS_MAX = 10_000;
 
-/** `what`: as it is called where the number was given, such as `--seeds`. */
+/** Validates a number of seeds. `what` names the option in the error, such as `--seeds`. */
 export function expectSeeds(what: string, count: number): void {
   if (Number.isInteger(count) && count >= 1 && count <= SEEDS_MAX) return;
-  throw new InputError(`${what} ${count}: a whole number from 1 to ${SEEDS_MAX} is wanted`);
+  throw new InputError(`${what} ${count}: expected an integer from 1 to ${SEEDS_MAX}`);
 }

@@ -1,4 +1,4 @@
-/** A `result.json` that is read again: of all that it holds, what the run needs that is to be had once more. */
+/** Reads the fields of a `result.json` that are needed to reproduce its runs. */
 
 import { z } from "zod";
 import { storedAs } from "../../scenarios/format/files/stored.ts";
@@ -30,10 +30,10 @@ const result = z.object({
 });
 
 export type StoredResult = Readonly<z.output<typeof result>>;
-/** What runs are held against; a `ScenarioResult` has it as well. */
+/** The earlier runs that a repeated run is checked against. A `ScenarioResult` has these fields too. */
 export type RunsBefore = Pick<StoredResult, "bokisimVersion" | "variants">;
 
-/** Throws an `InputError` that names the file and what is wrong with it. */
+/** Parses a stored result. Throws an `InputError` that names the file and the problem. */
 export function readResult(text: string, file: string): StoredResult {
   let found: unknown;
   try {
@@ -46,9 +46,9 @@ export function readResult(text: string, file: string): StoredResult {
     throw new InputError(`${file} is not the result.json of a run: its format is ${JSON.stringify(format)}`);
   }
   if (source === undefined) {
-    throw new InputError(`${file} does not hold its scenario, as results of earlier versions; run it again`);
+    throw new InputError(`${file} does not contain its scenario, because an earlier version of bokisim wrote it; run the scenario again`);
   }
   const stored = storedAs(result, found);
   if (stored.ok) return stored.content;
-  throw new InputError(`${file} is not as bokisim wrote it: ${stored.mistake}; run its scenario again`);
+  throw new InputError(`${file} is damaged or has been edited: ${stored.mistake}; run the scenario again`);
 }

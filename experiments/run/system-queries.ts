@@ -30,7 +30,7 @@ export function operationMissing(scenarios: readonly AnyScenario[], operation: s
   const known = scenarios.map(knownOperations);
   if (known.some((each) => each === undefined || each.includes(operation))) return undefined;
   const names = [...new Set(known.flatMap((each) => each ?? []))];
-  return `there is no operation "${operation}"${suggestion(operation, names, "there are")}`;
+  return `there is no operation "${operation}"${suggestion(operation, names, "operations")}`;
 }
 
 /** A scenario field, as `--set` takes it, with its current and its doubled value. */

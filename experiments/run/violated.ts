@@ -1,9 +1,9 @@
-/** What experiments of many runs keep of the invariants, which `check: on` has checked in each. */
+/** The invariant violations that an experiment with many runs reports if the scenario has `check: on`. */
 
 import type { VariantResult } from "./result.ts";
 
 export interface Violated {
-  /** Invariants that did not hold, by name; absent where all did, or none were checked. */
+  /** The names of the violated invariants. Absent if all held or none were checked. */
   readonly violated?: readonly string[];
 }
 

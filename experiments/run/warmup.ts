@@ -1,4 +1,7 @@
-/** `warmup: auto`: how long a scenario takes to settle, found in runs made for that alone (docs/guides/experiments.md, "Warm-up"). */
+/**
+ * `warmup: auto`: pilot runs determine how long a scenario takes to reach steady state
+ * (docs/guides/experiments.md, "Warm-up").
+ */
 
 import { formatQuantity, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
@@ -9,14 +12,18 @@ import type { ReplicationResult } from "./replication.ts";
 import { type Run, runAll, type ThreadOptions } from "./replications.ts";
 import type { SettledSeries } from "./result.ts";
 
-/** Narrow intervals: a warm-up is a whole number of fives of them. */
+/** The intervals in a pilot run. They must be short, because MSER-5 truncates in batches of five. */
 const PILOT_POINTS = 300;
-/** What a beginning, or a half, must differ by from the rest to count: of the rest's mean, and in standard errors. */
+/**
+ * Thresholds for a significant difference. The initial transient must differ from the rest by
+ * `DIFFERENCE_MIN` of the mean, and two drifting halves by `DRIFT_MIN`. Both must also exceed `ERRORS_MIN`
+ * standard errors.
+ */
 const DIFFERENCE_MIN = 0.02;
 const DRIFT_MIN = 0.1;
 const ERRORS_MIN = 3;
 
-/** A warm-up, and what its length was found from. */
+/** A detected warm-up, with the pilot results that it is based on. */
 export interface FoundWarmup {
   readonly nanos: Nanos;
   readonly settled: readonly SettledSeries[];
@@ -25,13 +32,14 @@ export interface FoundWarmup {
 /** @internal */
 export interface Settled {
   readonly scenario: AnyScenario;
-  /** What was looked at; undefined where the scenario says how long its warm-up is. */
+  /** The pilot results. Undefined if the scenario has a fixed warm-up. */
   readonly found: readonly SettledSeries[] | undefined;
 }
 
 /**
- * The scenario and its variants with the warm-up they need: the longest of all, so that variants stay paired. Each is run once, without a
- * warm-up, for as long as it will be measured. Where something does not settle in that time, half of it is taken.
+ * Resolves `warmup: auto`. Each variant runs once for its full duration without a warm-up. All variants then
+ * get the longest detected warm-up, so that they stay paired. If a metric never settles, its warm-up is half
+ * the duration.
  * @internal
  */
 export async function settleWarmup(scenario: AnyScenario, options: ThreadOptions): Promise<Settled> {
@@ -40,7 +48,10 @@ export async function settleWarmup(scenario: AnyScenario, options: ThreadOptions
   return { scenario: withWarmup(scenario, warmup.nanos), found: warmup.settled };
 }
 
-/** The warm-up that those need that do not say, the longest of all; undefined: all of them say. @internal */
+/**
+ * Returns the longest warm-up that the variants with `warmup: auto` need, or undefined if there are none.
+ * @internal
+ */
 export async function findWarmup(
   variants: readonly Pick<VariantOf<AnyScenario>, "name" | "scenario">[],
   options: ThreadOptions,
@@ -60,10 +71,13 @@ export async function findWarmup(
   return { nanos: Math.max(0, ...settled.map(({ endNanos }) => endNanos ?? halfNanos)), settled };
 }
 
-/** `warmup=120ms`, as `--set` takes it. @internal */
+/** Returns a `--set` value such as `warmup=120ms`. @internal */
 export const warmupSetting = (nanos: Nanos): string => `warmup=${formatQuantity(TIME, nanos)}`;
 
-/** With the warm-up wherever it was left open; a result can be had again from its source without looking for it once more. */
+/**
+ * Replaces `warmup: auto` with the given length. The source records it too, so that reproducing the result
+ * needs no pilot run.
+ */
 function withWarmup<S extends AnyScenario>(scenario: S, warmupNanos: Nanos): S {
   const { source } = scenario;
   const found = { warmupNanos, detectWarmup: false };
@@ -79,7 +93,7 @@ function withWarmup<S extends AnyScenario>(scenario: S, warmupNanos: Nanos): S {
   };
 }
 
-/** What the median and the throughput of each operation say; operations too rare to say anything are left out. */
+/** Returns the settling times of each operation's median and throughput. Rare operations are omitted. */
 function settledSeries(variant: string, { series }: ReplicationResult): SettledSeries[] {
   const { intervalNanos, operations } = series;
   return operations.flatMap(({ operation, p50Nanos, completed }) =>
@@ -92,8 +106,9 @@ function settledSeries(variant: string, { series }: ReplicationResult): SettledS
 }
 
 /**
- * The index of the first value that belongs to the steady part: where MSER-5 puts it, if what comes before is another thing and not
- * another draw. null: what is left still drifts; undefined: there are too few values.
+ * Returns the index at which a series reaches steady state. That is the MSER-5 truncation point if the
+ * earlier values differ significantly from the rest, and 0 otherwise. Returns null if the rest still drifts,
+ * and undefined if there are too few values.
  * @internal
  */
 export function endOfWarmup(series: readonly (number | null)[]): number | null | undefined {
@@ -107,7 +122,7 @@ export function endOfWarmup(series: readonly (number | null)[]): number | null |
   return end > 0 && differ(before, rest, DIFFERENCE_MIN) ? known[end]!.index : 0;
 }
 
-/** Whether the means of two stretches differ by more than that share of the second, and by more than chance. */
+/** Whether two means differ by more than the fraction `share` of the second, and by more than noise. */
 function differ(before: readonly number[], after: readonly number[], share: number): boolean {
   const [first, rest] = [mean(before), mean(after)];
   const variance = mean(after.map((value) => (value - rest) ** 2));
@@ -118,7 +133,7 @@ function differ(before: readonly number[], after: readonly number[], share: numb
 const mean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
-/** What a reader must know of a variant that did not settle. @internal */
+/** Returns warnings for the metrics of a variant that never reached steady state. @internal */
 export function unsettled(
   variant: string,
   { durationNanos }: Pick<AnyScenario, "durationNanos">,
@@ -128,7 +143,7 @@ export function unsettled(
   return found.flatMap(({ variant: whose, operation, of, endNanos }) =>
     whose === variant && endNanos === null
       ? [
-          `the ${named[of]} of ${operation} never became steady in ${formatQuantity(TIME, durationNanos)} without a warm-up: half of that was left out, and means describe no steady state.`,
+          `the ${named[of]} of ${operation} never became steady in a pilot run of ${formatQuantity(TIME, durationNanos)}. Half that time was used as warm-up, and the results do not describe a steady state.`,
         ]
       : [],
   );

@@ -1,9 +1,9 @@
-/** What of a scenario its runs depend on. */
+/** The parts of a scenario that affect its runs. Cached runs are keyed by them. */
 
 import { isHandler } from "../../models/system/run/operation-names.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 
-/** What is only said or asked of the runs, which people add to once they have seen them, and how many runs there are otherwise. */
+/** Fields that do not affect a single run. Users often edit them after seeing the results. */
 const BESIDE_RUNS = new Set<string>([
   ...(["file", "source", "written", "summary", "remarks", "expectations", "measurements"] as const),
   "replications",
@@ -17,7 +17,7 @@ export function whatRuns({ variants, ...scenario }: AnyScenario): unknown {
   };
 }
 
-/** What handlers take is measured only where somebody expects or has measured something of it. */
+/** Returns the handlers whose latency is recorded: those named by an expectation or a measurement. */
 export function measuredHandlers({ variants, ...scenario }: AnyScenario): readonly string[] {
   const all = [scenario, ...variants.map((each) => each.scenario)];
   const asked = all.flatMap(({ expectations, measurements }) => [...expectations, ...measurements]);

@@ -1,4 +1,4 @@
-/** What a module is that threads load: its default export does one piece of work. */
+/** The worker side of a task. `onThread` wraps a function as the default export of a worker module. */
 
 import { setTimeout } from "node:timers/promises";
 import type { MessagePort } from "node:worker_threads";
@@ -8,19 +8,22 @@ import { expectSamePrograms, type LoadedPrograms } from "../../scenarios/program
 import { loadSystems } from "../../scenarios/systems/load-systems.ts";
 import { builtVersion } from "../run/code-version.ts";
 
-/** As it comes to the thread. */
+/** The message that a thread receives for one task. */
 export interface Handed<Task> {
   readonly task: Task;
-  /** The code that asks, of an installed package. */
+  /** The caller's code version, if the caller is an installed package. */
   readonly code: string | undefined;
-  /** What the user had loaded when this was asked for: the thread may have been started before. */
+  /** The programs that were loaded when the task was submitted. The thread may have started earlier. */
   readonly programs: LoadedPrograms;
-  /** Undefined: nobody asks for progress. */
+  /** The port for progress reports. Undefined if the caller wants none. */
   readonly port: MessagePort | undefined;
 }
 
-/** What a thread or process says that was started when another package had taken the place of the one that asks: runs of both would pass for one's. */
-export const UPDATED = "bokisim has been updated since this began: begin again";
+/**
+ * The error of a worker that started after the package was replaced on disk. Continuing would mix the runs of
+ * two versions.
+ */
+export const UPDATED = "bokisim was updated while this command was running; run the command again";
 
 export function onThread<Task, Result, Progress = never>(
   perform: (task: Task, report: (progress: Progress) => void) => Result | Promise<Result>,
@@ -47,12 +50,18 @@ async function loadOnThisThread(programs: LoadedPrograms): Promise<void> {
   expectSamePrograms(programs);
 }
 
-/** A program may have something to do with files all the time. */
+/** Limits the wait for output, because a program may never stop doing file I/O. */
 const WRITING_MILLIS_MAX = 5_000;
-/** Or nobody reads what it prints: to wait in vain once is enough. */
+/**
+ * False after one wait has timed out, for example because nothing reads the output. Later tasks then skip the
+ * wait.
+ */
 let isWaitedFor = true;
 
-/** What programs have printed or given to streams is written only while the thread waits, and a thread without work is asleep or ended. */
+/**
+ * Waits until the output of user programs is flushed. Streams make progress only while the event loop runs,
+ * and an idle thread is blocked or terminated.
+ */
 async function allWritten(): Promise<void> {
   const until = performance.now() + WRITING_MILLIS_MAX;
   const isWriting = () =>
@@ -63,10 +72,10 @@ async function allWritten(): Promise<void> {
   isWaitedFor = performance.now() < until;
 }
 
-/** Wall time between two messages, in milliseconds; it draws no more often. */
+/** The minimum wall time between progress reports. The display is not redrawn more often. */
 const REPORT_EVERY_MILLIS = 50;
 
-/** Progress is shown to people; nothing in the simulation sees this clock. */
+/** Throttles progress reports. The wall clock affects only the display, never the simulation. */
 function throttled<Progress>(port: MessagePort): (progress: Progress) => void {
   let reportedAt = 0;
   return (progress) => {

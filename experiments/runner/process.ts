@@ -1,4 +1,4 @@
-/** What a process does that works for another one (processes.ts). */
+/** The entry point of a child process that executes tasks for its parent (processes.ts). */
 
 import type { MessagePort } from "node:worker_threads";
 import type { Handed } from "./on-thread.ts";
@@ -6,12 +6,12 @@ import type { Answer, Order } from "./processes.ts";
 import { pack } from "./queue/parcel.ts";
 
 const parent = process.ppid;
-/** Where nobody is left to hear it, `disconnect` ends this. */
+/** Ignores send errors: if the parent is gone, the `disconnect` handler ends this process. */
 const answer = (what: Answer): void => void process.send!(what, () => {});
 
 const port = {
   postMessage(progress: unknown) {
-    // While it works it hears of nothing, also not that nobody is left who would take the result.
+    // A busy process receives no events, so it must poll to notice that its parent has died.
     if (process.ppid !== parent) process.exit();
     answer({ progress });
   },

@@ -1,6 +1,6 @@
 /**
- * Work in processes of their own: nobody knows what it may do to the process that it is in. One that runs out of memory ends alone, and nobody wonders
- * which of several it was.
+ * Executes each task in a separate child process. A task that crashes or runs out of memory then kills only
+ * its own process, and it is clear which task was responsible.
  */
 
 import { type ChildProcess, fork } from "node:child_process";
@@ -11,7 +11,7 @@ import type { Product, Thrown } from "./queue/parcel.ts";
 import { compiledEnvironment } from "./start-thread.ts";
 import type { Asked } from "./workers.ts";
 
-/** What a process is asked for. */
+/** A task, as sent to a child process. */
 export interface Order {
   readonly module: string;
   readonly task: unknown;
@@ -19,18 +19,21 @@ export interface Order {
   readonly programs: ReturnType<typeof loadedPrograms>;
 }
 
-/** What it says of it: at last a result, or what was thrown. */
+/** A message from a child process: progress, and finally a result or an error. */
 export type Answer = { readonly progress: unknown } | Product | { readonly thrown: Thrown };
 
-/** It ended in the middle of its work, and nobody had asked it to. */
+/** A child process exited unexpectedly during a task. */
 export class ProcessLost extends Error {
   override readonly name = "ProcessLost";
 }
 
 export interface Processes {
-  /** What comes of a task of the module. Throws what the module throws, or that the process was lost, or the signal's reason. */
+  /**
+   * Runs a task of the module. Rejects with the module's error, with `ProcessLost`, or with the signal's
+   * reason.
+   */
   make(module: URL, task: unknown, asked: Asked<unknown>): Promise<Product>;
-  /** Ends those that wait for more to do. */
+  /** Stops the idle processes. */
   close(): void;
 }
 
@@ -88,7 +91,7 @@ function startProcess(): ChildProcess {
   return fork(fileURLToPath(new URL("./process.ts", import.meta.url)), {
     env: compiledEnvironment(),
     serialization: "advanced",
-    // What programs of users print is nothing that anybody waits for here.
+    // Discards what user programs print to stdout.
     stdio: ["ignore", "ignore", "inherit", "ipc"],
   });
 }

@@ -1,6 +1,6 @@
-/** Starting threads that simulate. */
+/** Starts simulation threads. */
 
-// Not by name: Node 20 has no compile cache, and an import of what is not there fails.
+// A default import, because Node 20 has no compile cache and a named import of a missing export fails.
 import nodeModule from "node:module";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -8,15 +8,15 @@ import { setFlagsFromString } from "node:v8";
 import { Piscina } from "piscina";
 
 /**
- * Room for new objects, in MiB for each thread. V8 begins with much less and grows: meanwhile it collects often, and copies what would be garbage
- * a moment later.
+ * The size of each thread's young generation. V8 starts with much less, and until it grows, frequent
+ * collections copy objects that are about to become garbage.
  */
 const YOUNG_MIB = 32;
 
-/** A thread that runs the default export of the module, one call after the other. */
+/** Starts a thread that runs the module's default export, one call at a time. */
 export function startThread<Task, Result>(module: URL): Piscina<Task, Result> {
   compileFor(module);
-  // A limit of `Worker` has the largest size only.
+  // Uses V8 flags, because a worker's `resourceLimits` can set only the maximum size.
   for (const end of ["max", "min"]) setFlagsFromString(`--${end}-semi-space-size=${YOUNG_MIB}`);
   return new Piscina<Task, Result>({
     filename: module.href,
@@ -27,8 +27,9 @@ export function startThread<Task, Result>(module: URL): Piscina<Task, Result> {
 }
 
 /**
- * TypeScript this thread compiles first, so that others need no type stripper of their own: Node's is WebAssembly, and V8 can fail a check and end
- * the process when instances of it come and go with the threads (https://github.com/nodejs/node/issues/64500).
+ * Compiles TypeScript on this thread first, so that workers need no type stripper. Node's stripper is
+ * WebAssembly, and V8 can crash when its instances are created and destroyed with threads
+ * (https://github.com/nodejs/node/issues/64500).
  */
 function compileFor(module: URL): void {
   if (!module.pathname.endsWith(".ts")) return;
@@ -38,12 +39,12 @@ function compileFor(module: URL): void {
 }
 
 /**
- * In which threads and processes find compiled what they load: they start in a third of the time. Where the cache cannot be written they work as well,
- * and start slower.
+ * Returns an environment in which workers share this process's compile cache, which cuts their start-up time
+ * to a third. If the cache is not writable, they only start more slowly.
  */
 export function compiledEnvironment(): NodeJS.ProcessEnv {
   nodeModule.enableCompileCache?.();
-  // In a folder for this version of Node, which they will add to what they are told.
+  // Node appends a version-specific folder to the cache path, so workers get the parent directory.
   const directory = nodeModule.getCompileCacheDir?.();
   return directory === undefined ? process.env : { ...process.env, NODE_COMPILE_CACHE: dirname(directory) };
 }

@@ -1,4 +1,4 @@
-/** Workers that are threads of this process. */
+/** Executes tasks on threads of this process. */
 
 import { setImmediate } from "node:timers/promises";
 import { MessageChannel } from "node:worker_threads";
@@ -13,7 +13,10 @@ import type { Asked, Work, Workers } from "./workers.ts";
 
 type Thread = Piscina<Handed<unknown>, unknown>;
 
-/** How long a thread waits for more to do. Searches and sweeps run one scenario after another, and others should not keep its memory. */
+/**
+ * How long an idle thread is kept. Searches and sweeps reuse it within this time, and other callers get the
+ * memory back.
+ */
 const PATIENCE_MILLIS = 1_000;
 
 interface Waiting {
@@ -23,7 +26,7 @@ interface Waiting {
   readonly patience: NodeJS.Timeout | undefined;
 }
 
-/** Threads without work. Their code is compiled, which takes the first run of a thread longer than the run itself where that is short. */
+/** Idle threads. Reuse matters, because compiling the code takes a new thread longer than a short run. */
 const waiting = new Map<Thread, Waiting>();
 
 let generation = 0;
@@ -39,7 +42,9 @@ export function retireProgramThreads(): void {
 const programsState = (): string | undefined =>
   hasPrograms() ? `${loadedPrograms().codeHash} ${generation}` : undefined;
 
-/** Starts a thread for the next piece of such work. That takes as long as to read a scenario, so whoever is about to do so need not wait for both. */
+/**
+ * Starts a thread in advance. That takes as long as loading a scenario, so the caller can overlap the two.
+ */
 export function startAhead({ module: { href } }: Pick<Work<never, unknown>, "module">): void {
   if (![...waiting.values()].some(({ module }) => module === href))
     waiting.set(startThread(new URL(href)), { module: href, programs: programsState(), patience: undefined });
@@ -63,7 +68,7 @@ function putBack(thread: Thread, module: string, programs: string | undefined): 
   waiting.set(thread, { module, programs, patience: setTimeout(end, PATIENCE_MILLIS).unref() });
 }
 
-/** Each thread has a copy of all code, and a program may ask for hundreds of runs at once. */
+/** Each thread holds a copy of all code, and a script may request hundreds of runs concurrently. */
 const limit = createLimiter(maxThreads());
 
 export const threads: Workers = {
@@ -71,8 +76,8 @@ export const threads: Workers = {
 };
 
 /**
- * What a thread has printed comes through another port than its result and may be overtaken by it, although it was sent first. The next immediate may
- * follow without a look at the ports; before the one after it Node has read them all.
+ * Waits for a thread's printed output, which uses a different port than its result and may arrive later. One
+ * `setImmediate` can fire before Node polls the ports, but two cannot.
  */
 async function printedArrives(): Promise<void> {
   await setImmediate();
@@ -100,9 +105,9 @@ async function perform<Task, Result, Progress>(
     putBack(thread, href, programs);
     return result as Result;
   } catch (error) {
-    // It may still be at work.
+    // The thread may still be running the task.
     await thread.destroy();
-    // Errors that come from other threads have no class.
+    // Errors lose their class when they cross threads.
     throw (error as Error | undefined)?.message === UPDATED ? new InputError(UPDATED) : error;
   } finally {
     port1?.close();

@@ -1,26 +1,31 @@
-/** Who does the work of experiments, such as runs: whoever has some hands it over piece by piece, and gets back what came of each. */
+/** The interface through which experiments execute tasks, on local threads or on remote workers. */
 
 /**
- * What a module does that threads load (on-thread.ts): one piece of work. Tasks and results are plain data that JSON holds as well; what is undefined
- * may be left out on the way.
+ * A kind of task, implemented by a worker module (on-thread.ts). Tasks and results must be JSON-serialisable,
+ * and undefined properties may be dropped in transit.
  */
 export interface Work<Task, Result, Progress = never> {
   readonly name: string;
   readonly module: URL;
-  /** What the result depends on, where that is not all of the task: finished work is filed under this. */
+  /**
+   * Returns the parts of a task that determine its result, for use as a cache key. Default: the whole task.
+   */
   readonly dependsOn?: (task: Task) => unknown;
-  /** For the compiler alone: what belongs together. */
+  /** Never set. It only ties the type parameters together for the compiler. */
   readonly does?: (task: Task, report: (progress: Progress) => void) => Result;
 }
 
-/** How whoever waits for a piece of work is told of its progress, and ends it. */
+/** Progress reporting and cancellation for one task. */
 export interface Asked<Progress> {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
 
 export interface Workers {
-  /** Begins at once, or as soon as somebody can: how much is done at a time is for the caller to say (each-of.ts). Throws where the signal comes first. */
+  /**
+   * Starts the task as soon as a worker is free. The caller limits concurrency (each-of.ts). Rejects if the
+   * signal aborts.
+   */
   perform<Task, Result, Progress>(
     work: Work<Task, Result, Progress>,
     task: Task,
@@ -28,7 +33,7 @@ export interface Workers {
   ): Promise<Result>;
 }
 
-/** A piece of work that ended every process that did it; the message says how. */
+/** A task crashed every process that executed it. The message describes the crash. */
 export class WorkLost extends Error {
   override readonly name = "WorkLost";
 }

@@ -374,7 +374,7 @@ export function questionOf(
   const question = readQuestion(text);
   if (names.length > 0 && !names.includes(question.operation)) {
     throw new SweepError(
-      `--metric ${JSON.stringify(text)}: unknown operation "${question.operation}"${suggestion(question.operation, names, "operations")}`,
+      `--metric ${JSON.stringify(text)}: there is no operation "${question.operation}"${suggestion(question.operation, names, "operations")}`,
     );
   }
   return question;
@@ -389,7 +389,7 @@ function readQuestion(text: string): SweepQuestion {
   const known = SWEEP_METRICS.find((each) => each === metric);
   if (known === undefined)
     throw new SweepError(
-      `--metric ${JSON.stringify(text)}: unknown metric "${metric}"${suggestion(metric, SWEEP_METRICS.map(shownMetric), "metrics")}`,
+      `--metric ${JSON.stringify(text)}: there is no metric "${metric}"${suggestion(metric, SWEEP_METRICS.map(shownMetric), "metrics")}`,
     );
   return { operation, metric: known, isAsked: true };
 }

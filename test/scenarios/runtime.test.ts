@@ -350,7 +350,7 @@ describe("a run of an application", () => {
     const replication = run(scenario);
     expect(replication.faults!.periods).toEqual([]);
     expect(missedFaults(scenario, [replication])).toEqual([
-      '"crash any running worker" at 10ms found nobody to strike.',
+      '"crash any running worker" at 10ms had no target.',
     ]);
     const found = run(load(GUESTS, ["faults=[{at: 10ms, crash: gateway}]"]));
     expect(missedFaults(load(GUESTS, ["faults=[{at: 10ms, crash: gateway}]"]), [found])).toEqual([]);

@@ -108,7 +108,7 @@ describe("bokisim sweep, of names that differ only in what a folder's name canno
     write("C++.yaml", `# With a comment.${TINY}`);
     expect([run("C#.yaml"), run("C++.yaml")]).toEqual([{ resumed: 0 }, { resumed: 1 }]);
     write("C++.yaml", TINY.replace("1k/s", "3k/s"));
-    expect(run("C++.yaml").stderr).toContain("a scenario that has changed since");
+    expect(run("C++.yaml").stderr).toContain("scenario has changed");
     expect(folders()).toHaveLength(2);
   });
 

@@ -1,4 +1,7 @@
-/** What a run and a search for the capacity name as the limit of small applications whose limit is known. */
+/**
+ * The bottleneck that runs and capacity searches report for small applications whose real bottleneck is
+ * known.
+ */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +16,7 @@ const directory = mkdtempSync(join(tmpdir(), "limits-"));
 const file = join(directory, "x.yaml");
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Each of these does 200 a second. */
+/** The pool and the queue each handle 200 requests per second. */
 const POOL = "{ language: go, minWorkers: 4, maxWorkers: 4, methods: { Do: { steps: [{ sleep: 20ms }] } } }";
 const QUEUE = "{ machine: queue, consumer: { name: C, threads: 4, steps: [{ sleep: 20ms }] } }";
 
@@ -36,30 +39,30 @@ async function bottleneckOf(text: string): Promise<string> {
   return result.variants[0]!.bottleneck;
 }
 
-describe("work that no client waits for", () => {
+describe("background work", () => {
   const PUBLISH = "publish: { to: q, size: 256B }";
 
-  test("names the threads of the consumer that it waits for", async () => {
+  test("is limited by the consumer's threads", async () => {
     expect(await bottleneckOf(scenarioOf(PUBLISH, "400/s"))).toMatch(
-      /^Threads of consumer C limit the load: all 4 are busy, and up to (19|20)\d messages wait for one\.$/,
+      /^Threads of consumer C are the bottleneck: all 4 are busy, and up to (19|20)\d messages wait for one\.$/,
     );
   });
 
-  test("is no limit while it works off what the warm-up left", async () => {
+  test("is no bottleneck while a backlog from the warm-up drains", async () => {
     const burst = "[{ from: 0s, rate: 600/s }, { from: 200ms, rate: 20/s }]";
-    expect(await bottleneckOf(scenarioOf(PUBLISH, burst))).toMatch(/^Nothing/);
+    expect(await bottleneckOf(scenarioOf(PUBLISH, burst))).toMatch(/^No bottleneck/);
   });
 
-  test("names the prefetch where that leaves threads idle", async () => {
+  test("is limited by the prefetch if that leaves threads idle", async () => {
     expect(await bottleneckOf(scenarioOf(PUBLISH, "200/s", { more: "cluster: { prefetch: 2 }" }))).toMatch(
-      /^Threads of consumer C \(as many as cluster\.prefetch\) limit the load: all 2 are busy/,
+      /^Threads of consumer C \(as many as cluster\.prefetch\) are the bottleneck: all 2 are busy/,
     );
   });
 
   test.each([
     [PUBLISH, "threads of consumer C"],
     ["callAsync: Back.Do", "workers of Back"],
-  ])("is not carried while it piles up: %s", async (step, place) => {
+  ])("fails a capacity probe if its backlog grows: %s", async (step, place) => {
     const options = { slo: ["p99<500ms"], precision: 0.5, seeds: 1, jobs: 1, set: [] };
     const { variants } = await findCapacity(scenarioOf(step, "150/s"), file, "0", options);
     const { perSecond, limit } = variants[0]!;
@@ -69,41 +72,41 @@ describe("work that no client waits for", () => {
   });
 });
 
-describe("a caller whose workers are all taken", () => {
-  test("is named after the pool that it waits for", async () => {
+describe("if all workers of a caller are busy", () => {
+  test("the pool that they wait for is the bottleneck", async () => {
     const text = scenarioOf("call: Back.Do", "300/s");
-    expect(await bottleneckOf(text)).toMatch(/(^|\. )Workers of Back limit(ed)? the load: all 4 /);
+    expect(await bottleneckOf(text)).toMatch(/(^|\. )Workers of Back (are|were) the bottleneck: all 4 /);
   });
 
-  test("is named after the thread that it waits for, however few calls get that far", async () => {
+  test("the thread that they wait for is the bottleneck, even if its queue is short", async () => {
     const back = "{ language: python, methods: { Do: { steps: [{ cpu: 5ms }] } } }";
     const burst = "[{ from: 0s, rate: 50/s }, { from: 400ms, rate: 400/s }, { from: 600ms, rate: 50/s }]";
     expect(await bottleneckOf(scenarioOf("call: Back.Do", burst, { back }))).toMatch(
-      /^node-1\/Back was overloaded .* As a result, up to \d+ calls waited for workers of Front\.$/,
+      /^node-1\/Back was saturated .* As a result, up to \d+ calls waited for workers of Front\.$/,
     );
   });
 });
 
-describe("a pool that is nearly full", () => {
-  test("is near its limit if it cannot grow", async () => {
+describe("a nearly saturated pool", () => {
+  test("is reported if it cannot grow", async () => {
     expect(await bottleneckOf(scenarioOf("call: Back.Do", "190/s"))).toMatch(
-      /^Nothing was overloaded\. The nearest to their limit are the workers of Back, busy 9\d % of the time; there can be no more than 4\.$/,
+      /^No bottleneck.*workers of Back, at 9\d%.* 4\.$/,
     );
   });
 
-  test("is not if it can", async () => {
+  test("is not reported if it can grow", async () => {
     const back = POOL.replace("maxWorkers: 4", "maxWorkers: 5");
-    expect(await bottleneckOf(scenarioOf("call: Back.Do", "190/s", { back }))).toMatch(/^Nothing is near/);
+    expect(await bottleneckOf(scenarioOf("call: Back.Do", "190/s", { back }))).toMatch(/^No bottleneck\. Highest/);
   });
 
-  test("is as busy as it is when calls come in step with the looks at it", async () => {
+  test("has the correct utilisation if calls arrive at the sampling rate", async () => {
     const back =
       "{ language: go, minWorkers: 1, maxWorkers: 1, methods: { Do: { steps: [{ sleep: 4ms }] } } }";
-    expect(await bottleneckOf(scenarioOf("call: Back.Do", "200/s", { back }))).toMatch(/Back, busy 8\d %/);
+    expect(await bottleneckOf(scenarioOf("call: Back.Do", "200/s", { back }))).toMatch(/Back, at 8\d%/);
   });
 });
 
-test("the capacity of one variant is searched alone, and the command line has the last word in it", async () => {
+test("a capacity search can select one variant, and --set overrides the variant's settings", async () => {
   const more = "variants: [{ name: a }, { name: b, set: { cluster.prefetch: 4 } }]";
   const text = scenarioOf("publish: { to: q, size: 256B }", "150/s", { more });
   const options = { slo: ["p99<500ms"], precision: 0.5, seeds: 1, jobs: 1, set: ["cluster.prefetch=2"] };

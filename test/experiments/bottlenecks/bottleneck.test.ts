@@ -1,4 +1,4 @@
-/** The sentences that say whether everything was served, and what limits the load. */
+/** The description of a run's bottleneck and of unserved load. */
 
 import { describe, expect, test } from "vitest";
 import { limitSentence } from "../../../experiments/bottlenecks/bottleneck.ts";
@@ -22,7 +22,7 @@ const station = (name: string, utilisation: number, queueLength = 0): StationRes
   jobsPerSecond: estimate([1]),
 });
 
-/** A second, measured from 200 ms on and looked at every 10 ms. */
+/** A run of one second with a 200 ms warm-up, sampled every 10 ms. */
 const seen = (more: Partial<Limits>): Limits => ({
   stations: [],
   series: { intervalNanos: 10 * MILLISECOND, stations: [] },
@@ -38,29 +38,29 @@ const between = (from: number, until: number, value: number, otherwise = 0): num
 test.each<[string, string, StationResult[]]>([
   ["no station", "No station did any work.", []],
   [
-    "nothing near its limit",
-    "Nothing is near its limit: the busiest station, storage-1/io, is busy 30 % of the time.",
+    "lightly loaded stations",
+    "No bottleneck. Highest utilisation: storage-1/io at 30%.",
     [station("engine-1/io", 0.2, 5), station("storage-1/io", 0.3)],
   ],
   [
-    "one that is nearest to it, and others like it",
-    "Nothing was overloaded. The nearest to its limit is storage-2/io, busy 80 % of the time; 1 more like it is as busy.",
+    "stations close to saturation",
+    "No bottleneck. Close to saturation: storage-2/io at 80% utilisation; 1 similar station is about as busy.",
     [station("storage-1/io", 0.79), station("storage-2/io", 0.8), station("storage-1/flush", 0.78)],
   ],
   [
-    "several that are full: the one where most waits",
-    "storage-2/io limits the load: it is busy 98 % of the time, with 159 jobs waiting on average; 1 more like it is as busy.",
+    "several saturated stations by the one with the longest queue",
+    "storage-2/io is the bottleneck: it is busy 98% of the time, with 159 jobs waiting on average; 1 similar station is about as busy.",
     [
       station("storage-1/flush", 1, 0.9),
       station("storage-1/io", 0.98, 150),
       station("storage-2/io", 0.98, 159),
     ],
   ],
-])("of %s", (_, sentence, stations) => {
+])("describes %s", (_, sentence, stations) => {
   expect(limitSentence(seen({ stations }))).toBe(sentence);
 });
 
-describe("what was full for a while", () => {
+describe("temporary saturation", () => {
   const drowned = (from: number, until: number, queue: number) => ({
     stations: [station("storage-1/io", 0.3), station("storage-2/io", 0.3)],
     series: {
@@ -94,41 +94,41 @@ describe("what was full for a while", () => {
     ],
   });
 
-  test("is named with its time and its queue", () => {
+  test("is reported with its period and its queue length", () => {
     expect(limitSentence(seen(drowned(700, 900, 2_000)))).toBe(
-      "storage-2/io was overloaded for 200 ms, from 700 ms on, with up to 2,000 jobs waiting. Over the whole run it was busy 30 % of the time.",
+      "storage-2/io was saturated for 200 ms, starting at 700 ms, with up to 2,000 jobs waiting. Over the whole run it was busy 30% of the time.",
     );
   });
 
   test.each([
     ["in the warm-up", drowned(0, 200, 2_000)],
-    ["for a moment", drowned(700, 710, 2_000)],
+    ["if it lasts one interval", drowned(700, 710, 2_000)],
     ["with a short queue", drowned(700, 900, 3)],
-    ["where one call waited briefly for a worker", { ...drowned(0, 0, 0), places: workers(700, 780, 1) }],
-  ])("does not count %s", (_, more) => {
-    expect(limitSentence(seen(more))).toMatch(/^Nothing is near its limit/);
+    ["if one call waited briefly for a worker", { ...drowned(0, 0, 0), places: workers(700, 780, 1) }],
+  ])("is ignored %s", (_, more) => {
+    expect(limitSentence(seen(more))).toMatch(/^No bottleneck\. Highest/);
   });
 
-  test("is the workers where no station is, but not while a fault keeps calls waiting", () => {
+  test("of the workers is reported if no station is saturated, except during a fault", () => {
     const stations = [station("storage-1/io", 0.3)];
     const places = workers(500, 800, 1_234);
     expect(limitSentence(seen({ stations, places }))).toBe(
-      "Function workers limited the load: all 8 were busy for 300 ms, from 500 ms on, and up to 1,234 calls waited for one.",
+      "Function workers were the bottleneck: all 8 were busy for 300 ms, starting at 500 ms, and up to 1,234 calls waited for one.",
     );
     const disturbed = [{ fromNanos: 450 * MILLISECOND, untilNanos: 850 * MILLISECOND }];
-    expect(limitSentence(seen({ stations, places, disturbed }))).toMatch(/^Nothing is near its limit/);
+    expect(limitSentence(seen({ stations, places, disturbed }))).toMatch(/^No bottleneck\. Highest/);
   });
 
-  test("is said to be missing where there is none", () => {
+  test("of an empty pool is reported as having no workers", () => {
     const { intervalNanos, places } = workers(500, 800, 16);
     const gone = { ...places[0]!, count: between(500, 800, 0, 8), busy: between(500, 800, 0, 2) };
     const stations = [station("storage-1/io", 0.3)];
     expect(limitSentence(seen({ stations, places: { intervalNanos, places: [gone] } }))).toBe(
-      "There were no function workers for 300 ms, from 500 ms on, and up to 16 calls waited for one.",
+      "There were no function workers for 300 ms, starting at 500 ms, and up to 16 calls waited for one.",
     );
   });
 
-  test("is the station that kept the workers waiting, and the workers if they were full for much longer", () => {
+  test("is attributed to the station, unless the workers were saturated for much longer", () => {
     const overloaded = drowned(500, 700, 2_000);
     expect(limitSentence(seen({ ...overloaded, places: workers(500, 750, 900) }))).toMatch(
       /^storage-2\/io was/,
@@ -139,7 +139,7 @@ describe("what was full for a while", () => {
   });
 });
 
-describe("of two pools that are full together", () => {
+describe("if two pools are saturated together", () => {
   const pool = (fn: string, calls: string[], waiting: number[]) => ({
     name: `workers of ${fn}`,
     kind: "workers" as const,
@@ -149,7 +149,7 @@ describe("of two pools that are full together", () => {
     busy: between(0, 0, 0, 4),
     waiting,
   });
-  /** One call waits for Back, except at every tenth look. */
+  /** One call waits for Back, except in every tenth sample. */
   const sentenceOf = (calls: string[]): string => {
     const back = pool(
       "Back",
@@ -160,18 +160,18 @@ describe("of two pools that are full together", () => {
     return limitSentence(seen({ places: { intervalNanos: 10 * MILLISECOND, places } }));
   };
 
-  test("the one that is called is named, though its queue is short and at times empty", () => {
+  test("the callee is the bottleneck, although its queue is short and sometimes empty", () => {
     expect(sentenceOf(["Back"])).toBe(
-      "Workers of Back limit the load: all 4 are busy, and 1 call waits for one. As a result, up to 23 calls waited for workers of Front.",
+      "Workers of Back are the bottleneck: all 4 are busy, and 1 call waits for one. As a result, up to 23 calls waited for workers of Front.",
     );
   });
 
-  test("none is blamed for the queue of one that does not call it", () => {
-    expect(sentenceOf([])).toMatch(/^Workers of Front limit the load/);
+  test("a pool is not blamed for the queue of a function that does not call it", () => {
+    expect(sentenceOf([])).toMatch(/^Workers of Front are the bottleneck/);
   });
 });
 
-describe("a run says", () => {
+describe("a run reports", () => {
   const bottleneckOf = async (text: string): Promise<string> => {
     const result = await runScenario(loadAny(text, "x.yaml"), { jobs: 1, checked: false });
     return result.variants[0]!.bottleneck;
@@ -179,28 +179,28 @@ describe("a run says", () => {
   const scenario = (arrival: string, more = "") =>
     `{ name: x, warmup: 50ms, duration: 400ms, workload: [{ name: a, arrival: ${arrival} }]${more} }`;
 
-  test("that workers are too few", async () => {
+  test("too few workers", async () => {
     const few = ", cluster: { engines: 3, workersPerEngine: 1 }";
     expect(await bottleneckOf(scenario("{ poisson: { rate: 3k/s } }", few))).toMatch(
-      /^Only 1\.5\d* k\/s of the 3 k\/s requests offered were served\. Function workers limit the load: all 3 are busy, and up to \d{3} calls wait/,
+      /^Served only 1\.5\d* k\/s of the 3 k\/s offered\. Function workers are the bottleneck: all 3 are busy, and up to \d{3} calls wait/,
     );
   });
 
-  test("that connections are too few", async () => {
+  test("too few connections", async () => {
     const few = "{ timetable: { rate: 5k/s, connections: 4, threads: 2 } }";
     expect(await bottleneckOf(scenario(few))).toMatch(
-      /^Only .* k\/s of the 5 k\/s requests offered were served\. Connections of a limit the load: all 4 are busy/,
+      /^Served only .* k\/s of the 5 k\/s offered\. Connections of a are the bottleneck: all 4 are busy/,
     );
   });
 
-  test("which node drowned for a while", async () => {
+  test("a node that was temporarily saturated", async () => {
     const slow = ", faults: [{ at: 150ms, for: 100ms, slowCpu: { of: storage-2, factor: 30x } }]";
     expect(await bottleneckOf(scenario("{ poisson: { rate: 10k/s } }", slow))).toMatch(
-      /storage-2\/io was overloaded for 1\d\d ms, from 15\d ms on, with up to [\d,]{4,} jobs waiting/,
+      /storage-2\/io was saturated for 1\d\d ms, starting at 15\d ms, with up to [\d,]{4,} jobs waiting/,
     );
   });
 
-  test("nothing of the kind of an easy load", async () => {
-    expect(await bottleneckOf(scenario("{ poisson: { rate: 3k/s } }"))).toMatch(/^Nothing is near its limit/);
+  test("no bottleneck under a light load", async () => {
+    expect(await bottleneckOf(scenario("{ poisson: { rate: 3k/s } }"))).toMatch(/^No bottleneck\. Highest/);
   });
 });

@@ -1,4 +1,4 @@
-/** When clients are at work, and whether everything that they asked for was answered. */
+/** The offered load over time, and the detection of unserved load. */
 
 import { describe, expect, test } from "vitest";
 import {
@@ -42,7 +42,7 @@ const active = (operation: string, scenario = LOG) =>
     untilNanos / SECOND,
   ]);
 
-describe("an operation is asked for", () => {
+describe("the periods in which an operation has load", () => {
   test.each([
     ["call early", []],
     ["call late", [[2, 4]]],
@@ -53,7 +53,7 @@ describe("an operation is asked for", () => {
     expect(active(operation)).toEqual(stretches);
   });
 
-  test("not in steps of load without any", () => {
+  test("exclude steps with a rate of zero", () => {
     expect(active("request", APPLICATION)).toEqual([
       [1, 2],
       [3, 4],
@@ -61,17 +61,17 @@ describe("an operation is asked for", () => {
   });
 });
 
-test("requests are counted over the steps of a load, and not where answers decide what comes", () => {
+test("expected requests are summed over load steps, and undefined for closed-loop clients", () => {
   expect(requestsWithin(demandFor(APPLICATION, "request"), SECOND, 4 * SECOND)).toBe(400);
   expect(requestsWithin(demandFor(LOG, "readPrev"), SECOND, 4 * SECOND)).toBeUndefined();
 });
 
-test("a load changes where a step begins or ends", () => {
+test("the load changes at the start and end of each step", () => {
   const demand = demandFor(APPLICATION, "request");
   expect([0.5, 2, 3.5].map((at) => nextChange(demand, at * SECOND) / SECOND)).toEqual([2, 3, 4]);
 });
 
-test("less than was asked for is told from chance", () => {
+test("a shortfall is reported only if it exceeds noise", () => {
   const served = (count: number) => shortfall(APPLICATION, [{ operation: "request", count }], 1);
   expect(served(330)).toBeUndefined();
   expect(served(200)).toEqual({ offeredPerSecond: 400 / 3, servedPerSecond: 200 / 3 });

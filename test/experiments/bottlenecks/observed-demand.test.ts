@@ -1,4 +1,4 @@
-/** What functions do while their calls last, and until when it can be missing. */
+/** The demand for operations that long-running calls issue. */
 
 import { expect, test } from "vitest";
 import { demandSeen } from "../../../experiments/bottlenecks/observed-demand.ts";
@@ -19,7 +19,7 @@ workload:
   "scenarios/queue.yaml",
 );
 
-/** Until when an operation is asked for, in seconds, by the moments at which each was completed last. */
+/** Returns the end of an operation's demand in seconds, given the last completion time of each operation. */
 function endOf(operation: string, last: Readonly<Record<string, number>>, pending: readonly string[] = []) {
   const completions = Object.entries(last).map(([name, at]) => ({
     operation: name,
@@ -33,20 +33,20 @@ function endOf(operation: string, last: Readonly<Record<string, number>>, pendin
 
 const ENDED = { request: 2.5, "request produce-boki": 2.5, push: 2.4, delivery: 3.2 };
 
-test("producers that are done push no more, and consumers take what is left", () => {
+test("demand for pushes ends with the producers, and demand for deliveries once the queue is drained", () => {
   expect(endOf("push", ENDED)).toBe(2.5);
   expect(endOf("delivery", ENDED)).toBe(3.2);
 });
 
-test("calls that serve others as long as the run lasts owe nobody an answer", () => {
+test("long-running service calls are not expected to respond", () => {
   expect(endOf("request", ENDED)).toBe(0.01);
   expect(endOf("request consume-boki", ENDED)).toBe(0);
 });
 
-test("a producer that waits for an answer still asks", () => {
+test("demand continues while a producer is still pending", () => {
   expect(endOf("push", ENDED, ["request produce-boki"])).toBe(5);
 });
 
-test("where nobody was answered, silence is an outage", () => {
+test("if no request got a response, demand lasts to the end of the run", () => {
   expect(endOf("push", { push: 2 })).toBe(5);
 });

@@ -1,10 +1,10 @@
-/** Which backlogs keep growing. */
+/** The detection of growing backlogs. */
 
 import { expect, test } from "vitest";
 import { growingBacklog } from "../../../experiments/capacity/backlog.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 
-/** A second, looked at every 10 ms and measured from 200 ms on. */
+/** A run of one second with a 200 ms warm-up, sampled every 10 ms. */
 function backlogOf(waitingAt: (look: number) => number, background = true) {
   const waiting = Array.from({ length: 100 }, (_, look) => waitingAt(look));
   const all = waiting.map(() => 4);
@@ -19,19 +19,19 @@ function backlogOf(waitingAt: (look: number) => number, background = true) {
   return growingBacklog({ intervalNanos: 10 * MILLISECOND, places: [place] }, 200 * MILLISECOND);
 }
 
-test("a backlog that keeps growing is told with its rate", () => {
+test("a growing backlog is reported with its growth rate", () => {
   expect(backlogOf((look) => look)).toEqual({ place: "workers of Mail", growthPerSecond: 100 });
 });
 
 test.each<[string, (look: number) => number]>([
-  ["is long and stays so", () => 500],
+  ["is long but constant", () => 500],
   ["shrinks again", (look) => Math.min(look, 130 - look)],
-  ["ran empty meanwhile", (look) => (look === 70 ? 0 : look)],
-  ["grows by a few", (look) => Math.ceil(look / 10)],
-])("one that %s is not", (_, waitingAt) => {
+  ["ran empty in the second half", (look) => (look === 70 ? 0 : look)],
+  ["grows only slightly", (look) => Math.ceil(look / 10)],
+])("a backlog that %s is not reported", (_, waitingAt) => {
   expect(backlogOf(waitingAt)).toBeUndefined();
 });
 
-test("one that clients wait for is left to their latency", () => {
+test("a queue that clients wait for is not reported, because their latency shows it", () => {
   expect(backlogOf((look) => look, false)).toBeUndefined();
 });

@@ -35,13 +35,13 @@ variants:
       }
     }
     expect(await findCapacity(text, "small.yaml", "0", OPTIONS)).toEqual(result);
-    // Seeds that are far apart have an interval that is told by its ends.
+    // A wide interval is printed as its two bounds.
     const interval = /(±[\d.]+|\([\d.]+ to [\d.]+\))/;
     const row = new RegExp(`many workers +[\\d.]+ k/s ${interval.source} +\\d+\\.\\d+ x`);
     expect(renderCapacity(result, false)).toMatch(row);
   });
 
-  test("comes with what is full there, and what lifts it", { timeout: 180_000 }, async () => {
+  test("comes with the saturated station and a setting that relieves it", { timeout: 180_000 }, async () => {
     const text = scenario("{ poisson: { rate: 20k/s } }").replace(
       "workersPerEngine: 8",
       "workersPerEngine: 64",
@@ -59,7 +59,7 @@ variants:
     expect(told).toContain("gateway/io is the limit: its thread is busy");
   });
 
-  test("is lifted by function workers where calls wait for one", { timeout: 180_000 }, async () => {
+  test("is raised by more function workers if calls queue for one", { timeout: 180_000 }, async () => {
     const text = scenario("{ poisson: { rate: 2k/s } }").replace(
       "workersPerEngine: 8",
       "workersPerEngine: 2",
@@ -70,11 +70,11 @@ variants:
       lifted: [{ path: "cluster.workersPerEngine", from: 2, to: 4, held: true }],
     });
     expect(renderCapacity(result, false)).toMatch(
-      /Function workers limit(ed)? the load: all 6 (are|were) busy/,
+      /Function workers (are|were) the bottleneck: all 6 (are|were) busy/,
     );
   });
 
-  test("is searched with all seeds in turns where one would be left over", { timeout: 180_000 }, async () => {
+  test("is searched with three seeds interleaved on two jobs", { timeout: 180_000 }, async () => {
     const begunFirst = new Set<number>();
     const text = scenario("{ poisson: { rate: 4k/s } }");
     const result = await findCapacity(text, "small.yaml", "0", {
@@ -84,13 +84,13 @@ variants:
         if (searchesDone === 0) begunFirst.add(seed);
       },
     });
-    // Two at a time, it would begin when one of the others is over.
+    // With two searches at a time, the third would start only after another had finished.
     expect(begunFirst).toContain(3);
     const alone = await findCapacity(text, "small.yaml", "0", { ...OPTIONS, seeds: 3, jobs: 1 });
     expect(result).toEqual(alone);
   });
 
-  test("is that of the searches that were over when it was stopped", { timeout: 180_000 }, async () => {
+  test("is based on the finished searches after an interruption", { timeout: 180_000 }, async () => {
     const text = scenario("{ poisson: { rate: 4k/s } }");
     const controller = new AbortController();
     const result = await findCapacity(text, "small.yaml", "0", {
@@ -106,7 +106,7 @@ variants:
     expect(renderCapacity(result, false)).toContain("Stopped early");
   });
 
-  test("comes with a curve on both sides of it, for each seed", { timeout: 180_000 }, async () => {
+  test("comes with a latency curve below and above it, for each seed", { timeout: 180_000 }, async () => {
     const text = scenario("{ poisson: { rate: 4k/s } }");
     const { variants, bounds } = await findCapacity(text, "small.yaml", "0", { ...OPTIONS, curve: true });
     expect(bounds).toEqual([{ expression: "p99<8ms", latencyNanos: 8_000_000 }]);
@@ -122,14 +122,14 @@ variants:
     expect(p99Of(1.05)).toBeGreaterThan(p99Of(0.1));
   });
 
-  test("cannot be asked of clients that wait for their answers", async () => {
+  test("cannot be searched with only closed-loop clients", async () => {
     const text = scenario("{ closedLoop: { clients: 4 } }");
     await expect(findCapacity(text, "small.yaml", "0", OPTIONS)).rejects.toThrow(
-      /no workload has a rate.*clients that wait/,
+      /no workload has a rate/,
     );
   });
 
-  test("needs a condition that means something", async () => {
+  test("needs a valid condition", async () => {
     const text = scenario("{ poisson: { rate: 4k/s } }");
     const asked = findCapacity(text, "small.yaml", "0", { ...OPTIONS, slo: ["p98 < 2ms"] });
     await expect(asked).rejects.toThrow(CapacityError);

@@ -4,8 +4,8 @@ import { searchCapacity, startOf } from "../../../experiments/capacity/search.ts
 
 const upTo = (limit: number) => async (factor: number) => ({ held: factor <= limit, evidence: factor });
 
-describe("searching a capacity", () => {
-  test("finds the limit to the precision asked for, wherever it lies", async () => {
+describe("the bisection search", () => {
+  test("finds any limit to the requested precision", async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.double({ min: 1 / 60, max: 60, noNaN: true }),
@@ -24,7 +24,7 @@ describe("searching a capacity", () => {
     );
   });
 
-  test.each([2, 3, 4, 6, 8])("ends on a value of its own in each of %i searches", async (searches) => {
+  test.each([2, 3, 4, 6, 8])("ends on a different value in each of %i searches", async (searches) => {
     const found = await Promise.all(
       Array.from({ length: searches }, async (_, i) => {
         const options = { precision: 0.02, spread: 64, start: startOf(i, searches) };
@@ -35,7 +35,7 @@ describe("searching a capacity", () => {
     expect(new Set(found).size).toBe(searches);
   });
 
-  test("says that nothing holds, or everything, within the loads it tries", async () => {
+  test("reports if no load or every load in its range passes", async () => {
     const options = { precision: 0.02, spread: 8, start: 1 };
     const never = await searchCapacity(upTo(0.01), options);
     expect(never.kind).toBe("never");
@@ -45,7 +45,7 @@ describe("searching a capacity", () => {
     expect(always.probes.at(-1)!.factor).toBe(8);
   });
 
-  test("refuses a precision that no search reaches", async () => {
+  test("rejects a precision of zero", async () => {
     await expect(searchCapacity(upTo(1), { precision: 0, spread: 8, start: 1 })).rejects.toThrow(RangeError);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { searchesAtATime } from "../../../experiments/capacity/turns.ts";
 
-test("searches run in as few at a time as keep every job busy to the end", () => {
+test("searches use the lowest concurrency that keeps every job busy to the end", () => {
   expect([1, 2, 3, 4, 5, 6].map((searches) => searchesAtATime(searches, 2))).toEqual([1, 2, 3, 2, 3, 2]);
   expect([3, 8, 10, 16].map((searches) => searchesAtATime(searches, 8))).toEqual([3, 8, 10, 8]);
   expect(searchesAtATime(5, 1)).toBe(1);

@@ -36,8 +36,8 @@ const OPTIONS: ComparisonOptions = {
 const compare = (texts: Parameters<typeof compareScenarios>[0], options: Partial<ComparisonOptions> = {}) =>
   compareScenarios(texts, "0", { ...OPTIONS, ...options });
 
-describe("variants that are compared", () => {
-  test("say where calls are missing from the figures because they failed", async () => {
+describe("a comparison", () => {
+  test("reports the fraction of failed calls, which have no latency", async () => {
     const lossy = `
 boki: { operationTimeout: 10ms }
 variants:
@@ -51,7 +51,7 @@ variants:
     expect(verdicts(result).at(-1)).toMatch(/failed or ended unknown: [\d.]+ % with "paused"\.$/);
   });
 
-  test("differ by pairs of replications: what is the same to the digit, what is not with an interval", async () => {
+  test("pairs replications: identical variants differ by exactly zero, and others get an interval", async () => {
     const result = await compare([scenario("cuts", VARIANTS)]);
     expect(result.seeds).toEqual([1, 2, 3]);
     expect(result.precise).toBe(true);
@@ -61,10 +61,10 @@ variants:
     expect(high).toBeLessThan(0);
     expect(low).toBeLessThan(mean);
     expect(mean).toBeLessThan(-0.2);
-    // The same settings and seeds are the same runs.
+    // The same settings and seeds give the same runs.
     expect(again!.digests).toEqual(slow!.digests);
     expect(again!.compared[0]!.difference).toEqual({ mean: 0, low: 0, high: 0 });
-    // The same arrivals, whatever the cuts: all that differs is what is under way at the end.
+    // Arrivals do not depend on the cuts, so throughput differs only by the calls in flight at the end.
     const calls = fast!.compared.find(
       ({ operation, metric }) => operation === "call callers" && metric === "throughput",
     )!;
@@ -81,7 +81,7 @@ variants:
     expect(await compare([scenario("cuts", VARIANTS)], { jobs: 1 })).toEqual(result);
   });
 
-  test("are run again until intervals are narrow, or no more is allowed", async () => {
+  test("adds replications until the intervals are narrow or the maximum is reached", async () => {
     const result = await compare([scenario("cuts", VARIANTS)], { precision: 0.0001, metric: "append.p99" });
     expect(result.seeds).toEqual([1, 2, 3, 4, 5, 6]);
     expect(result.precise).toBe(false);
@@ -90,7 +90,7 @@ variants:
     );
   });
 
-  test("that are stopped are compared by the replications that all of them have", async () => {
+  test("uses the replications that all variants have finished if it is interrupted", async () => {
     const controller = new AbortController();
     const onRun = ({ runsDone }: { readonly runsDone: number }): void => {
       if (runsDone === 7) controller.abort();
@@ -104,7 +104,7 @@ variants:
     await expect(atOnce).rejects.toThrow(/abort/);
   });
 
-  test("may be files, and then have the names of their scenarios", async () => {
+  test("of several files names the variants after their scenarios", async () => {
     const files = [scenario("one"), scenario("other")];
     const result = await compare(files, { metric: undefined });
     expect(result.variants.map(({ variant }) => variant)).toEqual(["one", "other"]);
@@ -113,7 +113,7 @@ variants:
   });
 });
 
-describe("a question that means nothing", () => {
+describe("an invalid comparison", () => {
   const problem = async (asked: Promise<ComparisonResult>): Promise<string> =>
     asked.then(
       () => "",
@@ -123,17 +123,17 @@ describe("a question that means nothing", () => {
       },
     );
 
-  test("is refused before anything runs", async () => {
+  test("is rejected before anything runs", async () => {
     expect(await problem(compare([scenario("alone")]))).toMatch(
       /^alone\.yaml has no variants: name another file/,
     );
     expect(await problem(compare([scenario("a", VARIANTS), scenario("b")]))).toMatch(/^a\.yaml has variants/);
     const metric = (text: string) => problem(compare([scenario("a"), scenario("b")], { metric: text }));
-    expect(await metric("p99")).toMatch(/an operation, a dot and a metric are wanted, such as append\.p99/);
+    expect(await metric("p99")).toMatch(/^--metric "p99": .*append\.p99/);
     expect(await metric("append.p98")).toMatch(/there is no metric "p98"/);
   });
 
-  test("names the operations that there are", async () => {
+  test("gets a suggestion for a misspelled operation", async () => {
     expect(await problem(compare([scenario("a"), scenario("b")], { metric: "apend.p99" }))).toMatch(
       /there is no operation "apend"; did you mean "append"\?/,
     );

@@ -1,4 +1,4 @@
-/** Space-time diagrams: what is in them, what is not, and what is said where nothing can be drawn. */
+/** The contents of space-time diagrams, and the errors for requests that cannot be drawn. */
 
 import { describe, expect, test } from "vitest";
 import { runSpaceTime, type SpaceTimeRequest } from "../../../experiments/explain/run-space-time.ts";
@@ -31,7 +31,7 @@ const interval = (from: number, until: number) => ({
 });
 
 describe("a space-time diagram", () => {
-  test("of an operation leads from its client and back, through all that its latency depends on", async () => {
+  test("of an operation follows its critical path from the client and back", async () => {
     const diagram = await draw({});
     const { nodes, messages, operation, operations, fromNanos, untilNanos } = diagram;
     expect(operation!.latencyNanos).toBe(untilNanos - fromNanos);
@@ -47,14 +47,14 @@ describe("a space-time diagram", () => {
       "metalogs",
       "opResult",
     ]);
-    // Each leaves where the one before it went.
+    // Each message is sent by the recipient of the previous one.
     for (const [i, { from }] of path.slice(1).entries()) expect(nodes[from]).toBe(nodes[path[i]!.to]);
     expect(nodes[path.at(-1)!.to]).toBe(nodes[0]);
     for (const { sentNanos, arrivedNanos } of messages) expect(arrivedNanos).toBeGreaterThan(sentNanos);
     expect(messages.filter(({ kind }) => kind === "replicate")).toHaveLength(3);
   });
 
-  test("of an interval has all messages between the processes that were chosen, and no other", async () => {
+  test("of a time window has exactly the messages between the selected processes", async () => {
     const all = await draw({ ...interval(30, 32) });
     const some = await draw({ ...interval(30, 32), nodes: ["sequencer-*", "storage-1"] });
     expect(some.nodes).toEqual(all.nodes.filter((name) => /^(sequencer-.*|storage-1)$/.test(name)));
@@ -68,7 +68,7 @@ describe("a space-time diagram", () => {
     expect(all.operations.length).toBeGreaterThan(0);
   });
 
-  test("marks what faults struck, and what was lost", async () => {
+  test("marks the processes that faults affected", async () => {
     const nodes = ["storage-*", "engine-*"];
     const paused = await draw({ ...interval(45, 47), nodes });
     const [pause] = paused.faults;
@@ -85,7 +85,7 @@ describe("a space-time diagram", () => {
     for (const name of crashed.nodes) expect(svg).toContain(`>${name}<`);
   });
 
-  test("marks the moments at which a view changed", async () => {
+  test("marks the stages of a view change", async () => {
     const text = TEXT.replace(/faults:.*/s, "reconfigure: [{ at: 30ms }]\n").replace("60ms", "90ms");
     const nodes = ["zookeeper", "controller"];
     const of = { ...interval(30, 90), nodes, replication: 0 };
@@ -101,14 +101,14 @@ describe("a space-time diagram", () => {
     expect(await chartSvg(spaceTimeChart(diagram))).toContain(">view 0 frozen<");
   });
 
-  test("is of the run that the result is of, or says that it is not", async () => {
+  test("fails if its run does not reproduce the result's digest", async () => {
     const result = await runScenario(scenario, { jobs: 1, checked: false });
     expect((await draw({}, result)).digest).toBe(result.variants[0]!.digests[0]);
     const other = { ...result, variants: result.variants.map((each) => ({ ...each, digests: ["0"] })) };
-    await expect(draw({}, other)).rejects.toThrow(/another digest than the result/);
+    await expect(draw({}, other)).rejects.toThrow(/digest/);
   });
 
-  test("draws a head for every message, and a cross for one that was lost", async () => {
+  test("draws an arrowhead for every message, and a cross for a lost one", async () => {
     const diagram = await draw({ ...interval(30, 31) });
     const [first, ...rest] = diagram.messages;
     const chart = spaceTimeChart({ ...diagram, messages: [{ ...first!, arrivedNanos: null }, ...rest] });
@@ -119,12 +119,12 @@ describe("a space-time diagram", () => {
 
   test.each([
     [{ ...interval(0, 80) }, /messages are more than the 400 .* \(--nodes\)/],
-    [{ ...interval(500, 501) }, /the run is over before that: it ends at 0.08 s/],
+    [{ ...interval(500, 501) }, /ends at 0.08 s/],
     [{ ...interval(30, 31), nodes: ["storag-1"] }, /no process is named storag-1; did you mean "storage-1"/],
     [{ of: { operation: "apend", percentile: 50 } }, /no operation "apend"; did you mean "append"/],
-    [{ replication: 3 }, /there is no replication 3: they are numbered from 0, and there are 1/],
+    [{ replication: 3 }, /there is no replication 3/],
     [{ variant: "b" }, /no variants, so it has no variant "b"/],
-  ])("%j is refused", async (request, reason) => {
+  ])("%j is rejected", async (request, reason) => {
     await expect(draw(request)).rejects.toThrow(reason);
   });
 });

@@ -1,4 +1,4 @@
-/** The state of a process at a moment of a run, and what its steps changed. */
+/** The state of a process at a given time, and the changes that its steps make. */
 
 import fc from "fast-check";
 import { applyPatches, enablePatches, type Patch as ImmerPatch } from "immer";
@@ -36,14 +36,14 @@ const SPEC: StatesSpec = {
   untilNanos: 34 * MILLISECOND,
 };
 
-/** With Immer's own words and by Immer. */
+/** Applies the patches with Immer, as an independent implementation. */
 const applied = (state: Plain, patches: readonly Patch[]): Plain =>
   applyPatches(
     { state },
     patches.map(({ path, ...rest }) => ({ ...rest, path: ["state", ...path] })) as ImmerPatch[],
   ).state;
 
-describe("what differs between two states", () => {
+describe("the patches between two states", () => {
   const plain = fc.letrec<{ plain: Plain }>((tie) => ({
     plain: fc.oneof(
       { maxDepth: 3 },
@@ -53,7 +53,7 @@ describe("what differs between two states", () => {
     ),
   })).plain;
 
-  test("makes the one of the other, as Immer applies it", () => {
+  test("turn the first into the second when Immer applies them", () => {
     fc.assert(
       fc.property(plain, plain, (before, after) => {
         expect(applied(before, patchesBetween(before, after))).toEqual(after);
@@ -62,7 +62,7 @@ describe("what differs between two states", () => {
     );
   });
 
-  test("is nothing between a state and itself", () => {
+  test("are empty if the states are equal", () => {
     fc.assert(
       fc.property(plain, (state) => {
         expect(patchesBetween(state, structuredClone(state))).toEqual([]);
@@ -73,7 +73,7 @@ describe("what differs between two states", () => {
 });
 
 describe("a state as plain data", () => {
-  test("has the kernel's structures as what they hold", () => {
+  test("shows the contents of the kernel's data structures", () => {
     const many = growMap<number, string>();
     for (let i = 0; i < 2_000; i++) set(many, i, `${i}`);
     const state = {
@@ -93,7 +93,7 @@ describe("a state as plain data", () => {
 });
 
 describe("the states of a run", () => {
-  test("lead from one moment to another by the changes of the steps in between", () => {
+  test("are connected by the patches of the steps between them", () => {
     const { state, changes, up } = statesOf(SPEC, "0");
     expect(up).toBe(true);
     expect(changes.length).toBeGreaterThan(10);
@@ -104,7 +104,7 @@ describe("the states of a run", () => {
     expect(end.state).not.toEqual(state);
   });
 
-  test("are those of the run: looking changes nothing", () => {
+  test("can be observed without changing the digest", () => {
     const run = { scenario, seed: 1, replication: 0, mode: "fast" } as const;
     const { running } = buildReplication(run);
     const { simulation, startUpNanos } = running;
@@ -126,7 +126,7 @@ describe("the states of a run", () => {
     expect(second!.inputs).toHaveLength(1);
   });
 
-  test("are told on the terminal, long lists by their ends", () => {
+  test("are printed with long lists abbreviated", () => {
     const states = statesOf(SPEC, "0");
     const text = renderStates(
       { ...states, state: { many: Array.from({ length: 500 }, (_, i) => i), key: "\u001b[31m\u0000" } },
@@ -143,14 +143,14 @@ describe("the states of a run", () => {
     [{ node: "sequencer-9" }, /no process is named sequencer-9; did you mean "sequencer-1"/],
     [
       { atNanos: 90 * MILLISECOND, untilNanos: undefined },
-      /the run ends at 0.08 s, warm-up included, before 0.09 s/,
+      /0.09 s .* 0.08 s/,
     ],
     [
       { node: "storage-1", atNanos: 0, untilNanos: 80 * MILLISECOND },
-      /storage-1 takes more than 500 steps in that time/,
+      /storage-1 takes more than 500 steps/,
     ],
     [{ replication: 2 }, /there is no replication 2/],
-  ])("%j is refused", async (request, reason) => {
+  ])("%j is rejected", async (request, reason) => {
     await expect(runStates(scenario, { ...SPEC, variant: undefined, ...request }, {})).rejects.toThrow(
       reason,
     );

@@ -1,4 +1,4 @@
-/** Which fault is charged with what, from made-up requests to the sentences of the report and the expectation of recovery. */
+/** Fault attribution, from synthetic requests to the report's text and the `recovery` expectation. */
 
 import { describe, expect, test } from "vitest";
 import type { Demand } from "../../../experiments/bottlenecks/demand.ts";
@@ -20,10 +20,12 @@ const fault = (name: string, fromMillis: number, untilMillis?: number): Period =
   untilNanos: untilMillis === undefined ? null : untilMillis * MILLISECOND,
 });
 
-/** What becomes of the request that begins at a moment: its latency in milliseconds, or no success. */
+/**
+ * Returns the outcome of the request that starts at a given time: its latency in milliseconds, or a failure.
+ */
 type Fate = (millis: number, i: number) => number | Miss["outcome"];
 
-/** 250 requests a second. */
+/** Evaluates the faults under a load of 250 requests per second. */
 function judged(periods: Period[], fate: Fate, demand: Demand[] = [{ ...MEASURED, perSecond: 250 }]) {
   const served: { atNanos: number; latencyNanos: number }[] = [];
   const missed: Miss[] = [];
@@ -69,7 +71,7 @@ function judged(periods: Period[], fate: Fate, demand: Demand[] = [{ ...MEASURED
 }
 
 const healthy: Fate = () => 3;
-/** One request in five, too few for the throughput of a window to show it. */
+/** Fails one request in five, which is too few to show in a window's throughput. */
 const missing =
   (outcome: Miss["outcome"], fromMillis: number, untilMillis: number, others = healthy): Fate =>
   (millis, i) =>
@@ -79,12 +81,12 @@ const pausing =
   (millis) =>
     3 + (pauses.find(([from, until]) => millis >= from && millis < until)?.[1] ?? millis) - millis;
 
-describe("requests without success", () => {
+describe("unsuccessful requests", () => {
   test.each([
     ["failed", "failed"],
     ["unknown", "ended unknown"],
     ["unanswered", "was left unanswered"],
-  ] as const)("have felt a fault, which is not over before the last began: %s", (outcome, words) => {
+  ] as const)("are attributed to the fault and delay its recovery: %s", (outcome, words) => {
     const { said, recoveryNanos } = judged([fault("a", 3_000, 3_300)], missing(outcome, 3_000, 3_300));
     expect(said).toEqual([
       `a (at 3 s, for 300 ms): request ${words} 15 times and was back to normal after 280.0 ms.`,
@@ -92,12 +94,12 @@ describe("requests without success", () => {
     expect(recoveryNanos).toBe(280 * MILLISECOND);
   });
 
-  test("count where they were under way when it struck", () => {
+  test("count if they were in flight when the fault began", () => {
     const { said } = judged([fault("a", 3_001, 3_002)], missing("failed", 3_000, 3_001));
     expect(said[0]).toContain("request failed once.");
   });
 
-  test("do not count where as many fail without it, and do where more do", () => {
+  test("count only if they exceed the baseline failure rate", () => {
     const usually: Fate = (_, i) => (i % 50 === 1 ? "failed" : 3);
     const faults = [fault("a", 3_000, 4_000)];
     expect(judged(faults, usually).rows).toEqual([["a", "nobody"]]);
@@ -106,7 +108,7 @@ describe("requests without success", () => {
     );
   });
 
-  test("stay with their fault though they time out after the next", () => {
+  test("are attributed to their fault even if they time out after the next one", () => {
     const { rows } = judged(
       [fault("a", 3_000, 3_300), fault("b", 3_500, 3_600)],
       missing("failed", 3_000, 3_300),
@@ -117,7 +119,7 @@ describe("requests without success", () => {
     ]);
   });
 
-  test("leave no recovery where they go on to the end", () => {
+  test("prevent recovery if they continue to the end of the run", () => {
     const { said, recoveryNanos } = judged([fault("a", 3_000)], (millis, i) =>
       millis >= 3_000 && i % 50 === 0 ? "failed" : 3,
     );
@@ -126,7 +128,7 @@ describe("requests without success", () => {
   });
 });
 
-test("of a fault just before the end, only what is known is said", () => {
+test("recovery from a fault just before the end of the run is undetermined", () => {
   const late = [fault("a", 9_500)];
   expect(judged(late, missing("unanswered", 9_500, END_MILLIS)).said).toEqual([
     "a (from 9.5 s on): request was left unanswered 25 times. The time after it is too short to tell when it recovered.",
@@ -137,20 +139,20 @@ test("of a fault just before the end, only what is known is said", () => {
   });
 });
 
-describe("faults are judged together", () => {
+describe("faults are evaluated together", () => {
   test.each([
-    ["one begins while the other lasts", fault("a", 3_000, 4_000), fault("b", 3_200, 3_500)],
-    ["they begin at once", fault("a", 3_000, 3_000), fault("b", 3_000, 3_500)],
-    ["requests still stand still from the first", fault("a", 3_000, 3_100), fault("b", 3_800, 3_900)],
-    ["the first has no end and has just begun", fault("a", 3_000), fault("b", 3_010, 3_020)],
-  ])("where %s", (_, ...periods) => {
+    ["one begins during the other", fault("a", 3_000, 4_000), fault("b", 3_200, 3_500)],
+    ["they begin at the same time", fault("a", 3_000, 3_000), fault("b", 3_000, 3_500)],
+    ["requests are still stalled by the first", fault("a", 3_000, 3_100), fault("b", 3_800, 3_900)],
+    ["the first is permanent and has just begun", fault("a", 3_000), fault("b", 3_010, 3_020)],
+  ])("if %s", (_, ...periods) => {
     const { said, rows, recoveryNanos } = judged(periods, pausing([3_000, 4_000]));
     expect(rows).toEqual([["a + b", "request"]]);
     expect(said[0]).toMatch(/request stopped for 1\.00\d s.*These faults overlap/);
     expect(recoveryNanos).toBeGreaterThan(0.9 * SECOND);
   });
 
-  test("but not long after one without an end, whose failures are usual by then", () => {
+  test("but not long after a permanent fault, whose failures have become the baseline", () => {
     const { rows } = judged(
       [fault("a", 2_000), fault("b", 4_000, 4_500)],
       missing("failed", 2_000, END_MILLIS),
@@ -161,13 +163,13 @@ describe("faults are judged together", () => {
     ]);
   });
 
-  test("only in those occurrences of a repeated one that overlap", () => {
+  test("only for the occurrences of a recurring fault that overlap", () => {
     const periods = [fault("a", 2_000, 2_100), fault("b", 4_000, 5_000), fault("a", 4_500, 4_600)];
     expect(judged(periods, pausing([4_000, 5_000])).rows?.map(([name]) => name)).toEqual(["a", "a + b"]);
   });
 });
 
-test("a fault's cost is not known where the load changed with it or in the second before", () => {
+test("a fault's impact is unknown if the load changed with it or in the second before", () => {
   const stepping = (atMillis: number, perSecond: number) =>
     judged([fault("a", 3_000, 4_000)], (millis) => (millis < atMillis ? 3 : 9), [
       { fromNanos: 0, untilNanos: atMillis * MILLISECOND, perSecond },
@@ -182,7 +184,7 @@ test("a fault's cost is not known where the load changed with it or in the secon
   expect(stepping(3_000, 250).rows).toEqual([["a", "request"]]);
 });
 
-test("the usual p99 of a fault that comes often is that of the times in between", () => {
+test("the baseline p99 of a frequent fault comes from the times between its occurrences", () => {
   const pauses = Array.from({ length: 20 }, (_, i) => [2_000 + 300 * i, 2_050 + 300 * i] as const);
   const { said } = judged(
     pauses.map((each) => fault("a", ...each)),
@@ -191,7 +193,7 @@ test("the usual p99 of a fault that comes often is that of the times in between"
   expect(said[0]).toContain("instead of 3.000 ms");
 });
 
-test("latencies that stay up to the end are not back to normal, whatever throughput does", () => {
+test("latency that stays high to the end is not a recovery, even at full throughput", () => {
   const slowUntil = (untilMillis: number): string =>
     judged([fault("a", 3_000)], (millis) => (millis >= 3_000 && millis < untilMillis ? 9 : 3)).said[0]!;
   expect(slowUntil(END_MILLIS)).toContain("had not recovered");

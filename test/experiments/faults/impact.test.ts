@@ -1,4 +1,4 @@
-/** What faults did, told from the moments of completions. */
+/** The impact of faults, computed from completion times. */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -17,7 +17,9 @@ import { exponential } from "../../../sim/random/ziggurat.ts";
 const MILLISECOND = 1_000_000;
 const SECOND = 1_000 * MILLISECOND;
 
-/** One completion every so often, at the latency that a function of time gives; none where that is undefined. */
+/**
+ * Generates evenly spaced completions. `latencyAt` gives each latency, or undefined to skip the completion.
+ */
 function steady(
   untilNanos: number,
   everyNanos: number,
@@ -38,7 +40,7 @@ const EVERY = 50_000;
 const isIn = (now: number, from: number, until: number) => now >= from && now < until;
 
 describe("recovery", () => {
-  test("is the end of an outage, to the completion", () => {
+  test("is the first completion after an outage", () => {
     const outage = [2 * SECOND, 3.2 * SECOND] as const;
     const completions = steady(6 * SECOND, EVERY, (now) => (isIn(now, ...outage) ? undefined : MILLISECOND));
     const fault = { fromNanos: 2 * SECOND, untilNanos: 2.1 * SECOND };
@@ -58,7 +60,7 @@ describe("recovery", () => {
     });
   });
 
-  test("is not brought forward by the burst of what had to wait", () => {
+  test("is not advanced by a catch-up burst", () => {
     const completions = steady(6 * SECOND, EVERY, (now) =>
       isIn(now, 2 * SECOND, 3 * SECOND) ? undefined : 1,
     );
@@ -70,7 +72,7 @@ describe("recovery", () => {
     expect(recovery).toMatchObject({ nanos: expect.closeTo(SECOND, -8) });
   });
 
-  test("is that for good: a second dip counts", () => {
+  test("must be permanent: a second dip delays it", () => {
     const completions = steady(6 * SECOND, EVERY, (now) =>
       isIn(now, 2 * SECOND, 2.5 * SECOND) || isIn(now, 3 * SECOND, 3.5 * SECOND) ? undefined : 1,
     );
@@ -79,14 +81,14 @@ describe("recovery", () => {
       kind: "recovered",
       nanos: 1.5 * SECOND,
     });
-    // Before the next fault the first dip was over.
+    // With an earlier horizon, only the first dip counts.
     expect(impactOf(completions, fault, SECOND, 3 * SECOND).recovery).toEqual({
       kind: "recovered",
       nanos: 0.5 * SECOND,
     });
   });
 
-  test("is nothing where throughput never fell, whatever latency did", () => {
+  test("is immediate if throughput never fell, even if latency rose", () => {
     const completions = steady(4 * SECOND, EVERY, (now) => (now > 2 * SECOND ? 50 : 1) * MILLISECOND);
     const fault = { fromNanos: 2 * SECOND, untilNanos: 3 * SECOND };
     const { recovery, before, during } = impactOf(completions, fault, SECOND, 4 * SECOND);
@@ -94,7 +96,7 @@ describe("recovery", () => {
     expect([before?.p99Nanos, during.p50Nanos]).toEqual([MILLISECOND, 50 * MILLISECOND]);
   });
 
-  test("has not come where throughput stays below nine tenths, and has at nine tenths", () => {
+  test("requires 90% of the baseline throughput", () => {
     const keeping = (share: number) => {
       let kept = 0;
       return steady(6 * SECOND, EVERY, (now) => {
@@ -110,7 +112,7 @@ describe("recovery", () => {
     expect(impactOf(keeping(0.95), fault, SECOND, 6 * SECOND).recovery.kind).toBe("recovered");
   });
 
-  test("cannot be told without a level before, or without time after", () => {
+  test("is undetermined without a baseline, or without enough time after the fault", () => {
     const completions = steady(4 * SECOND, EVERY, () => 1);
     const fault = { fromNanos: 2 * SECOND, untilNanos: undefined };
     expect(impactOf(completions, fault, 2 * SECOND, 4 * SECOND)).toMatchObject({
@@ -118,12 +120,12 @@ describe("recovery", () => {
       recovery: { kind: "untold" },
     });
     expect(impactOf(completions, fault, SECOND, 2.05 * SECOND).recovery).toEqual({ kind: "untold" });
-    // A thousand completions take a hundred seconds here.
+    // At this rate, a window of 1,000 completions takes 100 s.
     const seldom = steady(4 * SECOND, 100 * MILLISECOND, () => 1);
     expect(impactOf(seldom, fault, SECOND, 4 * SECOND).recovery).toEqual({ kind: "untold" });
   });
 
-  test("is found in spite of chance: independent completions recover with the outage, whatever the seed", () => {
+  test("is found at the end of the outage for Poisson completions with any seed", () => {
     fc.assert(
       fc.property(fc.string(), fc.integer({ min: 150, max: 900 }), (seed, millis) => {
         const stream = streamFor(seed, "completions");
@@ -136,7 +138,7 @@ describe("recovery", () => {
         const { recovery } = impactOf(completions, fault, SECOND, 4 * SECOND);
         expect(recovery.kind).toBe("recovered");
         const { nanos } = recovery as Extract<typeof recovery, { kind: "recovered" }>;
-        // A tenth of a window is the resolution.
+        // The resolution is a tenth of a window.
         expect(Math.abs(nanos - millis * MILLISECOND)).toBeLessThanOrEqual(11 * MILLISECOND);
       }),
       { numRuns: 100 },
@@ -144,7 +146,7 @@ describe("recovery", () => {
   });
 });
 
-describe.each([50, 500, 5_000])("%i independent completions a second, for a minute", (perSecond) => {
+describe.each([50, 500, 5_000])("%i Poisson completions per second for a minute", (perSecond) => {
   function impactWith(seed: number, outageNanos: number) {
     const stream = streamFor(seed, "completions");
     const atNanos: number[] = [];
@@ -155,7 +157,7 @@ describe.each([50, 500, 5_000])("%i independent completions a second, for a minu
   }
   const seeds = Array.from({ length: perSecond > 500 ? 4 : 40 }, (_, i) => i);
 
-  test("show nothing of a fault that does nothing", () => {
+  test("show no impact from a harmless fault", () => {
     for (const seed of seeds)
       expect(impactWith(seed, 0)).toMatchObject({
         recovery: { kind: "recovered", nanos: 0 },
@@ -172,7 +174,7 @@ describe.each([50, 500, 5_000])("%i independent completions a second, for a minu
   });
 });
 
-test("a fault that takes no time and is felt counts until it is over", () => {
+test("the period of an instantaneous fault lasts until recovery", () => {
   const completions = steady(4 * SECOND, EVERY, (now) =>
     isIn(now, 2 * SECOND, 2.3 * SECOND) ? undefined : 1,
   );
@@ -183,7 +185,7 @@ test("a fault that takes no time and is felt counts until it is over", () => {
 
 describe("the latency of an operation", () => {
   const pause = { fromNanos: 2 * SECOND, untilNanos: 2.04 * SECOND };
-  /** One begins every 50 us. Half of those that the pause meets complete just after it. */
+  /** An operation starts every 50 us. Half of those in flight during the pause complete just after it. */
   const all = Array.from({ length: (3 * SECOND) / EVERY }, (_, i) => {
     const begin = i * EVERY;
     const isHeld = i % 2 === 0 && isIn(begin + MILLISECOND, pause.fromNanos, pause.untilNanos);
@@ -195,16 +197,16 @@ describe("the latency of an operation", () => {
     latenciesNanos: all.map(({ begin, end }) => end - begin),
   };
 
-  test("counts for the fault if it was under way then, though it completed afterwards", () => {
+  test("counts towards a fault if the operation was in flight during it, even if it completed later", () => {
     const { during, after, latencies } = impactOf(completions, pause, SECOND, 3 * SECOND);
     expect(latencies?.during).toMatchObject({ maxNanos: 42 * MILLISECOND });
     expect(latencies?.during.p99Nanos).toBeGreaterThan(40 * MILLISECOND);
     expect(latencies?.after).toEqual({ p50Nanos: MILLISECOND, p99Nanos: MILLISECOND, maxNanos: MILLISECOND });
-    // Readers of result.json rely on these being of what completed.
+    // `during` and `after` group by completion time, and readers of result.json rely on that.
     expect([during.maxNanos, after?.maxNanos]).toEqual([MILLISECOND, 42 * MILLISECOND]);
   });
 
-  test("does not count for an earlier fault without an end if the next one held it up", () => {
+  test("does not count towards an earlier permanent fault if the next fault delayed it", () => {
     const earlier = { fromNanos: 1.5 * SECOND, untilNanos: undefined };
     expect(impactOf(completions, earlier, SECOND, pause.fromNanos).latencies).toMatchObject({
       during: { maxNanos: MILLISECOND },
@@ -213,7 +215,7 @@ describe("the latency of an operation", () => {
   });
 });
 
-test("stretches that follow each other have every completion once", () => {
+test("consecutive periods contain every completion exactly once", () => {
   const times = fc
     .array(fc.nat(1_000), { minLength: 1, maxLength: 200 })
     .map((list) => list.sort((a, b) => a - b));
@@ -230,7 +232,7 @@ test("stretches that follow each other have every completion once", () => {
   );
 });
 
-test("the longest outage is the greatest gap, the ends counted", () => {
+test("the longest outage is the longest gap, including those at the ends of the period", () => {
   fc.assert(
     fc.property(fc.array(fc.nat(1_000), { maxLength: 50 }), (list) => {
       const atNanos = list.sort((a, b) => a - b);
@@ -244,7 +246,7 @@ test("the longest outage is the greatest gap, the ends counted", () => {
   );
 });
 
-test("a percentile is the least value that the share of all is at or below", () => {
+test("percentiles use the nearest-rank method", () => {
   expect(percentile([], 0.5)).toBe(null);
   expect(percentile([1], 0.99)).toBe(1);
   expect(percentile([1, 2, 3, 4], 0.5)).toBe(2);
@@ -252,12 +254,12 @@ test("a percentile is the least value that the share of all is at or below", () 
   expect([percentile(hundred, 0.99), percentile(hundred, 1)]).toEqual([99, 100]);
 });
 
-test("the first at or after a moment is found among equal ones", () => {
+test("the binary search returns the first of equal elements", () => {
   expect([0, 1, 2, 3, 4].map((value) => firstAtOrAfter([1, 1, 3, 3], value))).toEqual([0, 0, 2, 2, 4]);
 });
 
 describe("slowness", () => {
-  /** A third of the completions takes 40 times as long while it lasts. */
+  /** A third of the completions take 40 times as long during the slowdown. */
   const slowed = (from: number, until: number, share = 3) => {
     let i = 0;
     return steady(4 * SECOND, EVERY, (now) =>
@@ -268,7 +270,7 @@ describe("slowness", () => {
   const slownessOf = (completions: Completions, span: FaultSpan = fault) =>
     impactOf(completions, span, SECOND, 4 * SECOND).slow;
 
-  test("lasts to the last completion that took longer than usual, though throughput never fell", () => {
+  test("lasts until the last slow completion, even if throughput never fell", () => {
     const slow = slownessOf(slowed(2 * SECOND, 2.6 * SECOND))!;
     expect(slow.nanos / SECOND).toBeCloseTo(0.6, 3);
     expect(slow.share).toBeCloseTo(1 / 3, 2);
@@ -276,14 +278,14 @@ describe("slowness", () => {
   });
 
   test.each([
-    ["latencies stay as they were", slowed(0, 0)],
-    ["one in a hundred is slow", slowed(2 * SECOND, 2.5 * SECOND, 100)],
-    ["they rise long after the fault", slowed(3 * SECOND, 3.5 * SECOND)],
-  ])("is none where %s", (_, completions) => {
+    ["latencies are unchanged", slowed(0, 0)],
+    ["only 1% of operations are slow", slowed(2 * SECOND, 2.5 * SECOND, 100)],
+    ["latencies rise long after the fault", slowed(3 * SECOND, 3.5 * SECOND)],
+  ])("is absent if %s", (_, completions) => {
     expect(slownessOf(completions)).toBeNull();
   });
 
-  test("is told from what was usual, not from what an earlier fault had slowed down", () => {
+  test("is measured against a baseline that excludes earlier faults", () => {
     const { atNanos, ...completions } = slowed(2 * SECOND, 2.5 * SECOND);
     const latenciesNanos = completions.latenciesNanos.map((latency, i) =>
       isIn(atNanos[i]!, 1.2 * SECOND, 1.6 * SECOND) ? 900 * MILLISECOND : latency,
@@ -294,12 +296,12 @@ describe("slowness", () => {
       ]).slow;
     expect(slowAfter()).toBeNull();
     expect(slowAfter(1.6 * SECOND)).toMatchObject({ usualP99Nanos: MILLISECOND });
-    // Too short a time to know what is usual.
+    // This interval has too few completions for a baseline.
     expect(slowAfter(2 * SECOND - 99 * EVERY)).toBeNull();
   });
 
-  describe("on machines that stall for up to 10 ms anyway", () => {
-    /** Each burst: when it begins, how many completions it holds up, and their latency. */
+  describe("on hosts that stall for up to 10 ms without faults", () => {
+    /** Each burst has a start time, a number of delayed completions, and their latency. */
     const stalled = (...bursts: (readonly [seconds: number, count: number, milliseconds: number])[]) => ({
       ...steady(4 * SECOND, EVERY, (now) => {
         const burst = bursts.find(([seconds, count]) =>
@@ -312,27 +314,27 @@ describe("slowness", () => {
     });
     const secondsOf = (completions: Completions) => slownessOf(completions)!.nanos / SECOND;
 
-    test("is not such a stall, and does not last until one", () => {
+    test("is neither caused nor extended by an ordinary stall", () => {
       expect(slownessOf(stalled([2.1, 200, 10], [2.4, 40, 7]))).toBeNull();
       expect(secondsOf(stalled([2, 1_000, 7], [2.4, 40, 7]))).toBeCloseTo(0.05, 3);
     });
 
     test.each([
-      ["comes as the fault begins", [2, 40, 7], 0],
-      ["comes with a change of view", [2.31, 40, 7], 0.31],
-      ["is slower", [2.4, 40, 30], 0.4],
-      ["lasts longer", [2.4, 1_000, 7], 0.4],
-    ] as const)("is a burst that %s", (_, burst, seconds) => {
+      ["coincides with the start of the fault", [2, 40, 7], 0],
+      ["coincides with a view change", [2.31, 40, 7], 0.31],
+      ["is slower than a stall", [2.4, 40, 30], 0.4],
+      ["lasts longer than a stall", [2.4, 1_000, 7], 0.4],
+    ] as const)("includes a burst that %s", (_, burst, seconds) => {
       expect(secondsOf(stalled(burst))).toBeCloseTo(seconds + (burst[1] * EVERY) / SECOND, 3);
     });
   });
 
-  test("can begin late, as long as the fault lasts", () => {
+  test("can begin at any time during the fault", () => {
     expect(slownessOf(slowed(2.4 * SECOND, 2.5 * SECOND))!.nanos / SECOND).toBeCloseTo(0.5, 3);
   });
 });
 
-test("a gap that a stall can make is an outage only where the fault begins or ends, or a view changes", () => {
+test("a gap no longer than a stall is an outage only at the fault's start or end, or at a view change", () => {
   const outageMilliseconds = (...gaps: (readonly [seconds: number, milliseconds: number])[]) => {
     const all = steady(4 * SECOND, EVERY, () => MILLISECOND);
     const atNanos = all.atNanos.filter((now) =>
@@ -356,14 +358,14 @@ describe("an outage", () => {
     steady(4 * SECOND, EVERY, (now) => (isIn(now, 2 * SECOND, 2 * SECOND + nanos) ? undefined : 1));
   const fault = { fromNanos: 2 * SECOND, untilNanos: 2.5 * SECOND };
 
-  test("is a gap that is longer than gaps were before", () => {
+  test("is a gap that is longer than those in the baseline", () => {
     const outageOf = (nanos: number) => impactOf(stopped(nanos), fault, SECOND, 4 * SECOND).outageNanos;
     expect(outageOf(300 * MILLISECOND)).toBe(300 * MILLISECOND);
     expect(outageOf(EVERY)).toBe(0);
   });
 });
 
-test("whether an operation recovered cannot be told when the fault ended just before the end", () => {
+test("recovery is undetermined if the fault ended just before the end of the run", () => {
   const completions = steady(4 * SECOND, EVERY, (now) => (now > 2 * SECOND ? undefined : 1));
   const recoveryWith = (untilNanos: number) =>
     impactOf(completions, { fromNanos: 2 * SECOND, untilNanos }, SECOND, 4 * SECOND).recovery;

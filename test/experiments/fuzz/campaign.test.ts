@@ -1,4 +1,7 @@
-/** A campaign as a whole, on threads: what it finds does not depend on how many there are, and it can be stopped. */
+/**
+ * Whole campaigns on threads: findings do not depend on the number of threads, and a campaign can be
+ * interrupted.
+ */
 
 import { describe, expect, test } from "vitest";
 import { runCampaign } from "../../../experiments/fuzz/campaign.ts";
@@ -13,7 +16,7 @@ const WRONG = { system: "boki", seed: 1, mutation: "readPrevStrict", calm: true,
 const RIGHT = { ...WRONG, mutation: "none" };
 
 describe("a campaign", () => {
-  test("finds the same with one thread and with two", async () => {
+  test("has the same findings with one thread and with two", async () => {
     const [one, two] = await Promise.all(
       [1, 2].map((jobs) => runCampaign(WRONG, { runs: 60, jobs, shrinkAttempts: 300 })),
     );
@@ -23,7 +26,7 @@ describe("a campaign", () => {
     expect(one!.findings.map(({ name }) => name)).toEqual(["R1"]);
   });
 
-  test("writes what it finds as a file that replays: same digest, same verdict", async () => {
+  test("writes a finding as a case file that replays with the same digest and verdict", async () => {
     const { findings } = await runCampaign(WRONG, { runs: 20, jobs: 1, shrinkAttempts: 300 });
     const [finding] = findings;
     const text = formatCase(
@@ -37,7 +40,7 @@ describe("a campaign", () => {
     expect(runCase(system, subject)).toEqual(finding!.verdict);
   });
 
-  test("hands over the first case of each kind before it goes on, as it was drawn", async () => {
+  test("reports the first case of each kind immediately, before shrinking", async () => {
     const events: string[] = [];
     const { findings } = await runCampaign(WRONG, {
       runs: 30,
@@ -54,7 +57,7 @@ describe("a campaign", () => {
     expect(events).toEqual(["running", `${name} in run ${run}`, "running", "running", "shrinking"]);
   });
 
-  test("reports how far it is, and that nothing failed", async () => {
+  test("reports its progress", async () => {
     const reports: FuzzProgress[] = [];
     const result = await runCampaign(RIGHT, {
       runs: 35,
@@ -69,7 +72,7 @@ describe("a campaign", () => {
     );
   });
 
-  test("keeps what it has when it is stopped", async () => {
+  test("keeps its findings when it is interrupted", async () => {
     const controller = new AbortController();
     const result = await runCampaign(WRONG, {
       runs: 100_000,
@@ -82,7 +85,7 @@ describe("a campaign", () => {
     expect(result.findings).not.toEqual([]);
   });
 
-  test("begins no run after its time", async () => {
+  test("starts no run after its time limit", async () => {
     const result = await runCampaign(RIGHT, { runs: 1_000_000, jobs: 1, shrinkAttempts: 1, timeMillis: 200 });
     expect(result.stopped).toBe(true);
     expect(result.runs).toBeLessThan(1_000_000);

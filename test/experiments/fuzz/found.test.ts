@@ -1,4 +1,4 @@
-/** What campaigns have found wrong in the models, each as the small case that showed it. All of it has been put right. */
+/** Regression cases: the shrunk cases of model bugs that fuzzing found. All these bugs are fixed. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -8,7 +8,7 @@ import { openCase } from "../../../scenarios/systems/open-case.ts";
 const FOLDER = "test/experiments/fuzz/found";
 
 for (const file of readdirSync(FOLDER).sort()) {
-  test(`${file.replace(".yaml", "").replaceAll("-", " ")} breaks nothing any more`, () => {
+  test(`${file.replace(".yaml", "").replaceAll("-", " ")} violates no invariant`, () => {
     const { system, case: subject } = openCase(readFileSync(`${FOLDER}/${file}`, "utf8"), file);
     expect(runCase(system, subject).failures).toEqual([]);
   });

@@ -5,7 +5,7 @@ import { type Workers, WorkLost } from "../../../experiments/runner/workers.ts";
 import { fuzzTargetOf } from "../../../models/registry.ts";
 import { drawCase } from "../../../scenarios/cases/draw-case.ts";
 
-test("of runs that end their processes together, the one that does it is found, with its case", async () => {
+test("if a batch crashes its process, the campaign isolates the responsible run and its case", async () => {
   const campaign = { system: "boki", seed: 5, mutation: "none", calm: false, given: {} };
   const stretches: string[] = [];
   const workers: Workers = {

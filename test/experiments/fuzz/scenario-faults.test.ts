@@ -1,4 +1,4 @@
-/** Looking for faults under which a scenario does not keep what it expects. */
+/** Searching for faults under which a scenario misses its expectations. */
 
 import { expect, test } from "vitest";
 import { drawTrial } from "../../../experiments/fuzz/scenario-faults/draw-trial.ts";
@@ -37,7 +37,7 @@ ${more}
 }
 const spaceOf = (more: string, rate?: string): FaultSpace => faultSpacesOf(scenarioOf(more, rate))[0]!;
 
-test("finds the faults that break an expectation, and leaves out the others", () => {
+test("finds faults that violate an expectation, and shrinks away the others", () => {
   const space = spaceOf(`${FRONT}\nexpect: [request.failed = 0, request.count > 10]`);
   const { failed, faults } = runTrials(space, 1, 0, 5);
   const { drawn, struck } = faults["crash any running worker of Front"]!;
@@ -60,7 +60,7 @@ test("finds the faults that break an expectation, and leaves out the others", ()
   expect(original.broken.map(kindOf)).toContain("expect1");
 });
 
-test("variants have the same faults, and one that needs none is told by the first run", () => {
+test("variants get the same faults, and run 0 exposes a failure that needs no fault", () => {
   const variants =
     "variants: [{ name: few }, { name: many, set: { workload.users.arrival.poisson.rate: 3k/s } }]";
   const space = faultSpacesOf(scenarioOf(`expect: [request.count > 500]\n${variants}`, "1k/s"));
@@ -72,14 +72,14 @@ test("variants have the same faults, and one that needs none is told by the firs
   expect(runTrials(space[1]!, 7, 0, 1).failed).toEqual([]);
 });
 
-test("an outage is expected of runs with faults only, and the warm-up may have them all", () => {
+test("outage expectations apply only to runs with faults, and all faults may lie in the warm-up", () => {
   const space = spaceOf(`${FRONT.replace("150ms", "50ms")}\nheal: 80ms\nexpect: [outage < 1us]`);
   expect([space.fromNanos, space.healNanos]).toEqual([0, 80_000_000]);
   expect(runTrials(space, 1, 0, 1).failed).toEqual([]);
   expect(runTrials(spaceOf(`${FRONT}\nexpect: [outage < 1us]`), 1, 1, 1).failed).toMatchObject([{ run: 1 }]);
 });
 
-test.each(RUNTIMES)("what may go wrong on %s where the scenario does not say can all be drawn", (system) => {
+test.each(RUNTIMES)("all default faults of %s are valid in a scenario", (system) => {
   const space = faultSpacesOf({ ...scenarioOf(""), system })[0]!;
   const faults = space.mayFail.map((each) => ({
     at: "110ms",

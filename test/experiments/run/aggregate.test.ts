@@ -4,7 +4,7 @@ import type { ReplicationResult } from "../../../experiments/run/replication.ts"
 
 const idle = { utilisation: 0, queueLength: 0, queueLengthMax: 0, waitMeanNanos: 0, jobsPerSecond: 0 };
 
-/** Only what is asked for here. */
+/** A replication with only the fields that this test needs. */
 const replicationWith = (stations: number, utilisation: number) =>
   ({
     stations: Array.from({ length: stations }, (_, i) => ({
@@ -17,7 +17,7 @@ const replicationWith = (stations: number, utilisation: number) =>
     })),
   }) as unknown as ReplicationResult;
 
-test("stations of replications are put together in the time that it takes to read them", () => {
+test("60,000 stations are aggregated over replications", () => {
   const results = stationResults([replicationWith(60_000, 0.25), replicationWith(60_000, 0.75)]);
   expect(results).toHaveLength(60_000);
   expect(results.at(-1)).toMatchObject({ station: "storage-59999/io", utilisation: { mean: 0.5 } });

@@ -15,9 +15,9 @@ const heldOf = (
   operations = quickstartResult().variants[0]!.operations,
 ) => evaluateExpectations(expectations, operations, undefined).map(({ held }) => held);
 
-test("that nothing fails holds of a system that answers, and not of one that stands still", () => {
+test("failed = 0 holds for a working system, but not for a stalled one", () => {
   expect(heldOf([expectNone("failed")])).toEqual([true]);
   expect(heldOf([expectNone("failed")], [])).toEqual([false]);
-  // It is meant to.
+  // `count = 0` states that the stall is intended.
   expect(heldOf([expectNone("failed"), expectNone("count")], [])).toEqual([true, true]);
 });

@@ -4,7 +4,7 @@ import { percentileByClocks } from "../../../experiments/run/measurements.ts";
 import { measurementsTable } from "../../../reports/documents/measurements.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 
-test("clocks that are off make a normal distribution of one latency", () => {
+test("clock error turns a constant latency into a normal distribution", () => {
   const one = { latencies: [10 * MILLISECOND], counts: [7] };
   const at = (share: number) => percentileByClocks(one, share, MILLISECOND / Math.SQRT2) / MILLISECOND;
   expect(at(0.5)).toBeCloseTo(10, 4);
@@ -12,7 +12,7 @@ test("clocks that are off make a normal distribution of one latency", () => {
   expect(at(0.99)).toBeCloseTo(12.3263, 3);
 });
 
-test("latencies that lie far apart keep their shares", () => {
+test("clock error does not mix latencies that are far apart", () => {
   const two = { latencies: [MILLISECOND, 100 * MILLISECOND], counts: [98, 2] };
   expect(percentileByClocks(two, 0.99, MILLISECOND) / MILLISECOND).toBeCloseTo(100, 2);
   expect(percentileByClocks(two, 0.49, MILLISECOND) / MILLISECOND).toBeCloseTo(1, 2);
@@ -28,7 +28,7 @@ clockError: { ${clockError} }
 `,
 });
 
-test("only the comparison with a measurement knows of its clocks, and says so", async () => {
+test("clock error affects only the comparison with measurements, which is labelled accordingly", async () => {
   const [result, plain] = [await simulate(scenario("append: 2ms")), await simulate(scenario(""))];
   const { operations, digests, measurements } = result.variants[0]!;
   expect({ operations, digests }).toEqual({
@@ -42,6 +42,6 @@ test("only the comparison with a measurement knows of its clocks, and says so", 
   expect(measurementsTable(result).rows[0]).toContain("append p99, by two clocks");
 });
 
-test("clocks are those of an operation that there is", async () => {
+test("clockError rejects an unknown operation", async () => {
   await expect(simulate(scenario("apend: 2ms"))).rejects.toThrow('there is no operation "apend"');
 });

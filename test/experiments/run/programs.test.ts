@@ -9,19 +9,19 @@ const two = { text: "name: two\nduration: 10ms\n", file: "two.yaml" };
 const any = (options: object) => options as never;
 
 test.each<[description: string, call: () => Promise<unknown>]>([
-  ["a scenario is a path", () => simulate(any({ text: "name: two" }) as string)],
+  ["a scenario must be a path", () => simulate(any({ text: "name: two" }) as string)],
   ["there is no scenario to compare", () => compare([])],
-  ["jobs is 0; a whole number from 1 on is wanted", () => simulate(two, { jobs: 0 })],
-  ['set is "seed=2"; a list is wanted', () => simulate(two, any({ set: "seed=2" }))],
-  ['slo is "p99<1ms"; a list is wanted', () => capacity(two, any({ slo: "p99<1ms" }))],
+  ["jobs must be a positive integer", () => simulate(two, { jobs: 0 })],
+  ["set must be an array", () => simulate(two, any({ set: "seed=2" }))],
+  ["slo must be an array", () => capacity(two, any({ slo: "p99<1ms" }))],
   ["journal is missing", () => sweep(two, any({ over: ["seed=1,2"] }))],
-  ["atNanos is NaN; a number from 0 on", () => states(two, { node: "storage-1", atNanos: Number.NaN })],
+  ["atNanos must be a non-negative number", () => states(two, { node: "storage-1", atNanos: Number.NaN })],
   ["this is nothing that there is a report of", () => report(any({ variants: [] }), "nowhere")],
-])("a program that was not checked for its types is told that %s", async (description, call) => {
+])("an untyped caller gets the error: %s", async (description, call) => {
   await expect(call()).rejects.toThrow(description);
 });
 
-test("a scenario of the catalogue is found beside a directory of its name", () => {
+test("a directory does not shadow the catalogue scenario of the same name", () => {
   const before = process.cwd();
   const directory = mkdtempSync(join(tmpdir(), "bokisim-names-"));
   onTestFinished(() => {

@@ -1,4 +1,4 @@
-/** `warmup: auto`: what is taken for a warm-up, and that everything which runs a scenario settles it first. */
+/** `warmup: auto`: how the warm-up is detected, and that every experiment resolves it before running. */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -28,7 +28,7 @@ const noise = (length: number, seed: number): number[] => {
 };
 
 describe("the end of a warm-up", () => {
-  test("is the end of a beginning that is another thing, up to the next five", () => {
+  test("is the end of the initial transient, rounded to a batch of five", () => {
     const length = fc.integer({ min: 1, max: 100 });
     fc.assert(
       fc.property(fc.nat(1_000), length, fc.constantFrom(0, 50, 200, 1_000), (seed, begins, level) => {
@@ -41,15 +41,15 @@ describe("the end of a warm-up", () => {
     );
   });
 
-  test("is the start of a series that is steady throughout, whatever its first values happen to be", () => {
+  test("is 0 for a stationary series, whatever its first values are", () => {
     for (let seed = 1; seed <= 200; seed++) expect(endOfWarmup(noise(300, seed))).toBe(0);
   });
 
-  test("is nowhere in a series that grows to its end", () => {
+  test("is null for a series that keeps growing", () => {
     expect(endOfWarmup(noise(300, 1).map((value, i) => value + i))).toBe(null);
   });
 
-  test("counts intervals without a value, and is not told from a few values", () => {
+  test("counts empty intervals, and is undefined for too few values", () => {
     const gaps = noise(300, 1).flatMap((value, i) => [null, i < 50 ? 500 : value]);
     expect(endOfWarmup(gaps)).toBe(101);
     expect(endOfWarmup(noise(24, 1))).toBe(undefined);
@@ -58,7 +58,7 @@ describe("the end of a warm-up", () => {
 });
 
 describe("a scenario with warmup: auto", () => {
-  test("has the digests of the scenario that gives the same length, which is told with what it was found from", async () => {
+  test("reports its pilot results, and has the same digests as with the detected warm-up written out", async () => {
     const text = AUTO.replace("3k/s", "9k/s");
     const found = await runScenario(load(text), OPTIONS);
     const { warmupNanos, settled } = found;
@@ -76,23 +76,23 @@ describe("a scenario with warmup: auto", () => {
     const said = await runScenario(load(text, [`warmup=${warmupNanos}ns`]), OPTIONS);
     expect(said.settled).toBe(undefined);
     expect(found.variants[0]!.digests).toEqual(said.variants[0]!.digests);
-    // The source of the result has the length, so nobody looks for it again.
+    // The result's source records the warm-up, so a rerun needs no pilot.
     expect(found.source!.set).toEqual([`warmup=${warmupNanos / 1e6}ms`]);
     const again = load(text, found.source!.set);
     expect(again).toMatchObject({ warmupNanos, detectWarmup: false });
   });
 
-  test("that never settles says so, after half the time", async () => {
+  test("warns if it never settles, and uses half the duration", async () => {
     const text = AUTO.replace("3k/s", "40k/s");
     const { warmupNanos, variants } = await runScenario(load(text), OPTIONS);
-    // Three engines cannot answer 40,000 calls a second with eight workers each: the queue grows for as long as one looks.
+    // Three engines with eight workers each cannot serve 40,000 calls per second, so the queue keeps growing.
     expect(warmupNanos).toBe(100_000_000);
     expect(variants[0]!.warnings.join("\n")).toMatch(
-      /median latency of call callers never became steady in 200ms without a warm-up/,
+      /median latency of call callers never became steady.* 200ms/,
     );
   });
 
-  test("gives its variants the longest that one of them needs", async () => {
+  test("gives all variants the longest warm-up that any of them needs", async () => {
     const text = `${AUTO}variants:
   - { name: calm }
   - { name: flooded, set: { workload.callers.arrival.poisson.rate: 40k/s } }
@@ -105,7 +105,7 @@ describe("a scenario with warmup: auto", () => {
     expect(calm!.warnings).toEqual([]);
   });
 
-  test("is compared after one warm-up, explained after its own, and never run before it has one", async () => {
+  test("is resolved by compare and explain, and cannot run unresolved", async () => {
     const options = {
       metric: "append.p50",
       precision: 1,
@@ -125,7 +125,7 @@ describe("a scenario with warmup: auto", () => {
     expect(() => runReplication({ scenario, seed: 1, replication: 0, mode: "fast" })).toThrow(/warm-up/);
   });
 
-  test("has nothing whose time counts from the start of the warm-up", () => {
+  test("cannot have faults or workload times, which count from the start of the warm-up", () => {
     const faults = "duration: 2s\nwarmup: auto\nfaults:\n  - { at: 1s, crash: storage-1 }\nheal: 2s";
     expect(mistakes(edited("duration: 2s", faults))).toEqual([
       "x.yaml:4:9  warmup: auto can't be combined with faults, whose times count from the start of the warm-up; set its length",

@@ -4,7 +4,7 @@ import { eachOf } from "../../../experiments/runner/each-of.ts";
 
 const later = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test("each item is worked on once, in their order, and no more at a time than asked for", async () => {
+test("each item is processed once, in order, within the concurrency limit", async () => {
   const lists = fc.array(fc.nat(3), { maxLength: 20 });
   await fc.assert(
     fc.asyncProperty(lists, fc.integer({ min: 1, max: 5 }), async (lengths, atATime) => {
@@ -22,7 +22,7 @@ test("each item is worked on once, in their order, and no more at a time than as
   );
 });
 
-test("the first that throws ends the others, and is thrown", async () => {
+test("the first error cancels the other items and is rethrown", async () => {
   const ended: number[] = [];
   const work = eachOf([1, 2, 3, 4], 2, async (item, signal) => {
     if (item === 2) throw new Error("two");
@@ -33,7 +33,7 @@ test("the first that throws ends the others, and is thrown", async () => {
   expect(ended).toEqual([1]);
 });
 
-test("whoever stops it has what was over by then", async () => {
+test("an abort keeps the finished items and starts no others", async () => {
   const stop = new AbortController();
   const over: number[] = [];
   await eachOf(

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { onThread, UPDATED } from "../../../experiments/runner/on-thread.ts";
 
-test("a thread makes no run for another package than its own: whoever waits would have runs of both", async () => {
+test("a thread rejects a task from another version of the package", async () => {
   const double = onThread((task: number) => 2 * task);
   const handed = { task: 3, programs: { files: [], codeHash: "" }, port: undefined };
   expect(await double({ ...handed, code: undefined })).toBe(6);

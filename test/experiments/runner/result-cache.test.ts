@@ -24,7 +24,7 @@ const own: Workers = {
   },
 };
 
-/** As a command that makes these runs and is killed. */
+/** Acts like a command that runs these tasks and is killed before it cleans up. */
 async function killed(tasks: readonly number[], where: string | undefined = place) {
   const found: string[] = [];
   const kept = resultCache(
@@ -32,12 +32,12 @@ async function killed(tasks: readonly number[], where: string | undefined = plac
     (each) => found.push(each),
     own,
   );
-  // In their order, so that `done` has one.
+  // Sequential, so that the order of `done` is deterministic.
   for (const task of tasks) expect(await kept.workers.perform(SQUARE, task)).toEqual({ square: task ** 2 });
   return { found, kept };
 }
 
-test("what a command had finished when it was killed is not done again, and is gone once all is done", async () => {
+test("a killed command's results are reused, and removed when the command completes", async () => {
   expect((await killed([1, 2, 1])).found).toEqual([]);
   const { found, kept } = await killed([1, 2, 3]);
   expect({ found, done }).toEqual({ found: [place], done: [1, 2, 3] });
@@ -49,7 +49,7 @@ test("what a command had finished when it was killed is not done again, and is g
   expect(readdirSync(place)).toEqual(["mine.txt"]);
 });
 
-test("who is killed, tries something else, and asks for the first again, has that still; but not for ever", async () => {
+test("a killed command's results survive another command until they expire", async () => {
   await killed([10, 11]);
   await (await killed([12])).kept.remove();
   expect((await killed([10, 11])).found).toEqual([place]);
@@ -58,12 +58,12 @@ test("who is killed, tries something else, and asks for the first again, has tha
   expect(readdirSync(place)).toEqual(["mine.txt"]);
 });
 
-test("a disk that is full costs no finished run, and the report has their room if that is enough", async () => {
+test("a full disk loses no cached run, and the cache gives up its space if the report then fits", async () => {
   const [here, elsewhere] = [join(directory, "full"), join(directory, "elsewhere")];
   await killed([20], here);
   const [first] = readdirSync(here);
   await killed([21], elsewhere);
-  // Nothing can be written where a directory is.
+  // A directory in place of the entry makes the write fail.
   const occupied = join(here, readdirSync(elsewhere)[0]!);
   mkdirSync(occupied);
   const { found, kept } = await killed([20, 21], here);
@@ -79,7 +79,7 @@ test("a disk that is full costs no finished run, and the report has their room i
   expect(await kept.withRoom(() => write(0))).toBe("written");
 });
 
-test("where programs of users may do something else by now, one thing is done again to find out", async () => {
+test("with user programs, one cached result is recomputed to detect changed behaviour", async () => {
   const tasks = [8, 9];
   for (const [power, found] of [
     [2, 0],
@@ -99,14 +99,14 @@ test("where programs of users may do something else by now, one thing is done ag
   }
 });
 
-test("what a disk has damaged is done again", async () => {
+test("a damaged entry is recomputed", async () => {
   await killed([4, 5]);
   for (const name of readdirSync(place)) writeFileSync(join(place, name), "H4sIAAAA");
   await killed([4, 5]);
   expect(done).toEqual([4, 5, 4, 5]);
 });
 
-test("where nothing can be kept the work is done all the same", async () => {
+test("tasks still run if the cache cannot be written", async () => {
   const file = join(directory, "file");
   writeFileSync(file, "");
   await killed([6, 7], join(file, "finished-runs"));
@@ -114,7 +114,7 @@ test("where nothing can be kept the work is done all the same", async () => {
   expect(done).toEqual([6, 7, 6]);
 });
 
-test("runs are the same where only what is said or expected of them has changed", () => {
+test("the cache key ignores expectations, the summary, the file name and the number of replications", () => {
   const idWith = (more: string, file = "kept.yaml") => {
     const scenario = loadAny(
       `name: kept\nduration: 1s\nworkload: [{ name: a, arrival: { poisson: { rate: 1/s } } }]\n${more}`,

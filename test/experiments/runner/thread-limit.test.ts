@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { createLimiter } from "../../../experiments/runner/thread-limit.ts";
 
-test("what is asked for at once is done a few at a time, in its order, whatever fails", async () => {
+test("tasks start in order within the limit, even if some fail", async () => {
   const limit = createLimiter(3);
   let atWork = 0;
   let most = 0;
@@ -23,7 +23,7 @@ test("what is asked for at once is done a few at a time, in its order, whatever 
   expect(ended.filter(({ status }) => status === "rejected")).toHaveLength(5);
 });
 
-test("who gives up waiting has no turn, and keeps nobody from theirs", async () => {
+test("a task that is cancelled while queued never starts and does not block others", async () => {
   const limit = createLimiter(1);
   const { promise, resolve } = Promise.withResolvers();
   const first = limit(() => promise);

@@ -1,4 +1,4 @@
-/** I/O threads and sessions at their limits: what is allowed runs, what is beyond is refused. */
+/** The limits on I/O thread counts and the ZooKeeper session timeout. */
 
 import { describe, expect, test } from "vitest";
 import { runReplication } from "../../../experiments/run/replication.ts";
@@ -28,14 +28,14 @@ describe.each([
   [RUNTIME, "nightcore.engineThreads"],
   [RUNTIME, "nightcore.gatewayThreads"],
 ])("I/O threads", (text, field) => {
-  test(`${field} may be 254, and no more`, () => {
+  test(`${field} may be at most 254`, () => {
     const scenario = load(text, `${field}=254`);
     expect(runReplication({ scenario, seed: 1, replication: 0, mode: "fast" }).events).toBeGreaterThan(0);
     expect(() => load(text, `${field}=255`)).toThrow("found 255, but it must be at most 254");
   });
 });
 
-test("a session with ZooKeeper has time for a sign of life", () => {
+test("the ZooKeeper session timeout must leave time for a heartbeat", () => {
   expect(() => load(LOG, "boki.zookeeperSessionTimeout=1us")).toThrow(
     'found "1us", but it must be at least 1ms',
   );

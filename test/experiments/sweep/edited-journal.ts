@@ -1,4 +1,7 @@
-/** Journals as other versions would have written them. */
+/** Helpers that imitate the journals of other versions. */
 
-/** Of a version that had none: what a test changes in such a journal is not taken for damage. */
+/**
+ * Removes the checksums, as in older versions, so that a test can edit lines without making them look
+ * damaged.
+ */
 export const withoutChecksums = (journal: string): string => journal.replaceAll(/,"checksum":"\w+"/g, "");

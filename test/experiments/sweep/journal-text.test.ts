@@ -15,7 +15,7 @@ async function linesOf(bytes: Buffer, blockBytes: number): Promise<string[]> {
   return lines;
 }
 
-test("a journal has the same lines however much of it is read at once", async () => {
+test("a journal yields the same lines for any block size", async () => {
   const lines = ["first", "", "größer als ein Block, 日本", "last"];
   const whole = Buffer.from(`${lines.join("\n")}\n`);
   const noText = Buffer.from([0x61, 0xff, 0x0a]);

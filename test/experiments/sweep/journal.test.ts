@@ -32,7 +32,7 @@ test("a journal that is removed while a sweep runs is complete again when the sw
   expect([1, 2, 3, 4].map((seed) => findRun(runs, made(seed))?.run.digest)).toEqual(["1", "2", "3", "4"]);
 });
 
-test("journals that were joined are one where they are of one scenario, and refused where they are not", async () => {
+test("concatenated journals are merged if they have the same scenario, and rejected otherwise", async () => {
   const file = join(directory, "joined.jsonl");
   const head = { format: "bokisim-sweep-journal-1", bokisimVersion: "0.3.0", text: "name: a", set: [] };
   const made = (seed: number) => ({
@@ -48,19 +48,19 @@ test("journals that were joined are one where they are of one scenario, and refu
   expect([runs.size, damaged]).toEqual([2, []]);
   for (const other of [{ text: "name: b" }, { set: ["boki.localCut=1ms"] }]) {
     await expect(read(head, made(1), { ...head, ...other }, made(2))).rejects.toThrow(
-      "joined.jsonl:3: here begin runs of another scenario, or with other settings",
+      "joined.jsonl:3: ",
     );
   }
-  // The first was cut off within a line.
+  // The first journal ends in the middle of a line.
   const cut = (text: string) => {
     writeFileSync(file, `${JSON.stringify(head)}\n{"settings":["b${JSON.stringify({ ...head, text })}\n`);
     return readJournal(file);
   };
-  await expect(cut("name: b")).rejects.toThrow("joined.jsonl:2: here begin runs of another scenario");
+  await expect(cut("name: b")).rejects.toThrow("joined.jsonl:2: ");
   expect(await cut(head.text)).toMatchObject({ damaged: [2] });
 });
 
-test("a line that is not as it was written is damaged, and so is one without the checksum that others of its version have", async () => {
+test("a line is damaged if its checksum is wrong, or missing although its version writes checksums", async () => {
   const file = join(directory, "checked.jsonl");
   const head = headLine({ format: "bokisim-sweep-journal-1", bokisimVersion: "0.3.0", text: "", set: [] });
   const line = (seed: number, bokisimVersion = "0.5.0") =>

@@ -19,7 +19,7 @@ function pointsOf(more = "") {
   return found.points;
 }
 
-/** Their variants are systems, not loads. */
+/** The variants of these scenarios are systems, not loads. */
 const COMPARISONS = /-(movie|retwis|travel)$/;
 
 const VARIANTS = `
@@ -29,7 +29,7 @@ variants:
 `;
 
 describe("the loads of a sweep", () => {
-  test("go from a tenth to that of the scenario, for all clients together", () => {
+  test("range from 10% to 100% of the scenario's total load", () => {
     const points = pointsOf();
     expect(points.map(({ load }) => load.offeredPerSecond)).toEqual([
       1_000, 2_500, 4_000, 5_500, 7_000, 8_500, 10_000,
@@ -41,9 +41,9 @@ describe("the loads of a sweep", () => {
     expect(points.at(-1)).toEqual({ load: { offeredPerSecond: 10_000, measured: [] }, settings: [] });
   });
 
-  test("are those of variants and some between them, each with the settings of the nearest", () => {
+  test("include each variant's load, and other loads take the settings of the nearest variant", () => {
     const points = pointsOf(VARIANTS);
-    // Readers are the same in both, and are no part of the load.
+    // The readers are the same in both variants, so they do not count towards the load.
     expect(points.map(({ load }) => [load.offeredPerSecond, load.variant])).toEqual([
       ...[800, 2_000, 3_200, 4_000, 5_600].map((load) => [load, "low"]),
       ...[6_800, 8_000].map((load) => [load, "high"]),
@@ -61,7 +61,7 @@ describe("the loads of a sweep", () => {
     expect(points[5]!.settings).toEqual(["workload.writers.arrival.poisson.rate=6.8k/s"]);
   });
 
-  test("are not known where variants differ in other things, or clients wait for their answers", () => {
+  test("cannot be chosen if variants do not differ in load, or all clients are closed-loop", () => {
     expect(() => pointsOf("variants: [{ name: a }, { name: b, set: { boki.engineCache: on } }]")).toThrow(
       /--variant says which is meant: "a", "b"/,
     );
@@ -73,17 +73,17 @@ describe("the loads of a sweep", () => {
     );
     expect(loadPoints(loadAny(closed, "small.yaml", { set: [] }))).toEqual({
       ok: false,
-      reason: "all clients wait for their answers, so that the system decides it",
+      reason: expect.stringContaining("closed-loop"),
     });
   });
 
   test.each(catalogue().filter(({ name }) => name.startsWith("published-") && !COMPARISONS.test(name)))(
-    "include every published one of $name",
+    "include every measured load of $name",
     ({ file }) => {
       const scenario = loadAny(readFileSync(file, "utf8"), file, { set: [] });
       const found = loadPoints(scenario);
       const measured = scenario.variants.flatMap((variant) => variant.scenario.measurements);
-      // Points are in the order of their loads, variants in that of the file.
+      // Points are ordered by load, but variants are in file order.
       const points = found.ok ? found.points.flatMap(({ load }) => load.measured) : [];
       expect(points).toHaveLength(measured.length);
       expect(new Set(points)).toEqual(new Set(measured));

@@ -9,7 +9,7 @@ const finished = (name: string, seed: number, count: number): [string, never] =>
 const named = (runs: Iterable<ReturnType<typeof at>>): string[] =>
   [...runs].map(({ settings, seed }) => `${settings} ${seed}`);
 
-test("of each seed the runs of a sweep that take longest are made first, by the seed before or by the load", () => {
+test("within a seed the longest runs come first, estimated from the previous seed or the load", () => {
   expect(named(longestFirst([at("a", 1), at("b", 1), at("a", 2), at("b", 2)], new Map()))).toEqual([
     "a 1",
     "b 1",

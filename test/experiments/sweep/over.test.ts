@@ -9,7 +9,7 @@ const valuesOf = (text: string): readonly string[] => {
   return over.swept.values;
 };
 
-describe("what a sweep varies", () => {
+describe("parsing --over", () => {
   test.each([
     ["cluster.storages=3,5,9", ["3", "5", "9"]],
     ["boki.engineCache=on, off", ["on", "off"]],
@@ -26,20 +26,20 @@ describe("what a sweep varies", () => {
   });
 
   test.each([
-    ["cluster.storages", /form path=values/],
+    ["cluster.storages", /PATH=VALUES/],
     ["cluster.storages=3,,5", /a value is missing/],
-    ["cluster.storages=3,5,3", /3 is there twice/],
-    ["boki.globalCut=1ms..2ms", /how many values/],
-    ["boki.globalCut=2ms..1ms:log:3", /2ms is not below 1ms/],
-    ["boki.globalCut=0us..1ms:log:3", /cannot begin at 0us/],
-    ["boki.globalCut=1ms..3KiB:lin:3", /not two values of one kind/],
+    ["cluster.storages=3,5,3", /3 is listed twice/],
+    ["boki.globalCut=1ms..2ms", /number of values/],
+    ["boki.globalCut=2ms..1ms:log:3", /2ms.*less than.*1ms/],
+    ["boki.globalCut=0us..1ms:log:3", /logarithmic.*0us/],
+    ["boki.globalCut=1ms..3KiB:lin:3", /1ms and 3KiB/],
     ["boki.globalCut=1ms..2ms:lin:1", /2 to 1000 values, not 1/],
-  ])("%s is refused", (text, reason) => {
+  ])("%s is rejected", (text, reason) => {
     const over = parseOver(text);
     expect(over.ok ? "" : over.reason).toMatch(reason);
   });
 
-  test("a range begins and ends where it says, and rises", () => {
+  test("a range includes both ends and is strictly increasing", () => {
     const whole = fc.tuple(
       fc.integer({ min: 1, max: 500 }),
       fc.integer({ min: 1, max: 500 }),

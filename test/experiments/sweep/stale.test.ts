@@ -1,4 +1,7 @@
-/** Sweeps whose surroundings change: applications, code, damaged journals, others at work. */
+/**
+ * Sweeps under changing conditions: edited applications, new code, damaged journals, crashes and concurrent
+ * sweeps.
+ */
 
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -55,7 +58,7 @@ const digestsOf = ({ points }: SweepResult): (string | undefined)[] =>
   points.flatMap(({ runs }) => runs.map((run) => run?.digest));
 
 describe("a finished sweep", () => {
-  test("is made anew where its application has changed, in more than comments", async () => {
+  test("is repeated if its application changes, but not if only comments change", async () => {
     writeFileSync(application, applicationOf(1));
     const journal = join(directory, "made with it", "journal.jsonl");
     const before = await sweep(journal);
@@ -65,12 +68,12 @@ describe("a finished sweep", () => {
     const after = await sweep(journal);
     expect(after.resumed).toBe(0);
     expect(digestsOf(after)).not.toEqual(digestsOf(before));
-    // Both are kept: the old application has its runs again.
+    // The journal keeps both, so restoring the old application restores its runs.
     writeFileSync(application, applicationOf(1));
     expect(digestsOf(await sweep(journal))).toEqual(digestsOf(before));
   });
 
-  test("stays where only what is said or asked of its runs has changed", async () => {
+  test("is reused if only comments, expectations, measurements or replications change", async () => {
     writeFileSync(application, applicationOf(1));
     const file = join(directory, "one.yaml");
     const by = (text: string, journal: string) =>
@@ -82,18 +85,18 @@ describe("a finished sweep", () => {
         journal,
       });
     const journal = newJournal();
-    // With a warning, which has its line.
+    // This field causes a warning, whose line number shifts when the text is edited.
     const text = `${SCENARIO}log: { storages: 4 }\n`;
     await by(text, journal);
     const more = "expect: [request.p99 < 1us]\nmeasured: { request.p50: 1ms }\nreplications: 3\n";
     expect(await by(`# Seen\n${text}${more}`, journal)).toMatchObject({ resumed: 2 });
-    await expect(by(text.replace("20ms", "21ms"), journal)).rejects.toThrow("is of another sweep");
-    // Only runs of a scenario that asks for it have it.
+    await expect(by(text.replace("20ms", "21ms"), journal)).rejects.toThrow("another sweep");
+    // Handler latencies are recorded only if the scenario names them.
     const handlers = "expect: [handler F.p50 < 1ms]\n";
-    await expect(by(`${text}${handlers}`, journal)).rejects.toThrow("is of another sweep");
+    await expect(by(`${text}${handlers}`, journal)).rejects.toThrow("another sweep");
   });
 
-  test("goes on with another version if only its application has changed", async () => {
+  test("is continued by another version if its application has changed", async () => {
     writeFileSync(application, applicationOf(1));
     const journal = newJournal();
     await sweep(journal, "1.0.0");
@@ -103,8 +106,8 @@ describe("a finished sweep", () => {
     expect(await sweep(journal, "1.1.0")).toMatchObject({ stopped: false, resumed: 2 });
   });
 
-  // Packages wrote the number alone.
-  test.each(["1.0.0+aaaa", "1.0.0"])("of %s is held against code of the same number", async (version) => {
+  // Older packages recorded the version without a hash.
+  test.each(["1.0.0+aaaa", "1.0.0"])("of %s is checked against different code with the same version number", async (version) => {
     writeFileSync(application, applicationOf(1));
     const journal = newJournal();
     await sweep(journal, version);
@@ -118,7 +121,7 @@ describe("a finished sweep", () => {
     expect(other).toMatchObject({ notContinued: "model", resumed: 2 });
   });
 
-  test("has a line that cannot be read, or holds nothing, made again", async () => {
+  test("repeats a run whose line is damaged", async () => {
     writeFileSync(application, applicationOf(1));
     const journal = newJournal();
     const whole = await sweep(journal, "1.0.0", { jobs: 1 });
@@ -128,7 +131,7 @@ describe("a finished sweep", () => {
       "null",
       JSON.stringify({ ...JSON.parse(first!), run: null }),
       JSON.stringify({ ...JSON.parse(first!), run: { digest: "", operations: [null] } }),
-      // Bytes that no text has, as a bad sector leaves them.
+      // Invalid bytes, as a bad sector would leave them.
       "\0".repeat(512),
       Buffer.from(first!.replace("cluster", "cl\xfcster"), "latin1"),
     ]) {
@@ -140,7 +143,7 @@ describe("a finished sweep", () => {
       const mended = await sweep(journal, "1.0.0", { onDamaged: (lines) => told.push(lines) });
       expect(told).toEqual([[2]]);
       expect(mended).toEqual({ ...whole, resumed: 1 });
-      // The journal is whole again.
+      // The journal has been repaired.
       expect(await sweep(journal, "1.0.0", { onDamaged: (lines) => told.push(lines) })).toMatchObject({
         resumed: 2,
       });
@@ -148,7 +151,7 @@ describe("a finished sweep", () => {
     }
   });
 
-  test("is refused where its first line says nothing of the scenario, and put aside if all is to be made anew", async () => {
+  test("is rejected if its header is invalid, and archived with --renew", async () => {
     writeFileSync(application, applicationOf(1));
     const journal = newJournal();
     const damaged = '{"format":"bokisim-sweep-journal-1","bokisimVersion":"1.0.0","text":null}\n';
@@ -159,19 +162,19 @@ describe("a finished sweep", () => {
   });
 });
 
-describe("an application that changes while others of its runs are to come", () => {
+describe("editing an application during an experiment", () => {
   const begin = () => writeFileSync(application, applicationOf(1));
   const change = () => writeFileSync(application, applicationOf(30));
   const file = join(directory, "one.yaml");
 
-  test("is that of the beginning in all runs of a sweep", async () => {
+  test("does not affect a sweep", async () => {
     begin();
     const whole = await sweep(newJournal());
     const changed = await sweep(newJournal(), "1.0.0", { jobs: 1, onRun: change });
     expect(changed).toEqual(whole);
   });
 
-  test("is that of the beginning in all runs of a comparison", async () => {
+  test("does not affect a comparison", async () => {
     const text = `${SCENARIO}variants: [{ name: a }, { name: b, set: { cluster.nodes: 2 } }]\n`;
     const options = {
       metric: undefined,
@@ -186,7 +189,7 @@ describe("an application that changes while others of its runs are to come", () 
     expect(await compareScenarios([{ text, file }], "1.0.0", { ...options, onRun: change })).toEqual(whole);
   });
 
-  test("is that of the beginning in all runs of a search for the capacity", async () => {
+  test("does not affect a capacity search", async () => {
     const options = { slo: ["p99<5ms"], precision: 0.5, seeds: 1, jobs: 1, set: [] };
     begin();
     const whole = await findCapacity(SCENARIO, file, "1.0.0", options);

@@ -6,7 +6,7 @@ import { questionOf, runSweep } from "../../../experiments/sweep/sweep.ts";
 
 const TEXT = "name: s\nduration: 30ms\nworkload: [{ name: w, arrival: { poisson: { rate: 2k/s } } }]\n";
 
-test("a sweep that is stopped while its points are checked checks no more, and asks of an operation that there is", async () => {
+test("a sweep that is interrupted during validation stops validating, and still has a default metric", async () => {
   const directory = mkdtempSync(join(tmpdir(), "bokisim-stopped-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const values = [...Array.from({ length: 100 }, (_, i) => `${100 + i}us`), "wrong"];
@@ -18,7 +18,7 @@ test("a sweep that is stopped while its points are checked checks no more, and a
     jobs: 1,
     journal: join(directory, "journal.jsonl"),
     signal: stop.signal,
-    // As a signal, which is heard between two turns.
+    // Like a real signal, the abort is delivered only when the event loop runs.
     onChecked: () => setImmediate(() => stop.abort()),
   });
   expect([result.stopped, result.points.length]).toEqual([true, values.length]);

@@ -33,7 +33,7 @@ const sweep = (journal: string, options: Partial<SweepOptions> = {}) =>
   runSweep(TEXT, "small.yaml", "0", { over: OVER, seeds: 2, set: [], jobs: 2, journal, ...options });
 
 describe("a sweep", () => {
-  test("runs every combination with the same seeds, and ranks what moves the result", async () => {
+  test("runs every combination with the same seeds, and ranks the fields by effect", async () => {
     const result = await sweep(join(directory(), "journal.jsonl"));
     expect(result.points.map(({ values }) => values)).toEqual([
       ["200us", "on"],
@@ -47,14 +47,14 @@ describe("a sweep", () => {
     const [first, second] = effectsOf(result, QUESTION);
     expect([first!.path, second!.path]).toEqual(["boki.globalCut", "boki.engineCache"]);
     expect(first!.range).toBeGreaterThan(0.3);
-    // Appends do not read.
+    // Appends do not read, so the cache has no effect on them.
     expect(second!.range).toBeLessThan(0.05);
     expect(questionOf(result, undefined)).toEqual({ operation: "append", metric: "p99" });
     expect(() => questionOf(result, "apend.p50")).toThrow(/no operation "apend"; did you mean "append"/);
     expect(() => questionOf(result, "append.p51")).toThrow(/there is no metric "p51"/);
   });
 
-  test("that was stopped goes on where it was: nothing is lost and nothing runs twice", async () => {
+  test("resumes after an interruption without losing or repeating a run", async () => {
     const whole = await sweep(join(directory(), "journal.jsonl"));
     const journal = join(directory(), "journal.jsonl");
     const controller = new AbortController();
@@ -71,35 +71,35 @@ describe("a sweep", () => {
     });
     expect(stopped.stopped).toBe(true);
     expect(keys).toHaveLength(3);
-    // Power was lost while a line was written.
+    // Imitates a power failure in the middle of a line.
     appendFileSync(journal, '{"key":"boki.globalCut=2ms boki.eng');
     const resumed = await sweep(journal, { onRun: note });
-    // Byte for byte, also where a file is made of it.
+    // The serialised results must be identical, including the order of keys.
     expect(JSON.stringify(resumed)).toBe(JSON.stringify({ ...whole, resumed: 3 }));
     expect(new Set(keys).size).toBe(keys.length);
     expect(keys).toHaveLength(8);
-    // Asked for once more it runs nothing; asked for more it runs that.
+    // Repeating the command runs nothing, and adding a seed runs only that seed.
     expect((await sweep(journal)).resumed).toBe(8);
     expect((await sweep(journal, { seeds: 3 })).resumed).toBe(8);
     expect(readFileSync(journal, "utf8").split("\n")).toHaveLength(1 + 12 + 1);
   });
 
-  test("does not mix runs of different things", async () => {
+  test("rejects the journal of another scenario or other settings", async () => {
     const journal = join(directory(), "journal.jsonl");
     const over = [{ path: "boki.globalCut", values: ["1ms"] }];
     await sweep(journal, { over, seeds: 1 });
     const other = (text: string, version: string, set: readonly string[]) =>
       runSweep(text, "small.yaml", version, { over, seeds: 1, set, jobs: 1, journal });
     const changed = TEXT.replace("3k/s", "4k/s");
-    await expect(other(changed, "0", [])).rejects.toThrow(/of a scenario that has changed since/);
-    await expect(other(TEXT, "0", ["seed=4"])).rejects.toThrow(/with other settings/);
+    await expect(other(changed, "0", [])).rejects.toThrow(/scenario has changed/);
+    await expect(other(TEXT, "0", ["seed=4"])).rejects.toThrow(/settings differ/);
     writeFileSync(journal, '{"format":"bokisim-sweep-journal-2"}\n');
     await expect(other(TEXT, "0", [])).rejects.toThrow(/format is "bokisim-sweep-journal-2"/);
     writeFileSync(journal, "what?\n");
     await expect(other(TEXT, "0", [])).rejects.toThrow(JournalError);
   });
 
-  test("is of one variant, where the scenario has several", async () => {
+  test("requires --variant if the scenario has several", async () => {
     const text = `${TEXT}variants:
   - { name: slow, set: { boki.globalCut: 2ms } }
   - { name: fast, set: { boki.globalCut: 200us } }
@@ -119,7 +119,7 @@ describe("a sweep", () => {
     expect(ofVariant.points).toEqual(setting.points);
   });
 
-  test("varies the load where nothing else is named, and the run at a variant's own load is that of the variant", async () => {
+  test("varies the load by default, and reproduces a variant's run at that variant's load", async () => {
     const text = `${TEXT}variants:
   - { name: low, set: { workload.callers.arrival.poisson.rate: 1k/s, boki.engineCache: on } }
   - { name: high }
@@ -138,14 +138,14 @@ describe("a sweep", () => {
     });
     const own = result.points.find(({ load }) => load!.offeredPerSecond === 1_000);
     expect(own!.runs[0]!.digest).toBe(alone.points[0]!.runs[0]!.digest);
-    // Runs of the same load that differ in their variant are told apart when they are read again.
+    // The journal distinguishes runs that have the same settings but different variants.
     expect(await runSweep(text, "small.yaml", "0", { ...options, journal })).toEqual({
       ...result,
       resumed: result.points.length,
     });
   });
 
-  test("varies constants one at a time, of those that matter", async () => {
+  test("varies the constants that matter, one at a time", async () => {
     const journal = join(directory(), "journal.jsonl");
     const set = ["duration=50ms", "workload.callers.arrival.poisson.rate=20k/s"];
     const options = { over: undefined, constantsBy: 0.2, set };
@@ -154,11 +154,11 @@ describe("a sweep", () => {
     expect(result.constants!.unused).toEqual(expect.arrayContaining(["costs.databaseRead"]));
     expect(result.over.map(({ path }) => path)).toContain("network.latency");
     expect(result.points).toHaveLength(1 + 2 * result.over.length);
-    await expect(sweep(journal, { ...options, seeds: 1 })).rejects.toThrow(/which effects are chance/);
+    await expect(sweep(journal, { ...options, seeds: 1 })).rejects.toThrow(/^--seeds 1/);
     await expect(sweep(journal, { ...options, over: OVER })).rejects.toThrow(/--over/);
   });
 
-  test("is refused before anything runs if it cannot be", async () => {
+  test("rejects invalid options before anything runs", async () => {
     const journal = join(directory(), "journal.jsonl");
     await expect(sweep(journal, { metric: "apend.p99" })).rejects.toThrow(
       /--metric "apend\.p99": there is no operation "apend"; did you mean "append"\?/,
@@ -171,7 +171,7 @@ describe("a sweep", () => {
     await expect(wrong([{ path: "boki.globalCut", values: ["1ms", "soon"] }])).rejects.toThrow(
       /^--over boki\.globalCut=soon/,
     );
-    await expect(wrong([OVER[0]!, OVER[0]!])).rejects.toThrow(/--over boki\.globalCut is there twice/);
+    await expect(wrong([OVER[0]!, OVER[0]!])).rejects.toThrow(/--over boki\.globalCut is given twice/);
     await expect(
       runSweep(`${TEXT}variants: [{ name: a }, { name: b }]\n`, "small.yaml", "0", {
         over: OVER,

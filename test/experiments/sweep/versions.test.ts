@@ -1,4 +1,4 @@
-/** Sweeps that one version of bokisim began and another takes up. */
+/** Sweeps that one version of bokisim began and another resumes. */
 
 import {
   appendFileSync,
@@ -28,7 +28,7 @@ workload:
 `;
 const ARRIVALS = ["{ poisson: { rate: 1k/s } }", "{ poisson: { rate: 2k/s } }"];
 const OVER = [{ path: "workload.callers.arrival", values: ARRIVALS }];
-/** What version 0.1.0 wrote for a sweep of a variant, over these fields. */
+/** A journal written by version 0.1.0 for one variant, swept over `RELEASED_OVER`. */
 const RELEASED = new URL("./journal-0.1.0.jsonl", import.meta.url).pathname;
 const RELEASED_OVER = [...OVER, { path: "cluster.storages", values: ["3", "5"] }];
 
@@ -38,7 +38,7 @@ function journalFile(): string {
   return join(made, "journal.jsonl");
 }
 
-/** With the words that were shown for each run. */
+/** Runs a sweep as the given version. `made` lists the runs that it executed. */
 async function sweepBy(
   version: string,
   journal: string,
@@ -63,7 +63,7 @@ const versionsOf = ({ points }: SweepResult): (string | undefined)[][] =>
 
 const linesOf = (journal: string): string[] => readFileSync(journal, "utf8").split("\n").slice(0, -1);
 
-/** The lines of a journal as version 0.1.0 would have written them. */
+/** Rewrites a journal in the format of version 0.1.0. */
 function asReleased(journal: string): void {
   const [head, ...lines] = linesOf(journal);
   const released = lines.map((line) => {
@@ -74,7 +74,7 @@ function asReleased(journal: string): void {
   writeFileSync(journal, `${[head, ...released].join("\n")}\n`);
 }
 
-/** As if the version had simulated otherwise. */
+/** Changes all digests, as if the version had simulated differently. */
 function changeDigests(journal: string): void {
   writeFileSync(
     journal,
@@ -82,7 +82,7 @@ function changeDigests(journal: string): void {
   );
 }
 
-/** Two runs, in the words of version 0.1.0. */
+/** Returns a journal with two runs in the format of version 0.1.0. */
 async function begun(): Promise<string> {
   const journal = journalFile();
   await sweepBy("0.1.0", journal);
@@ -91,10 +91,10 @@ async function begun(): Promise<string> {
 }
 
 describe("a sweep that another version has begun", () => {
-  test("is reported as it is, and its journal stays as it was, byte for byte", async () => {
+  test("is reported without changing its journal", async () => {
     const journal = journalFile();
     copyFileSync(RELEASED, journal);
-    // Its last line was not written to its end.
+    // The last line is truncated.
     appendFileSync(journal, '{"key":"cluster.sto');
     const bytes = readFileSync(journal);
     const { text } = JSON.parse(linesOf(RELEASED)[0]!);
@@ -112,7 +112,7 @@ describe("a sweep that another version has begun", () => {
     expect(readFileSync(journal).equals(bytes)).toBe(true);
   });
 
-  test("goes on once a run of it was made again with the same digest, and each run says who made it", async () => {
+  test("continues once a repeated run has the same digest, and each run records its version", async () => {
     const journal = await begun();
     const second = await sweepBy("0.2.0", journal, { seeds: 2 });
     expect(versionsOf(second)).toEqual([
@@ -126,19 +126,19 @@ describe("a sweep that another version has begun", () => {
     expect(second.made).toHaveLength(1 + 2);
     const repeated = [{ bokisimVersion: "0.1.0", repeatedBy: "0.2.0", seed: 1, same: true }];
     expect(second.repeated).toMatchObject(repeated);
-    // It is known by then; a third version finds out for itself.
+    // The same version does not repeat the check, but a third version does its own.
     const more = await sweepBy("0.2.0", journal, { seeds: 3 });
     expect(more.made).toHaveLength(2);
     expect(more.repeated).toEqual(second.repeated);
     const third = await sweepBy("0.3.0", journal, { seeds: 4 });
     expect(versionsOf(third)[0]).toEqual(["0.1.0", "0.2.0", "0.2.0", "0.3.0"]);
     expect(third.repeated).toMatchObject([...repeated, { repeatedBy: "0.3.0", same: true }]);
-    // And the first may come back.
+    // The first version can still add runs.
     expect((await sweepBy("0.1.0", journal, { seeds: 5 })).made).toHaveLength(2);
     expect(linesOf(journal)).toHaveLength(1 + 2 * 5 + 2);
   });
 
-  test("is held against this version even where only other values are asked for", async () => {
+  test("is checked against this version even if only new values are requested", async () => {
     const journal = await begun();
     const over = [{ path: "cluster.storages", values: ["5"] }];
     expect((await sweepBy("0.2.0", journal, { over })).made).toHaveLength(1 + 1);
@@ -147,7 +147,7 @@ describe("a sweep that another version has begun", () => {
     expect(result).toMatchObject({ notContinued: "model", made: [] });
   });
 
-  test("gets no runs of a version that simulates otherwise", async () => {
+  test("gets no runs from a version that simulates differently", async () => {
     const journal = await begun();
     changeDigests(journal);
     const bytes = readFileSync(journal);
@@ -161,7 +161,7 @@ describe("a sweep that another version has begun", () => {
     expect(readFileSync(journal).equals(bytes)).toBe(true);
   });
 
-  test("stays as it was if the sweep is stopped while a run is made again", async () => {
+  test("is unchanged if the sweep is interrupted during the repeated run", async () => {
     const journal = await begun();
     const bytes = readFileSync(journal);
     const result = await sweepBy("0.2.0", journal, { seeds: 2, signal: AbortSignal.abort() });
@@ -171,10 +171,10 @@ describe("a sweep that another version has begun", () => {
     expect(readFileSync(journal).equals(bytes)).toBe(true);
   });
 
-  test("leaves out what a version made that turned out to differ later", async () => {
+  test("excludes the runs of a version that later turns out to differ", async () => {
     const journal = await begun();
     await sweepBy("0.2.0", journal, { seeds: 2 });
-    // Version 0.1.0 does not see those runs and makes them itself.
+    // Version 0.1.0 cannot read those runs, so it repeats them.
     const [, , , , , last] = linesOf(journal);
     const { settings, seed, run } = JSON.parse(last!);
     const other = { ...run, digest: "other", bokisimVersion: "0.1.0" };
@@ -185,7 +185,7 @@ describe("a sweep that another version has begun", () => {
     expect(result.repeated).toMatchObject([{ repeatedBy: "0.2.0", seed: 2, same: false }]);
   });
 
-  test("goes on if its scenario says the same in other words, and is only reported if it has changed", async () => {
+  test("continues if its scenario is only reformatted, and is only reported if the scenario has changed", async () => {
     const journal = await begun();
     const reworded = `# What it is for.\n${TEXT.replace("30ms", "0.03s")}`;
     const same = await sweepBy("0.2.0", journal, { seeds: 2, text: reworded });
@@ -199,34 +199,34 @@ describe("a sweep that another version has begun", () => {
       stopped: true,
       made: [],
     });
-    // Whoever made runs of it had the scenario as it was.
-    await expect(sweepBy("0.2.0", journal, { text })).rejects.toThrow(/of a scenario that has changed since/);
+    // This version has already run the old scenario, so the user must have made the change.
+    await expect(sweepBy("0.2.0", journal, { text })).rejects.toThrow(/scenario has changed/);
     await expect(sweepBy("0.3.0", journal, { text, set: ["seed=4"] })).rejects.toThrow(
-      /of another scenario, with other settings/,
+      /scenario and the settings differ/,
     );
     await expect(sweepBy("0.3.0", journal, { set: ["seed=4"] })).rejects.toThrow(JournalError);
   });
 });
 
 describe("a renewed sweep", () => {
-  test("has runs of this version only, and those of others are put aside", async () => {
+  test("has only this version's runs, and archives the old journal", async () => {
     const journal = await begun();
     const before = readFileSync(journal);
     const result = await sweepBy("0.2.0", journal, { renew: true });
     expect(result.made).toHaveLength(2);
     expect(versionsOf(result)).toEqual([["0.2.0"], ["0.2.0"]]);
     expect(readFileSync(join(dirname(journal), "journal-0.1.0.jsonl")).equals(before)).toBe(true);
-    // The same words go on with what there is by now.
+    // Repeating the same command reuses the new journal.
     expect((await sweepBy("0.2.0", journal, { renew: true })).made).toEqual([]);
     expect(readdirSync(dirname(journal)).sort()).toEqual(["journal-0.1.0.jsonl", "journal.jsonl"]);
   });
 
-  test("keeps what this version has made, and writes over nothing that was put aside", async () => {
+  test("keeps this version's runs, and overwrites no archive", async () => {
     const journal = await begun();
     writeFileSync(join(dirname(journal), "journal-0.1.0.jsonl"), "before\n");
     await sweepBy("0.2.0", journal, { seeds: 2 });
     const result = await sweepBy("0.2.0", journal, { seeds: 2, renew: true });
-    // Two runs of the second seed, and one that was made again.
+    // Two runs of the second seed, plus the repeated run.
     expect(result).toMatchObject({ resumed: 3, stopped: false });
     expect(result).not.toHaveProperty("repeated");
     expect(result.made).toHaveLength(1);
@@ -238,7 +238,7 @@ describe("a renewed sweep", () => {
     expect(readFileSync(join(dirname(journal), "journal-0.1.0.jsonl"), "utf8")).toBe("before\n");
   });
 
-  test("may be of another scenario, whose runs it does not keep", async () => {
+  test("discards the runs of another scenario", async () => {
     const journal = await begun();
     const text = TEXT.replace("30ms", "40ms");
     const result = await sweepBy("0.1.0", journal, { text, renew: true });
@@ -246,7 +246,7 @@ describe("a renewed sweep", () => {
     expect(linesOf(journal)).toHaveLength(1 + 2);
   });
 
-  test("puts nothing aside if what is asked for is wrong", async () => {
+  test("archives nothing if the options are invalid", async () => {
     const journal = await begun();
     const wrong = sweepBy("0.2.0", journal, { renew: true, metric: "apend.p99" });
     await expect(wrong).rejects.toThrow(/there is no operation "apend"/);
