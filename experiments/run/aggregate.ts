@@ -311,7 +311,7 @@ function unfinishedOf(replications: readonly ReplicationResult[]): string[] {
   return [
     ...lines(
       sums("stuck"),
-      (them, isOne) =>
+      (them) =>
         `${them} had been waiting for a response for more than 1 s when the run ended.`,
     ),
     ...lines(
