@@ -19,7 +19,7 @@ export {
   spaceTime,
   states,
   sweep,
-} from "../experiments/run/programs.ts";
+} from "../experiments/run/library.ts";
 export type { ScenarioResult } from "../experiments/run/result.ts";
 export { SweepError } from "../experiments/sweep/sweep-error.ts";
 export type { CaseCall, LogOperation, Operation, Place } from "../models/boki/fuzz/case.ts";

@@ -1,6 +1,6 @@
 /** The two public functions whose released signatures mention specific systems. */
 
-import * as experiments from "../experiments/run/programs.ts";
+import * as experiments from "../experiments/run/library.ts";
 import type { ScenarioResult } from "../experiments/run/result.ts";
 import type { BokiScenario } from "../models/boki/scenario.ts";
 import type { StandardScenario } from "../models/system/scenario.ts";

@@ -4,7 +4,7 @@
  */
 
 import { spawnSync } from "node:child_process";
-import { load } from "../experiments/run/programs.ts";
+import { load } from "../experiments/run/library.ts";
 import { buildReplication } from "../experiments/run/replication.ts";
 import { START_UP_NANOS } from "../models/boki/deployment/cluster.ts";
 import { CLUSTER_DEFAULTS } from "../models/boki/protocol/config.ts";

@@ -3,7 +3,7 @@
  * its own, as `bokisim run` does it: compiled code is faster where no type stripper runs beside it (experiments/runner/start-thread.ts).
  */
 
-import { load } from "../experiments/run/programs.ts";
+import { load } from "../experiments/run/library.ts";
 import { buildReplication } from "../experiments/run/replication.ts";
 import { startThread } from "../experiments/runner/start-thread.ts";
 import { variantsOf } from "../scenarios/format/variants.ts";

@@ -2,7 +2,7 @@
 
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { simulate } from "../../experiments/run/programs.ts";
+import { simulate } from "../../experiments/run/library.ts";
 import type { ScenarioResult } from "../../experiments/run/result.ts";
 import { catalogue } from "../../scenarios/format/catalogue.ts";
 import { writeWhole } from "../../scenarios/format/files/whole-file.ts";

@@ -6,7 +6,7 @@
 
 import { RATE, readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
 import type { StationResult } from "../run/result.ts";
-import type { Limits } from "./limits.ts";
+import type { Limits } from "./evidence.ts";
 import { type Full, LIMITING_SHARE, lengthOf, within, worstStretch } from "./saturated-periods.ts";
 import {
   busiestBounded,

@@ -9,7 +9,7 @@
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import type { PlacesSeries } from "../run/replication.ts";
 import type { StationResult } from "../run/result.ts";
-import type { Limits } from "./limits.ts";
+import type { Limits } from "./evidence.ts";
 import { type Full, LIMITING_SHARE, lengthOf, meanOf, within, worstStretch } from "./saturated-periods.ts";
 
 /**

@@ -33,7 +33,7 @@ import {
 } from "./limit.ts";
 import { arrivalNoise, type RateField, rateFields, settingsFor, totalPerSecond } from "./load.ts";
 import { probesExpected, type SearchResult, searchCapacity, startOf } from "./search.ts";
-import { searchesAtATime } from "./turns.ts";
+import { searchesAtATime } from "./concurrency.ts";
 
 /**
  * The fraction of offered calls that must complete. Latency alone is not enough: a growing queue looks fast

@@ -9,7 +9,7 @@ import { eachOf } from "../runner/each-of.ts";
 import { startAhead, threads } from "../runner/threads.ts";
 import { type Work, type Workers, WorkLost } from "../runner/workers.ts";
 import type { ReplicationProgress, ReplicationResult, ReplicationSpec } from "./replication.ts";
-import { measuredHandlers, whatRuns } from "./what-runs.ts";
+import { measuredHandlers, whatRuns } from "./run-inputs.ts";
 
 export interface Progress {
   readonly variant: string;

@@ -3,7 +3,7 @@
 import type { MessagePort } from "node:worker_threads";
 import type { Handed } from "./on-thread.ts";
 import type { Answer, Order } from "./processes.ts";
-import { pack } from "./queue/parcel.ts";
+import { pack } from "./queue/serialize.ts";
 
 const parent = process.ppid;
 /** Ignores send errors: if the parent is gone, the `disconnect` handler ends this process. */

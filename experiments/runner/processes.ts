@@ -7,7 +7,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { loadedPrograms } from "../../scenarios/programs/programs.ts";
 import { builtVersion } from "../run/code-version.ts";
-import type { Product, Thrown } from "./queue/parcel.ts";
+import type { Product, Thrown } from "./queue/serialize.ts";
 import { compiledEnvironment } from "./start-thread.ts";
 import type { Asked } from "./workers.ts";
 

@@ -3,7 +3,7 @@
  * was interrupted. Keys cover the task, bokisim's code and the loaded programs, as the keys of a queue do.
  */
 
-import { idOf, ownCode, queueName } from "./queue/parcel.ts";
+import { idOf, ownCode, queueName } from "./queue/serialize.ts";
 import { type ResultStore, resultStore } from "./result-store.ts";
 import { createSpotCheck } from "./spot-check.ts";
 import { threads } from "./threads.ts";

@@ -4,7 +4,7 @@
  * when it next starts. The journal is only ever replaced atomically, so no lock is needed.
  *
  * Several versions of bokisim may have added runs to one journal. Each version but the first began by repeating
- * an existing run and recorded it only if the digest matched (agreement.ts).
+ * an existing run and recorded it only if the digest matched (version-check.ts).
  */
 
 import { createHash } from "node:crypto";

@@ -1,6 +1,6 @@
 /** Orders the runs of a sweep. */
 
-import { operationsOf } from "./agreement.ts";
+import { operationsOf } from "./version-check.ts";
 import { type Finished, findRun } from "./journal.ts";
 import type { RunOf } from "./journal-lines.ts";
 

@@ -10,7 +10,7 @@ import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
 import { runScenario } from "../run/run.ts";
 import { runsUserCode } from "../run/system-queries.ts";
 import { violatedIn } from "../run/violated.ts";
-import { measuredHandlers, whatRuns } from "../run/what-runs.ts";
+import { measuredHandlers, whatRuns } from "../run/run-inputs.ts";
 import type { FinishedRun, JournalHead, RunOf } from "./journal-lines.ts";
 import type { SweepOptions, SweepRun } from "./sweep-types.ts";
 

@@ -16,7 +16,7 @@ import { type Estimate, estimate } from "../../sim/metrics/statistics.ts";
 import { expectSeeds } from "../run/seeds.ts";
 import { knownOperations, operationMissing } from "../run/system-queries.ts";
 import { eachOf } from "../runner/each-of.ts";
-import { agreement, behavesOtherwise, isOtherCode } from "./agreement.ts";
+import { agreement, behavesOtherwise, isOtherCode } from "./version-check.ts";
 import {
   type ConstantsQuestion,
   constantsPlan,

@@ -1,7 +1,7 @@
 /** What a search for faults has found, on the terminal and above the scenarios that it writes. */
 
 import pc from "picocolors";
-import type { Broken } from "../../experiments/fuzz/scenario-faults/judge.ts";
+import type { Broken } from "../../experiments/fuzz/scenario-faults/evaluate-trial.ts";
 import type { FaultSearchResult, FoundTrial } from "../../experiments/fuzz/scenario-faults/search.ts";
 import { formatCount, formatNanos, formatShare } from "../render/format.ts";
 import { numberColumn, tableOf, textColumn } from "../render/table-description.ts";

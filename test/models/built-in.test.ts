@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { load } from "../../api/index.ts";
 import { runScenario } from "../../experiments/run/run.ts";
-import { whatRuns } from "../../experiments/run/what-runs.ts";
+import { whatRuns } from "../../experiments/run/run-inputs.ts";
 import { BUILT_IN } from "../../models/built-in.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 

@@ -10,9 +10,9 @@ import {
   groupFailures,
   type SearchTarget,
 } from "../driver.ts";
-import { drawTrial } from "./draw-trial.ts";
+import { drawTrial } from "./generate-trial.ts";
 import { type FaultSpace, faultSpacesOf, type Trial } from "./fault-space.ts";
-import { kindOf } from "./judge.ts";
+import { kindOf } from "./evaluate-trial.ts";
 import { FAULT_SEARCH, type SearchTask } from "./search-work.ts";
 import type { FailedTrial, ShrunkTrial, TrialBatch } from "./trials.ts";
 

@@ -5,9 +5,9 @@ import { oneByOne, type Pass, shorter } from "../../../scenarios/cases/pass.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import type { Batch } from "../driver.ts";
-import { drawTrial } from "./draw-trial.ts";
+import { drawTrial } from "./generate-trial.ts";
 import { type FaultSpace, scenarioWith, type Trial } from "./fault-space.ts";
-import { type Broken, type Judgement, judge, kindOf } from "./judge.ts";
+import { type Broken, type Judgement, judge, kindOf } from "./evaluate-trial.ts";
 
 /** Every tenth run is executed twice, to check that it depends only on the scenario and its programs. */
 const REPEAT_EVERY = 10;

@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { type Connection, keysMatching, PREFIX } from "./connection.ts";
-import { type Code, ownCode } from "./parcel.ts";
+import { type Code, ownCode } from "./serialize.ts";
 
 export interface WorkerInfo extends Code {
   readonly host: string;

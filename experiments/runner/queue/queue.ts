@@ -23,7 +23,7 @@ import {
   reportOutages,
   serverError,
 } from "./connection.ts";
-import { idOf, ownCode, type Parcel, queueName, unpack } from "./parcel.ts";
+import { idOf, ownCode, type Parcel, queueName, unpack } from "./serialize.ts";
 import { liveWorkers, type WorkerInfo } from "./presence.ts";
 import { freeMemory, RETENTION, startCleaning } from "./retention.ts";
 

@@ -18,7 +18,7 @@ import {
   reportOutages,
   serverError,
 } from "./connection.ts";
-import { ownCode, type Parcel, queueName } from "./parcel.ts";
+import { ownCode, type Parcel, queueName } from "./serialize.ts";
 import { startHeartbeat } from "./presence.ts";
 import { retryWhileFull, setTimeToLive, startCleaning } from "./retention.ts";
 

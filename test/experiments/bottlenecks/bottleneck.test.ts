@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { limitSentence } from "../../../experiments/bottlenecks/bottleneck.ts";
-import type { Limits } from "../../../experiments/bottlenecks/limits.ts";
+import type { Limits } from "../../../experiments/bottlenecks/evidence.ts";
 import type { StationResult } from "../../../experiments/run/result.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";

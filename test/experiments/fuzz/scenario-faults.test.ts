@@ -1,14 +1,14 @@
 /** Searching for faults under which a scenario misses its expectations. */
 
 import { expect, test } from "vitest";
-import { drawTrial } from "../../../experiments/fuzz/scenario-faults/draw-trial.ts";
+import { drawTrial } from "../../../experiments/fuzz/scenario-faults/generate-trial.ts";
 import {
   type FaultSpace,
   faultSpacesOf,
   scenarioWith,
 } from "../../../experiments/fuzz/scenario-faults/fault-space.ts";
 import { scenarioText } from "../../../experiments/fuzz/scenario-faults/found-scenario.ts";
-import { judge, kindOf } from "../../../experiments/fuzz/scenario-faults/judge.ts";
+import { judge, kindOf } from "../../../experiments/fuzz/scenario-faults/evaluate-trial.ts";
 import { runTrials, shrinkTrial } from "../../../experiments/fuzz/scenario-faults/trials.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import type { RuntimeScenario } from "../../../scenarios/systems/runtime/scenario.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, expect, test } from "vitest";
 import { REPLICATION } from "../../../experiments/run/replications.ts";
-import { idOf } from "../../../experiments/runner/queue/parcel.ts";
+import { idOf } from "../../../experiments/runner/queue/serialize.ts";
 import { resultCache } from "../../../experiments/runner/result-cache.ts";
 import type { Workers } from "../../../experiments/runner/workers.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";

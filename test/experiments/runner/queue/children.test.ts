@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ProcessLost, processes } from "../../../../experiments/runner/processes.ts";
-import { unpack } from "../../../../experiments/runner/queue/parcel.ts";
+import { unpack } from "../../../../experiments/runner/queue/serialize.ts";
 import { temporaryDirectory } from "./server.ts";
 
 /** Returns a function that runs a job, which sends its process a signal and returns the process ID. */

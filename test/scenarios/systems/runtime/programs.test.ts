@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { faultSpacesOf } from "../../../../experiments/fuzz/scenario-faults/fault-space.ts";
 import { type FailedTrial, runTrials } from "../../../../experiments/fuzz/scenario-faults/trials.ts";
-import { load, simulate, sweep } from "../../../../experiments/run/programs.ts";
+import { load, simulate, sweep } from "../../../../experiments/run/library.ts";
 import { runReplication } from "../../../../experiments/run/replication.ts";
 import { retireProgramThreads, threads } from "../../../../experiments/runner/threads.ts";
 import { runSweep } from "../../../../experiments/sweep/sweep.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { searchesAtATime } from "../../../experiments/capacity/turns.ts";
+import { searchesAtATime } from "../../../experiments/capacity/concurrency.ts";
 
 test("searches use the lowest concurrency that keeps every job busy to the end", () => {
   expect([1, 2, 3, 4, 5, 6].map((searches) => searchesAtATime(searches, 2))).toEqual([1, 2, 3, 2, 3, 2]);
