@@ -6,19 +6,25 @@
 
 import { RATE, readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
 import type { StationResult } from "../run/result.ts";
-import type { Limits } from "./evidence.ts";
-import { type Full, LIMITING_SHARE, lengthOf, within, worstStretch } from "./saturated-periods.ts";
+import type { BottleneckEvidence } from "./evidence.ts";
+import {
+  lengthOf,
+  SATURATION,
+  type SaturatedPeriod,
+  samplesWithin,
+  worstPeriod,
+} from "./saturated-periods.ts";
 import {
   busiestBounded,
-  type FullPlace,
+  downstreamPool,
+  downstreamStation,
   partOf,
-  placeAwaited,
-  stationAwaited,
-  worstPlace,
+  type SaturatedPool,
+  worstPool,
 } from "./saturated-pools.ts";
 
 /** The utilisation from which a station or pool is reported as close to saturation. */
-const NOTABLE_SHARE = 0.7;
+const NEAR_SATURATION = 0.7;
 /** A shorter queue per server is normal operation, not overload. */
 const WAITING_PER_SERVER_MIN = 10;
 /** A pool that is saturated for this fraction of the measured time counts as permanently saturated. */
@@ -27,9 +33,9 @@ const THROUGHOUT = 0.9;
 /**
  * Describes the bottleneck. If the system did not serve the offered load, the text starts with the shortfall.
  */
-export function limitSentence(limits: Limits): string {
+export function describeBottleneck(limits: BottleneckEvidence): string {
   const { short } = limits;
-  const limit = limitOf(limits);
+  const limit = bottleneckSentence(limits);
   if (short === undefined) return limit;
   const { offeredPerSecond, servedPerSecond } = short;
   const served = servedPerSecond === 0 ? "none" : `only ${readable(RATE, servedPerSecond)}`;
@@ -40,47 +46,47 @@ export function limitSentence(limits: Limits): string {
  * Returns the station that was saturated throughout. If several were, the one with the longest queue is the
  * cause.
  */
-export function limitingStation(stations: readonly StationResult[]): StationResult | undefined {
-  const always = stations.filter(({ utilisation }) => utilisation.mean >= LIMITING_SHARE);
-  return greatest(always, ({ queueLength }) => queueLength.mean);
+export function saturatedStation(stations: readonly StationResult[]): StationResult | undefined {
+  const always = stations.filter(({ utilisation }) => utilisation.mean >= SATURATION);
+  return maxBy(always, ({ queueLength }) => queueLength.mean);
 }
 
-function limitOf(limits: Limits): string {
+function bottleneckSentence(limits: BottleneckEvidence): string {
   const { stations } = limits;
-  const constant = limitingStation(stations);
+  const constant = saturatedStation(stations);
   if (constant !== undefined) {
     const queue = constant.queueLength.mean.toFixed(constant.queueLength.mean < 10 ? 1 : 0);
     return `${constant.station} is the bottleneck: it is busy ${percentOf(constant)} of the time, with ${queue} jobs waiting on average${peersOf(constant, stations)}.`;
   }
   const station = worstStation(limits);
-  const place = worstPlace(limits);
+  const place = worstPool(limits);
   // Calls keep their worker while they wait for a station, so a saturated station also saturates the pool.
   // Blame the pool only if it was saturated for much longer.
   if (place !== undefined && (station === undefined || lengthOf(place.full) > 2 * lengthOf(station.full)))
     return causeSentences(place, limits);
   if (station !== undefined) return stationSentence(station);
-  const busiest = greatest(stations, ({ utilisation }) => utilisation.mean);
+  const busiest = maxBy(stations, ({ utilisation }) => utilisation.mean);
   const bounded = busiestBounded(limits);
-  if (bounded !== undefined && bounded.share >= Math.max(NOTABLE_SHARE, busiest?.utilisation.mean ?? 0)) {
+  if (bounded !== undefined && bounded.share >= Math.max(NEAR_SATURATION, busiest?.utilisation.mean ?? 0)) {
     const { name, count } = bounded.place;
     return `No bottleneck. Close to saturation: the ${name}, at ${(bounded.share * 100).toFixed(0)}% utilisation with a maximum of ${readableCount(Math.max(...count))}.`;
   }
   if (busiest === undefined) return "No station did any work.";
-  return busiest.utilisation.mean >= NOTABLE_SHARE
+  return busiest.utilisation.mean >= NEAR_SATURATION
     ? `No bottleneck. Close to saturation: ${busiest.station} at ${percentOf(busiest)} utilisation${peersOf(busiest, stations)}.`
     : `No bottleneck. Highest utilisation: ${busiest.station} at ${percentOf(busiest)}.`;
 }
 
-// ---- Stations --------------------------------------------------------------------------------------------------------
+// ---- Stations ---------------------------------------------------------------------------------------------
 
-function worstStation({ stations, series, warmupNanos }: Limits) {
-  let worst: { readonly station: StationResult; readonly full: Full } | undefined;
+function worstStation({ stations, series, warmupNanos }: BottleneckEvidence) {
+  let worst: { readonly station: StationResult; readonly full: SaturatedPeriod } | undefined;
   for (const { station: name, utilisation, queueLength } of series.stations) {
-    const full = worstStretch(
+    const full = worstPeriod(
       series.intervalNanos,
       warmupNanos,
       queueLength,
-      (i) => utilisation[i]! >= LIMITING_SHARE,
+      (i) => utilisation[i]! >= SATURATION,
     );
     if (full === undefined) continue;
     // This search is linear, so it is done only for the few stations that were saturated.
@@ -115,7 +121,7 @@ function peersOf(station: StationResult, stations: readonly StationResult[]): st
   return peers === 0 ? "" : `; ${peers} similar ${peers === 1 ? "station is" : "stations are"} about as busy`;
 }
 
-function greatest(
+function maxBy(
   stations: readonly StationResult[],
   by: (station: StationResult) => number,
 ): StationResult | undefined {
@@ -131,20 +137,20 @@ function greatest(
  * Describes a saturated pool. If its members were waiting for a saturated pool or station, names that as the
  * cause.
  */
-function causeSentences(held: FullPlace, limits: Limits): string {
-  const place = placeAwaited(held, limits);
-  const station = stationAwaited(place ?? held, limits);
-  const cause = station === undefined ? placeSentence(place ?? held, limits) : stationSentence(station);
+function causeSentences(held: SaturatedPool, limits: BottleneckEvidence): string {
+  const place = downstreamPool(held, limits);
+  const station = downstreamStation(place ?? held, limits);
+  const cause = station === undefined ? poolSentence(place ?? held, limits) : stationSentence(station);
   if (place === undefined && station === undefined) return cause;
   return `${cause} As a result, ${queueOf(held)} waited for ${held.place.name}.`;
 }
 
-function placeSentence(
-  { place, full }: FullPlace,
-  { warmupNanos, places: { intervalNanos } }: Limits,
+function poolSentence(
+  { place, full }: SaturatedPool,
+  { warmupNanos, places: { intervalNanos } }: BottleneckEvidence,
 ): string {
   const { name, waiting } = place;
-  const most = Math.max(...within(place.count, intervalNanos, full));
+  const most = Math.max(...samplesWithin(place.count, intervalNanos, full));
   const measured = intervalNanos * waiting.length - warmupNanos;
   const what = `${name[0]!.toUpperCase()}${name.slice(1)}`;
   const all = most === 1 ? "the only one" : `all ${readableCount(most)}`;
@@ -158,5 +164,5 @@ function placeSentence(
 
 const WAITERS = { workers: "call", calls: "call", connections: "request", consumers: "message" } as const;
 
-const queueOf = ({ place: { kind }, full: { waitingMax } }: FullPlace): string =>
+const queueOf = ({ place: { kind }, full: { waitingMax } }: SaturatedPool): string =>
   waitingMax === 1 ? `1 ${WAITERS[kind]}` : `up to ${readableCount(waitingMax)} ${WAITERS[kind]}s`;

@@ -105,8 +105,8 @@ export function shortfall(
     offered += requests * replications;
     served += operations.find(({ operation }) => operation === name)?.count ?? 0;
   }
-  const chance = Math.max(SHORTFALL_MIN * offered, DEVIATIONS_MIN * Math.sqrt(offered));
-  if (offered - served <= chance) return undefined;
+  const noise = Math.max(SHORTFALL_MIN * offered, DEVIATIONS_MIN * Math.sqrt(offered));
+  if (offered - served <= noise) return undefined;
   const seconds = (durationNanos / SECOND) * replications;
   return { offeredPerSecond: offered / seconds, servedPerSecond: served / seconds };
 }

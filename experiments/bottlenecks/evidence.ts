@@ -5,7 +5,7 @@ import type { PlacesSeries, ReplicationResult } from "../run/replication.ts";
 import type { StationResult } from "../run/result.ts";
 import type { Service } from "./demand.ts";
 
-export interface Limits {
+export interface BottleneckEvidence {
   /** Aggregated over the measured time and all replications. */
   readonly stations: readonly StationResult[];
   /** Time series of the first replication, including the warm-up. */

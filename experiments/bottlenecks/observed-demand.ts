@@ -18,7 +18,7 @@ import { type Demand, demandFor, demandOf } from "./demand.ts";
  * calls, such as queue consumers. Their responses are not counted as missing. Once all other workloads have
  * ended, their demand lasts only until their last operation.
  */
-export function demandSeen(
+export function observedDemand(
   scenario: AnyScenario,
   completions: readonly Completions[],
   recorder: Pick<Recorder, "pending">,
@@ -43,14 +43,14 @@ export function demandSeen(
   );
   const endedNanos = Math.max(...answered.flatMap(({ names }) => names.map(lastOf)));
   return (operation) => {
-    const asking = system.offeredLoad(scenario, operation);
-    if (asking.some((load) => load.requests?.includes(operation)))
+    const offered = system.offeredLoad(scenario, operation);
+    if (offered.some((load) => load.requests?.includes(operation)))
       return demandOf(
         scenario,
-        asking.filter((load) => answered.some((each) => each.load.name === load.name)),
+        offered.filter((load) => answered.some((each) => each.load.name === load.name)),
       );
     const untilNanos = haveEnded ? Math.max(endedNanos, lastOf(operation)) : endNanos;
-    return demandOf(scenario, asking)
+    return demandOf(scenario, offered)
       .map((each) => ({ ...each, untilNanos: Math.min(each.untilNanos, untilNanos) }))
       .filter((each) => each.fromNanos < each.untilNanos);
   };

@@ -3,13 +3,13 @@
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 
 /** The utilisation at which a station or pool counts as saturated. */
-export const LIMITING_SHARE = 0.9;
+export const SATURATION = 0.9;
 /** A shorter period of saturation is only a burst. */
-const FULL_NANOS_MIN: Nanos = 20 * MILLISECOND;
-const FULL_INTERVALS_MIN = 2;
+const SATURATED_NANOS_MIN: Nanos = 20 * MILLISECOND;
+const SATURATED_INTERVALS_MIN = 2;
 
 /** A period of continuous saturation. */
-export interface Full {
+export interface SaturatedPeriod {
   readonly fromNanos: Nanos;
   readonly untilNanos: Nanos;
   /** The queue length, summed over the sampling intervals. */
@@ -20,19 +20,19 @@ export interface Full {
 /**
  * Returns the saturated period with the most queueing after the warm-up, or undefined if none is long enough.
  */
-export function worstStretch(
+export function worstPeriod(
   intervalNanos: Nanos,
   warmupNanos: Nanos,
   waiting: readonly number[],
   isFull: (interval: number) => boolean,
-): Full | undefined {
-  let worst: Full | undefined;
+): SaturatedPeriod | undefined {
+  let worst: SaturatedPeriod | undefined;
   let from = Math.ceil(warmupNanos / intervalNanos);
   for (let i = from; i <= waiting.length; i++) {
     if (i < waiting.length && isFull(i)) continue;
     const begin = from;
     from = i + 1;
-    if (i - begin < FULL_INTERVALS_MIN) continue;
+    if (i - begin < SATURATED_INTERVALS_MIN) continue;
     const part = waiting.slice(begin, i);
     const full = {
       fromNanos: begin * intervalNanos,
@@ -40,23 +40,25 @@ export function worstStretch(
       waiting: part.reduce((sum, each) => sum + each, 0),
       waitingMax: Math.ceil(Math.max(0, ...part)),
     };
-    if (lengthOf(full) < FULL_NANOS_MIN) continue;
+    if (lengthOf(full) < SATURATED_NANOS_MIN) continue;
     if (worst === undefined || isWorse(full, worst)) worst = full;
   }
   return worst;
 }
 
-const isWorse = (a: Full, b: Full): boolean =>
+const isWorse = (a: SaturatedPeriod, b: SaturatedPeriod): boolean =>
   a.waiting > b.waiting || (a.waiting === b.waiting && lengthOf(a) > lengthOf(b));
 
-export const lengthOf = ({ fromNanos, untilNanos }: Pick<Full, "fromNanos" | "untilNanos">): Nanos =>
-  untilNanos - fromNanos;
+export const lengthOf = ({
+  fromNanos,
+  untilNanos,
+}: Pick<SaturatedPeriod, "fromNanos" | "untilNanos">): Nanos => untilNanos - fromNanos;
 
 /** Returns the samples whose intervals lie mostly within the period. */
-export const within = (
+export const samplesWithin = (
   values: readonly number[],
   intervalNanos: Nanos,
-  { fromNanos, untilNanos }: Full,
+  { fromNanos, untilNanos }: SaturatedPeriod,
 ): number[] => values.slice(Math.round(fromNanos / intervalNanos), Math.round(untilNanos / intervalNanos));
 
 export const meanOf = (values: readonly number[]): number =>

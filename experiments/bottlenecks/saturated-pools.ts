@@ -9,8 +9,15 @@
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import type { PlacesSeries } from "../run/replication.ts";
 import type { StationResult } from "../run/result.ts";
-import type { Limits } from "./evidence.ts";
-import { type Full, LIMITING_SHARE, lengthOf, meanOf, within, worstStretch } from "./saturated-periods.ts";
+import type { BottleneckEvidence } from "./evidence.ts";
+import {
+  lengthOf,
+  meanOf,
+  SATURATION,
+  type SaturatedPeriod,
+  samplesWithin,
+  worstPeriod,
+} from "./saturated-periods.ts";
 
 /**
  * A downstream pool is the cause if it has a queue in this fraction of the samples. Stations are the cause if
@@ -26,86 +33,92 @@ const WAITING_MIN = 10;
 const LASTING_NANOS: Nanos = SECOND;
 const LASTING_SHARE = 0.25;
 
-type Place = PlacesSeries["places"][number];
+type PoolSamples = PlacesSeries["places"][number];
 
-export interface FullPlace {
-  readonly place: Place;
-  readonly full: Full;
+export interface SaturatedPool {
+  readonly place: PoolSamples;
+  readonly full: SaturatedPeriod;
 }
 
 /**
  * Returns the first pool that was saturated at least half as long as any other. Callees are listed before
  * their callers, which fill up as a consequence.
  */
-export function worstPlace(limits: Limits): FullPlace | undefined {
+export function worstPool(limits: BottleneckEvidence): SaturatedPool | undefined {
   const { intervalNanos, places } = limits.places;
   const full = places.flatMap((place) => {
     const isFull = (i: number): boolean =>
-      place.waiting[i]! > 0 && place.busy[i]! >= LIMITING_SHARE * place.count[i]! && !isDisturbed(i, limits);
-    const its = worstStretch(intervalNanos, limits.warmupNanos, place.waiting, isFull);
-    if (its === undefined) return [];
+      place.waiting[i]! > 0 && place.busy[i]! >= SATURATION * place.count[i]! && !isDisturbed(i, limits);
+    const period = worstPeriod(intervalNanos, limits.warmupNanos, place.waiting, isFull);
+    if (period === undefined) return [];
     const measuredNanos = intervalNanos * place.waiting.length - limits.warmupNanos;
     // A consumer that only drained a backlog from the warm-up is no bottleneck, because no client waits for
     // it.
     const isLeftOver =
-      its.fromNanos < limits.warmupNanos + intervalNanos && !isFull(place.waiting.length - 1);
+      period.fromNanos < limits.warmupNanos + intervalNanos && !isFull(place.waiting.length - 1);
     if (place.kind === "consumers" && isLeftOver) return [];
-    const isLasting = lengthOf(its) >= Math.min(LASTING_NANOS, LASTING_SHARE * measuredNanos);
-    return isLasting || its.waitingMax >= WAITING_MIN ? [{ place, full: its }] : [];
+    const isLasting = lengthOf(period) >= Math.min(LASTING_NANOS, LASTING_SHARE * measuredNanos);
+    return isLasting || period.waitingMax >= WAITING_MIN ? [{ place, full: period }] : [];
   });
   const longest = Math.max(0, ...full.map((each) => lengthOf(each.full)));
   return full.find((each) => lengthOf(each.full) >= longest / 2);
 }
 
-function isDisturbed(look: number, { disturbed, places: { intervalNanos } }: Limits): boolean {
-  const beginNanos = look * intervalNanos;
+function isDisturbed(sample: number, { disturbed, places: { intervalNanos } }: BottleneckEvidence): boolean {
+  const beginNanos = sample * intervalNanos;
   return disturbed.some(
     ({ fromNanos, untilNanos }) => beginNanos + intervalNanos >= fromNanos && beginNanos < untilNanos,
   );
 }
 
 /** Returns the first downstream pool that was saturated in the same period, even if not in every sample. */
-export function placeAwaited({ place, full }: FullPlace, limits: Limits): FullPlace | undefined {
+export function downstreamPool(
+  { place, full }: SaturatedPool,
+  limits: BottleneckEvidence,
+): SaturatedPool | undefined {
   const { intervalNanos, places } = limits.places;
   const reached = functionsReached(place, places);
   for (const other of places.slice(0, places.indexOf(place))) {
     if (other.kind === "connections" || other.kind === "consumers") continue;
     if (other.fn !== undefined && reached?.has(other.fn) === false) continue;
-    const waiting = within(other.waiting, intervalNanos, full);
+    const waiting = samplesWithin(other.waiting, intervalNanos, full);
     const queued = waiting.filter((each) => each > 0).length;
     // A pool at its maximum size has little queueing while its caller has no more workers than it does. It is
     // still the bottleneck.
     if (queued === 0 || (queued < AWAITED_SHARE * waiting.length && !isAtBound(other))) continue;
-    const busy = meanOf(within(other.busy, intervalNanos, full));
-    if (busy < LIMITING_SHARE * meanOf(within(other.count, intervalNanos, full))) continue;
+    const busy = meanOf(samplesWithin(other.busy, intervalNanos, full));
+    if (busy < SATURATION * meanOf(samplesWithin(other.count, intervalNanos, full))) continue;
     return { place: other, full: withQueue(full, waiting) };
   }
   return undefined;
 }
 
-const isAtBound = ({ count, countMax }: Place): boolean =>
+const isAtBound = ({ count, countMax }: PoolSamples): boolean =>
   countMax !== undefined && Math.max(...count) >= countMax;
 
 /**
  * If most of the pool's members were queued at saturated stations, returns the station with the longest
  * queue.
  */
-export function stationAwaited(
-  { place, full }: FullPlace,
-  { stations, series, places }: Limits,
-): { readonly station: StationResult; readonly full: Full } | undefined {
+export function downstreamStation(
+  { place, full }: SaturatedPool,
+  { stations, series, places }: BottleneckEvidence,
+): { readonly station: StationResult; readonly full: SaturatedPeriod } | undefined {
   const reached = functionsReached(place, places.places);
   const awaited = series.stations
     .filter(({ station, role }) => role !== "worker" || reached?.has(partOf(station)) !== false)
-    .filter(({ utilisation }) => meanOf(within(utilisation, series.intervalNanos, full)) >= LIMITING_SHARE)
+    .filter(({ utilisation }) => meanOf(samplesWithin(utilisation, series.intervalNanos, full)) >= SATURATION)
     .map(({ station, queueLength }) => ({
       name: station,
-      queue: within(queueLength, series.intervalNanos, full),
+      queue: samplesWithin(queueLength, series.intervalNanos, full),
     }))
     .sort((a, b) => meanOf(b.queue) - meanOf(a.queue));
   const queued = awaited.reduce((sum, { queue }) => sum + meanOf(queue), 0);
   const [first] = awaited;
-  if (first === undefined || queued < AWAITED_SHARE * meanOf(within(place.busy, places.intervalNanos, full)))
+  if (
+    first === undefined ||
+    queued < AWAITED_SHARE * meanOf(samplesWithin(place.busy, places.intervalNanos, full))
+  )
     return undefined;
   const station = stations.find((each) => each.station === first.name);
   return station && { station, full: withQueue(full, first.queue) };
@@ -115,7 +128,7 @@ export function stationAwaited(
  * Returns the pool's function and all functions that it calls, transitively. Undefined means that it may call
  * any.
  */
-function functionsReached(place: Place, places: readonly Place[]): Set<string> | undefined {
+function functionsReached(place: PoolSamples, places: readonly PoolSamples[]): Set<string> | undefined {
   if (place.calls === undefined) return undefined;
   const callsOf = new Map(places.map(({ fn, calls }) => [fn, calls]));
   const reached = new Set([...(place.fn === undefined ? [] : [place.fn]), ...place.calls]);
@@ -128,7 +141,7 @@ function functionsReached(place: Place, places: readonly Place[]): Set<string> |
 }
 
 /** Returns the same period with the queue lengths of another pool or station. */
-const withQueue = (full: Full, waiting: readonly number[]): Full => ({
+const withQueue = (full: SaturatedPeriod, waiting: readonly number[]): SaturatedPeriod => ({
   ...full,
   waiting: meanOf(waiting) * waiting.length,
   waitingMax: Math.ceil(Math.max(0, ...waiting)),
@@ -145,12 +158,12 @@ export const partOf = (station: string): string => station.slice(station.lastInd
  * always slightly busier than the callees that they wait for.
  */
 export function busiestBounded(
-  limits: Limits,
-): { readonly place: Place; readonly share: number } | undefined {
+  limits: BottleneckEvidence,
+): { readonly place: PoolSamples; readonly share: number } | undefined {
   const { intervalNanos, places } = limits.places;
   const first = Math.ceil(limits.warmupNanos / intervalNanos);
   const bounded = places.filter(isAtBound).map((place) => {
-    const busy = place.busy.filter((_, look) => look >= first && !isDisturbed(look, limits));
+    const busy = place.busy.filter((_, sample) => sample >= first && !isDisturbed(sample, limits));
     return { place, share: meanOf(busy) / Math.max(1, ...place.count) };
   });
   const most = bounded.reduce((most, { share }) => Math.max(most, share), 0);

@@ -27,8 +27,8 @@ export function growingBacklog(
   let worst: Backlog | undefined;
   for (const { name, background, waiting } of places) {
     if (background !== true) continue;
-    const growthPerLook = growthOf(waiting.slice(Math.ceil(warmupNanos / intervalNanos)));
-    const growthPerSecond = (growthPerLook * SECOND) / intervalNanos;
+    const growthPerSample = growthOf(waiting.slice(Math.ceil(warmupNanos / intervalNanos)));
+    const growthPerSecond = (growthPerSample * SECOND) / intervalNanos;
     if (growthPerSecond > (worst?.growthPerSecond ?? 0)) worst = { place: name, growthPerSecond };
   }
   return worst;
@@ -39,13 +39,14 @@ export function growingBacklog(
  * part.
  */
 function growthOf(waiting: readonly number[]): number {
-  const looks = Math.floor(waiting.length / PARTS);
-  if (looks === 0 || waiting.includes(0, (PARTS / 2) * looks)) return 0;
+  const samples = Math.floor(waiting.length / PARTS);
+  if (samples === 0 || waiting.includes(0, (PARTS / 2) * samples)) return 0;
   const means = Array.from(
     { length: PARTS },
-    (_, part) => waiting.slice(part * looks, (part + 1) * looks).reduce((sum, each) => sum + each, 0) / looks,
+    (_, part) =>
+      waiting.slice(part * samples, (part + 1) * samples).reduce((sum, each) => sum + each, 0) / samples,
   );
   const growth = means.at(-1)! - means[0]!;
   const isLongest = means.at(-1)! > Math.max(...means.slice(0, -1));
-  return isLongest && growth >= GROWTH_MIN ? growth / ((PARTS - 1) * looks) : 0;
+  return isLongest && growth >= GROWTH_MIN ? growth / ((PARTS - 1) * samples) : 0;
 }

@@ -17,23 +17,23 @@ import { evaluateExpectation } from "../run/expectations.ts";
 import type { OperationResult, VariantResult } from "../run/result.ts";
 import { runScenario } from "../run/run.ts";
 import { expectSeeds } from "../run/seeds.ts";
-import { moreRoomFor } from "../run/system-queries.ts";
+import { scalingStepsFor } from "../run/system-queries.ts";
 import { type Violated, violatedIn } from "../run/violated.ts";
 import { type FoundWarmup, findWarmup, warmupSetting } from "../run/warmup.ts";
 import { eachOf } from "../runner/each-of.ts";
 import type { Workers } from "../runner/workers.ts";
 import { type Backlog, growingBacklog } from "./backlog.ts";
+import { searchConcurrency } from "./concurrency.ts";
 import {
   type BrokenCondition,
   type BusyStations,
   busyStations,
   type CapacityLimit,
   type LiftedLimit,
-  usualLimit,
+  mostCommonLimit,
 } from "./limit.ts";
 import { arrivalNoise, type RateField, rateFields, settingsFor, totalPerSecond } from "./load.ts";
 import { probesExpected, type SearchResult, searchCapacity, startOf } from "./search.ts";
-import { searchesAtATime } from "./concurrency.ts";
 
 /**
  * The fraction of offered calls that must complete. Latency alone is not enough: a growing queue looks fast
@@ -46,7 +46,7 @@ const SPREAD = 64;
  * A suggested fix must sustain this multiple of the capacity. The factor is well below 2, because doubling
  * one resource usually exposes the next bottleneck.
  */
-const LIFTED_SHARE = 1.25;
+const FIX_LOAD_FACTOR = 1.25;
 /**
  * The loads of the latency curve, as fractions of the capacity. Few lie past the knee, where latency only
  * depends on the length of the run.
@@ -204,7 +204,7 @@ export async function findCapacity(
   expectSeeds("--seeds", given.seeds);
   const conditions = given.slo.map(conditionOf);
   const base = loadAny(text, file, overridesOf(given, []));
-  const options = { ...given, set: [...given.set, ...expecting(text, file, conditions, given)] };
+  const options = { ...given, set: [...given.set, ...expectationSettings(text, file, conditions, given)] };
   const { jobs, workers, signal } = options;
   // The warm-up is detected once, at the scenario's own load, and used at every load.
   const warmup = await findWarmup(variantsOf(base), { jobs, workers, ...(signal && { signal }) });
@@ -212,12 +212,12 @@ export async function findCapacity(
   let searchesDone = 0;
   let runsDone = 0;
   const results: { search: Search; result: SearchResult<Evidence> }[] = [];
-  const inTurn = pLimit(jobs);
-  const atATime = searchesAtATime(searches.length, jobs);
+  const limitRuns = pLimit(jobs);
+  const atATime = searchConcurrency(searches.length, jobs);
   const searchOne = async (search: Search, signal: AbortSignal, index: number): Promise<void> => {
     const result = await searchCapacity(
       async (factor) => {
-        const probe = await inTurn(async () => {
+        const probe = await limitRuns(async () => {
           signal.throwIfAborted();
           return probeAt(text, file, search, factor, conditions, { ...options, signal });
         });
@@ -304,17 +304,17 @@ async function limitsOf(
         ? []
         : [{ search, perSecond: totalPerSecond(search.fields, least.factor), ...least.evidence }];
     });
-    const usual = usualLimit(ends);
+    const usual = mostCommonLimit(ends);
     if (usual === undefined || perSecond === null) return;
     const { search, measured: _, violationCounts: __, ...limit } = usual;
     const lifted: LiftedLimit[] = [];
     limits.set(variant, { ...limit, lifted });
     const scenario = loadAny(text, file, { set: search.settings, ...applicationsOf(search.base) });
-    const factor = (LIFTED_SHARE * perSecond.mean) / totalPerSecond(search.fields);
-    for (const { path, from, to } of moreRoomFor(limit.full, scenario)) {
+    const factor = (FIX_LOAD_FACTOR * perSecond.mean) / totalPerSecond(search.fields);
+    for (const { path, from, to } of scalingStepsFor(limit.full, scenario)) {
       if (signal.aborted) return;
       const settings = [...search.settings, `${path}=${to}`];
-      if (!isRight(text, file, { ...search, settings })) continue;
+      if (!isValidScenario(text, file, { ...search, settings })) continue;
       const lifting = { ...search, settings };
       const { held } = await probeAt(text, file, lifting, factor, conditions, { ...options, signal });
       lifted.push({ path, from, to, perSecond: totalPerSecond(search.fields, factor), held });
@@ -328,7 +328,7 @@ async function limitsOf(
 /**
  * Whether the scenario is valid with these settings. A setting that requires another change is not suggested.
  */
-function isRight(text: string, file: string, { settings, base }: Search): boolean {
+function isValidScenario(text: string, file: string, { settings, base }: Search): boolean {
   try {
     loadAny(text, file, { set: settings, ...applicationsOf(base) });
     return true;
@@ -455,15 +455,15 @@ async function probeAt(
 ): Promise<{ held: boolean; evidence: Evidence }> {
   const { durationNanos, variant, backlog } = await runAt(text, file, search, factor, options);
   const { operations, faults } = variant;
-  const judged = conditions.flatMap((condition) =>
-    operationsMeant(condition, operations).map((operation) => ({
+  const evaluated = conditions.flatMap((condition) =>
+    operationsCovered(condition, operations).map((operation) => ({
       operation: operation ?? null,
       ...evaluateExpectation({ ...condition.expectation, operation }, operations, faults),
     })),
   );
-  const answeredShare = answeredOf(operations, totalPerSecond(search.fields, factor));
+  const answeredShare = completedFraction(operations, totalPerSecond(search.fields, factor));
   const noise = arrivalNoise(search.fields, factor, durationNanos / SECOND);
-  const broken: BrokenCondition[] = judged
+  const broken: BrokenCondition[] = evaluated
     .filter(({ held }) => !held)
     .map(({ expression, operation, measured }) => ({ expression, operation, value: measured }));
   if (answeredShare < ANSWERED_SHARE_MIN - noise) {
@@ -478,10 +478,10 @@ async function probeAt(
     });
   }
   return {
-    held: judged.length > 0 && broken.length === 0,
+    held: evaluated.length > 0 && broken.length === 0,
     evidence: {
-      measured: judged.map(({ expression, measured }, i) => ({
-        expression: conditions.length === judged.length ? expression : `${expression} #${i + 1}`,
+      measured: evaluated.map(({ expression, measured }, i) => ({
+        expression: conditions.length === evaluated.length ? expression : `${expression} #${i + 1}`,
         value: measured,
       })),
       broken,
@@ -508,7 +508,7 @@ function conditionOf(text: string): Condition {
  * Returns the `--set` value that turns conditions on named operations into expectations of the scenario. This
  * rejects unknown operations before any run, and enables measurements that are taken only on demand.
  */
-function expecting(
+function expectationSettings(
   text: string,
   file: string,
   conditions: readonly Condition[],
@@ -532,7 +532,7 @@ function expecting(
  * Returns the operations that a condition applies to. A condition without an operation applies to `request`,
  * the total of all client calls, if the system reports it. Otherwise it applies to every operation.
  */
-function operationsMeant(
+function operationsCovered(
   { expectation, everyOperation }: Condition,
   operations: readonly OperationResult[],
 ): (string | undefined)[] {
@@ -548,7 +548,7 @@ const ALL_REQUESTS = "request";
  * Returns the fraction of offered calls that completed within the run, or 1 if the system does not measure
  * calls.
  */
-function answeredOf(operations: readonly OperationResult[], offeredPerSecond: number): number {
+function completedFraction(operations: readonly OperationResult[], offeredPerSecond: number): number {
   const calls = operations.filter(
     ({ operation }) => operation === ALL_REQUESTS || operation.startsWith("call "),
   );

@@ -8,7 +8,7 @@
  * Returns the lowest concurrency that keeps all jobs busy to the end. Low concurrency lets some searches
  * finish early, so that their results survive an interruption.
  */
-export function searchesAtATime(searches: number, jobs: number): number {
+export function searchConcurrency(searches: number, jobs: number): number {
   const rounds = Math.max(1, Math.floor(searches / jobs));
   return Math.ceil(searches / rounds);
 }

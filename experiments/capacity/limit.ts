@@ -3,7 +3,7 @@
  * and the setting that removes the bottleneck.
  */
 
-import { limitingStation } from "../bottlenecks/bottleneck.ts";
+import { saturatedStation } from "../bottlenecks/bottleneck.ts";
 import type { StationResult, VariantResult } from "../run/result.ts";
 
 /** A condition that was not met. */
@@ -63,7 +63,7 @@ export interface CapacityLimit extends BusyStations {
 }
 
 export function busyStations({ stations, bottleneck }: VariantResult): BusyStations {
-  const full = limitingStation(stations);
+  const full = saturatedStation(stations);
   const others = stations.filter(({ role }) => role !== full?.role && role !== "client");
   const next = others.reduce<StationResult | undefined>(
     (most, each) => (most === undefined || each.utilisation.mean > most.utilisation.mean ? each : most),
@@ -85,7 +85,7 @@ const busy = ({ station, role, kind, servers, utilisation }: StationResult): Bus
 });
 
 /** Returns the most common outcome of several searches, by the station that was saturated (or none). */
-export function usualLimit<Of extends BusyStations>(limits: readonly Of[]): Of | undefined {
+export function mostCommonLimit<Of extends BusyStations>(limits: readonly Of[]): Of | undefined {
   const counts = new Map<string | undefined, number>();
   const nameOf = ({ full }: BusyStations): string | undefined => full?.station;
   for (const each of limits) counts.set(nameOf(each), (counts.get(nameOf(each)) ?? 0) + 1);

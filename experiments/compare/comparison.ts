@@ -27,7 +27,7 @@ import type { Workers } from "../runner/workers.ts";
 export type ComparedMetric = (typeof COMPARED_METRICS)[number];
 
 /** The metrics reported for every operation, in addition to the requested one. */
-const TOLD: readonly ComparedMetric[] = ["throughput", "p50", "p99"];
+const REPORTED_METRICS: readonly ComparedMetric[] = ["throughput", "p50", "p99"];
 
 export interface ScenarioText {
   readonly text: string;
@@ -128,7 +128,7 @@ export class ComparisonError extends InputError {
 }
 
 /** The part of a replication's result that a comparison needs. A full result can take megabytes. */
-interface ReplicationKept extends Pick<VariantResult, "digests" | "events" | "violationCounts"> {
+interface ReplicationSummary extends Pick<VariantResult, "digests" | "events" | "violationCounts"> {
   readonly isOverloaded: boolean;
   readonly operations: readonly Omit<OperationResult, "cdf">[];
 }
@@ -163,12 +163,12 @@ export async function compareScenarios(
     name: contender.name,
     scenario: loadAny(contender.text, contender.file, { ...overridesOf(options), set: contender.set }),
   }));
-  const asked = options.metric === undefined ? undefined : readMetric(options.metric);
+  const requested = options.metric === undefined ? undefined : readMetric(options.metric);
   const missing =
-    asked &&
+    requested &&
     operationMissing(
       planned.map(({ scenario }) => scenario),
-      asked.operation,
+      requested.operation,
     );
   if (missing) throw new ComparisonError(`--metric ${JSON.stringify(options.metric)}: ${missing}`);
   const scenario = texts.length === 1 ? base.name : planned.map(({ name }) => name).join(" and ");
@@ -180,21 +180,21 @@ export async function compareScenarios(
     return { ...contender, set: [...contender.set, ...found], scenario };
   });
   const firstSeed = options.seed ?? base.seed;
-  const results: ReplicationKept[][] = contenders.map(() => []);
+  const results: ReplicationSummary[][] = contenders.map(() => []);
   let seeds: number[] = [];
   for (;;) {
     const more =
       seeds.length === 0 ? replicationsMin : Math.min(replicationsMin, replicationsMax - seeds.length);
     const fresh = Array.from({ length: more }, (_, i) => firstSeed + seeds.length + i);
     await runRound(contenders, fresh, results, options);
-    const whole = wholeReplications(results);
-    seeds = [...seeds, ...fresh].slice(0, whole);
+    const complete = completeReplications(results);
+    seeds = [...seeds, ...fresh].slice(0, complete);
     const stopped = signal?.aborted === true;
     if (stopped) {
-      if (whole === 0) throw signal.reason;
-      for (const each of results) each.length = whole;
+      if (complete === 0) throw signal.reason;
+      for (const each of results) each.length = complete;
     }
-    const metric = asked ?? defaultMetric(results);
+    const metric = requested ?? defaultMetric(results);
     const variants = summarise(contenders, results, metric);
     const precise = variants.slice(1).every(({ compared }) => isNarrow(compared[0]!.difference!, precision));
     if (!precise && seeds.length < replicationsMax && !stopped) continue;
@@ -225,7 +225,7 @@ function isNarrow({ mean, low, high }: Estimate, precision: number): boolean {
  * Returns the number of leading replications that every variant has finished. An interruption can leave
  * holes.
  */
-function wholeReplications(results: readonly (readonly (ReplicationKept | undefined)[])[]): number {
+function completeReplications(results: readonly (readonly (ReplicationSummary | undefined)[])[]): number {
   const first = results.map((runs) => {
     const hole = Array.from(runs).indexOf(undefined);
     return hole < 0 ? runs.length : hole;
@@ -240,7 +240,9 @@ function contendersOf(texts: readonly ScenarioText[], options: ComparisonOptions
     return texts.map(({ text, file }) => {
       const { name, variants } = loadAny(text, file, overridesOf(options));
       if (variants.length > 0) {
-        throw new ComparisonError(`${file} has variants, so it cannot be compared with other files; pass it alone to compare its variants`);
+        throw new ComparisonError(
+          `${file} has variants, so it cannot be compared with other files; pass it alone to compare its variants`,
+        );
       }
       const own = names.has(name) ? file : name;
       names.add(name);
@@ -264,7 +266,7 @@ function contendersOf(texts: readonly ScenarioText[], options: ComparisonOptions
 }
 
 /** One replication of one contender. */
-interface Replicated {
+interface PlannedRun {
   readonly seed: number;
   /** The replication's index within its round. */
   readonly i: number;
@@ -275,7 +277,7 @@ interface Replicated {
 async function runRound(
   contenders: readonly PlannedContender[],
   seeds: readonly number[],
-  results: ReplicationKept[][],
+  results: ReplicationSummary[][],
   { jobs, workers, signal, onRun }: ComparisonOptions,
 ): Promise<void> {
   const before = results[0]!.length;
@@ -283,23 +285,23 @@ async function runRound(
   const eventsOf = (which: number): number => results[which]!.find((each) => each !== undefined)?.events ?? 0;
   // Runs seed by seed, so that an interrupted comparison has complete pairs. Within a seed the longest runs
   // start first, so that no core is left waiting for one at the end.
-  function* wanted(): Iterable<Replicated> {
+  function* wanted(): Iterable<PlannedRun> {
     for (const [i, seed] of seeds.entries()) {
       const each = contenders.map((contender, which) => ({ seed, i, contender, which }));
       yield* each.sort((a, b) => eventsOf(b.which) - eventsOf(a.which));
     }
   }
   let runsDone = 0;
-  const runOne = async ({ seed, i, contender, which }: Replicated, signal: AbortSignal): Promise<void> => {
+  const runOne = async ({ seed, i, contender, which }: PlannedRun, signal: AbortSignal): Promise<void> => {
     const { text, file, set, name } = contender;
     // Each seed is a separate run, and a comparison ignores the scenario's expectations.
     const alone = [...set, "replications=1", "expect=[]"];
     const scenario = loadAny(text, file, { set: alone, seed, ...applicationsOf(contender.scenario) });
     const result = await runScenario(scenario, { jobs: 1, workers, checked: false, signal });
     const { digests, events, violationCounts, operations, shortfall } = result.variants[0]!;
-    const kept = operations.map(({ cdf: _, ...operation }) => operation);
+    const summaries = operations.map(({ cdf: _, ...operation }) => operation);
     const isOverloaded = shortfall !== undefined;
-    results[which]![before + i] = { digests, events, violationCounts, operations: kept, isOverloaded };
+    results[which]![before + i] = { digests, events, violationCounts, operations: summaries, isOverloaded };
     runsDone++;
     onRun?.({ variant: name, seed, runsDone, runs });
   };
@@ -328,39 +330,41 @@ function isMetric(text: string): text is ComparedMetric {
 }
 
 /** The operations to compare by default, in order of preference. */
-const USUAL = ["request", "append"];
+const DEFAULT_OPERATIONS = ["request", "append"];
 
-function defaultMetric(results: readonly (readonly ReplicationKept[])[]): ComparisonResult["metric"] {
+function defaultMetric(results: readonly (readonly ReplicationSummary[])[]): ComparisonResult["metric"] {
   const names = commonOperations(results);
-  const operation = USUAL.find((each) => names.includes(each)) ?? names[0];
+  const operation = DEFAULT_OPERATIONS.find((each) => names.includes(each)) ?? names[0];
   if (operation === undefined)
     throw new ComparisonError("no operation completed in all runs: there is nothing to compare");
   return { operation, metric: "p99" };
 }
 
 /** Returns the operations that completed in every run of every variant, in the order of the first run. */
-function commonOperations(results: readonly (readonly ReplicationKept[])[]): string[] {
+function commonOperations(results: readonly (readonly ReplicationSummary[])[]): string[] {
   const runs = results.flat();
-  const completed = ({ operations }: ReplicationKept): string[] =>
+  const completed = ({ operations }: ReplicationSummary): string[] =>
     operations.filter(({ count }) => count > 0).map(({ operation }) => operation);
   return completed(runs[0]!).filter((name) => runs.every((run) => completed(run).includes(name)));
 }
 
 function summarise(
   contenders: readonly Contender[],
-  results: readonly (readonly ReplicationKept[])[],
-  asked: ComparisonResult["metric"],
+  results: readonly (readonly ReplicationSummary[])[],
+  requested: ComparisonResult["metric"],
 ): ComparedVariant[] {
   const names = commonOperations(results);
-  if (!names.includes(asked.operation)) {
+  if (!names.includes(requested.operation)) {
     throw new ComparisonError(
-      `--metric: operation "${asked.operation}" did not complete in every run${suggestion(asked.operation, names, "operations")}`,
+      `--metric: operation "${requested.operation}" did not complete in every run${suggestion(requested.operation, names, "operations")}`,
     );
   }
-  const others = names.flatMap((operation) => TOLD.map((metric) => ({ operation, metric })));
+  const others = names.flatMap((operation) => REPORTED_METRICS.map((metric) => ({ operation, metric })));
   const wanted = [
-    asked,
-    ...others.filter(({ operation, metric }) => operation !== asked.operation || metric !== asked.metric),
+    requested,
+    ...others.filter(
+      ({ operation, metric }) => operation !== requested.operation || metric !== requested.metric,
+    ),
   ];
   const valuesOf = (which: number, { operation, metric }: ComparisonResult["metric"]): number[] =>
     results[which]!.map(({ operations }) =>
@@ -373,29 +377,29 @@ function summarise(
     compared: wanted.map(({ operation, metric }): ComparedValue => {
       const values = valuesOf(which, { operation, metric });
       const reference = valuesOf(0, { operation, metric });
-      const difference = which === 0 ? null : aboveNothing(relativeDifference(values, reference));
+      const difference = which === 0 ? null : clampDifference(relativeDifference(values, reference));
       return { operation, metric, value: estimate(values), values, difference };
     }),
     digests: results[which]!.flatMap(({ digests }) => digests),
     ...overloadedIn(results[which]!),
-    ...unsuccessfulIn(results[which]!, asked.operation),
+    ...unsuccessfulIn(results[which]!, requested.operation),
     ...violatedIn(results[which]!),
   }));
 }
 
-const aboveNothing = ({ mean, low, high }: Estimate): Estimate => ({
+const clampDifference = ({ mean, low, high }: Estimate): Estimate => ({
   mean,
   low: low === null ? null : Math.max(-1, low),
   high,
 });
 
-function overloadedIn(runs: readonly ReplicationKept[]): Pick<ComparedVariant, "overloaded"> {
+function overloadedIn(runs: readonly ReplicationSummary[]): Pick<ComparedVariant, "overloaded"> {
   const overloaded = runs.filter(({ isOverloaded }) => isOverloaded).length;
   return overloaded === 0 ? {} : { overloaded };
 }
 
 function unsuccessfulIn(
-  runs: readonly ReplicationKept[],
+  runs: readonly ReplicationSummary[],
   name: string,
 ): Pick<ComparedVariant, "unsuccessfulShare"> {
   const own = runs.flatMap(({ operations }) => operations.filter(({ operation }) => operation === name));

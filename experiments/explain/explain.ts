@@ -54,7 +54,8 @@ export function explain(
     attach,
   );
   const { paths, names, completed, counts } = collector!;
-  if (completed === 0) throw new ExplanationError(noneOf(operation, [...counts.keys()], operations));
+  if (completed === 0)
+    throw new ExplanationError(noSamplesMessage(operation, [...counts.keys()], operations));
   if (paths.length < 2 * OPERATIONS_MIN) {
     throw new ExplanationError(
       `only ${completed} ${operation} operations completed after the warm-up, but a percentile needs ${2 * OPERATIONS_MIN}; increase the duration`,
@@ -90,7 +91,7 @@ export function explain(
   };
 }
 
-function noneOf(
+function noSamplesMessage(
   operation: string,
   followed: readonly string[],
   operations: readonly { readonly operation: string; readonly count: number }[],

@@ -10,7 +10,7 @@ import { type Explanation, ExplanationError } from "../../scenarios/tracing/expl
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import type { ReplicationProgress } from "../run/replication.ts";
 import { type Progress, runAll } from "../run/replications.ts";
-import type { RunsBefore } from "../run/stored-result.ts";
+import type { EarlierRuns } from "../run/stored-result.ts";
 import { operationMissing } from "../run/system-queries.ts";
 import { settleWarmup } from "../run/warmup.ts";
 import { threads } from "../runner/threads.ts";
@@ -51,7 +51,7 @@ export interface TracedRunOptions {
 export async function runExplain(
   scenario: AnyScenario,
   request: ExplainRequest,
-  result: RunsBefore | undefined,
+  result: EarlierRuns | undefined,
   options: TracedRunOptions,
 ): Promise<Explanation> {
   const { operation, percentile, usualPercentile, replication } = request;
@@ -59,11 +59,11 @@ export async function runExplain(
   const { name: variant, scenario: chosen } = chooseVariant(settled, request.variant);
   checkReplication(chosen, replication);
   checkOperation(chosen, operation);
-  const theirs = result && findNamed(result.variants, (each) => each.variant, variant);
-  if (result !== undefined && theirs === undefined) {
+  const stored = result && findNamed(result.variants, (each) => each.variant, variant);
+  if (result !== undefined && stored === undefined) {
     throw new ExplanationError(`the result has no variant "${variant}"`);
   }
-  const names = theirs?.operations.map((each) => each.operation);
+  const names = stored?.operations.map((each) => each.operation);
   if (names !== undefined && !names.includes(operation)) {
     throw new ExplanationError(
       `the result has no operation "${operation}"${suggestion(operation, names, "operations")}`,
@@ -77,10 +77,10 @@ export async function runExplain(
     operation,
     percentile,
     usualPercentile,
-    ...digestOf(theirs, chosen.seed + replication),
+    ...digestOf(stored, chosen.seed + replication),
   };
   const explained = await perform(EXPLANATION, spec, options);
-  if (explained.digestConfirmed === false) refuseOtherRun(explained.digest, result!);
+  if (explained.digestConfirmed === false) rejectDigestMismatch(explained.digest, result!);
   return explained;
 }
 
@@ -88,7 +88,7 @@ export async function runExplain(
  * Looks up a run's digest by its seed, because an interrupted result may lack some replications. @internal
  */
 export function digestOf(
-  variant: RunsBefore["variants"][number] | undefined,
+  variant: EarlierRuns["variants"][number] | undefined,
   seed: number,
 ): { readonly digest?: string } {
   const digest = variant?.digests[variant.seeds.indexOf(seed)];
@@ -99,7 +99,7 @@ export function digestOf(
  * Handles a run whose digest differs from the result's. That is an error within one version. It is accepted
  * across versions, which may simulate differently. @internal
  */
-export function refuseOtherRun(digest: string, { bokisimVersion }: RunsBefore): void {
+export function rejectDigestMismatch(digest: string, { bokisimVersion }: EarlierRuns): void {
   if (bokisimVersion !== BOKISIM_VERSION) return;
   throw new ExplanationError(
     `the run has digest ${digest}, which differs from the result's. The code has changed, or a file named by the scenario or --load has. Run the scenario again, or pass the scenario instead of the result`,
@@ -132,12 +132,12 @@ async function perform<Spec extends Replicated, Result>(
   spec: Spec,
   { onProgress, signal }: TracedRunOptions,
 ): Promise<Result> {
-  const made = await threads.perform(work, spec, {
+  const outcome = await threads.perform(work, spec, {
     signal,
     onProgress: onProgress && ((state) => onProgress(progressOf(spec, state))),
   });
-  if (typeof made === "string") throw new ExplanationError(made);
-  return made;
+  if (typeof outcome === "string") throw new ExplanationError(outcome);
+  return outcome;
 }
 
 /** One replication of one variant. */
@@ -193,7 +193,7 @@ export async function runStates(
 export async function isStillSo(
   scenario: AnyScenario,
   { variant: wanted, replication }: Pick<StatesRequest, "variant" | "replication">,
-  { variants }: RunsBefore,
+  { variants }: EarlierRuns,
   options: TracedRunOptions,
 ): Promise<boolean> {
   const { scenario: settled } = await settleWarmup(scenario, { jobs: 1, ...options });

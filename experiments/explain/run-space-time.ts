@@ -9,14 +9,14 @@ import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { runAll } from "../run/replications.ts";
 import type { ViewChangeResult } from "../run/result.ts";
-import type { RunsBefore } from "../run/stored-result.ts";
+import type { EarlierRuns } from "../run/stored-result.ts";
 import { settleWarmup } from "../run/warmup.ts";
 import {
   checkOperation,
   checkReplication,
   chooseVariant,
   digestOf,
-  refuseOtherRun,
+  rejectDigestMismatch,
   type TracedRunOptions,
 } from "./run-explain.ts";
 
@@ -33,7 +33,7 @@ export interface SpaceTimeRequest extends DiagramRequest {
 export async function runSpaceTime(
   given: AnyScenario,
   request: SpaceTimeRequest,
-  result: RunsBefore | undefined,
+  result: EarlierRuns | undefined,
   options: TracedRunOptions,
 ): Promise<SpaceTime> {
   const threads = { jobs: 1, ...options };
@@ -59,7 +59,7 @@ export async function runSpaceTime(
   );
   const { digest, trace } = run!;
   const theirs = digestOf(result && findNamed(result.variants, (each) => each.variant, variant), seed);
-  if (theirs.digest !== undefined && theirs.digest !== digest) refuseOtherRun(digest, result!);
+  if (theirs.digest !== undefined && theirs.digest !== digest) rejectDigestMismatch(digest, result!);
   const about = {
     bokisimVersion: BOKISIM_VERSION,
     scenario: given.name,

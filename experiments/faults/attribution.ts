@@ -10,7 +10,7 @@ import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { activeWithin, type Demand, nextChange } from "../bottlenecks/demand.ts";
 import type { FaultPeriodResult } from "../run/result.ts";
 import {
-  BEFORE_NANOS,
+  BASELINE_NANOS,
   type Completions,
   type FaultSpan,
   firstAtOrAfter,
@@ -25,16 +25,16 @@ export type Period = Pick<FaultPeriodResult, "fault" | "kind" | "struck" | "from
 type Attributed = Omit<FaultPeriodResult, "replication">;
 
 /** The observations of one operation in a run. */
-export interface Observed {
+export interface OperationObservations {
   readonly completions: Completions;
   readonly misses: Misses;
   readonly demand: readonly Demand[];
 }
 
 /** An operation's observations, plus the effects of the faults processed so far. */
-interface Followed extends Observed {
+interface TrackedOperation extends OperationObservations {
   /** The intervals that no fault has disturbed, in time order. The last one extends to the end of the run. */
-  calm: Interval[];
+  undisturbed: Interval[];
   /**
    * Whether the previous fault's effects lasted to the end of its observation. If so, that degraded state is
    * the next fault's baseline.
@@ -43,7 +43,7 @@ interface Followed extends Observed {
 }
 
 interface Run {
-  readonly operations: readonly Followed[];
+  readonly operations: readonly TrackedOperation[];
   readonly measured: Interval;
 }
 
@@ -60,10 +60,10 @@ const LOAD_CHANGE_SHARE = 0.05;
 /** Returns the impact of each fault on each operation. `periods` must be in time order. */
 export function attribute(
   periods: readonly Period[],
-  observed: readonly Observed[],
+  observed: readonly OperationObservations[],
   measured: Interval,
 ): Attributed[] {
-  const operations = observed.map((each) => ({ ...each, calm: [measured], isDisturbed: false }));
+  const operations = observed.map((each) => ({ ...each, undisturbed: [measured], isDisturbed: false }));
   const run: Run = { operations, measured };
   const nextAfter = (atNanos: Nanos): Nanos =>
     periods.find(({ fromNanos }) => fromNanos > atNanos)?.fromNanos ?? measured.untilNanos;
@@ -113,15 +113,15 @@ function overlapping(run: Run, periods: readonly Period[], first: number): Perio
  */
 function isUnsettled(run: Run, own: readonly Period[], atNanos: Nanos): boolean {
   const impacts = impactsOf(run, own, atNanos);
-  const standsStill = run.operations.some((each) => {
+  const isStalled = run.operations.some((each) => {
     const outageNanos = impactFor(each, impacts)?.outageNanos ?? 0;
     if (outageNanos === 0 || nextChange(each.demand, own[0]!.fromNanos) < atNanos) return false;
     return completedWithin(each, atNanos - outageNanos + 1, atNanos) === 0;
   });
-  if (standsStill) return true;
+  if (isStalled) return true;
   const isRecent = own.some(
     ({ fromNanos, untilNanos }) =>
-      untilNanos === null && fromNanos > run.measured.fromNanos && atNanos - fromNanos < BEFORE_NANOS,
+      untilNanos === null && fromNanos > run.measured.fromNanos && atNanos - fromNanos < BASELINE_NANOS,
   );
   return (
     isRecent && impacts.some(({ recovery, unserved }) => recovery.kind !== "recovered" || unserved?.goesOn)
@@ -144,31 +144,34 @@ function impactsOf({ operations, measured }: Run, own: readonly Period[], nextNa
     // The operation had no load when the fault began.
     if (activeWithin(demand, fromNanos, fromNanos + 1).length === 0) return [];
     const horizonNanos = Math.min(nextNanos, nextChange(demand, fromNanos));
-    const calm = calmBefore(each, fromNanos);
-    const impact = impactOf(completions, span, measured.fromNanos, horizonNanos, calm);
+    const undisturbed = undisturbedBefore(each, fromNanos);
+    const impact = impactOf(completions, span, measured.fromNanos, horizonNanos, undisturbed);
     const { before } = impact;
     if (before === null) return [impact];
-    const unserved = unservedOf(misses, span, calm.length > 0 ? calm : [before], horizonNanos);
+    const unserved = unservedOf(misses, span, undisturbed.length > 0 ? undisturbed : [before], horizonNanos);
     // Operations share hosts, so a change in the load of other operations counts too.
-    const loadChanged = [demand, allDemand].some((asked) =>
-      changesWithin(asked, before.fromNanos, own.at(-1)!.fromNanos),
+    const loadChanged = [demand, allDemand].some((offered) =>
+      changesWithin(offered, before.fromNanos, own.at(-1)!.fromNanos),
     );
     return [{ ...impact, ...(unserved && { unserved }), ...(loadChanged && { loadChanged }) }];
   });
 }
 
 /** Returns the undisturbed intervals before `atNanos` that had the same load. */
-function calmBefore({ calm, isDisturbed, demand }: Followed, atNanos: Nanos): Interval[] {
+function undisturbedBefore(
+  { undisturbed, isDisturbed, demand }: TrackedOperation,
+  atNanos: Nanos,
+): Interval[] {
   if (isDisturbed) return [];
   const sinceNanos = changesOf(demand).reduce(
-    (last, each) => (each <= atNanos - BEFORE_NANOS ? Math.max(last, each) : last),
+    (last, each) => (each <= atNanos - BASELINE_NANOS ? Math.max(last, each) : last),
     0,
   );
-  return within(calm, sinceNanos, atNanos);
+  return within(undisturbed, sinceNanos, atNanos);
 }
 
 function noteDisturbance(
-  operation: Followed,
+  operation: TrackedOperation,
   { fromNanos, untilNanos, lastNanos }: ReturnType<typeof spanOf>,
   impact: Impact | undefined,
   horizonNanos: Nanos,
@@ -179,12 +182,13 @@ function noteDisturbance(
     recovery?.kind === "notRecovered" ||
     unserved?.goesOn === true ||
     (slowUntilNanos > fromNanos && completedWithin(operation, slowUntilNanos, horizonNanos) < GROUP);
-  const feltUntilNanos = Math.max(lastNanos, slowUntilNanos, fromNanos + (unserved?.nanos ?? 0));
-  const calmNanos = feltUntilNanos + Math.min(AFTERMATH_NANOS_MAX, feltUntilNanos - fromNanos);
-  operation.calm = [
+  const affectedUntilNanos = Math.max(lastNanos, slowUntilNanos, fromNanos + (unserved?.nanos ?? 0));
+  const undisturbedFromNanos =
+    affectedUntilNanos + Math.min(AFTERMATH_NANOS_MAX, affectedUntilNanos - fromNanos);
+  operation.undisturbed = [
     // A permanent fault changes the system, so earlier intervals are no longer a valid baseline.
-    ...(untilNanos === undefined ? [] : within(operation.calm, 0, fromNanos)),
-    ...within(operation.calm, calmNanos, Number.POSITIVE_INFINITY),
+    ...(untilNanos === undefined ? [] : within(operation.undisturbed, 0, fromNanos)),
+    ...within(operation.undisturbed, undisturbedFromNanos, Number.POSITIVE_INFINITY),
   ];
 }
 
@@ -220,11 +224,11 @@ const within = (intervals: readonly Interval[], fromNanos: Nanos, untilNanos: Na
     }))
     .filter((each) => each.fromNanos < each.untilNanos);
 
-const impactFor = ({ completions }: Observed, impacts: readonly Impact[]): Impact | undefined =>
+const impactFor = ({ completions }: OperationObservations, impacts: readonly Impact[]): Impact | undefined =>
   impacts.find(({ operation }) => operation === completions.operation);
 
 const completedWithin = (
-  { completions: { atNanos } }: Observed,
+  { completions: { atNanos } }: OperationObservations,
   fromNanos: Nanos,
   untilNanos: Nanos,
 ): number => firstAtOrAfter(atNanos, untilNanos) - firstAtOrAfter(atNanos, fromNanos);

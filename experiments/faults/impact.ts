@@ -134,7 +134,7 @@ export type Recovery =
   | { readonly kind: "untold" };
 
 /** The maximum length of the baseline period. */
-export const BEFORE_NANOS: Nanos = SECOND;
+export const BASELINE_NANOS: Nanos = SECOND;
 /** An operation has recovered once its throughput stays at or above this fraction of the baseline. */
 const RECOVERED_SHARE = 0.9;
 /**
@@ -145,7 +145,7 @@ const WINDOW_COMPLETIONS = 1_000;
 /** If this many tenths at the end of the last window are back at the baseline, a recovery may have begun. */
 const BACK_TENTHS = 3;
 /** Each tenth of a window counts for at most this multiple of the baseline. */
-const BURST_MOST = 1.5;
+const BURST_MAX = 1.5;
 /**
  * An operation is slow if it takes more than this multiple of the baseline p99, which needs
  * `USUAL_COMPLETIONS_MIN` samples.
@@ -180,7 +180,7 @@ const WINDOW_DEVIATIONS = 4.5;
  * The longest of n exponential gaps is about ln n mean gaps. It exceeds that by 7 mean gaps in one run of
  * 1,000.
  */
-const CHANCE_GAPS = 7;
+const NOISE_GAPS = 7;
 /** The baseline period is split into this many parts to estimate the variance of completion counts. */
 const PARTS = 20;
 
@@ -205,8 +205,8 @@ export interface Interval {
 /**
  * Returns the impact of a fault on one operation.
  * @param horizonNanos The end of the observation: the start of the next fault, or the end of the load.
- * @param calm The earlier intervals that no fault disturbed, in time order. If empty, the time just before
- * the fault is the baseline.
+ * @param undisturbed The earlier intervals that no fault disturbed, in time order. If empty, the time just
+ * before the fault is the baseline.
  * @internal
  */
 export function impactOf(
@@ -214,28 +214,28 @@ export function impactOf(
   span: FaultSpan,
   warmupNanos: Nanos,
   horizonNanos: Nanos,
-  calm: readonly Interval[] = [],
+  undisturbed: readonly Interval[] = [],
 ): Impact {
   const { fromNanos, untilNanos } = span;
-  const beforeNanos = Math.max(warmupNanos, fromNanos - BEFORE_NANOS);
-  const before = beforeNanos < fromNanos ? stretchOf(completions, beforeNanos, fromNanos) : null;
+  const beforeNanos = Math.max(warmupNanos, fromNanos - BASELINE_NANOS);
+  const before = beforeNanos < fromNanos ? periodStats(completions, beforeNanos, fromNanos) : null;
   const outage = outageOf(completions, before, span, horizonNanos);
   const recovery = recoveryOf(completions, before, span, horizonNanos, outage);
-  const isFelt = recovery.kind === "recovered" && recovery.nanos > 0;
-  const recoveredNanos = isFelt ? fromNanos + recovery.nanos : undefined;
+  const isAffected = recovery.kind === "recovered" && recovery.nanos > 0;
+  const recoveredNanos = isAffected ? fromNanos + recovery.nanos : undefined;
   const endNanos =
     untilNanos === undefined ? (recoveredNanos ?? horizonNanos) : Math.max(untilNanos, recoveredNanos ?? 0);
   return {
     operation: completions.operation,
     before,
-    during: stretchOf(completions, fromNanos, endNanos),
-    after: endNanos < horizonNanos ? stretchOf(completions, endNanos, horizonNanos) : null,
+    during: periodStats(completions, fromNanos, endNanos),
+    after: endNanos < horizonNanos ? periodStats(completions, endNanos, horizonNanos) : null,
     latencies: latenciesAround(completions, fromNanos, endNanos, horizonNanos),
     recovery,
     outageNanos: outage?.lengthNanos ?? 0,
     slow: slownessOf(
       completions,
-      usualP99Of(completions, calm) ?? usualP99Of(completions, before === null ? [] : [before]),
+      baselineP99Of(completions, undisturbed) ?? baselineP99Of(completions, before === null ? [] : [before]),
       span,
       horizonNanos,
     ),
@@ -283,9 +283,9 @@ function outageOf(
   const { fromNanos } = span;
   const longest = longestOfFault(completions, span, horizonNanos);
   const meanNanos = (before.untilNanos - before.fromNanos) / before.completed;
-  const gaps = CHANCE_GAPS + log(Math.max(1, (horizonNanos - fromNanos) / meanNanos));
-  const chanceNanos = dispersionOf(completions, before) * gaps * meanNanos;
-  return longest.lengthNanos > Math.max(OUTAGE_GAPS * usual, chanceNanos) ? longest : undefined;
+  const gaps = NOISE_GAPS + log(Math.max(1, (horizonNanos - fromNanos) / meanNanos));
+  const noiseNanos = dispersionOf(completions, before) * gaps * meanNanos;
+  return longest.lengthNanos > Math.max(OUTAGE_GAPS * usual, noiseNanos) ? longest : undefined;
 }
 
 /**
@@ -338,9 +338,12 @@ function normalShare(completions: Completions, before: Stretch, inWindow: number
  * Returns the p99 over the last second of time that the intervals cover, or null if there are too few
  * completions.
  */
-function usualP99Of({ atNanos, latenciesNanos }: Completions, intervals: readonly Interval[]): Nanos | null {
+function baselineP99Of(
+  { atNanos, latenciesNanos }: Completions,
+  intervals: readonly Interval[],
+): Nanos | null {
   const parts: Nanos[][] = [];
-  let leftNanos = BEFORE_NANOS;
+  let leftNanos = BASELINE_NANOS;
   for (const { fromNanos, untilNanos } of intervals.toReversed()) {
     const lengthNanos = Math.min(leftNanos, untilNanos - fromNanos);
     const begin = firstAtOrAfter(atNanos, untilNanos - lengthNanos);
@@ -370,7 +373,7 @@ function slownessOf(
    * Whether ordinary stalls explain a group's slow completions: they are isolated, and rare enough since
    * `last`.
    */
-  const areOfStall = (slow: readonly number[], groupEnd: number): boolean => {
+  const isExplainedByStall = (slow: readonly number[], groupEnd: number): boolean => {
     const sinceNanos = last === undefined ? fromNanos : atNanos[last]!;
     const firstNanos = atNanos[slow[0]!]!;
     const follows = (nanos: Nanos) => nanos <= firstNanos && firstNanos - nanos <= STALL_LENGTHS * stallNanos;
@@ -387,7 +390,7 @@ function slownessOf(
     for (let i = group; i < groupEnd; i++) if (latenciesNanos[i]! > limitNanos) slow.push(i);
     const endedNanos = atNanos[groupEnd - 1]!;
     slowSinceLast += slow.length;
-    if (slow.length >= SLOW_IN_GROUP_MIN && !areOfStall(slow, groupEnd)) {
+    if (slow.length >= SLOW_IN_GROUP_MIN && !isExplainedByStall(slow, groupEnd)) {
       last = slow.at(-1);
       slowSinceLast = 0;
       usualGroups = 0;
@@ -434,7 +437,7 @@ function recoveryOf(
   const reached: number[] = [];
   for (let tenth = 0; tenth < tenths; tenth++) {
     const completed = firstAtOrAfter(atNanos, startOf(tenth + 1)) - firstAtOrAfter(atNanos, startOf(tenth));
-    reached.push(Math.min(BURST_MOST * level, completed));
+    reached.push(Math.min(BURST_MAX * level, completed));
   }
   const share = normalShare(completions, before, 10 * level);
   const isBelow = (tenth: number): boolean => {
@@ -448,9 +451,9 @@ function recoveryOf(
   };
   let tenth = tenths - 10;
   // A low last window shows a failure to recover only if it starts after the fault has ended.
-  const isBehind = untilNanos === undefined || startOf(tenth) >= untilNanos;
+  const isAfterFault = untilNanos === undefined || startOf(tenth) >= untilNanos;
   if (isBelow(tenth))
-    return { kind: isBehind && !isBack(reached, share * level) ? "notRecovered" : "untold" };
+    return { kind: isAfterFault && !isBack(reached, share * level) ? "notRecovered" : "untold" };
   while (tenth > 0 && !isBelow(tenth - 1)) tenth--;
   if (tenth === 0) return { kind: "recovered", nanos: 0 };
   return { kind: "recovered", nanos: atNanos[firstAtOrAfter(atNanos, startOf(tenth))]! - fromNanos };
@@ -466,7 +469,7 @@ function isBack(reached: readonly number[], normal: number): boolean {
 }
 
 /** Returns statistics of the completions in [from, until). @internal */
-export function stretchOf(
+export function periodStats(
   { atNanos, latenciesNanos }: Completions,
   fromNanos: Nanos,
   untilNanos: Nanos,

@@ -16,7 +16,7 @@ import { largest } from "../../sim/random/distribution.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { activeWithin } from "../bottlenecks/demand.ts";
-import { demandSeen } from "../bottlenecks/observed-demand.ts";
+import { observedDemand } from "../bottlenecks/observed-demand.ts";
 import type { CloseUpResult, FaultPeriodResult, ViewChangeResult } from "../run/result.ts";
 import { reconfigurationsOf } from "../run/system-queries.ts";
 import { attribute, type Period } from "./attribution.ts";
@@ -38,7 +38,7 @@ const CLOSE_UP_COMPLETIONS = 50;
 const CLOSE_UP_MARGIN = 0.2;
 const CLOSE_UP_MARGIN_NANOS_MIN = 20 * MILLISECOND;
 
-export interface FaultsSeen {
+export interface FaultObservations {
   readonly recorder: Recorder;
   /** In simulation time, like `changes`. */
   readonly periods: readonly FaultPeriod[];
@@ -51,14 +51,18 @@ export interface FaultsSeen {
   readonly killed: ReadonlySet<OperationId>;
 }
 
-export function faultsOf(scenario: AnyScenario, replication: number, seen: FaultsSeen): ReplicationFaults {
+export function faultsOf(
+  scenario: AnyScenario,
+  replication: number,
+  seen: FaultObservations,
+): ReplicationFaults {
   const { warmupNanos, durationNanos } = scenario;
   const endNanos = warmupNanos + durationNanos;
   const completions = completionsOf(seen);
-  const demandFor = demandSeen(scenario, completions, seen.recorder);
+  const demandFor = observedDemand(scenario, completions, seen.recorder);
   const periods = [
     ...seen.periods.map((period) => spanOf(scenario, period, seen.startNanos)),
-    ...reconfigurationsOf(scenario).map(orderOf),
+    ...reconfigurationsOf(scenario).map(reconfigurationPeriod),
   ].sort((a, b) => a.fromNanos - b.fromNanos);
   const pending = groupBy(seen.recorder.pending(), ({ name }) => name);
   const observed = seen.recorder.results().map(({ name, failures }, i) => ({
@@ -134,17 +138,17 @@ export function missedFaults(
  * Returns a practical upper bound on a delay: about 1 sample in 700 exceeds it, even in the slowest part of a
  * mixture.
  */
-function longest(delay: Distribution): Nanos {
+function delayBound(delay: Distribution): Nanos {
   if (delay.kind === "exponential") return (delay.floor ?? 0) + 6.5 * delay.mean;
   if (delay.kind === "lognormal") return (delay.floor ?? 0) + delay.median * exp(3 * delay.sigma);
   if (delay.kind !== "mixture") return largest(delay);
-  return Math.max(0, ...delay.parts.filter((_, i) => delay.weights[i]! > 0).map(longest));
+  return Math.max(0, ...delay.parts.filter((_, i) => delay.weights[i]! > 0).map(delayBound));
 }
 
 /** Sorts completions by time. They are recorded in step order, which differs slightly. */
-function completionsOf({ recorder, startNanos, processes, changes }: FaultsSeen): Completions[] {
+function completionsOf({ recorder, startNanos, processes, changes }: FaultObservations): Completions[] {
   const wakes = new Set(processes.flatMap(({ options }) => (options.costs && options.wakeLatency) ?? []));
-  const stallNanos = Math.max(0, ...Array.from(wakes, longest));
+  const stallNanos = Math.max(0, ...Array.from(wakes, delayBound));
   const viewChangesNanos = changes.map(({ frozenNanos }) => frozenNanos - startNanos);
   return recorder.results().map(({ name, completedAtNanos, latenciesNanos }) => {
     const order = Uint32Array.from(completedAtNanos.keys()).sort(
@@ -175,7 +179,7 @@ function spanOf(
 }
 
 /** An operator's reconfiguration is not a fault, but it affects clients like one. */
-function orderOf({ atNanos }: { readonly atNanos: Nanos }): Period {
+function reconfigurationPeriod({ atNanos }: { readonly atNanos: Nanos }): Period {
   return {
     fault: "reconfiguration",
     kind: "reconfigure",
@@ -200,7 +204,7 @@ function withoutOwnWorkers(struck: readonly string[]): string[] {
 function viewChangesOf(
   replication: number,
   periods: readonly FaultPeriodResult[],
-  { changes, startNanos }: FaultsSeen,
+  { changes, startNanos }: FaultObservations,
 ): ViewChangeResult[] {
   const since = (nanos: Nanos | undefined): Nanos | null => (nanos === undefined ? null : nanos - startNanos);
   return changes.map((change) => {

@@ -6,12 +6,12 @@
 
 import type { Nanos } from "../../sim/units.ts";
 import {
-  BEFORE_NANOS,
+  BASELINE_NANOS,
   type Completions,
   type FaultSpan,
   firstAtOrAfter,
   type Interval,
-  stretchOf,
+  periodStats,
   type Unserved,
 } from "./impact.ts";
 
@@ -51,8 +51,8 @@ const LAST_COMPLETIONS = 100;
  * The noise margin above the expected misses: this many standard deviations, plus a constant for small
  * counts.
  */
-const CHANCE_DEVIATIONS = 4;
-const CHANCE_MISSES = 2;
+const NOISE_DEVIATIONS = 4;
+const NOISE_MISSES = 2;
 /**
  * Misses have ceased once none occurs for this many mean gaps. Estimating the mean gap needs
  * `RHYTHM_MISSES_MIN` misses.
@@ -71,10 +71,10 @@ export function missesOf(
   endNanos: Nanos,
 ): Misses {
   const { latenciesNanos } = completions;
-  const fromNanos = Math.max(healthy.fromNanos, healthy.untilNanos - BEFORE_NANOS);
+  const fromNanos = Math.max(healthy.fromNanos, healthy.untilNanos - BASELINE_NANOS);
   const dueNanos =
-    stretchOf(completions, fromNanos, healthy.untilNanos).maxNanos ??
-    OVERDUE_LATENCIES * (stretchOf(completions, 0, endNanos).p50Nanos ?? 0);
+    periodStats(completions, fromNanos, healthy.untilNanos).maxNanos ??
+    OVERDUE_LATENCIES * (periodStats(completions, 0, endNanos).p50Nanos ?? 0);
   const overdueNanos = OVERDUE_LATENCIES * Math.max(dueNanos, ...latenciesNanos.slice(-LAST_COMPLETIONS));
   const missedAt = (miss: Miss): Nanos => Math.min(miss.endNanos ?? endNanos, miss.startNanos + dueNanos);
   const all = found
@@ -107,11 +107,11 @@ export function unservedOf(
   for (let i = begin; i < end; i++) {
     const lengths = (atNanos[i]! - fromNanos) / usualNanos;
     const expected = usualMisses * lengths;
-    const chance =
-      usualMisses === 0 ? 0 : CHANCE_MISSES + CHANCE_DEVIATIONS * Math.sqrt(expected * (1 + lengths));
+    const noise =
+      usualMisses === 0 ? 0 : NOISE_MISSES + NOISE_DEVIATIONS * Math.sqrt(expected * (1 + lengths));
     // Allows for misses after the fault that are too rare to have appeared in the baseline.
     const unseen = Math.max(0, all[i]!.startNanos - untilNanos) / usualNanos;
-    const excess = i + 1 - begin - expected - chance - unseen;
+    const excess = i + 1 - begin - expected - noise - unseen;
     if (excess > best.excess) best = { excess, end: i + 1, expected };
   }
   const own = all.slice(begin, best.end);

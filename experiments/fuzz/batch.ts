@@ -25,7 +25,9 @@ export interface CaseBatch extends Batch<FailedRun> {
   readonly settledNanosMax: number;
 }
 
-/** Runs `count` cases, starting with run `from`. With `untilFailure`, stops after the first one that fails. */
+/**
+ * Runs `count` cases, starting with run `from`. With `untilFailure`, stops after the first one that fails.
+ */
 export function runBatch(campaign: Campaign, from: number, count: number, untilFailure = false): CaseBatch {
   const system = fuzzTargetOf(campaign);
   const marks: Partial<Record<string, number>> = {};

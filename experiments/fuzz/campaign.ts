@@ -65,9 +65,9 @@ export async function runCampaign(
   const target: SearchTarget<FailedRun, Finding> = {
     batchSize: 10,
     caseOf,
-    async runBatch(from, count, workers, asked) {
+    async runBatch(from, count, workers, taskOptions) {
       const task: CampaignTask = { kind: "batch", campaign, from, count };
-      const batch = (await workers.perform(CAMPAIGN, task, asked)) as CaseBatch;
+      const batch = (await workers.perform(CAMPAIGN, task, taskOptions)) as CaseBatch;
       for (const name of Object.keys(marks)) marks[name]! += batch.marks[name] ?? 0;
       settledNanosMax = Math.max(settledNanosMax, batch.settledNanosMax);
       return batch;

@@ -1,7 +1,7 @@
 /**
- * The fuzz driver. It runs a target's cases in batches on workers, groups the failures by kind, and shrinks the
- * first case of each kind. Unless the search is stopped early, the findings do not depend on the number of
- * workers or on their speed.
+ * The fuzz driver. It runs a target's cases in batches on workers, groups the failures by kind, and shrinks
+ * the first case of each kind. Unless the search is stopped early, the findings do not depend on the number
+ * of workers or on their speed.
  *
  * There are two kinds of target: generated cases of a system (campaign.ts), and a user's scenario under
  * generated faults (scenario-faults/search.ts).
@@ -10,7 +10,7 @@
 import { setMaxListeners } from "node:events";
 import { eachOf } from "../runner/each-of.ts";
 import { threads } from "../runner/threads.ts";
-import { type Asked, type Workers, WorkLost } from "../runner/workers.ts";
+import { type TaskOptions, type Workers, WorkLost } from "../runner/workers.ts";
 
 /** The outcome of consecutive runs on one worker. Targets extend it with their own statistics. */
 export interface Batch<Failed> {
@@ -38,7 +38,12 @@ export interface SearchTarget<Failed extends NumberedRun, Finding> {
   /** Runs per task: enough to amortize messages between threads, and few enough for smooth progress. */
   readonly batchSize: number;
   /** Executes `count` runs, starting with run `from`. */
-  runBatch(from: number, count: number, workers: Workers, asked: Asked<never>): Promise<Batch<Failed>>;
+  runBatch(
+    from: number,
+    count: number,
+    workers: Workers,
+    taskOptions: TaskOptions<never>,
+  ): Promise<Batch<Failed>>;
   /** The kinds of failure that a run counts towards. */
   kindsOf(failed: Failed): readonly string[];
   /** The finding for a group's first run, with its case as generated. */

@@ -235,7 +235,7 @@ export function warningsOf(scenario: Scenario, replications: readonly Replicatio
   // A warning about user code counts only if every replication raised it. Otherwise the case was merely rare.
   const [first, ...others] = replications.map(({ slips = [] }) => slips);
   return [
-    ...first!.filter((slip) => others.every((each) => each.includes(slip))),
+    ...first!.filter((warning) => others.every((each) => each.includes(warning))),
     // A run with faults is not expected to be steady.
     ...(replications[0]!.faults === undefined ? driftOf(replications[0]!.series, warmupNanos) : []),
     ...undeliveredOf(replications),
@@ -302,17 +302,16 @@ function unfinishedOf(replications: readonly ReplicationResult[]): string[] {
         Object.fromEntries(operations.map((each) => [each.operation, each[how]])),
       ),
     );
-  const lines = (counts: ReadonlyMap<string, number>, said: (amount: string, isOne: boolean) => string) =>
+  const lines = (counts: ReadonlyMap<string, number>, describe: (amount: string, isOne: boolean) => string) =>
     [...counts].flatMap(([operation, count]) => {
       // The total for `request` already includes the individual request types.
-      const isToldBefore = operation.startsWith(`${ALL_REQUESTS} `) && (counts.get(ALL_REQUESTS) ?? 0) > 0;
-      return count === 0 || isToldBefore ? [] : [said(amountOf(count, operation), count === 1)];
+      const isCovered = operation.startsWith(`${ALL_REQUESTS} `) && (counts.get(ALL_REQUESTS) ?? 0) > 0;
+      return count === 0 || isCovered ? [] : [describe(amountOf(count, operation), count === 1)];
     });
   return [
     ...lines(
       sums("stuck"),
-      (them) =>
-        `${them} had been waiting for a response for more than 1 s when the run ended.`,
+      (them) => `${them} had been waiting for a response for more than 1 s when the run ended.`,
     ),
     ...lines(
       sums("lost"),

@@ -58,41 +58,43 @@ export interface Changes {
  * Like `--on`: the address of a queue whose remote workers execute the runs
  * (docs/guides/distributed-runs.md).
  */
-interface Elsewhere {
+interface RemoteOptions {
   readonly on?: string | undefined;
 }
 
 /** A command's options, of which only `Required` are mandatory. */
-type Given<Options, Required extends keyof Options = never> = Partial<
+type CommandOptions<Options, Required extends keyof Options = never> = Partial<
   Omit<Options, Required | keyof Changes>
 > &
   Pick<Options, Required> &
   Changes &
-  Elsewhere;
+  RemoteOptions;
 
-export type SimulateOptions = Given<RunOptions>;
+export type SimulateOptions = CommandOptions<RunOptions>;
 
 /** Runs every variant and replication of a scenario. */
 export async function simulate(
   source: ScenarioSource,
   options: SimulateOptions = {},
 ): Promise<ScenarioResult> {
-  const { set = [], seed, on, ...others } = given(options);
+  const { set = [], seed, on, ...others } = checkOptions(options);
   const scenario = load(source, { set, seed });
-  return by({ on, ...others }, (hands) => runScenario(scenario, { checked: false, ...others, ...hands }));
+  return withWorkers({ on, ...others }, (executor) =>
+    runScenario(scenario, { checked: false, ...others, ...executor }),
+  );
 }
 
 /** Compares the variants of a scenario, or several scenarios, using paired replications. */
 export async function compare(
   sources: ScenarioSource | readonly ScenarioSource[],
-  options: Given<ComparisonOptions> = {},
+  options: CommandOptions<ComparisonOptions> = {},
 ): Promise<ComparisonResult> {
   const texts = (isSeveral(sources) ? sources : [sources]).map(textOf);
   if (texts.length === 0) throw new TypeError("there is no scenario to compare");
-  const { metric, on, ...others } = given(options);
+  const { metric, on, ...others } = checkOptions(options);
   const usual = { ...REPLICATIONS, precision: PRECISION, set: [] };
-  return by({ on, ...others }, (hands) =>
-    compareScenarios(texts, BOKISIM_VERSION, { ...usual, metric, ...others, ...hands }),
+  return withWorkers({ on, ...others }, (executor) =>
+    compareScenarios(texts, BOKISIM_VERSION, { ...usual, metric, ...others, ...executor }),
   );
 }
 
@@ -107,9 +109,9 @@ export async function compare(
  */
 export async function sweep(
   source: ScenarioSource,
-  options: Given<Omit<SweepOptions, "over">, "journal"> & { readonly over?: readonly string[] },
+  options: CommandOptions<Omit<SweepOptions, "over">, "journal"> & { readonly over?: readonly string[] },
 ): Promise<SweepResult> {
-  const { over, on, ...others } = given(options, "journal");
+  const { over, on, ...others } = checkOptions(options, "journal");
   const { text, file } = textOf(source);
   const swept = over?.map((each) => {
     const parsed = parseOver(each);
@@ -117,28 +119,28 @@ export async function sweep(
     return parsed.swept;
   });
   const usual = { seeds: others.constantsBy === undefined ? SEEDS : SENSITIVITY.seeds, set: [] };
-  return by({ on, ...others }, (hands) =>
-    runSweep(text, file, codeVersion(), { ...usual, ...others, over: swept, ...hands }),
+  return withWorkers({ on, ...others }, (executor) =>
+    runSweep(text, file, codeVersion(), { ...usual, ...others, over: swept, ...executor }),
   );
 }
 
 /** Finds the highest load at which a scenario meets a service-level objective, such as `p99<20ms`. */
 export async function capacity(
   source: ScenarioSource,
-  options: Given<CapacityOptions, "slo">,
+  options: CommandOptions<CapacityOptions, "slo">,
 ): Promise<CapacityResult> {
   const { text, file } = textOf(source);
-  const { on, ...others } = given(options, "slo");
+  const { on, ...others } = checkOptions(options, "slo");
   const usual = { precision: PRECISION, seeds: SEEDS, set: [] };
-  return by({ on, ...others }, (hands) =>
-    findCapacity(text, file, BOKISIM_VERSION, { ...usual, ...others, ...hands }),
+  return withWorkers({ on, ...others }, (executor) =>
+    findCapacity(text, file, BOKISIM_VERSION, { ...usual, ...others, ...executor }),
   );
 }
 
 /** Explains a latency percentile by comparing where slow and typical operations spent their time. */
 export async function explain(
   source: ScenarioSource,
-  options: Given<ExplainRequest, "operation"> & Changes & TracedRunOptions,
+  options: CommandOptions<ExplainRequest, "operation"> & Changes & TracedRunOptions,
 ): Promise<Explanation> {
   const {
     operation,
@@ -147,7 +149,7 @@ export async function explain(
     variant,
     replication = 0,
     ...rest
-  } = given(options, "operation");
+  } = checkOptions(options, "operation");
   const request = { operation, percentile, usualPercentile, variant, replication };
   return runExplain(load(source, rest), request, undefined, rest);
 }
@@ -157,9 +159,9 @@ export async function explain(
  */
 export async function spaceTime(
   source: ScenarioSource,
-  options: Given<SpaceTimeRequest, "of"> & Changes & TracedRunOptions,
+  options: CommandOptions<SpaceTimeRequest, "of"> & Changes & TracedRunOptions,
 ): Promise<SpaceTime> {
-  const { of, nodes = [], variant, replication = 0, ...rest } = given(options, "of");
+  const { of, nodes = [], variant, replication = 0, ...rest } = checkOptions(options, "of");
   return runSpaceTime(load(source, rest), { of, nodes, variant, replication }, undefined, rest);
 }
 
@@ -169,15 +171,22 @@ export async function spaceTime(
  */
 export async function states(
   source: ScenarioSource,
-  options: Given<StatesRequest, "node" | "atNanos"> & Changes & TracedRunOptions,
+  options: CommandOptions<StatesRequest, "node" | "atNanos"> & Changes & TracedRunOptions,
 ): Promise<States> {
-  const { node, atNanos, untilNanos, variant, replication = 0, ...rest } = given(options, "node", "atNanos");
+  const {
+    node,
+    atNanos,
+    untilNanos,
+    variant,
+    replication = 0,
+    ...rest
+  } = checkOptions(options, "node", "atNanos");
   return runStates(load(source, rest), { node, atNanos, untilNanos, variant, replication }, rest);
 }
 
 /** Loads and validates a scenario without running it. */
 export function load(source: ScenarioSource, changes: Changes = {}): AnyScenario {
-  const { set = [], seed } = given(changes);
+  const { set = [], seed } = checkOptions(changes);
   const { text, file } = textOf(source);
   return loadAny(text, file, seed === undefined ? { set } : { set, seed });
 }
@@ -188,14 +197,14 @@ const LISTS = ["set", "over", "slo", "nodes"];
  * Validates options at run time and drops undefined ones. JavaScript callers have no type checks, and a run
  * to a time of NaN would never end.
  */
-function given<Options extends object>(
+function checkOptions<Options extends object>(
   options: Options,
   ...required: readonly (keyof Options & string)[]
 ): Options {
   for (const name of required) if (options?.[name] === undefined) throw new TypeError(`${name} is missing`);
   const entries = Object.entries(options).filter(([, value]) => value !== undefined);
   for (const [name, value] of entries) {
-    const wanted = wantedOf(name, value);
+    const wanted = expectedValue(name, value);
     if (wanted !== undefined)
       throw new TypeError(
         `${name} must be ${wanted}, but is ${typeof value === "string" ? `"${value}"` : value}`,
@@ -205,7 +214,7 @@ function given<Options extends object>(
 }
 
 /** Describes the values that an option accepts. Returns undefined if the given value is valid. */
-function wantedOf(name: string, value: unknown): string | undefined {
+function expectedValue(name: string, value: unknown): string | undefined {
   if (LISTS.includes(name)) return Array.isArray(value) ? undefined : "an array";
   if (name === "jobs")
     return Number.isInteger(value) && (value as number) > 0 ? undefined : "a positive integer";
@@ -218,9 +227,9 @@ function wantedOf(name: string, value: unknown): string | undefined {
 }
 
 /** Runs an experiment on local threads or, with `on`, on remote workers. */
-async function by<T>(
-  { on, jobs, workers }: Elsewhere & { readonly jobs?: number; readonly workers?: Workers | undefined },
-  make: (hands: { readonly jobs: number; readonly workers: Workers | undefined }) => Promise<T>,
+async function withWorkers<T>(
+  { on, jobs, workers }: RemoteOptions & { readonly jobs?: number; readonly workers?: Workers | undefined },
+  make: (executor: { readonly jobs: number; readonly workers: Workers | undefined }) => Promise<T>,
 ): Promise<T> {
   if (on === undefined) return make({ jobs: jobs ?? availableParallelism(), workers });
   const { withQueue } = await import("../runner/queue/queue.ts");
@@ -240,9 +249,7 @@ function textOf(source: ScenarioSource): ScenarioText {
   retireProgramThreads();
   if (typeof source !== "string") {
     if (typeof source?.text === "string" && typeof source.file === "string") return source;
-    throw new TypeError(
-      "a scenario must be a path, a name from the catalogue, or { text, file }",
-    );
+    throw new TypeError("a scenario must be a path, a name from the catalogue, or { text, file }");
   }
   // Directories are skipped, because a report's directory may have the same name as its scenario.
   if (statSync(source, { throwIfNoEntry: false })?.isDirectory() === false)

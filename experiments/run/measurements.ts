@@ -25,7 +25,7 @@ export function measurementResults(
     const simulatedNanos =
       clockErrorNanos === undefined || metric === "mean"
         ? result[`${metric}Nanos`]!
-        : measuredOver(runs.map((run) => percentileByClocks(run, SHARES[metric], clockErrorNanos)));
+        : measuredOver(runs.map((run) => percentileWithClockError(run, SHARES[metric], clockErrorNanos)));
     const difference = simulatedNanos.mean / nanos - 1;
     const how = clockErrorNanos === undefined ? {} : { clockErrorNanos };
     return [{ operation, metric, measuredNanos: nanos, simulatedNanos, difference, ...how }];
@@ -39,7 +39,7 @@ const REACH = 5;
  * Returns a latency percentile as it would be measured between two skewed clocks. Each clock has a normally
  * distributed error with standard deviation `errorNanos`.
  */
-export function percentileByClocks(
+export function percentileWithClockError(
   { latencies, counts }: Histogram,
   share: number,
   errorNanos: Nanos,
@@ -51,7 +51,7 @@ export function percentileByClocks(
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
     const below = counts.reduce(
-      (sum, count, i) => sum + count * normalBelow((middle - latencies[i]!) / deviation),
+      (sum, count, i) => sum + count * normalCdf((middle - latencies[i]!) / deviation),
       0,
     );
     if (below < wanted) low = middle;
@@ -64,7 +64,7 @@ export function percentileByClocks(
  * The standard normal CDF, accurate to 1e-7 (Abramowitz and Stegun, 26.2.17). A library would use `Math.exp`,
  * which would make results depend on the Node version.
  */
-function normalBelow(z: number): number {
+function normalCdf(z: number): number {
   const t = 1 / (1 + 0.2316419 * Math.abs(z));
   const series =
     t * (0.31938153 + t * (-0.356563782 + t * (1.781477937 + t * (-1.821255978 + t * 1.330274429))));

@@ -119,7 +119,7 @@ const SLICES = 200;
  * Each sample is taken earlier by this fraction of a slice (the golden ratio). Evenly spaced samples could
  * alias with a constant arrival rate.
  */
-const LOOK_SHIFT = (Math.sqrt(5) - 1) / 2;
+const SAMPLE_SHIFT = (Math.sqrt(5) - 1) / 2;
 /**
  * The interval lengths for time series. The longest suffices for a warm-up and a duration of seven days each.
  */
@@ -161,12 +161,12 @@ export function buildReplication(spec: ReplicationSpec): Replication {
     completions: withFaults,
     history,
     seriesIntervalNanos: Math.min(intervalNanos, STEP_NANOS_MAX),
-    calmFromNanos: calmFrom(scenario),
+    calmFromNanos: healedFrom(scenario),
   });
   const running = { ...deployed, phases: system.phases };
   running.simulation.seriesSteps = Math.max(1, intervalNanos / STEP_NANOS_MAX);
   const plan = installZones(running.simulation, scenario.zones, scenario.faults.plan);
-  const { periods } = installFaults(running.simulation, later(plan, running.startUpNanos), {
+  const { periods } = installFaults(running.simulation, shiftPlan(plan, running.startUpNanos), {
     resolve: (part) => running.playersOf(part),
   });
   return { running, periods, intervalNanos };
@@ -195,7 +195,7 @@ export function runReplication(
   const pools = watchPools(running, Math.floor(totalNanos / SLICES));
   const places = watchPlaces(running, Math.floor(totalNanos / SLICES));
   for (let slice = 1; slice <= SLICES; slice++) {
-    simulation.run(startUpNanos + Math.floor((totalNanos * (slice - ((slice * LOOK_SHIFT) % 1))) / SLICES));
+    simulation.run(startUpNanos + Math.floor((totalNanos * (slice - ((slice * SAMPLE_SHIFT) % 1))) / SLICES));
     places.look();
     simulation.run(startUpNanos + Math.floor((totalNanos * slice) / SLICES));
     pools?.look();
@@ -299,7 +299,7 @@ function watchPlaces({ places }: Running, intervalNanos: Nanos) {
 }
 
 /** Shifts all times of a fault plan by `byNanos`. */
-function later({ timed, repeated = [], healAtNanos }: FaultPlan, byNanos: Nanos): FaultPlan {
+function shiftPlan({ timed, repeated = [], healAtNanos }: FaultPlan, byNanos: Nanos): FaultPlan {
   return {
     timed: timed.map((each) => ({ ...each, atNanos: each.atNanos + byNanos })),
     repeated: repeated.map((each) => ({
@@ -314,7 +314,7 @@ function later({ timed, repeated = [], healAtNanos }: FaultPlan, byNanos: Nanos)
 /**
  * Returns the time since start-up at which all faults have healed. Liveness invariants apply from then on.
  */
-function calmFrom({ faults: { plan } }: AnyScenario): Nanos {
+function healedFrom({ faults: { plan } }: AnyScenario): Nanos {
   const { timed, repeated = [], healAtNanos = Number.POSITIVE_INFINITY } = plan;
   if (timed.length + repeated.length === 0) return 0;
   const ends = [

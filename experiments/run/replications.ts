@@ -84,11 +84,11 @@ export async function runUntilStopped(
     runs,
     jobs,
     async (run, signal, i) => {
-      const asked = {
+      const taskOptions = {
         signal,
         onProgress: onProgress && ((state: ReplicationProgress) => report(run, i, state)),
       };
-      const result = await workers.perform(REPLICATION, run.spec, asked).catch((error: unknown) => {
+      const result = await workers.perform(REPLICATION, run.spec, taskOptions).catch((error: unknown) => {
         throw error instanceof WorkLost ? lostRun(run, error) : error;
       });
       // Charts show the first replication, or another one if the first was interrupted.

@@ -4,13 +4,13 @@ import { isHandler } from "../../models/system/run/operation-names.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 
 /** Fields that do not affect a single run. Users often edit them after seeing the results. */
-const BESIDE_RUNS = new Set<string>([
+const NOT_RUN_INPUTS = new Set<string>([
   ...(["file", "source", "written", "summary", "remarks", "expectations", "measurements"] as const),
   "replications",
 ] satisfies (keyof AnyScenario)[]);
 
 export function whatRuns({ variants, ...scenario }: AnyScenario): unknown {
-  const rest = Object.entries(scenario).filter(([name]) => !BESIDE_RUNS.has(name));
+  const rest = Object.entries(scenario).filter(([name]) => !NOT_RUN_INPUTS.has(name));
   return {
     ...Object.fromEntries(rest),
     variants: variants.map((each) => ({ name: each.name, runs: whatRuns(each.scenario) })),
@@ -20,6 +20,8 @@ export function whatRuns({ variants, ...scenario }: AnyScenario): unknown {
 /** Returns the handlers whose latency is recorded: those named by an expectation or a measurement. */
 export function measuredHandlers({ variants, ...scenario }: AnyScenario): readonly string[] {
   const all = [scenario, ...variants.map((each) => each.scenario)];
-  const asked = all.flatMap(({ expectations, measurements }) => [...expectations, ...measurements]);
-  return [...new Set(asked.flatMap(({ operation = "" }) => (isHandler(operation) ? operation : [])))].sort();
+  const conditions = all.flatMap(({ expectations, measurements }) => [...expectations, ...measurements]);
+  return [
+    ...new Set(conditions.flatMap(({ operation = "" }) => (isHandler(operation) ? operation : []))),
+  ].sort();
 }

@@ -5,7 +5,7 @@ import { variantsOf } from "../../scenarios/format/variants.ts";
 import { programsHash } from "../../scenarios/programs/programs.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
-import { limitSentence } from "../bottlenecks/bottleneck.ts";
+import { describeBottleneck } from "../bottlenecks/bottleneck.ts";
 import { shortfall } from "../bottlenecks/demand.ts";
 import { disturbedBy, missedFaults } from "../faults/results.ts";
 import {
@@ -27,7 +27,7 @@ import type { PlacesSeries, ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
 import { hasInvariants, runsUserCode } from "./system-queries.ts";
-import { settleWarmup, unsettled } from "./warmup.ts";
+import { settleWarmup, unsteadyWarnings } from "./warmup.ts";
 
 export interface RunOptions extends ThreadOptions {
   /** Runs in checked mode, in which every state is immutable. It is at least 20 times slower. */
@@ -42,7 +42,7 @@ export interface RunOptions extends ThreadOptions {
 }
 
 /** Options for experiments that need more of a run than its result contains. @internal */
-export interface LookingOptions extends RunOptions {
+export interface InternalRunOptions extends RunOptions {
   /** Called after all runs with the pool samples of the first variant's first replication. */
   readonly onPlaces?: ((places: PlacesSeries) => void) | undefined;
 }
@@ -52,7 +52,7 @@ export interface LookingOptions extends RunOptions {
  * compared in pairs. If the signal aborts, returns the finished runs, or throws if there are none.
  * @internal
  */
-export async function runScenario(given: AnyScenario, options: LookingOptions): Promise<ScenarioResult> {
+export async function runScenario(given: AnyScenario, options: InternalRunOptions): Promise<ScenarioResult> {
   // Hashed first, because the user may edit the programs during the run.
   const programs = runsUserCode(given) ? programsHash() : undefined;
   const code = builtVersion();
@@ -130,7 +130,7 @@ function variantResult(
     events: replications.reduce((sum, { events }) => sum + events, 0),
     operations,
     stations,
-    bottleneck: limitSentence({
+    bottleneck: describeBottleneck({
       stations,
       warmupNanos: scenario.warmupNanos,
       series: first.series,
@@ -154,7 +154,7 @@ function variantResult(
     warnings: [
       ...(scenario.remarks ?? []).map(({ path, message }) => `${path} ${message}`),
       ...ignored.map((given) => `${given} has no effect here: the variant sets this field itself.`),
-      ...unsettled(variant, scenario, found ?? []),
+      ...unsteadyWarnings(variant, scenario, found ?? []),
       ...missedFaults(scenario, replications),
       ...warningsOf(scenario, replications),
     ],

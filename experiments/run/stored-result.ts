@@ -31,7 +31,7 @@ const result = z.object({
 
 export type StoredResult = Readonly<z.output<typeof result>>;
 /** The earlier runs that a repeated run is checked against. A `ScenarioResult` has these fields too. */
-export type RunsBefore = Pick<StoredResult, "bokisimVersion" | "variants">;
+export type EarlierRuns = Pick<StoredResult, "bokisimVersion" | "variants">;
 
 /** Parses a stored result. Throws an `InputError` that names the file and the problem. */
 export function readResult(text: string, file: string): StoredResult {
@@ -46,7 +46,9 @@ export function readResult(text: string, file: string): StoredResult {
     throw new InputError(`${file} is not the result.json of a run: its format is ${JSON.stringify(format)}`);
   }
   if (source === undefined) {
-    throw new InputError(`${file} does not contain its scenario, because an earlier version of bokisim wrote it; run the scenario again`);
+    throw new InputError(
+      `${file} does not contain its scenario, because an earlier version of bokisim wrote it; run the scenario again`,
+    );
   }
   const stored = storedAs(result, found);
   if (stored.ok) return stored.content;

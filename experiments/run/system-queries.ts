@@ -34,17 +34,20 @@ export function operationMissing(scenarios: readonly AnyScenario[], operation: s
 }
 
 /** A scenario field, as `--set` takes it, with its current and its doubled value. */
-export interface MoreRoom {
+export interface ScalingStep {
   readonly path: string;
   readonly from: number;
   readonly to: number;
 }
 
-/** Returns the changes that may relieve a saturated station, the most direct first. `null` means that none is saturated. */
-export function moreRoomFor(
+/**
+ * Returns the changes that may relieve a saturated station, the most direct first. `null` means that none is
+ * saturated.
+ */
+export function scalingStepsFor(
   station: { readonly role: string; readonly kind: StationKind } | null,
   scenario: AnyScenario,
-): MoreRoom[] {
+): ScalingStep[] {
   const { scaling } = systemOf(scenario);
   const paths =
     (station === null ? scaling?.otherwise : scaling?.stations[station.kind]?.[station.role]) ?? [];

@@ -134,7 +134,7 @@ const mean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
 /** Returns warnings for the metrics of a variant that never reached steady state. @internal */
-export function unsettled(
+export function unsteadyWarnings(
   variant: string,
   { durationNanos }: Pick<AnyScenario, "durationNanos">,
   found: readonly SettledSeries[],

@@ -5,9 +5,9 @@ import { setImmediate } from "node:timers/promises";
 import pMap from "p-map";
 
 /**
- * Calls `work` for each item in order, `concurrency` at a time. If `signal` aborts, no further item starts, and
- * the promise resolves once the running ones have ended, so that the caller can save what has finished. The
- * first error cancels the other items in the same way and is then thrown.
+ * Calls `work` for each item in order, `concurrency` at a time. If `signal` aborts, no further item starts,
+ * and the promise resolves once the running ones have ended, so that the caller can save what has finished.
+ * The first error cancels the other items in the same way and is then thrown.
  */
 export async function eachOf<Item>(
   items: Iterable<Item>,

@@ -9,7 +9,7 @@ import { loadSystems } from "../../scenarios/systems/load-systems.ts";
 import { builtVersion } from "../run/code-version.ts";
 
 /** The message that a thread receives for one task. */
-export interface Handed<Task> {
+export interface TaskMessage<Task> {
   readonly task: Task;
   /** The caller's code version, if the caller is an installed package. */
   readonly code: string | undefined;
@@ -27,13 +27,13 @@ export const UPDATED = "bokisim was updated while this command was running; run 
 
 export function onThread<Task, Result, Progress = never>(
   perform: (task: Task, report: (progress: Progress) => void) => Result | Promise<Result>,
-): (handed: Handed<Task>) => Promise<Result> {
+): (handed: TaskMessage<Task>) => Promise<Result> {
   return async ({ task, code, programs, port }) => {
     try {
       if (code !== builtVersion()) throw new Error(UPDATED);
       await loadOnThisThread(programs);
       const result = await perform(task, port === undefined ? () => {} : throttled(port));
-      if (programs.files.length > 0 && isWaitedFor) await allWritten();
+      if (programs.files.length > 0 && waitsForOutput) await flushOutput();
       return result;
     } finally {
       port?.close();
@@ -56,20 +56,20 @@ const WRITING_MILLIS_MAX = 5_000;
  * False after one wait has timed out, for example because nothing reads the output. Later tasks then skip the
  * wait.
  */
-let isWaitedFor = true;
+let waitsForOutput = true;
 
 /**
  * Waits until the output of user programs is flushed. Streams make progress only while the event loop runs,
  * and an idle thread is blocked or terminated.
  */
-async function allWritten(): Promise<void> {
+async function flushOutput(): Promise<void> {
   const until = performance.now() + WRITING_MILLIS_MAX;
   const isWriting = () =>
     process.stdout.writableLength + process.stderr.writableLength > 0 ||
     process.getActiveResourcesInfo().some((each) => each.startsWith("FSReq"));
   do await setTimeout(1);
   while (isWriting() && performance.now() < until);
-  isWaitedFor = performance.now() < until;
+  waitsForOutput = performance.now() < until;
 }
 
 /** The minimum wall time between progress reports. The display is not redrawn more often. */

@@ -1,13 +1,13 @@
 /** The entry point of a child process that executes tasks for its parent (processes.ts). */
 
 import type { MessagePort } from "node:worker_threads";
-import type { Handed } from "./on-thread.ts";
-import type { Answer, Order } from "./processes.ts";
+import type { TaskMessage } from "./on-thread.ts";
+import type { ChildMessage, ChildRequest } from "./processes.ts";
 import { pack } from "./queue/serialize.ts";
 
 const parent = process.ppid;
 /** Ignores send errors: if the parent is gone, the `disconnect` handler ends this process. */
-const answer = (what: Answer): void => void process.send!(what, () => {});
+const answer = (what: ChildMessage): void => void process.send!(what, () => {});
 
 const port = {
   postMessage(progress: unknown) {
@@ -18,9 +18,9 @@ const port = {
   close() {},
 } as unknown as MessagePort;
 
-process.on("message", async ({ module, ...handed }: Order) => {
+process.on("message", async ({ module, ...handed }: ChildRequest) => {
   try {
-    const loaded = (await import(module)) as { default: (handed: Handed<unknown>) => Promise<unknown> };
+    const loaded = (await import(module)) as { default: (handed: TaskMessage<unknown>) => Promise<unknown> };
     const result = await loaded.default({ ...handed, port });
     answer({ result: pack(result) });
   } catch (error) {

@@ -7,12 +7,12 @@ import { type ChildProcess, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { loadedPrograms } from "../../scenarios/programs/programs.ts";
 import { builtVersion } from "../run/code-version.ts";
-import type { Product, Thrown } from "./queue/serialize.ts";
+import type { PackedResult, SerializedError } from "./queue/serialize.ts";
 import { compiledEnvironment } from "./start-thread.ts";
-import type { Asked } from "./workers.ts";
+import type { TaskOptions } from "./workers.ts";
 
 /** A task, as sent to a child process. */
-export interface Order {
+export interface ChildRequest {
   readonly module: string;
   readonly task: unknown;
   readonly code: string | undefined;
@@ -20,7 +20,10 @@ export interface Order {
 }
 
 /** A message from a child process: progress, and finally a result or an error. */
-export type Answer = { readonly progress: unknown } | Product | { readonly thrown: Thrown };
+export type ChildMessage =
+  | { readonly progress: unknown }
+  | PackedResult
+  | { readonly thrown: SerializedError };
 
 /** A child process exited unexpectedly during a task. */
 export class ProcessLost extends Error {
@@ -32,7 +35,7 @@ export interface Processes {
    * Runs a task of the module. Rejects with the module's error, with `ProcessLost`, or with the signal's
    * reason.
    */
-  make(module: URL, task: unknown, asked: Asked<unknown>): Promise<Product>;
+  run(module: URL, task: unknown, taskOptions: TaskOptions<unknown>): Promise<PackedResult>;
   /** Stops the idle processes. */
   close(): void;
 }
@@ -46,7 +49,7 @@ export function processes(): Processes {
     return child.connected ? child : take();
   };
   return {
-    make: (module, task, { signal, onProgress }) =>
+    run: (module, task, { signal, onProgress }) =>
       new Promise((resolve, reject) => {
         const child = take();
         const end = (): void => {
@@ -59,7 +62,7 @@ export function processes(): Processes {
           reject(error);
         };
         const stop = (): void => fail(signal!.reason);
-        child.on("message", (answer: Answer) => {
+        child.on("message", (answer: ChildMessage) => {
           if ("progress" in answer) return onProgress?.(answer.progress);
           end();
           if ("result" in answer) {
@@ -75,7 +78,12 @@ export function processes(): Processes {
         );
         if (signal?.aborted) return stop();
         signal?.addEventListener("abort", stop);
-        const order: Order = { module: module.href, task, code: builtVersion(), programs: loadedPrograms() };
+        const order: ChildRequest = {
+          module: module.href,
+          task,
+          code: builtVersion(),
+          programs: loadedPrograms(),
+        };
         child.send(order, (error) => {
           // The process was killed before its exit event arrived.
           if (error) fail(new ProcessLost("its process ended before it received the task"));

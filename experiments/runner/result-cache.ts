@@ -1,25 +1,28 @@
 /**
- * Workers that save each result in a store, so that a repeated command does not redo what it finished before it
- * was interrupted. Keys cover the task, bokisim's code and the loaded programs, as the keys of a queue do.
+ * Workers that save each result in a store, so that a repeated command does not redo what it finished before
+ * it was interrupted. Keys cover the task, bokisim's code and the loaded programs, as the keys of a queue do.
  */
 
 import { idOf, ownCode, queueName } from "./queue/serialize.ts";
 import { type ResultStore, resultStore } from "./result-store.ts";
 import { createSpotCheck } from "./spot-check.ts";
 import { threads } from "./threads.ts";
-import type { Asked, Work, Workers } from "./workers.ts";
+import type { TaskOptions, Work, Workers } from "./workers.ts";
 
 export interface ResultCache {
   readonly workers: Workers;
   /** Removes this command's results. Those of other commands stay, because they may still be resumed. */
   readonly remove: () => Promise<void>;
-  /** Calls `write`. If the disk is full, frees the cached results and retries, restoring them if that fails too. */
+  /**
+   * Calls `write`. If the disk is full, frees the cached results and retries, restoring them if that fails
+   * too.
+   */
   readonly withRoom: <T>(write: () => Promise<T>) => Promise<T>;
 }
 
 /**
- * `directory` returns undefined if nothing is to be cached. `onResume` is called once if a result of an earlier
- * command is used.
+ * `directory` returns undefined if nothing is to be cached. `onResume` is called once if a result of an
+ * earlier command is used.
  */
 export function resultCache(
   directory: () => string | undefined,
@@ -42,9 +45,9 @@ export function resultCache(
   async function perform<Task, Result, Progress>(
     work: Work<Task, Result, Progress>,
     task: Task,
-    asked?: Asked<Progress>,
+    taskOptions?: TaskOptions<Progress>,
   ): Promise<Result> {
-    const compute = (): Promise<Result> => uncached.perform(work, task, asked);
+    const compute = (): Promise<Result> => uncached.perform(work, task, taskOptions);
     const store = currentStore();
     if (store === undefined) return compute();
     const key = idOf(work, task, `${queueName(ownCode())} `);

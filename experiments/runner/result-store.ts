@@ -1,6 +1,6 @@
 /**
- * Crash-safe storage for the finished runs of a command that has not ended yet: a folder with one file per result.
- * Every command resumes from such a store (result-cache.ts, ../sweep/journal.ts).
+ * Crash-safe storage for the finished runs of a command that has not ended yet: a folder with one file per
+ * result. Every command resumes from such a store (result-cache.ts, ../sweep/journal.ts).
  *
  * Files are written atomically and gzip checksums them, so an entry is either intact or missing. Concurrent
  * commands can therefore share a folder without a lock.

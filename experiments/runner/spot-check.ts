@@ -1,6 +1,7 @@
 /**
- * Decides whether cached results can be trusted. A cache key covers the code of users' programs, but not the files
- * or environment variables that they read. So one cached result is computed again and compared, digest included.
+ * Decides whether cached results can be trusted. A cache key covers the code of users' programs, but not the
+ * files or environment variables that they read. So one cached result is computed again and compared, digest
+ * included.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -10,8 +11,9 @@ import { hasPrograms } from "../../scenarios/programs/programs.ts";
 export type SpotCheck = (cached: unknown, recompute: () => Promise<unknown>) => Promise<boolean>;
 
 /**
- * The first call checks its result, and later calls get the same verdict. On a mismatch `discard` empties the cache
- * before new results are added. Otherwise a resumed command could check a new result and then trust the old ones.
+ * The first call checks its result, and later calls get the same verdict. On a mismatch `discard` empties the
+ * cache before new results are added. Otherwise a resumed command could check a new result and then trust the
+ * old ones.
  */
 export function createSpotCheck(
   discard: () => Promise<unknown>,

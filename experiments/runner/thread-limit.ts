@@ -8,7 +8,9 @@ export const maxThreads = (): number => Math.max(8, 2 * availableParallelism());
 
 export type Limiter = <T>(task: () => Promise<T>, signal?: AbortSignal) => Promise<T>;
 
-/** Starts tasks in order. A task whose signal aborts while it is queued rejects immediately and never starts. */
+/**
+ * Starts tasks in order. A task whose signal aborts while it is queued rejects immediately and never starts.
+ */
 export function createLimiter(concurrency: number): Limiter {
   const limit = pLimit(concurrency);
   return (task, signal) =>

@@ -6,34 +6,34 @@ import type { Piscina } from "piscina";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { hasPrograms, loadedPrograms } from "../../scenarios/programs/programs.ts";
 import { builtVersion } from "../run/code-version.ts";
-import { type Handed, UPDATED } from "./on-thread.ts";
+import { type TaskMessage, UPDATED } from "./on-thread.ts";
 import { startThread } from "./start-thread.ts";
 import { createLimiter, maxThreads } from "./thread-limit.ts";
-import type { Asked, Work, Workers } from "./workers.ts";
+import type { TaskOptions, Work, Workers } from "./workers.ts";
 
-type Thread = Piscina<Handed<unknown>, unknown>;
+type Thread = Piscina<TaskMessage<unknown>, unknown>;
 
 /**
  * How long an idle thread is kept. Searches and sweeps reuse it within this time, and other callers get the
  * memory back.
  */
-const PATIENCE_MILLIS = 1_000;
+const IDLE_TIMEOUT_MILLIS = 1_000;
 
-interface Waiting {
+interface IdleThread {
   readonly module: string;
   /** The value of `programsState` when the thread started. */
   readonly programs: string | undefined;
-  readonly patience: NodeJS.Timeout | undefined;
+  readonly idleTimer: NodeJS.Timeout | undefined;
 }
 
 /** Idle threads. Reuse matters, because compiling the code takes a new thread longer than a short run. */
-const waiting = new Map<Thread, Waiting>();
+const idle = new Map<Thread, IdleThread>();
 
 let generation = 0;
 
 /**
- * Stops reusing the threads that have run users' programs so far. A thread keeps its copy of the environment and
- * whatever a program has read, and a script may change both between two calls of the library.
+ * Stops reusing the threads that have run users' programs so far. A thread keeps its copy of the environment
+ * and whatever a program has read, and a script may change both between two calls of the library.
  */
 export function retireProgramThreads(): void {
   generation++;
@@ -46,15 +46,15 @@ const programsState = (): string | undefined =>
  * Starts a thread in advance. That takes as long as loading a scenario, so the caller can overlap the two.
  */
 export function startAhead({ module: { href } }: Pick<Work<never, unknown>, "module">): void {
-  if (![...waiting.values()].some(({ module }) => module === href))
-    waiting.set(startThread(new URL(href)), { module: href, programs: programsState(), patience: undefined });
+  if (![...idle.values()].some(({ module }) => module === href))
+    idle.set(startThread(new URL(href)), { module: href, programs: programsState(), idleTimer: undefined });
 }
 
 function takeThread(module: string, programs: string | undefined): Thread {
-  for (const [thread, { patience, ...its }] of waiting) {
+  for (const [thread, { idleTimer, ...its }] of idle) {
     if (its.module !== module || its.programs !== programs) continue;
-    clearTimeout(patience);
-    waiting.delete(thread);
+    clearTimeout(idleTimer);
+    idle.delete(thread);
     return thread;
   }
   return startThread(new URL(module));
@@ -62,24 +62,24 @@ function takeThread(module: string, programs: string | undefined): Thread {
 
 function putBack(thread: Thread, module: string, programs: string | undefined): void {
   const end = (): void => {
-    waiting.delete(thread);
+    idle.delete(thread);
     void thread.destroy();
   };
-  waiting.set(thread, { module, programs, patience: setTimeout(end, PATIENCE_MILLIS).unref() });
+  idle.set(thread, { module, programs, idleTimer: setTimeout(end, IDLE_TIMEOUT_MILLIS).unref() });
 }
 
 /** Each thread holds a copy of all code, and a script may request hundreds of runs concurrently. */
 const limit = createLimiter(maxThreads());
 
 export const threads: Workers = {
-  perform: (work, task, asked = {}) => limit(() => perform(work, task, asked), asked.signal),
+  perform: (work, task, options = {}) => limit(() => perform(work, task, options), options.signal),
 };
 
 /**
  * Waits for a thread's printed output, which uses a different port than its result and may arrive later. One
  * `setImmediate` can fire before Node polls the ports, but two cannot.
  */
-async function printedArrives(): Promise<void> {
+async function awaitPrintedOutput(): Promise<void> {
   await setImmediate();
   await setImmediate();
 }
@@ -87,7 +87,7 @@ async function printedArrives(): Promise<void> {
 async function perform<Task, Result, Progress>(
   { module: { href } }: Work<Task, Result, Progress>,
   task: Task,
-  { signal, onProgress }: Asked<Progress>,
+  { signal, onProgress }: TaskOptions<Progress>,
 ): Promise<Result> {
   const programs = programsState();
   const thread = takeThread(href, programs);
@@ -101,7 +101,7 @@ async function perform<Task, Result, Progress>(
         ...(signal && { signal }),
       },
     );
-    if (hasPrograms()) await printedArrives();
+    if (hasPrograms()) await awaitPrintedOutput();
     putBack(thread, href, programs);
     return result as Result;
   } catch (error) {

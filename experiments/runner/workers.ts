@@ -16,7 +16,7 @@ export interface Work<Task, Result, Progress = never> {
 }
 
 /** Progress reporting and cancellation for one task. */
-export interface Asked<Progress> {
+export interface TaskOptions<Progress> {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
 }
@@ -29,7 +29,7 @@ export interface Workers {
   perform<Task, Result, Progress>(
     work: Work<Task, Result, Progress>,
     task: Task,
-    asked?: Asked<Progress>,
+    taskOptions?: TaskOptions<Progress>,
   ): Promise<Result>;
 }
 

@@ -24,7 +24,7 @@ interface Varied {
 }
 
 /** The constants to vary, and the variant to vary them in. */
-export interface ConstantsQuestion {
+export interface SensitivitySpec {
   /** The relative change, such as 0.2. */
   readonly share: number;
   /** Undefined if the scenario has no variants. */
@@ -38,7 +38,7 @@ export interface ConstantsQuestion {
  * Selects all constants that the scenario may use. If variants differ in load, selects the one with the
  * lowest load, which has the least noise.
  */
-export function constantsQuestion(subject: Subject, share: number): ConstantsQuestion {
+export function sensitivitySpec(subject: Subject, share: number): SensitivitySpec {
   const variant = subject.scenario.variants.length === 0 ? undefined : lowestLoad(subject);
   const scenario = variantsOf(subject.scenario).find(
     ({ name }) => variant === undefined || name === variant,
@@ -53,7 +53,7 @@ export function constantsQuestion(subject: Subject, share: number): ConstantsQue
     const { path } = constant;
     // Skips a constant whose range is too narrow. For example, a factor of 1.1 with a minimum of 1 cannot
     // drop by 20%.
-    if (![less, more, probed!].every((value) => isPossible(subject, [`${path}=${value}`], variant)))
+    if (![less, more, probed!].every((value) => isValidPoint(subject, [`${path}=${value}`], variant)))
       return [];
     return [{ path, values: [less, usual, more], probed: probed! }];
   });
@@ -67,7 +67,7 @@ function lowestLoad({ scenario, file }: Subject): string {
   return variant;
 }
 
-function isPossible(subject: Subject, settings: readonly string[], variant: string | undefined): boolean {
+function isValidPoint(subject: Subject, settings: readonly string[], variant: string | undefined): boolean {
   try {
     loadPoint(subject, settings, variant);
     return true;
@@ -94,9 +94,9 @@ const PROBE_CHANGE_MIN = 0.04;
 export function isWorthwhile(usual: SweepRun | undefined, probe: SweepRun | undefined): boolean {
   if (usual === undefined || probe === undefined) return true;
   if (usual.digest === probe.digest) return false;
-  const telling = usual.operations.filter(({ count }) => count >= PROBE_COUNT_MIN);
-  if (telling.length === 0) return true;
-  return telling.some((before) => {
+  const reliable = usual.operations.filter(({ count }) => count >= PROBE_COUNT_MIN);
+  if (reliable.length === 0) return true;
+  return reliable.some((before) => {
     const after = probe.operations.find(({ operation }) => operation === before.operation);
     const isChanged = (name: "p50Nanos" | "meanNanos"): boolean =>
       Math.abs((after?.[name] ?? 0) / before[name] - 1) > PROBE_CHANGE_MIN;
@@ -107,7 +107,7 @@ export function isWorthwhile(usual: SweepRun | undefined, probe: SweepRun | unde
 const PROBE_COUNT_MIN = 300;
 
 /** Plans the probes: one short baseline run, and one short run per constant with a much larger value. */
-export function probePlan(subject: Subject, question: ConstantsQuestion): Plan {
+export function probePlan(subject: Subject, question: SensitivitySpec): Plan {
   const { variant, constants } = question;
   const scenario = loadPoint(subject, [], variant);
   const alone = scenario.variants[0]?.scenario ?? scenario;
@@ -116,12 +116,12 @@ export function probePlan(subject: Subject, question: ConstantsQuestion): Plan {
     "warmup=0s",
   ];
   // Scenarios with faults run at full length, because some constants matter only after a fault.
-  const short = !hasFaults(alone) && isPossible(subject, length, variant) ? length : [];
+  const short = !hasFaults(alone) && isValidPoint(subject, length, variant) ? length : [];
   return starPlan(subject, question, short, (i) => [[constants[i]!.probed, `x${PROBE_FACTOR}`]]);
 }
 
 /** Plans the full-length runs: one baseline, and one decrease and one increase per constant. */
-export function constantsPlan(subject: Subject, question: ConstantsQuestion): Plan {
+export function constantsPlan(subject: Subject, question: SensitivitySpec): Plan {
   const share = formatShare(question.share);
   return starPlan(subject, question, [], (i) => {
     const [less, , more] = question.constants[i]!.values;
@@ -135,26 +135,26 @@ export function constantsPlan(subject: Subject, question: ConstantsQuestion): Pl
 /** Plans a baseline point, plus points that each change one constant. */
 function starPlan(
   subject: Subject,
-  { variant, constants }: ConstantsQuestion,
+  { variant, constants }: SensitivitySpec,
   always: readonly string[],
-  othersOf: (index: number) => readonly (readonly [value: string, told: string])[],
+  othersOf: (index: number) => readonly (readonly [value: string, label: string])[],
 ): Plan {
   const usual = constants.map(({ values }) => values[1]);
   const applications = applicationsHash(loadPoint(subject, always, variant));
-  const pointOf = (values: readonly string[], settings: readonly string[], told: string): Point => ({
+  const pointOf = (values: readonly string[], settings: readonly string[], label: string): Point => ({
     ...(variant !== undefined && { variant }),
     values,
     settings: [...settings, ...always],
     applications,
-    told,
+    label,
   });
   return {
     over: constants,
     points: [
       pointOf(usual, [], "baseline"),
       ...constants.flatMap(({ path }, i) =>
-        othersOf(i).map(([value, told]) =>
-          pointOf(usual.with(i, value), [`${path}=${value}`], `${path} ${told}`),
+        othersOf(i).map(([value, label]) =>
+          pointOf(usual.with(i, value), [`${path}=${value}`], `${path} ${label}`),
         ),
       ),
     ],

@@ -21,7 +21,7 @@ export interface JournalHead {
 }
 
 /** Identifies a run within its sweep. */
-export interface RunOf {
+export interface RunKey {
   /** The run's variant. Absent if all runs have the same variant or the scenario has none. */
   readonly variant?: string;
   /** The swept values, as `--set` takes them: `boki.globalCut=100us`. */
@@ -34,11 +34,11 @@ export interface RunOf {
   readonly applications?: string | undefined;
 }
 
-export interface FinishedRun extends RunOf {
+export interface FinishedRun extends RunKey {
   readonly run: SweepRun & { readonly bokisimVersion: string };
 }
 
-export const keyOf = ({ variant, settings, seed, applications }: RunOf): string =>
+export const keyOf = ({ variant, settings, seed, applications }: RunKey): string =>
   [
     ...(variant === undefined ? [] : [`variant ${JSON.stringify(variant)}`]),
     `${[...settings].sort().join(" ")} seed ${seed}${applications === undefined ? "" : ` of ${applications}`}`,

@@ -1,10 +1,10 @@
 /**
- * A sweep's journal: a header line, then one JSON line per finished run. While a sweep is running, it saves runs
- * in a result store next to the journal. It merges the store into the journal when it ends, or, after a crash,
- * when it next starts. The journal is only ever replaced atomically, so no lock is needed.
+ * A sweep's journal: a header line, then one JSON line per finished run. While a sweep is running, it saves
+ * runs in a result store next to the journal. It merges the store into the journal when it ends, or, after a
+ * crash, when it next starts. The journal is only ever replaced atomically, so no lock is needed.
  *
- * Several versions of bokisim may have added runs to one journal. Each version but the first began by repeating
- * an existing run and recorded it only if the digest matched (version-check.ts).
+ * Several versions of bokisim may have added runs to one journal. Each version but the first began by
+ * repeating an existing run and recorded it only if the digest matched (version-check.ts).
  */
 
 import { createHash } from "node:crypto";
@@ -20,8 +20,8 @@ import {
   headLine,
   type JournalHead,
   keyOf,
+  type RunKey,
   type RunLine,
-  type RunOf,
   readHead,
   readLine,
   runLine,
@@ -29,7 +29,7 @@ import {
 import { wholeLines } from "./journal-text.ts";
 
 /** A run that a version repeated before it added to the runs of other versions. */
-export interface RepeatedRun extends Omit<RunOf, "applications"> {
+export interface RepeatedRun extends Omit<RunKey, "applications"> {
   /** The version of the original run. */
   readonly bokisimVersion: string;
   /** The version that repeated it. */
@@ -39,7 +39,7 @@ export interface RepeatedRun extends Omit<RunOf, "applications"> {
 }
 
 /** The contents of a journal. A running sweep adds its runs to `runs`. */
-export interface Finished {
+export interface JournalContents {
   readonly head: JournalHead;
   /** The runs that belong together, by key. For a repeated run, this is the original. */
   readonly runs: Map<string, FinishedRun>;
@@ -51,7 +51,7 @@ export interface Finished {
   readonly damaged: readonly number[];
 }
 
-export const nothingFinished = (head: JournalHead): Finished => ({
+export const emptyJournal = (head: JournalHead): JournalContents => ({
   head,
   runs: new Map(),
   repeated: [],
@@ -68,13 +68,13 @@ export class JournalError extends InputError {
 export class UnreadableJournal extends JournalError {}
 
 /** Finds a finished run. A run without an applications hash, as 0.1.0 wrote it, matches any applications. */
-export const findRun = (runs: ReadonlyMap<string, FinishedRun>, one: RunOf): FinishedRun | undefined =>
+export const findRun = (runs: ReadonlyMap<string, FinishedRun>, one: RunKey): FinishedRun | undefined =>
   runs.get(keyOf(one)) ?? runs.get(keyOf({ ...one, applications: undefined }));
 
 const HEAD_BEGIN = '{"format":"bokisim-sweep-journal-1"';
 
 /** Reads the journal file without changing it. Returns undefined if the file is missing or empty. */
-export async function readJournal(file: string): Promise<Finished | undefined> {
+export async function readJournal(file: string): Promise<JournalContents | undefined> {
   if (!existsSync(file)) return undefined;
   let head: JournalHead | undefined;
   /** The most recent header. Journals that a user has concatenated have one each. */
@@ -118,7 +118,7 @@ export async function readJournal(file: string): Promise<Finished | undefined> {
       byVersion.set(bokisimVersion, (byVersion.get(bokisimVersion) ?? new Map()).set(key, finished));
     }
   }
-  return head && { head, byVersion, damaged: damaged.sort((a, b) => a - b), ...together(byVersion) };
+  return head && { head, byVersion, damaged: damaged.sort((a, b) => a - b), ...compatibleRuns(byVersion) };
 }
 
 /** A run's line, before it is known whether the line should have a checksum. */
@@ -148,7 +148,7 @@ function checkJoined(joined: JournalHead, { text, set }: JournalHead, place: str
 }
 
 /** Selects the runs that belong together, separately for each applications hash. */
-function together(byVersion: Finished["byVersion"]): Pick<Finished, "runs" | "repeated"> {
+function compatibleRuns(byVersion: JournalContents["byVersion"]): Pick<JournalContents, "runs" | "repeated"> {
   const all = [...byVersion.values()].map((own) => [...own.values()]);
   const named = new Set(all.flat().flatMap(({ applications }) => applications ?? []));
   const groups = (named.size === 0 ? [undefined] : [...named]).map((each) =>
@@ -164,7 +164,7 @@ function together(byVersion: Finished["byVersion"]): Pick<Finished, "runs" | "re
 }
 
 /** Returns the first version's runs, plus those of each later version whose repeated runs all matched. */
-function joined(versions: readonly (readonly FinishedRun[])[]): Pick<Finished, "runs" | "repeated"> {
+function joined(versions: readonly (readonly FinishedRun[])[]): Pick<JournalContents, "runs" | "repeated"> {
   const runs = new Map<string, FinishedRun>();
   const repeated: RepeatedRun[] = [];
   for (const own of versions) {
@@ -172,9 +172,9 @@ function joined(versions: readonly (readonly FinishedRun[])[]): Pick<Finished, "
       const before = findRun(runs, each);
       return before === undefined ? [] : [repetition(before, each)];
     });
-    const telling = again.find(({ same }) => !same) ?? again[0];
-    if (telling !== undefined) repeated.push(telling);
-    if (runs.size > 0 && telling?.same !== true) continue;
+    const decisive = again.find(({ same }) => !same) ?? again[0];
+    if (decisive !== undefined) repeated.push(decisive);
+    if (runs.size > 0 && decisive?.same !== true) continue;
     for (const each of own) if (findRun(runs, each) === undefined) runs.set(keyOf(each), each);
   }
   return { runs, repeated };
@@ -206,9 +206,10 @@ const idOf = ({ bokisimVersion, text, set, renewedFor }: JournalHead): string =>
   hashOf(JSON.stringify([bokisimVersion, text, set, renewedFor]));
 
 /** Reads the journal after merging the runs that an interrupted or concurrent sweep has left in the store. */
-export async function recoverJournal(file: string): Promise<Finished | undefined> {
+export async function recoverJournal(file: string): Promise<JournalContents | undefined> {
   const store = storeOf(file);
-  // The store is read first: a concurrent sweep deletes entries only after it has written them to the journal.
+  // The store is read first: a concurrent sweep deletes entries only after it has written them to the
+  // journal.
   const keys = await store.keys();
   const pending: (PendingRun | undefined)[] = [];
   for (const key of keys) pending.push((await store.get(key)) as PendingRun | undefined);
@@ -231,7 +232,7 @@ export interface Journal {
 }
 
 /** Opens a journal for adding runs, creating it if necessary. `before` is what the sweep has read from it. */
-export async function openJournal(file: string, before: Finished): Promise<Journal> {
+export async function openJournal(file: string, before: JournalContents): Promise<Journal> {
   const { head } = before;
   const store = storeOf(file);
   const id = idOf(head);
@@ -258,7 +259,7 @@ export async function openJournal(file: string, before: Finished): Promise<Journ
   };
 }
 
-const runsOf = ({ byVersion }: Finished): FinishedRun[] =>
+const runsOf = ({ byVersion }: JournalContents): FinishedRun[] =>
   [...byVersion.values()].flatMap((runs) => [...runs.values()]);
 
 /** Replaces the journal atomically. Of equal runs by one version, the last is kept. */
@@ -269,35 +270,37 @@ async function writeJournal(file: string, head: JournalHead, runs: readonly Fini
 }
 
 /**
- * Archives the journal, for example as `journal-0.1.0.jsonl`, and starts a new one with this version's runs, or
- * with none if `isOther`. A journal with only this version's runs stays, so that an interrupted `--renew` resumes.
+ * Archives the journal, for example as `journal-0.1.0.jsonl`, and starts a new one with this version's runs,
+ * or with none if `isOther`. A journal with only this version's runs stays, so that an interrupted `--renew`
+ * resumes.
  */
 export async function renewJournal(
   file: string,
-  before: Finished,
+  before: JournalContents,
   head: JournalHead,
   isOther: boolean,
-): Promise<Finished> {
+): Promise<JournalContents> {
   const version = head.bokisimVersion;
   const isOwn =
     before.head.bokisimVersion === version && [...before.byVersion.keys()].every((each) => each === version);
   if (isOwn && !isOther) return before;
   const kept = new Map(isOther ? [] : before.byVersion.get(version));
   // Copied, not renamed: a crash before the new journal is written must not lose this version's runs.
-  await copyFile(file, nameAside(file, before.head.bokisimVersion));
+  await copyFile(file, archiveName(file, before.head.bokisimVersion));
   await writeJournal(file, head, [...kept.values()]);
-  return { ...nothingFinished(head), runs: kept, byVersion: new Map([[version, kept]]) };
+  return { ...emptyJournal(head), runs: kept, byVersion: new Map([[version, kept]]) };
 }
 
 /** Renames an unreadable journal to `journal-unreadable.jsonl`, so that the user can still salvage it. */
-export const putAside = (file: string): Promise<void> => rename(file, nameAside(file, "unreadable"));
+export const archiveUnreadable = (file: string): Promise<void> =>
+  rename(file, archiveName(file, "unreadable"));
 
 /** Returns an archive name that is not taken. */
-function nameAside(file: string, version: string): string {
+function archiveName(file: string, version: string): string {
   const { dir, name, ext } = parse(file);
-  const told = `${name}-${version.replaceAll(/[^\w.+-]/g, "-")}`;
+  const stem = `${name}-${version.replaceAll(/[^\w.+-]/g, "-")}`;
   for (let count = 1; ; count++) {
-    const aside = join(dir, `${told}${count === 1 ? "" : `-${count}`}${ext}`);
+    const aside = join(dir, `${stem}${count === 1 ? "" : `-${count}`}${ext}`);
     if (!existsSync(aside)) return aside;
   }
 }

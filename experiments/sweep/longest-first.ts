@@ -1,10 +1,10 @@
 /** Orders the runs of a sweep. */
 
+import { findRun, type JournalContents } from "./journal.ts";
+import type { RunKey } from "./journal-lines.ts";
 import { operationsOf } from "./version-check.ts";
-import { type Finished, findRun } from "./journal.ts";
-import type { RunOf } from "./journal-lines.ts";
 
-interface Missing extends RunOf {
+interface Missing extends RunKey {
   /** The offered load, in a load sweep. */
   readonly perSecond: number | undefined;
 }
@@ -16,7 +16,7 @@ interface Missing extends RunOf {
  */
 export function* longestFirst<One extends Missing>(
   missing: readonly One[],
-  finished: Finished["runs"],
+  finished: JournalContents["runs"],
 ): Iterable<One> {
   const lengthOf = (one: One): number => {
     const before = findRun(finished, { ...one, seed: one.seed - 1 });

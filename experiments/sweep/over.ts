@@ -32,30 +32,32 @@ const DIGITS = 4;
 export function parseOver(text: string): Over {
   const [, path, written] = /^([^=\s]+)=(.+)$/.exec(text.trim()) ?? [];
   if (path === undefined || written === undefined) {
-    return wrong(
-      "expected PATH=VALUES, such as cluster.storages=3,5,9 or boki.globalCut=50us..2ms:log:8",
-    );
+    return invalid("expected PATH=VALUES, such as cluster.storages=3,5,9 or boki.globalCut=50us..2ms:log:8");
   }
   const range = RANGE.exec(written.trim());
   if (range === null) {
     const values = written.split(",").map((each) => each.trim());
     const repeated = values.find((each, i) => each === "" || values.indexOf(each) !== i);
     if (repeated !== undefined)
-      return wrong(repeated === "" ? "a value is missing between commas" : `${repeated} is listed twice`);
+      return invalid(repeated === "" ? "a value is missing between commas" : `${repeated} is listed twice`);
     return { ok: true, swept: { path, values } };
   }
   const [, from = "", to = "", spacing = "lin", count] = range;
-  if (count === undefined) return wrong("a range must end with the number of values, such as 50us..2ms:log:8");
+  if (count === undefined)
+    return invalid("a range must end with the number of values, such as 50us..2ms:log:8");
   return expand(path, from.trim(), to.trim(), spacing === "log", Number(count));
 }
 
 function expand(path: string, from: string, to: string, logarithmic: boolean, count: number): Over {
-  if (count < 2 || count > VALUES_MAX) return wrong(`a range must have 2 to ${VALUES_MAX} values, not ${count}`);
+  if (count < 2 || count > VALUES_MAX)
+    return invalid(`a range must have 2 to ${VALUES_MAX} values, not ${count}`);
   for (const kind of KINDS) {
     const [low, high] = [parseQuantity(kind, from), parseQuantity(kind, to)];
     if (!low.ok || !high.ok) continue;
-    if (!(low.value < high.value)) return wrong(`the start of the range, ${from}, must be less than its end, ${to}`);
-    if (logarithmic && low.value <= 0) return wrong(`a logarithmic range must start above zero, not at ${from}`);
+    if (!(low.value < high.value))
+      return invalid(`the start of the range, ${from}, must be less than its end, ${to}`);
+    if (logarithmic && low.value <= 0)
+      return invalid(`a logarithmic range must start above zero, not at ${from}`);
     const values = Array.from({ length: count }, (_, i) => {
       const share = i / (count - 1);
       const value = logarithmic
@@ -65,14 +67,14 @@ function expand(path: string, from: string, to: string, logarithmic: boolean, co
       if (i === count - 1) return to;
       const short = Number(value.toPrecision(DIGITS));
       return kind === FACTOR
-        ? String(isWhole(from) && isWhole(to) ? Math.round(short) : short)
+        ? String(isInteger(from) && isInteger(to) ? Math.round(short) : short)
         : formatQuantity(kind, Math.round(short));
     });
     return { ok: true, swept: { path, values: [...new Set(values)] } };
   }
-  return wrong(`${from} and ${to} must be quantities of the same kind, such as 50us and 2ms`);
+  return invalid(`${from} and ${to} must be quantities of the same kind, such as 50us and 2ms`);
 }
 
-const isWhole = (text: string): boolean => /^\d+$/.test(text);
+const isInteger = (text: string): boolean => /^\d+$/.test(text);
 
-const wrong = (reason: string): Over => ({ ok: false, reason });
+const invalid = (reason: string): Over => ({ ok: false, reason });

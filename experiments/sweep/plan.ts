@@ -5,7 +5,7 @@ import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { formatQuantity, RATE } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import type { RunOf } from "./journal-lines.ts";
+import type { RunKey } from "./journal-lines.ts";
 import { loadPoints } from "./load-points.ts";
 import type { Swept } from "./over.ts";
 import { applicationsHash, type Subject } from "./subject.ts";
@@ -20,9 +20,9 @@ const RUNS_MAX = 1_000_000;
 const POINTS_AT_A_TIME = 20;
 
 /** One combination of values and the settings that produce it. */
-export interface Point extends Omit<RunOf, "seed">, Pick<SweepPoint, "values" | "load"> {
+export interface Point extends Omit<RunKey, "seed">, Pick<SweepPoint, "values" | "load"> {
   /** The label shown in progress output: `boki.globalCut=100us cluster.storages=3`. */
-  readonly told: string;
+  readonly label: string;
 }
 
 /** The swept fields and the points to run. */
@@ -31,7 +31,7 @@ export interface Plan {
   readonly points: readonly Point[];
 }
 
-export const runOf = ({ variant, settings, applications }: Point, seed: number): RunOf => ({
+export const runOf = ({ variant, settings, applications }: Point, seed: number): RunKey => ({
   ...(variant !== undefined && { variant }),
   settings,
   seed,
@@ -50,7 +50,9 @@ export async function gridPlan(
   if (combinations > POINTS_MAX)
     throw new SweepError(`the sweep has ${combinations} combinations, but the maximum is ${POINTS_MAX}`);
   if (combinations * seeds > RUNS_MAX)
-    throw new SweepError(`${combinations} combinations with ${seeds} seeds exceed the maximum of ${RUNS_MAX} runs`);
+    throw new SweepError(
+      `${combinations} combinations with ${seeds} seeds exceed the maximum of ${RUNS_MAX} runs`,
+    );
   const points: Point[] = [];
   const usual = applicationsHash(subject.scenario);
   for (const values of grid(over)) {
@@ -63,7 +65,7 @@ export async function gridPlan(
     // After an interruption nothing runs, so validation is skipped. Finished runs are still found, unless the
     // point changes the applications.
     const applications = signal?.aborted === true ? usual : applicationsHash(loadPoint(subject, settings));
-    points.push({ values, settings, applications, told: settings.join(" ") });
+    points.push({ values, settings, applications, label: settings.join(" ") });
   }
   return { over, points };
 }
@@ -86,7 +88,7 @@ export function loadPlan(subject: Subject): Plan {
     const value = formatQuantity(RATE, Number(offeredPerSecond.toPrecision(4)));
     return {
       values: [value],
-      told: `load=${value}`,
+      label: `load=${value}`,
       ...(variant !== undefined && { variant }),
       settings,
       load,

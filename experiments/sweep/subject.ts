@@ -8,10 +8,10 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { programsHash } from "../../scenarios/programs/programs.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
 import { runScenario } from "../run/run.ts";
+import { measuredHandlers, whatRuns } from "../run/run-inputs.ts";
 import { runsUserCode } from "../run/system-queries.ts";
 import { violatedIn } from "../run/violated.ts";
-import { measuredHandlers, whatRuns } from "../run/run-inputs.ts";
-import type { FinishedRun, JournalHead, RunOf } from "./journal-lines.ts";
+import type { FinishedRun, JournalHead, RunKey } from "./journal-lines.ts";
 import type { SweepOptions, SweepRun } from "./sweep-types.ts";
 
 /** The swept scenario, with the text and `--set` values that it was loaded from. */
@@ -60,7 +60,7 @@ export function applicationsHash(scenario: AnyScenario): string | undefined {
  */
 export async function runOnce(
   { text, file, set, scenario: begun }: Subject,
-  { variant: ofVariant, settings, seed }: RunOf,
+  { variant: ofVariant, settings, seed }: RunKey,
   { workers, signal }: Pick<SweepOptions, "workers" | "signal">,
 ): Promise<SweepRun & Pick<FinishedRun, "applications">> {
   const scenario = loadAny(text, file, {

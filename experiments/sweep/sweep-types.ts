@@ -46,7 +46,10 @@ export interface SweepOptions {
   readonly signal?: AbortSignal | undefined;
   /** Called with the numbers of damaged journal lines. Their runs count as missing. */
   readonly onDamaged?: ((lines: readonly number[]) => void) | undefined;
-  /** Called if a loaded program no longer reproduces a finished run. The journal is archived and all runs repeated. */
+  /**
+   * Called if a loaded program no longer reproduces a finished run. The journal is archived and all runs
+   * repeated.
+   */
   readonly onStale?: (() => void) | undefined;
   /** Called periodically while the combinations are validated, before anything runs. */
   readonly onChecked?: ((checked: number, combinations: number) => void) | undefined;

@@ -16,27 +16,26 @@ import { type Estimate, estimate } from "../../sim/metrics/statistics.ts";
 import { expectSeeds } from "../run/seeds.ts";
 import { knownOperations, operationMissing } from "../run/system-queries.ts";
 import { eachOf } from "../runner/each-of.ts";
-import { agreement, behavesOtherwise, isOtherCode } from "./version-check.ts";
 import {
-  type ConstantsQuestion,
   constantsPlan,
-  constantsQuestion,
   isWorthwhile,
   probePlan,
+  type SensitivitySpec,
+  sensitivitySpec,
 } from "./constants-plan.ts";
 import {
-  type Finished,
+  archiveUnreadable,
+  emptyJournal,
   findRun,
+  type JournalContents,
   JournalError,
-  nothingFinished,
   openJournal,
-  putAside,
   type RepeatedRun,
   recoverJournal,
   renewJournal,
   UnreadableJournal,
 } from "./journal.ts";
-import { type FinishedRun, type JournalHead, keyOf, type RunOf } from "./journal-lines.ts";
+import { type FinishedRun, type JournalHead, keyOf, type RunKey } from "./journal-lines.ts";
 import { longestFirst } from "./longest-first.ts";
 import type { Swept } from "./over.ts";
 import { gridPlan, loadPlan, loadPoint, type Plan, runOf } from "./plan.ts";
@@ -44,6 +43,7 @@ import { applicationsHash, isJournalOf, runOnce, type Subject } from "./subject.
 import { SweepError } from "./sweep-error.ts";
 import type { SweepMetric, SweepOptions, SweepPoint, SweepProgress, SweepRun } from "./sweep-types.ts";
 import { SWEEP_METRICS } from "./sweep-types.ts";
+import { checkVersion, isBehaviourChanged, isOtherCode } from "./version-check.ts";
 
 export interface SweptConstants {
   /** The relative change of each constant: 0.2 is 20%. */
@@ -100,29 +100,31 @@ export async function runSweep(
   if (options.constantsBy !== undefined) expectConstants(options);
   await makeDirectory(dirname(options.journal));
   const { over, seeds, seed, variant, constantsBy } = options;
-  const words = JSON.stringify({ over, seeds, seed, variant, constantsBy });
+  const optionsKey = JSON.stringify({ over, seeds, seed, variant, constantsBy });
   const alone: Sweep = (planOf, changed = {}) =>
-    sweepAlone(text, file, version, { ...options, words, ...changed }, planOf);
+    runPlan(text, file, version, { ...options, optionsKey, ...changed }, planOf);
   if (constantsBy !== undefined) return sweepConstants(alone, constantsBy, options);
   return alone((subject) => (over === undefined ? loadPlan(subject) : gridPlan(subject, over, options)));
 }
 
 function expectConstants({ constantsBy, over, seeds }: SweepOptions): void {
-  if (over !== undefined)
-    throw new SweepError("--over and --sensitivity cannot be combined");
+  if (over !== undefined) throw new SweepError("--over and --sensitivity cannot be combined");
   if (!(constantsBy! > 0 && constantsBy! < 1))
     throw new SweepError(`cannot vary constants by ${constantsBy}: expected a fraction between 0 and 1`);
-  if (seeds < 2) throw new SweepError("--seeds 1: a sensitivity analysis needs at least 2 seeds to distinguish effects from noise");
+  if (seeds < 2)
+    throw new SweepError(
+      "--seeds 1: a sensitivity analysis needs at least 2 seeds to distinguish effects from noise",
+    );
 }
 
 type PlanOf = (subject: Subject) => Plan | Promise<Plan>;
 
 /** Runs one plan. Several plans can share a journal. */
-type Sweep = (planOf: PlanOf, changed?: Partial<OneOptions>) => Promise<SweepResult>;
+type Sweep = (planOf: PlanOf, changed?: Partial<PlanOptions>) => Promise<SweepResult>;
 
-interface OneOptions extends SweepOptions {
+interface PlanOptions extends SweepOptions {
   /** The serialised options, which identify the command across all of its plans. */
-  readonly words: string;
+  readonly optionsKey: string;
   /** Marks the first plan of a command that has more to follow. */
   readonly isFirst?: true;
 }
@@ -132,11 +134,12 @@ interface OneOptions extends SweepOptions {
  * stores both.
  */
 async function sweepConstants(sweep: Sweep, share: number, { onRun }: SweepOptions): Promise<SweepResult> {
-  let question: ConstantsQuestion | undefined;
-  const probes = await sweep(
-    (subject) => probePlan(subject, (question = constantsQuestion(subject, share))),
-    { isFirst: true, seeds: 1, onRun: onRun && ((run) => onRun({ ...run, isProbe: true })) },
-  );
+  let question: SensitivitySpec | undefined;
+  const probes = await sweep((subject) => probePlan(subject, (question = sensitivitySpec(subject, share))), {
+    isFirst: true,
+    seeds: 1,
+    onRun: onRun && ((run) => onRun({ ...run, isProbe: true })),
+  });
   const { constants, variant, operation } = question!;
   const [usual, ...others] = probes.points.map(({ runs: [run] }) => run);
   const isUsed = constants.map((_, i) => isWorthwhile(usual, others[i]));
@@ -154,53 +157,58 @@ async function sweepConstants(sweep: Sweep, share: number, { onRun }: SweepOptio
   };
 }
 
-async function sweepAlone(
+async function runPlan(
   text: string,
   file: string,
   version: string,
-  options: OneOptions,
+  options: PlanOptions,
   planOf: PlanOf,
 ): Promise<SweepResult> {
   const { jobs, onRun, renew = false } = options;
-  const asked = subjectOf(text, file, options);
+  const requested = subjectOf(text, file, options);
   const before = await recoverJournal(options.journal).catch(async (error: unknown) => {
     if (!renew || !(error instanceof UnreadableJournal)) throw error;
-    await putAside(options.journal);
+    await archiveUnreadable(options.journal);
     return undefined;
   });
   if (before !== undefined && before.damaged.length > 0) options.onDamaged?.(before.damaged);
-  const isOther = before !== undefined && !isJournalOf(before.head, asked);
-  const subject = isOther && !renew ? subjectBefore(before, asked, version, options) : asked;
+  const isOther = before !== undefined && !isJournalOf(before.head, requested);
+  const subject = isOther && !renew ? journalSubject(before, requested, version, options) : requested;
   expectMetric(subject, options);
   const { over, points } = await planOf(subject);
   const seeds = Array.from({ length: options.seeds }, (_, i) => (options.seed ?? subject.scenario.seed) + i);
-  const renewedFor = renew && hasPrograms() ? options.words : undefined;
+  const renewedFor = renew && hasPrograms() ? options.optionsKey : undefined;
   const head: JournalHead = {
     format: "bokisim-sweep-journal-1",
     bokisimVersion: version,
     text,
-    set: asked.set,
+    set: requested.set,
     ...(renewedFor !== undefined && { renewedFor }),
   };
   const wanted = seeds.flatMap((seed) =>
     points.map((point) => ({
       ...runOf(point, seed),
-      told: point.told,
+      label: point.label,
       perSecond: point.load?.offeredPerSecond,
     })),
   );
-  const isMissing = (one: RunOf): boolean => findRun(finished.runs, one) === undefined;
-  let finished = before ?? nothingFinished(head);
+  const isMissing = (one: RunKey): boolean => findRun(finished.runs, one) === undefined;
+  let finished = before ?? emptyJournal(head);
   if (before !== undefined && renew) {
     // With user programs, `--renew` discards this version's runs too, because the user may know of a change
     // that bokisim cannot detect. The exception is an interrupted `--renew`, which resumes if it is repeated
     // with the same options.
-    const goesOn =
+    const isResumedRenewal =
       before.head.renewedFor === renewedFor && (options.isFirst === true || wanted.some(isMissing));
-    finished = await renewJournal(options.journal, before, head, isOther || (hasPrograms() && !goesOn));
+    finished = await renewJournal(
+      options.journal,
+      before,
+      head,
+      isOther || (hasPrograms() && !isResumedRenewal),
+    );
   }
-  const make = async (
-    { variant, settings, seed }: RunOf,
+  const execute = async (
+    { variant, settings, seed }: RunKey,
     signal: AbortSignal | undefined = options.signal,
   ): Promise<FinishedRun> => {
     const one = { ...(variant !== undefined && { variant }), settings, seed };
@@ -211,9 +219,9 @@ async function sweepAlone(
       run: { bokisimVersion: version, ...run },
     };
   };
-  let notContinued: SweepResult["notContinued"] = subject === asked ? undefined : "scenario";
+  let notContinued: SweepResult["notContinued"] = subject === requested ? undefined : "scenario";
   if (notContinued === undefined && hasPrograms()) {
-    const isStale = await behavesOtherwise(finished, version, wanted, make).catch((error: unknown) => {
+    const isStale = await isBehaviourChanged(finished, version, wanted, execute).catch((error: unknown) => {
       if (options.signal?.aborted !== true) throw error;
       return false;
     });
@@ -223,22 +231,23 @@ async function sweepAlone(
   const missing = wanted.filter(isMissing);
   const resumed = wanted.length - missing.length;
   let runsDone = resumed;
-  const tell = (point: string, seed: number, more: Pick<SweepProgress, "repeats"> = {}): void =>
+  const reportProgress = (point: string, seed: number, more: Pick<SweepProgress, "repeats"> = {}): void =>
     onRun?.({ point, seed, runsDone, runs: wanted.length, ...more });
-  const goOn = async (again: FinishedRun | undefined): Promise<void> => {
+  const runMissing = async (again: FinishedRun | undefined): Promise<void> => {
     const journal = await openJournal(options.journal, finished);
     const runOne = async (one: (typeof wanted)[number], signal: AbortSignal): Promise<void> => {
-      const made = await make(one, signal);
-      await journal.append(made);
-      finished.runs.set(keyOf(made), made);
+      const result = await execute(one, signal);
+      await journal.append(result);
+      finished.runs.set(keyOf(result), result);
       runsDone++;
-      tell(one.told, one.seed);
+      reportProgress(one.label, one.seed);
     };
     try {
       if (again !== undefined) {
         await journal.append(again);
-        const { told = again.settings.join(" ") } = wanted.find((each) => keyOf(each) === keyOf(again)) ?? {};
-        tell(told, again.seed, { repeats: finished.repeated.at(-1)!.bokisimVersion });
+        const { label = again.settings.join(" ") } =
+          wanted.find((each) => keyOf(each) === keyOf(again)) ?? {};
+        reportProgress(label, again.seed, { repeats: finished.repeated.at(-1)!.bokisimVersion });
       }
       await eachOf(longestFirst(missing, finished.runs), jobs, runOne, options.signal);
     } finally {
@@ -247,8 +256,13 @@ async function sweepAlone(
   };
   if (notContinued === undefined && (missing.length > 0 || hasPrograms() || isOtherCode(finished, version))) {
     try {
-      const { agrees, again } = await agreement(finished, version, (each) => isAsItWas(subject, each), make);
-      if (agrees) await goOn(again);
+      const { agrees, again } = await checkVersion(
+        finished,
+        version,
+        (each) => hasSameApplications(subject, each),
+        execute,
+      );
+      if (agrees) await runMissing(again);
       else notContinued = "model";
     } catch (error) {
       // An interruption is not an error: the result reports the runs that finished.
@@ -277,7 +291,7 @@ async function sweepAlone(
 }
 
 /** Whether the applications of a finished run are unchanged. */
-function isAsItWas(subject: Subject, { variant, settings, applications }: FinishedRun): boolean {
+function hasSameApplications(subject: Subject, { variant, settings, applications }: FinishedRun): boolean {
   if (applications === undefined) return true;
   try {
     return applicationsHash(loadPoint(subject, settings, variant)) === applications;
@@ -317,9 +331,9 @@ export function subjectOf(text: string, file: string, { set, variant, over }: Su
  * scenarios can change between versions, and the finished runs should still be reported. Throws if the user
  * changed the scenario or its settings.
  */
-function subjectBefore(
-  { head, byVersion }: Finished,
-  asked: Subject,
+function journalSubject(
+  { head, byVersion }: JournalContents,
+  requested: Subject,
   version: string,
   options: SweepOptions,
 ): Subject {
@@ -328,11 +342,10 @@ function subjectBefore(
       `${options.journal} belongs to another sweep (${reason}). Choose another directory with --out, or pass --renew to archive this journal and start a new one`,
     );
   };
-  if (head.text === asked.text) return refuse("the settings differ");
-  if (head.bokisimVersion === version || byVersion.has(version))
-    return refuse("the scenario has changed");
+  if (head.text === requested.text) return refuse("the settings differ");
+  if (head.bokisimVersion === version || byVersion.has(version)) return refuse("the scenario has changed");
   try {
-    const subject = subjectOf(head.text, asked.file, options);
+    const subject = subjectOf(head.text, requested.file, options);
     if (isJournalOf(head, subject)) return subject;
   } catch (error) {
     // An error in the journal's scenario must not be reported as an error in the requested one.
@@ -349,7 +362,7 @@ export interface SweepQuestion {
 }
 
 /** The operations to report by default, in order of preference. */
-const USUAL = ["request", "append"] as const;
+const DEFAULT_OPERATIONS = ["request", "append"] as const;
 
 /**
  * Parses a metric such as `append.p99`. The default is the p99 of `request`, `append` or else the first
@@ -368,7 +381,11 @@ export function questionOf(
   ];
   if (text === undefined) {
     const known = [...names, ...operations];
-    const usual = constants?.operation ?? USUAL.find((each) => known.includes(each)) ?? known[0] ?? USUAL[0];
+    const usual =
+      constants?.operation ??
+      DEFAULT_OPERATIONS.find((each) => known.includes(each)) ??
+      known[0] ??
+      DEFAULT_OPERATIONS[0];
     return { operation: usual, metric: "p99" };
   }
   const question = readQuestion(text);
@@ -383,9 +400,7 @@ export function questionOf(
 function readQuestion(text: string): SweepQuestion {
   const [, operation, metric = ""] = /^\s*(\S(?:.*\S)?)\.(\w+)\s*$/.exec(withPlainMetric(text)) ?? [];
   if (operation === undefined)
-    throw new SweepError(
-      `--metric ${JSON.stringify(text)}: expected OPERATION.METRIC, such as append.p99`,
-    );
+    throw new SweepError(`--metric ${JSON.stringify(text)}: expected OPERATION.METRIC, such as append.p99`);
   const known = SWEEP_METRICS.find((each) => each === metric);
   if (known === undefined)
     throw new SweepError(

@@ -68,7 +68,7 @@ faults: [{ at: 100ms, crash: storage-1 }, { at: 200ms, crash: worker-1.4 }]
 `;
   const { variants } = await runScenario(loadAny(text, "dead.yaml"), { jobs: 1, checked: false });
   expect(variants[0]!.warnings).toEqual([
-    "5 appends were still unanswered after a second when the run ended.",
+    "5 appends had been waiting for a response for more than 1 s when the run ended.",
     "1 append was in flight when a fault killed its function.",
   ]);
 });
@@ -88,7 +88,7 @@ test("calls that last as long as the load are unanswered only once they cease to
   ];
   expect(await warningsOf(producing)).toEqual([]);
   expect(await warningsOf([...producing, "faults: [{ at: 100ms, pause: storage-1 }]"])).toContain(
-    "2 requests were still unanswered after a second when the run ended.",
+    "2 requests had been waiting for a response for more than 1 s when the run ended.",
   );
 });
 

@@ -23,7 +23,7 @@ export type Broken =
   /** Nondeterminism: repeating the run gave a different digest. */
   | { readonly kind: "unsteady"; readonly message: string };
 
-export interface Judgement {
+export interface TrialVerdict {
   readonly broken: readonly Broken[];
   /** Each fault's label, and whether the fault had a target. */
   readonly faults: readonly { readonly label: string; readonly struck: boolean }[];
@@ -44,10 +44,10 @@ export function kindOf(broken: Broken): string {
 }
 
 /** Runs a trial's scenario. Failed expectations are numbered by their position in the second argument. */
-export function judge(
+export function evaluateTrial(
   scenario: AnyScenario,
   { expectations: all }: Pick<AnyScenario, "expectations"> = scenario,
-): Judgement {
+): TrialVerdict {
   const { plan, labels } = scenario.faults;
   let result: ReplicationResult;
   try {
@@ -68,7 +68,7 @@ export function judge(
       }),
       ...scenario.expectations.flatMap((each): Broken[] => {
         const expectation = evaluateExpectation(each, operations, faults);
-        if (expectation.held || isUntold(each, expectation, faults)) return [];
+        if (expectation.held || isUnmeasurable(each, expectation, faults)) return [];
         const number = 1 + all.findIndex(({ expression }) => expression === each.expression);
         return [{ kind: "expectation", number, expectation }];
       }),
@@ -86,7 +86,7 @@ export function judge(
  * Whether an outage or recovery expectation has nothing to measure, for example because no fault had a
  * target.
  */
-const isUntold = (
+const isUnmeasurable = (
   { metric }: Expectation,
   { measured }: ExpectationResult,
   faults: FaultsResult | undefined,

@@ -1,6 +1,7 @@
 /**
- * The faults that a search may inject into a scenario. The scenario's expectations and its system's invariants must
- * hold under all of them. A trial differs from the scenario only in its fields, so every finding is a scenario too.
+ * The faults that a search may inject into a scenario. The scenario's expectations and its system's
+ * invariants must hold under all of them. A trial differs from the scenario only in its fields, so every
+ * finding is a scenario too.
  */
 
 import { systemOf } from "../../../models/registry.ts";
@@ -12,12 +13,12 @@ import { rateFields, settingsFor } from "../../capacity/load.ts";
 import { hasInvariants } from "../../run/system-queries.ts";
 
 /** A fault in scenario syntax, without its times: `{ crash: any running worker of Shop }`. */
-export type Happening = Readonly<Record<string, unknown>>;
+export type FaultSpec = Readonly<Record<string, unknown>>;
 
 /** One case of a fault search. */
 export interface Trial {
   readonly seed: number;
-  readonly faults: readonly Happening[];
+  readonly faults: readonly FaultSpec[];
   /** A factor on the scenario's request rates. */
   readonly load: number;
 }
@@ -29,7 +30,7 @@ export interface FaultSpace {
   readonly file: string;
   readonly text: string;
   readonly overrides: Overrides;
-  readonly mayFail: readonly Happening[];
+  readonly mayFail: readonly FaultSpec[];
   /** Faults start at or after this time, counted from the start of the warm-up, and end by `healNanos`. */
   readonly fromNanos: number;
   readonly healNanos: number;
@@ -65,13 +66,13 @@ export function faultSpacesOf(scenario: AnyScenario): FaultSpace[] {
 }
 
 /** Returns the scenario's distinct faults without their times, or undefined if it has none. */
-function withoutTimes(written: unknown): readonly Happening[] | undefined {
+function withoutTimes(written: unknown): readonly FaultSpec[] | undefined {
   if (!Array.isArray(written) || written.length === 0) return undefined;
-  const faults = written.map(({ at, every, for: _, from, until, ...fault }: Happening) => fault);
+  const faults = written.map(({ at, every, for: _, from, until, ...fault }: FaultSpec) => fault);
   const known = new Set<string>();
   return faults.filter((each) => {
-    const words = JSON.stringify(each);
-    return !known.has(words) && known.add(words);
+    const key = JSON.stringify(each);
+    return !known.has(key) && known.add(key);
   });
 }
 

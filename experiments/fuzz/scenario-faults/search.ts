@@ -10,9 +10,9 @@ import {
   groupFailures,
   type SearchTarget,
 } from "../driver.ts";
-import { drawTrial } from "./generate-trial.ts";
-import { type FaultSpace, faultSpacesOf, type Trial } from "./fault-space.ts";
 import { kindOf } from "./evaluate-trial.ts";
+import { type FaultSpace, faultSpacesOf, type Trial } from "./fault-space.ts";
+import { generateTrial } from "./generate-trial.ts";
 import { FAULT_SEARCH, type SearchTask } from "./search-work.ts";
 import type { FailedTrial, ShrunkTrial, TrialBatch } from "./trials.ts";
 
@@ -103,7 +103,7 @@ interface VariantTarget extends SearchTarget<FailedTrial, FoundTrial> {
 function variantTarget(space: FaultSpace, seed: number): VariantTarget {
   const faults: Record<string, { drawn: number; struck: number }> = {};
   const unshrunk = ({ kind, runs, first: { run, broken } }: FailureGroup<FailedTrial>): FoundTrial => {
-    const trial = drawTrial(space, seed, run);
+    const trial = generateTrial(space, seed, run);
     const failure = broken.find((each) => kindOf(each) === kind)!;
     return { space, run, runs, kind, original: trial, trial, broken: failure, attempts: 0 };
   };
@@ -111,10 +111,10 @@ function variantTarget(space: FaultSpace, seed: number): VariantTarget {
     faults,
     // Runs of a scenario take much longer than generated cases.
     batchSize: 4,
-    caseOf: (run): LostTrial => ({ space, trial: drawTrial(space, seed, run) }),
-    async runBatch(from, count, workers, asked) {
+    caseOf: (run): LostTrial => ({ space, trial: generateTrial(space, seed, run) }),
+    async runBatch(from, count, workers, taskOptions) {
       const task: SearchTask = { kind: "batch", space, seed, from, count };
-      const batch = (await workers.perform(FAULT_SEARCH, task, asked)) as TrialBatch;
+      const batch = (await workers.perform(FAULT_SEARCH, task, taskOptions)) as TrialBatch;
       for (const [label, { drawn, struck }] of Object.entries(batch.faults)) {
         const total = (faults[label] ??= { drawn: 0, struck: 0 });
         total.drawn += drawn;

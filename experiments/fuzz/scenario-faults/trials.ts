@@ -5,9 +5,9 @@ import { oneByOne, type Pass, shorter } from "../../../scenarios/cases/pass.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import type { Batch } from "../driver.ts";
-import { drawTrial } from "./generate-trial.ts";
+import { type Broken, evaluateTrial, kindOf, type TrialVerdict } from "./evaluate-trial.ts";
 import { type FaultSpace, scenarioWith, type Trial } from "./fault-space.ts";
-import { type Broken, type Judgement, judge, kindOf } from "./evaluate-trial.ts";
+import { generateTrial } from "./generate-trial.ts";
 
 /** Every tenth run is executed twice, to check that it depends only on the scenario and its programs. */
 const REPEAT_EVERY = 10;
@@ -30,23 +30,26 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
   const faults: Record<string, { drawn: number; struck: number }> = {};
   let events = 0;
   for (let run = from; run < from + count; run++) {
-    const scenario = scenarioWith(space, base, drawTrial(space, seed, run));
-    const judged = judge(scenario, base);
-    events += judged.events;
-    for (const { label, struck } of judged.faults) {
+    const scenario = scenarioWith(space, base, generateTrial(space, seed, run));
+    const verdict = evaluateTrial(scenario, base);
+    events += verdict.events;
+    for (const { label, struck } of verdict.faults) {
       faults[label] ??= { drawn: 0, struck: 0 };
       faults[label].drawn++;
       if (struck) faults[label].struck++;
     }
-    const broken = [...judged.broken, ...(run % REPEAT_EVERY === 0 ? unsteady(scenario, judged) : [])];
+    const broken = [
+      ...verdict.broken,
+      ...(run % REPEAT_EVERY === 0 ? checkDeterminism(scenario, verdict) : []),
+    ];
     if (broken.length > 0) failed.push({ run, broken });
   }
   const simulatedNanos = count * (base.warmupNanos + base.durationNanos);
   return { runs: count, events, simulatedNanos, failed, faults };
 }
 
-function unsteady(scenario: AnyScenario, { digest }: Judgement): Broken[] {
-  const again = judge(scenario).digest;
+function checkDeterminism(scenario: AnyScenario, { digest }: TrialVerdict): Broken[] {
+  const again = evaluateTrial(scenario).digest;
   if (again === digest) return [];
   const message = `two runs of the same trial gave different digests: ${digest || "none"} and ${again || "none"}. Check your programs for module-level state, Date.now and Math.random`;
   return [{ kind: "unsteady", message }];
@@ -61,16 +64,16 @@ export interface ShrunkTrial {
 /** Removes faults and then lowers the load, as long as the trial still has a failure of this kind. */
 export function shrinkTrial(space: FaultSpace, trial: Trial, kind: string, attempts: number): ShrunkTrial {
   const base = baseOf(space);
-  const small = makeSmall<Trial, Judgement>({
+  const shrunk = makeSmall<Trial, TrialVerdict>({
     subject: trial,
-    run: (each) => judge(scenarioWith(space, base, each), base),
+    run: (each) => evaluateTrial(scenarioWith(space, base, each), base),
     hasFailed: ({ broken }) => broken.some((each) => kindOf(each) === kind),
-    passes: [fewerFaults, ...(isRare(base, kind) ? [lessLoad] : [])],
+    passes: [fewerFaults, ...(canLowerLoad(base, kind) ? [lessLoad] : [])],
     attempts,
     seeds: [OTHER_SEEDS],
   });
-  const broken = small.verdict.broken.find((each) => kindOf(each) === kind);
-  return { trial: small.case, broken: broken!, attempts: small.attempts };
+  const broken = shrunk.verdict.broken.find((each) => kindOf(each) === kind);
+  return { trial: shrunk.case, broken: broken!, attempts: shrunk.attempts };
 }
 
 const OTHER_SEEDS = [1, 2, 3, 4];
@@ -79,7 +82,7 @@ const OTHER_SEEDS = [1, 2, 3, 4];
  * Whether a lower load only makes this failure rarer, so that shrinking may lower the load. This is not true
  * of percentiles or of lower bounds on counts and rates, which a lower load could fail by itself.
  */
-function isRare({ expectations }: AnyScenario, kind: string): boolean {
+function canLowerLoad({ expectations }: AnyScenario, kind: string): boolean {
   const expectation = expectations.find((_, i) => `expect${i + 1}` === kind);
   if (expectation === undefined) return true;
   const { metric, comparison } = expectation;

@@ -21,7 +21,8 @@ export const ENCODING_ADVICE =
 export function parseAddress(text: string): Address {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || !/^rediss?:$/.test(url.protocol) || url.hostname === "") throw invalidAddress();
-  // An unencoded /, ? or # in the password ends the authority early, so part of the password becomes the host.
+  // An unencoded /, ? or # in the password ends the authority early, so part of the password becomes the
+  // host.
   if ((url.pathname + url.search + url.hash).includes("@")) throw invalidAddress();
   if (!/^\/?\d*$/.test(url.pathname)) throw invalidAddress();
   const host = url.hostname.replace(/^\[(.*)\]$/, "$1");

@@ -1,4 +1,6 @@
-/** Opens and closes connections to the Redis server. BullMQ and ioredis are optional, so they load on demand. */
+/**
+ * Opens and closes connections to the Redis server. BullMQ and ioredis are optional, so they load on demand.
+ */
 
 import type { Queue, QueueOptions, RedisOptions } from "bullmq";
 import { InputError } from "../../../scenarios/format/input-error.ts";
@@ -71,7 +73,8 @@ async function checkServer(connection: Connection): Promise<void> {
     throw new Error(
       `the server runs in ${mode} mode, which bokisim does not support. Use a standalone server.`,
     );
-  // The key never exists. DEL needs write access and, unlike SET, also works when the server's memory is full.
+  // The key never exists. DEL needs write access and, unlike SET, also works when the server's memory is
+  // full.
   await runScript(connection, "probe", "return redis.call('DEL', KEYS[1])", [`${PREFIX}:probe`]);
 }
 

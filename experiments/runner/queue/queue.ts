@@ -1,8 +1,8 @@
 /**
  * The command's side of the queue: submits jobs to remote workers (worker.ts) and collects their results.
  *
- * A job's ID is a hash of its task, so submitting is idempotent. After an outage, or when a command is repeated,
- * the same tasks are submitted again and any stored results are reused.
+ * A job's ID is a hash of its task, so submitting is idempotent. After an outage, or when a command is
+ * repeated, the same tasks are submitted again and any stored results are reused.
  */
 
 import { randomUUID } from "node:crypto";
@@ -10,7 +10,7 @@ import type { Job } from "bullmq";
 import { QUEUED } from "../../../scenarios/format/defaults.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import { createSpotCheck } from "../spot-check.ts";
-import type { Asked, Work, Workers } from "../workers.ts";
+import type { TaskOptions, Work, Workers } from "../workers.ts";
 import { WorkLost } from "../workers.ts";
 import { parseAddress } from "./address.ts";
 import {
@@ -23,9 +23,9 @@ import {
   reportOutages,
   serverError,
 } from "./connection.ts";
-import { idOf, ownCode, type Parcel, queueName, unpack } from "./serialize.ts";
 import { liveWorkers, type WorkerInfo } from "./presence.ts";
 import { freeMemory, RETENTION, startCleaning } from "./retention.ts";
+import { idOf, type JobData, ownCode, queueName, unpack } from "./serialize.ts";
 
 export interface RemoteWorkers extends Workers {
   /** The total concurrency of the live workers. */
@@ -39,7 +39,7 @@ const ATTEMPTS = 3;
 const POLL_MILLIS = 10_000;
 
 /** A caller that waits for the result of a job. */
-interface Waiter extends Pick<Asked<unknown>, "onProgress"> {
+interface Waiter extends Pick<TaskOptions<unknown>, "onProgress"> {
   readonly resolve: (result: unknown) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -62,7 +62,7 @@ export async function openQueue(
   const { shown } = address;
   const { QueueEvents } = await loadBullmq();
   const name = queueName(ownCode());
-  const queue = await connect<Parcel>(name, address);
+  const queue = await connect<JobData>(name, address);
   const stopCleaning = await startCleaning(queue);
   const events = new QueueEvents(name, bullmqOptions(address));
   events.on("error", () => {});
@@ -95,7 +95,7 @@ export async function openQueue(
   const pollOrThrow = async (id: string): Promise<void> => {
     const entry = pending.get(id);
     if (entry === undefined) return;
-    const job: Job<Parcel> | undefined = await queue.getJob(id);
+    const job: Job<JobData> | undefined = await queue.getJob(id);
     const { isNew } = entry;
     if (job !== undefined && "result" in job.data) {
       const result = unpack(job.data.result);
@@ -191,7 +191,7 @@ export async function openQueue(
     perform<Task, Result, Progress>(
       work: Work<Task, Result, Progress>,
       task: Task,
-      { signal, onProgress }: Asked<Progress> = {},
+      { signal, onProgress }: TaskOptions<Progress> = {},
     ): Promise<Result> {
       const id = idOf(work, task);
       return new Promise<Result>((resolve, reject) => {
@@ -251,7 +251,7 @@ export async function withQueue<T>(
     jobs = QUEUED,
     log = () => {},
   }: { readonly jobs?: number | undefined; readonly log?: (message: string) => void },
-  use: (hands: Hands) => Promise<T>,
+  use: (executor: Hands) => Promise<T>,
 ): Promise<T> {
   const workers = await openQueue(address, log);
   try {
@@ -261,7 +261,7 @@ export async function withQueue<T>(
   }
 }
 
-function failureOf({ data, failedReason, attemptsMade }: Job<Parcel>): Error {
+function failureOf({ data, failedReason, attemptsMade }: Job<JobData>): Error {
   const thrown = "thrown" in data ? data.thrown : undefined;
   if (thrown === undefined)
     return new WorkLost(`it was attempted ${attemptsMade} times, and the last time ${failedReason}`);

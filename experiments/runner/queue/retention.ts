@@ -2,8 +2,8 @@
  * Limits how long data stays on the server.
  *
  * BullMQ removes old jobs from a queue only when another job of that queue finishes, and every version of
- * bokisim has a separate queue. Each connected process therefore cleans all queues. Results also have a time to
- * live, so that they expire while no process is connected.
+ * bokisim has a separate queue. Each connected process therefore cleans all queues. Results also have a time
+ * to live, so that they expire while no process is connected.
  */
 
 import type { Job, Queue } from "bullmq";

@@ -16,21 +16,21 @@ export const unpack = (packed: Packed): unknown =>
   JSON.parse(gunzipSync(Buffer.from(packed, "base64")).toString());
 
 /** The result of a task. */
-export interface Product {
+export interface PackedResult {
   readonly result: Packed;
 }
 
 /** An error, serialized for another process or machine. */
-export interface Thrown {
+export interface SerializedError {
   readonly message: string;
   readonly stack?: string | undefined;
   readonly code?: string | undefined;
 }
 
 /** The data of a job: first its task, which the worker then replaces with the result. */
-export type Parcel =
-  | { readonly task: unknown; readonly isWatched: boolean; readonly thrown?: Thrown }
-  | Product;
+export type JobData =
+  | { readonly task: unknown; readonly isWatched: boolean; readonly thrown?: SerializedError }
+  | PackedResult;
 
 /** Hashes a task, so that equal tasks share one result. Pass `code` if the store mixes several versions. */
 export const idOf = <Task>(

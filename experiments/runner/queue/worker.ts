@@ -18,9 +18,9 @@ import {
   reportOutages,
   serverError,
 } from "./connection.ts";
-import { ownCode, type Parcel, queueName } from "./serialize.ts";
 import { startHeartbeat } from "./presence.ts";
 import { retryWhileFull, setTimeToLive, startCleaning } from "./retention.ts";
+import { type JobData, ownCode, queueName } from "./serialize.ts";
 
 export interface WorkerOptions {
   /** The number of jobs to execute concurrently. */
@@ -51,7 +51,7 @@ export async function serveQueue(url: string, options: WorkerOptions): Promise<n
   const address = parseAddress(url);
   const { UnrecoverableError, WaitingError, Worker } = await loadBullmq();
   const name = queueName(ownCode());
-  const queue = await connect<Parcel>(name, address);
+  const queue = await connect<JobData>(name, address);
   const stopCleaning = await startCleaning(queue);
   const graceOver = new AbortController();
   const outdated = new AbortController();
@@ -59,7 +59,7 @@ export async function serveQueue(url: string, options: WorkerOptions): Promise<n
   const children = processes();
   let finished = 0;
 
-  const execute = async (job: Job<Parcel>, token: string | undefined): Promise<void> => {
+  const execute = async (job: Job<JobData>, token: string | undefined): Promise<void> => {
     // Another worker stored the result, but was lost before it could mark the job as completed.
     if ("result" in job.data) return setTimeToLive(queue, job);
     const { task, isWatched } = job.data;
@@ -72,7 +72,7 @@ export async function serveQueue(url: string, options: WorkerOptions): Promise<n
       reportedMillis = nowMillis;
       job.updateProgress(progress as object).catch(() => {});
     };
-    const made = await children.make(work.module, task, { signal: graceOver.signal, onProgress }).then(
+    const made = await children.run(work.module, task, { signal: graceOver.signal, onProgress }).then(
       (product) => product,
       (error: Error) => ({ error }),
     );
@@ -96,7 +96,7 @@ export async function serveQueue(url: string, options: WorkerOptions): Promise<n
     throw new UnrecoverableError(message);
   };
 
-  const worker = new Worker<Parcel>(name, execute, {
+  const worker = new Worker<JobData>(name, execute, {
     ...bullmqOptions(address),
     concurrency: jobs,
     lockDuration: lockMillis,

@@ -91,10 +91,10 @@ describe("bokisim explain", () => {
     [["tiny.yaml", "--op", "append", "--percentile", "100"], "A percentile above 0 and below 100 is wanted"],
     [["tiny.yaml"], "required option '--op <operation>' not specified"],
     [["other.json", "--op", "append"], "other.json is not the result.json of a run"],
-    [["old.json", "--op", "append"], "old.json does not hold its scenario"],
+    [["old.json", "--op", "append"], "old.json does not contain its scenario"],
     [["broken.json", "--op", "append"], "broken.json is not JSON"],
-    [["changed.json", "--op", "append"], "changed.json is not as bokisim wrote it"],
-    [["emptied.json", "--op", "append"], "emptied.json is not as bokisim wrote it"],
+    [["changed.json", "--op", "append"], "changed.json is damaged"],
+    [["emptied.json", "--op", "append"], "emptied.json is damaged"],
     [["old.json", "--op", "append", "--seed", "2"], "--set and --seed are for scenarios"],
   ])("%j ends with status 2 and says what is wrong", async (args, message) => {
     writeFileSync(join(directory, "other.json"), '{ "format": "something" }');

@@ -96,7 +96,9 @@ describe("a nearly saturated pool", () => {
 
   test("is not reported if it can grow", async () => {
     const back = POOL.replace("maxWorkers: 4", "maxWorkers: 5");
-    expect(await bottleneckOf(scenarioOf("call: Back.Do", "190/s", { back }))).toMatch(/^No bottleneck\. Highest/);
+    expect(await bottleneckOf(scenarioOf("call: Back.Do", "190/s", { back }))).toMatch(
+      /^No bottleneck\. Highest/,
+    );
   });
 
   test("has the correct utilisation if calls arrive at the sampling rate", async () => {

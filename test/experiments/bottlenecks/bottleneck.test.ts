@@ -1,8 +1,8 @@
 /** The description of a run's bottleneck and of unserved load. */
 
 import { describe, expect, test } from "vitest";
-import { limitSentence } from "../../../experiments/bottlenecks/bottleneck.ts";
-import type { Limits } from "../../../experiments/bottlenecks/evidence.ts";
+import { describeBottleneck } from "../../../experiments/bottlenecks/bottleneck.ts";
+import type { BottleneckEvidence } from "../../../experiments/bottlenecks/evidence.ts";
 import type { StationResult } from "../../../experiments/run/result.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
@@ -23,7 +23,7 @@ const station = (name: string, utilisation: number, queueLength = 0): StationRes
 });
 
 /** A run of one second with a 200 ms warm-up, sampled every 10 ms. */
-const seen = (more: Partial<Limits>): Limits => ({
+const seen = (more: Partial<BottleneckEvidence>): BottleneckEvidence => ({
   stations: [],
   series: { intervalNanos: 10 * MILLISECOND, stations: [] },
   places: { intervalNanos: 10 * MILLISECOND, places: [] },
@@ -57,7 +57,7 @@ test.each<[string, string, StationResult[]]>([
     ],
   ],
 ])("describes %s", (_, sentence, stations) => {
-  expect(limitSentence(seen({ stations }))).toBe(sentence);
+  expect(describeBottleneck(seen({ stations }))).toBe(sentence);
 });
 
 describe("temporary saturation", () => {
@@ -95,7 +95,7 @@ describe("temporary saturation", () => {
   });
 
   test("is reported with its period and its queue length", () => {
-    expect(limitSentence(seen(drowned(700, 900, 2_000)))).toBe(
+    expect(describeBottleneck(seen(drowned(700, 900, 2_000)))).toBe(
       "storage-2/io was saturated for 200 ms, starting at 700 ms, with up to 2,000 jobs waiting. Over the whole run it was busy 30% of the time.",
     );
   });
@@ -106,34 +106,34 @@ describe("temporary saturation", () => {
     ["with a short queue", drowned(700, 900, 3)],
     ["if one call waited briefly for a worker", { ...drowned(0, 0, 0), places: workers(700, 780, 1) }],
   ])("is ignored %s", (_, more) => {
-    expect(limitSentence(seen(more))).toMatch(/^No bottleneck\. Highest/);
+    expect(describeBottleneck(seen(more))).toMatch(/^No bottleneck\. Highest/);
   });
 
   test("of the workers is reported if no station is saturated, except during a fault", () => {
     const stations = [station("storage-1/io", 0.3)];
     const places = workers(500, 800, 1_234);
-    expect(limitSentence(seen({ stations, places }))).toBe(
+    expect(describeBottleneck(seen({ stations, places }))).toBe(
       "Function workers were the bottleneck: all 8 were busy for 300 ms, starting at 500 ms, and up to 1,234 calls waited for one.",
     );
     const disturbed = [{ fromNanos: 450 * MILLISECOND, untilNanos: 850 * MILLISECOND }];
-    expect(limitSentence(seen({ stations, places, disturbed }))).toMatch(/^No bottleneck\. Highest/);
+    expect(describeBottleneck(seen({ stations, places, disturbed }))).toMatch(/^No bottleneck\. Highest/);
   });
 
   test("of an empty pool is reported as having no workers", () => {
     const { intervalNanos, places } = workers(500, 800, 16);
     const gone = { ...places[0]!, count: between(500, 800, 0, 8), busy: between(500, 800, 0, 2) };
     const stations = [station("storage-1/io", 0.3)];
-    expect(limitSentence(seen({ stations, places: { intervalNanos, places: [gone] } }))).toBe(
+    expect(describeBottleneck(seen({ stations, places: { intervalNanos, places: [gone] } }))).toBe(
       "There were no function workers for 300 ms, starting at 500 ms, and up to 16 calls waited for one.",
     );
   });
 
   test("is attributed to the station, unless the workers were saturated for much longer", () => {
     const overloaded = drowned(500, 700, 2_000);
-    expect(limitSentence(seen({ ...overloaded, places: workers(500, 750, 900) }))).toMatch(
+    expect(describeBottleneck(seen({ ...overloaded, places: workers(500, 750, 900) }))).toMatch(
       /^storage-2\/io was/,
     );
-    expect(limitSentence(seen({ ...overloaded, places: workers(200, 1_000, 900) }))).toMatch(
+    expect(describeBottleneck(seen({ ...overloaded, places: workers(200, 1_000, 900) }))).toMatch(
       /^Function workers/,
     );
   });
@@ -157,7 +157,7 @@ describe("if two pools are saturated together", () => {
       between(0, 0, 0).map((_, i) => Math.sign(i % 10)),
     );
     const places = [back, pool("Front", calls, between(0, 0, 0, 23))];
-    return limitSentence(seen({ places: { intervalNanos: 10 * MILLISECOND, places } }));
+    return describeBottleneck(seen({ places: { intervalNanos: 10 * MILLISECOND, places } }));
   };
 
   test("the callee is the bottleneck, although its queue is short and sometimes empty", () => {

@@ -1,7 +1,7 @@
 /** The demand for operations that long-running calls issue. */
 
 import { expect, test } from "vitest";
-import { demandSeen } from "../../../experiments/bottlenecks/observed-demand.ts";
+import { observedDemand } from "../../../experiments/bottlenecks/observed-demand.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 
 const SECOND = 1e9;
@@ -27,7 +27,7 @@ function endOf(operation: string, last: Readonly<Record<string, number>>, pendin
     latenciesNanos: [1],
   }));
   const waiting = pending.map((name) => ({ operation: 0, name, process: 0, startNanos: 0, stepNanos: 0 }));
-  const demand = demandSeen(QUEUE, completions, { pending: () => waiting })(operation);
+  const demand = observedDemand(QUEUE, completions, { pending: () => waiting })(operation);
   return Math.max(0, ...demand.map(({ untilNanos }) => untilNanos)) / SECOND;
 }
 

@@ -124,9 +124,7 @@ variants:
 
   test("cannot be searched with only closed-loop clients", async () => {
     const text = scenario("{ closedLoop: { clients: 4 } }");
-    await expect(findCapacity(text, "small.yaml", "0", OPTIONS)).rejects.toThrow(
-      /no workload has a rate/,
-    );
+    await expect(findCapacity(text, "small.yaml", "0", OPTIONS)).rejects.toThrow(/no workload has a rate/);
   });
 
   test("needs a valid condition", async () => {

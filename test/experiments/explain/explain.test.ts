@@ -109,9 +109,7 @@ describe("explain rejects", () => {
 
   test("an operation with too few completions", () => {
     const rare = loadAny(SHORT.replace("rate: 2k/s", "rate: 200/s"), "example.yaml");
-    expect(() => explain({ ...base, scenario: rare, operation: "call calls" })).toThrow(
-      /call calls .* 60\b/,
-    );
+    expect(() => explain({ ...base, scenario: rare, operation: "call calls" })).toThrow(/call calls .* 60\b/);
   });
 });
 

@@ -141,14 +141,8 @@ describe("the states of a run", () => {
 
   test.each([
     [{ node: "sequencer-9" }, /no process is named sequencer-9; did you mean "sequencer-1"/],
-    [
-      { atNanos: 90 * MILLISECOND, untilNanos: undefined },
-      /0.09 s .* 0.08 s/,
-    ],
-    [
-      { node: "storage-1", atNanos: 0, untilNanos: 80 * MILLISECOND },
-      /storage-1 takes more than 500 steps/,
-    ],
+    [{ atNanos: 90 * MILLISECOND, untilNanos: undefined }, /0.09 s .* 0.08 s/],
+    [{ node: "storage-1", atNanos: 0, untilNanos: 80 * MILLISECOND }, /storage-1 takes more than 500 steps/],
     [{ replication: 2 }, /there is no replication 2/],
   ])("%j is rejected", async (request, reason) => {
     await expect(runStates(scenario, { ...SPEC, variant: undefined, ...request }, {})).rejects.toThrow(

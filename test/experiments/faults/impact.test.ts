@@ -9,7 +9,7 @@ import {
   impactOf,
   longestOutage,
   percentile,
-  stretchOf,
+  periodStats,
 } from "../../../experiments/faults/impact.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
 import { exponential } from "../../../sim/random/ziggurat.ts";
@@ -223,7 +223,7 @@ test("consecutive periods contain every completion exactly once", () => {
     fc.property(times, fc.array(fc.nat(1_001), { maxLength: 5 }), (atNanos, cuts) => {
       const completions = { operation: "append", atNanos, latenciesNanos: atNanos.map((each) => each % 7) };
       const ends = [0, ...cuts.sort((a, b) => a - b), 1_001];
-      const parts = ends.slice(1).map((end, i) => stretchOf(completions, ends[i]!, end));
+      const parts = ends.slice(1).map((end, i) => periodStats(completions, ends[i]!, end));
       expect(parts.reduce((sum, { completed }) => sum + completed, 0)).toBe(atNanos.length);
       expect(Math.max(...parts.map(({ maxNanos }) => maxNanos ?? 0))).toBe(
         Math.max(...completions.latenciesNanos),

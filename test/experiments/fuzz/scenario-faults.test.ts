@@ -1,14 +1,14 @@
 /** Searching for faults under which a scenario misses its expectations. */
 
 import { expect, test } from "vitest";
-import { drawTrial } from "../../../experiments/fuzz/scenario-faults/generate-trial.ts";
+import { evaluateTrial, kindOf } from "../../../experiments/fuzz/scenario-faults/evaluate-trial.ts";
 import {
   type FaultSpace,
   faultSpacesOf,
   scenarioWith,
 } from "../../../experiments/fuzz/scenario-faults/fault-space.ts";
 import { scenarioText } from "../../../experiments/fuzz/scenario-faults/found-scenario.ts";
-import { judge, kindOf } from "../../../experiments/fuzz/scenario-faults/evaluate-trial.ts";
+import { generateTrial } from "../../../experiments/fuzz/scenario-faults/generate-trial.ts";
 import { runTrials, shrinkTrial } from "../../../experiments/fuzz/scenario-faults/trials.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import type { RuntimeScenario } from "../../../scenarios/systems/runtime/scenario.ts";
@@ -46,7 +46,7 @@ test("finds faults that violate an expectation, and shrinks away the others", ()
   // The first run has no faults.
   expect(failed.every(({ run, broken }) => run > 0 && kindOf(broken[0]!) === "expect1")).toBe(true);
 
-  const { trial } = shrinkTrial(space, drawTrial(space, 1, failed[0]!.run), "expect1", 40);
+  const { trial } = shrinkTrial(space, generateTrial(space, 1, failed[0]!.run), "expect1", 40);
   expect(trial.faults).toHaveLength(1);
   expect(trial.load).toBeLessThan(1);
 
@@ -55,8 +55,8 @@ test("finds faults that violate an expectation, and shrinks away the others", ()
     set: [],
     applications: { "../../files/apps/shop.yaml": APPLICATION },
   });
-  const original = judge(scenarioWith(space, scenarioOf(FRONT), trial));
-  expect(judge(again)).toEqual(original);
+  const original = evaluateTrial(scenarioWith(space, scenarioOf(FRONT), trial));
+  expect(evaluateTrial(again)).toEqual(original);
   expect(original.broken.map(kindOf)).toContain("expect1");
 });
 
@@ -65,7 +65,7 @@ test("variants get the same faults, and run 0 exposes a failure that needs no fa
     "variants: [{ name: few }, { name: many, set: { workload.users.arrival.poisson.rate: 3k/s } }]";
   const space = faultSpacesOf(scenarioOf(`expect: [request.count > 500]\n${variants}`, "1k/s"));
   expect(space.map(({ variant }) => variant)).toEqual(["few", "many"]);
-  const [few, many] = space.map((each) => [0, 1, 2].map((run) => drawTrial(each, 7, run)));
+  const [few, many] = space.map((each) => [0, 1, 2].map((run) => generateTrial(each, 7, run)));
   expect(many).toEqual(few);
   expect(few!.map(({ faults }) => faults.length > 0)).toEqual([false, true, true]);
   expect(runTrials(space[0]!, 7, 0, 1).failed).toMatchObject([{ run: 0 }]);

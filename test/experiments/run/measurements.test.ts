@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { simulate } from "../../../api/index.ts";
-import { percentileByClocks } from "../../../experiments/run/measurements.ts";
+import { percentileWithClockError } from "../../../experiments/run/measurements.ts";
 import { measurementsTable } from "../../../reports/documents/measurements.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 
 test("clock error turns a constant latency into a normal distribution", () => {
   const one = { latencies: [10 * MILLISECOND], counts: [7] };
-  const at = (share: number) => percentileByClocks(one, share, MILLISECOND / Math.SQRT2) / MILLISECOND;
+  const at = (share: number) => percentileWithClockError(one, share, MILLISECOND / Math.SQRT2) / MILLISECOND;
   expect(at(0.5)).toBeCloseTo(10, 4);
   expect(at(0.9)).toBeCloseTo(11.2816, 3);
   expect(at(0.99)).toBeCloseTo(12.3263, 3);
@@ -14,8 +14,8 @@ test("clock error turns a constant latency into a normal distribution", () => {
 
 test("clock error does not mix latencies that are far apart", () => {
   const two = { latencies: [MILLISECOND, 100 * MILLISECOND], counts: [98, 2] };
-  expect(percentileByClocks(two, 0.99, MILLISECOND) / MILLISECOND).toBeCloseTo(100, 2);
-  expect(percentileByClocks(two, 0.49, MILLISECOND) / MILLISECOND).toBeCloseTo(1, 2);
+  expect(percentileWithClockError(two, 0.99, MILLISECOND) / MILLISECOND).toBeCloseTo(100, 2);
+  expect(percentileWithClockError(two, 0.49, MILLISECOND) / MILLISECOND).toBeCloseTo(1, 2);
 });
 
 const scenario = (clockError: string) => ({

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { findRun, nothingFinished, openJournal, readJournal } from "../../../experiments/sweep/journal.ts";
+import { emptyJournal, findRun, openJournal, readJournal } from "../../../experiments/sweep/journal.ts";
 import { headLine, runLine } from "../../../experiments/sweep/journal-lines.ts";
 import { withoutChecksums } from "./edited-journal.ts";
 
@@ -26,7 +26,7 @@ test("a journal that is removed while a sweep runs is complete again when the sw
     await journal.close();
   };
   mkdirSync(join(directory, "out"));
-  await append(nothingFinished(head), 1);
+  await append(emptyJournal(head), 1);
   await append((await readJournal(file))!, 2, 3, 4);
   const { runs } = (await readJournal(file))!;
   expect([1, 2, 3, 4].map((seed) => findRun(runs, made(seed))?.run.digest)).toEqual(["1", "2", "3", "4"]);
@@ -47,9 +47,7 @@ test("concatenated journals are merged if they have the same scenario, and rejec
   const { runs, damaged } = (await read(head, made(1), head, made(2)))!;
   expect([runs.size, damaged]).toEqual([2, []]);
   for (const other of [{ text: "name: b" }, { set: ["boki.localCut=1ms"] }]) {
-    await expect(read(head, made(1), { ...head, ...other }, made(2))).rejects.toThrow(
-      "joined.jsonl:3: ",
-    );
+    await expect(read(head, made(1), { ...head, ...other }, made(2))).rejects.toThrow("joined.jsonl:3: ");
   }
   // The first journal ends in the middle of a line.
   const cut = (text: string) => {

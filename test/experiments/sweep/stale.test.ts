@@ -107,19 +107,22 @@ describe("a finished sweep", () => {
   });
 
   // Older packages recorded the version without a hash.
-  test.each(["1.0.0+aaaa", "1.0.0"])("of %s is checked against different code with the same version number", async (version) => {
-    writeFileSync(application, applicationOf(1));
-    const journal = newJournal();
-    await sweep(journal, version);
-    const same = await sweep(journal, "1.0.0+bbbb");
-    expect(same).toMatchObject({ resumed: 2, repeated: [{ repeatedBy: "1.0.0+bbbb", same: true }] });
-    writeFileSync(
-      journal,
-      withoutChecksums(readFileSync(journal, "utf8")).replaceAll('"digest":"', '"digest":"x'),
-    );
-    const other = await sweep(journal, "1.0.0+cccc");
-    expect(other).toMatchObject({ notContinued: "model", resumed: 2 });
-  });
+  test.each(["1.0.0+aaaa", "1.0.0"])(
+    "of %s is checked against different code with the same version number",
+    async (version) => {
+      writeFileSync(application, applicationOf(1));
+      const journal = newJournal();
+      await sweep(journal, version);
+      const same = await sweep(journal, "1.0.0+bbbb");
+      expect(same).toMatchObject({ resumed: 2, repeated: [{ repeatedBy: "1.0.0+bbbb", same: true }] });
+      writeFileSync(
+        journal,
+        withoutChecksums(readFileSync(journal, "utf8")).replaceAll('"digest":"', '"digest":"x'),
+      );
+      const other = await sweep(journal, "1.0.0+cccc");
+      expect(other).toMatchObject({ notContinued: "model", resumed: 2 });
+    },
+  );
 
   test("repeats a run whose line is damaged", async () => {
     writeFileSync(application, applicationOf(1));

@@ -21,7 +21,7 @@ function signallingJob() {
   const children = processes();
   onTestFinished(() => children.close());
   return async (signal: string | 0) =>
-    unpack((await children.make(pathToFileURL(file), signal, {})).result) as number;
+    unpack((await children.run(pathToFileURL(file), signal, {})).result) as number;
 }
 
 test("a child keeps working after the signals that stop a process group", async () => {

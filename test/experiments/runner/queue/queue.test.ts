@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { Queue } from "bullmq";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { runScenario } from "../../../../experiments/run/run.ts";
-import { ownCode, queueName } from "../../../../experiments/runner/queue/serialize.ts";
 import { openQueue, type RemoteWorkers } from "../../../../experiments/runner/queue/queue.ts";
 import { clearServer } from "../../../../experiments/runner/queue/retention.ts";
+import { ownCode, queueName } from "../../../../experiments/runner/queue/serialize.ts";
 import { loadAny } from "../../../../scenarios/systems/load.ts";
 import { HAS_SERVER, startServer, startWorker, type TestWorker, temporaryDirectory } from "./server.ts";
 
