@@ -122,7 +122,7 @@ describe("a scenario with warmup: auto", () => {
     const explained = await runExplain(load(AUTO), request, undefined, {});
     expect(explained.digest).toBe(result.variants[0]!.digests[0]);
     const scenario = load(AUTO);
-    expect(() => runReplication({ scenario, seed: 1, replication: 0, mode: "fast" })).toThrow(/warm-up/);
+    expect(() => runReplication({ scenario, seed: 1, replication: 0, mode: "fast" })).toThrow(/warmup/);
   });
 
   test("cannot have faults or workload times, which count from the start of the warm-up", () => {
