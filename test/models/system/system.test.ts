@@ -84,7 +84,7 @@ describe("an error in a system's code", () => {
     const forgetsTheStar = function* () {
       yield (function* () {})();
     };
-    expect(runOf(reading(forgetsTheStar))).toThrow(/read yields what is no request; is it "yield\* ask/);
+    expect(runOf(reading(forgetsTheStar))).toThrow(/read yielded .*"yield\* ask/);
     expect(runOf(reading(() => ok()))).toThrow(/read did not return a generator/);
     expect(runOf(reading(() => sleep("5ms" as never)))).toThrow(/read .*nanos is "5ms"/);
     expect(runOf(reading(function* () {}))).toThrow(/read returned no outcome/);

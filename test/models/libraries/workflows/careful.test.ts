@@ -32,19 +32,19 @@ test.each<[slip: () => unknown, description: string]>([
   [() => flow.read(missing as never, 1), "flow.read(...) needs the name of a table, and has undefined"],
   [() => flow.write("stock", 1, { at: new Date(0) }), 'got an instance of Date in "at"'],
   [() => flow.write("stock", 1, 1 + missing), "got NaN"],
-  [() => flow.write("stock", 1, [1n]), 'is given a BigInt as "0"'],
-  [() => flow.write("stock", 1, endless), "contains itself"],
+  [() => flow.write("stock", 1, [1n]), 'got a BigInt in "0"'],
+  [() => flow.write("stock", 1, endless), "cyclic"],
   [() => flow.write("stock", 1, { ...Object.assign(nothing(), { next: nothing }) }), 'missing "yield*"'],
   [() => flow.change("till", 1, { inc: { cents: 1 } } as never), "takes { set, add }, and has inc"],
   [() => flow.change("till", 1, { add: { cents: missing } }), "adds undefined to cents; a number is wanted"],
-  [() => flow.call("Money.Charge", () => 1), 'flow.call("Money.Charge", ...) is given a function'],
+  [() => flow.call("Money.Charge", () => 1), 'flow.call("Money.Charge", ...) got a function'],
   [() => flow.transaction((() => undefined) as never), "did not return a generator"],
 ])("%s", (slip, description) => {
   expect(slip).toThrow(description);
 });
 
 test("a name that a template has made of what is not there", () => {
-  expect(() => flow.read("hours", `7-${missing}`)).toThrow('has "7-undefined"');
+  expect(() => flow.read("hours", `7-${missing}`)).toThrow('got "7-undefined"');
   expect(() => flow.read("titles", "what is undefined behaviour")).not.toThrow();
   expect(() => openObjects().get(`lot:${missing}`).next()).toThrow("a read of an object needs");
   expect(() => openMongodb("db").find("lots", { _id: missing }).next()).toThrow("_id in lots needs");
