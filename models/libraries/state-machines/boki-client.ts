@@ -60,16 +60,14 @@ const TRIM_MARKER: Tag = 1;
 /** The size of a trim marker or an empty record. */
 const CONTROL_BYTES: Bytes = 8;
 
-/** Boki matches an operation to its result by `client`, and a dispatch to its call by `call`. */
+/** Boki matches an operation to its result by the field `client`. */
 const correlation: Correlation = {
   stamp(message, number) {
-    if (message.kind === "dispatch") return { ...message, call: number };
     return "client" in message ? { ...message, client: number } : BY_REQUEST_FIELD.stamp(message, number);
   },
   numberOf(reply) {
     const message = reply as BokiMessage;
-    if (message.kind === "opResult") return message.client;
-    return message.kind === "call" ? message.call : BY_REQUEST_FIELD.numberOf(reply);
+    return message.kind === "opResult" ? message.client : BY_REQUEST_FIELD.numberOf(reply);
   },
 };
 
@@ -205,15 +203,25 @@ function* retry<Value>(
   return undefined;
 }
 
-/** Starts the server's call. `workerStarted` makes the engine end any earlier call that still occupies the worker. */
-function* openCall({ engine, patienceNanos }: BokiTopology): Step<CallState> {
+/**
+ * Starts the server's call. `workerStarted` makes the engine end an earlier call that still occupies the worker.
+ *
+ * The server does not wait for the engine's `call` message. After several quick restarts, the engine may queue
+ * the new call behind an abandoned one, but it accepts the operations of a queued call all the same.
+ */
+function* openCall({ engine, retryWaitNanos }: BokiTopology): Step<CallId> {
   yield* remember("opening" satisfies CallState);
+  // The server opens one call at a time, so the time is a unique id.
+  const call = yield* now();
   const messages: BokiMessage[] = [
     { kind: "workerStarted" },
-    { kind: "dispatch", call: 0, logBook: LOG_BOOK, input: { program: "server", args: undefined } },
+    { kind: "dispatch", call, logBook: LOG_BOOK, input: { program: "server", args: undefined } },
   ];
-  const requests = messages.map((message) => ({ to: engine, message }));
-  const [, started] = yield* askAll<MessageOf<"call">>(requests, patienceNanos, 1);
-  yield* remember(started?.call satisfies CallState);
-  return started?.call;
+  // Neither message gets a reply. The timeout keeps the first operation from overtaking them.
+  yield* askAll(
+    messages.map((message) => ({ to: engine, message })),
+    retryWaitNanos,
+  );
+  yield* remember(call satisfies CallState);
+  return call;
 }

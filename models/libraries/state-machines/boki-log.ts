@@ -98,7 +98,7 @@ export const bokiLog: Log<typeof settings, BokiTopology> = {
         retryWaitNanos: values.retryWait,
         giveUpNanos: values.giveUp,
       };
-      const server = add(topology, { beside: engine, costs: SERVER_COSTS });
+      const server = add(topology, { colocateWith: engine, costs: SERVER_COSTS });
       workers.push(server);
       return server;
     };

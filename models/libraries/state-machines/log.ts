@@ -22,7 +22,10 @@ export interface Log<S extends Settings, Topology> {
 
 export type AttachServer<Topology> = (
   index: number,
-  add: (topology: Topology, placement?: { readonly beside: Address; readonly costs: CostModel }) => Address,
+  add: (
+    topology: Topology,
+    placement?: { readonly colocateWith: Address; readonly costs: CostModel },
+  ) => Address,
 ) => Address;
 
 /**

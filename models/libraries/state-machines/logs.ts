@@ -45,7 +45,7 @@ export const LOG_ANSWERS = {
   "log: append": ["accepted", "written", "appended", "placed"],
   "log: its end": ["tail", "end", "projection"],
   "log: what came before": ["content"],
-  "log: append or read": ["opResult", "call"],
+  "log: append or read": ["opResult"],
 } as const;
 
 const prefixed = (log: LogName, name: string): string =>

@@ -83,6 +83,11 @@ describe("a state machine on Boki's log", () => {
     expect(result.outputs("comeBack")).toEqual([]);
   });
 
+  test("recovers when a server restarts many times within the engine's processing time", () => {
+    const faults = Array.from({ length: 6 }, (_, i) => fault("crash", "server-1", 40 + i / 10, 0.05));
+    expectConverged(run({ free: false, faults: [fault("pause", "engine-1", 39, 5), ...faults] }));
+  });
+
   test("replays the log across views after a server's host has crashed", () => {
     const faults = [fault("crash", "server-1", 40, 80, { wholeHost: true })];
     const result = run({ faults, settings: { snapshotEvery: 0 } });
