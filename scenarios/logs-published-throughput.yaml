@@ -10,7 +10,7 @@ system: scalog
 seed: 1
 duration: 100ms
 warmup: 150ms
-settings: { patience: 1s }
+settings: { requestTimeout: 1s }
 
 workload:
   - name: writers
@@ -21,16 +21,16 @@ variants:
   - { name: "Scalog, 1 shard", set: { settings.shards: 1, settings.replicas: 2 } }
   - name: "Scalog, 17 shards"
     set: { settings.shards: 17, settings.replicas: 2, workload.writers.arrival.closedLoop.clients: 2000 }
-  - { name: "CORFU, 1 chain", set: { system: corfu, settings: { patience: 1s, chains: 1, replicas: 2 } } }
+  - { name: "CORFU, 1 chain", set: { system: corfu, settings: { requestTimeout: 1s, chains: 1, replicas: 2 } } }
   - name: "CORFU, 16 chains"
     set:
       system: corfu
-      settings: { patience: 1s, chains: 16, replicas: 2, tokenCost: 5500ns }
+      settings: { requestTimeout: 1s, chains: 16, replicas: 2, tokenCost: 5500ns }
       workload.writers.arrival.closedLoop.clients: 2000
   - name: "Erwin, 100 B"
     set:
       system: erwin
-      settings: { patience: 1s, shards: 10, recordSize: 100B, memory: 8MiB }
+      settings: { requestTimeout: 1s, shards: 10, recordSize: 100B, memory: 8MiB }
       workload.writers.arrival.closedLoop.clients: 3000
 
 expect:

@@ -13,7 +13,7 @@ system: corfu
 seed: 1
 duration: 100ms
 warmup: 150ms
-settings: { durable: off, recordSize: 1KiB, patience: 1s }
+settings: { durable: off, recordSize: 1KiB, requestTimeout: 1s }
 
 workload:
   - name: writers
@@ -28,41 +28,41 @@ variants:
     set:
       system: scalog
       settings:
-        { durable: off, recordSize: 1KiB, patience: 1s, shards: 1, reportEvery: 300us, cutEvery: 300us }
+        { durable: off, recordSize: 1KiB, requestTimeout: 1s, shards: 1, reportEvery: 300us, cutEvery: 300us }
   - name: "Scalog, 12 nodes"
     set:
       system: scalog
       settings:
-        { durable: off, recordSize: 1KiB, patience: 1s, shards: 4, reportEvery: 300us, cutEvery: 300us }
+        { durable: off, recordSize: 1KiB, requestTimeout: 1s, shards: 4, reportEvery: 300us, cutEvery: 300us }
   - name: "Scalog, 48 nodes"
     set:
       system: scalog
       settings:
-        { durable: off, recordSize: 1KiB, patience: 1s, shards: 16, reportEvery: 300us, cutEvery: 300us }
+        { durable: off, recordSize: 1KiB, requestTimeout: 1s, shards: 16, reportEvery: 300us, cutEvery: 300us }
   - name: "Scalog, 48 nodes, slow cuts"
     set:
       system: scalog
-      settings: { durable: off, recordSize: 1KiB, patience: 1s, shards: 16, reportEvery: 1ms, cutEvery: 1ms }
+      settings: { durable: off, recordSize: 1KiB, requestTimeout: 1s, shards: 16, reportEvery: 1ms, cutEvery: 1ms }
   - name: "Erwin, 3 nodes"
     set:
       system: erwin
-      settings: { durable: off, recordSize: 1KiB, patience: 1s, shards: 1, memory: 8MiB }
+      settings: { durable: off, recordSize: 1KiB, requestTimeout: 1s, shards: 1, memory: 8MiB }
   - name: "Erwin, 12 nodes"
     set:
       system: erwin
-      settings: { durable: off, recordSize: 1KiB, patience: 1s, shards: 4, memory: 8MiB }
+      settings: { durable: off, recordSize: 1KiB, requestTimeout: 1s, shards: 4, memory: 8MiB }
   - name: "Erwin, 48 nodes"
     set:
       system: erwin
-      settings: { durable: off, recordSize: 1KiB, patience: 1s, shards: 16, memory: 8MiB }
+      settings: { durable: off, recordSize: 1KiB, requestTimeout: 1s, shards: 16, memory: 8MiB }
   - name: "Raft, 3 nodes"
     set:
       system: raft
-      settings: { durable: off, recordSize: 1KiB, patience: 1s, nodes: 3 }
+      settings: { durable: off, recordSize: 1KiB, requestTimeout: 1s, nodes: 3 }
   - name: "Raft, 12 nodes"
     set:
       system: raft
-      settings: { durable: off, recordSize: 1KiB, patience: 1s, nodes: 12 }
+      settings: { durable: off, recordSize: 1KiB, requestTimeout: 1s, nodes: 12 }
 sweep:
   path: workload.writers.arrival.closedLoop.clients
   label: clients

@@ -13,19 +13,19 @@ seed: 1
 duration: 200ms
 warmup: 200ms
 settings:
-  { log: corfu, corfuChains: 16, servers: 10, copies: 10, durable: off, snapshotEvery: 0s, readsAtOnce: 1000 }
+  { log: corfu, corfuChains: 16, servers: 10, replicas: 10, durable: off, snapshotEvery: 0s, maxReadsInFlight: 1000 }
 
 workload:
   - { name: clients, arrival: { closedLoop: { clients: 1000 } }, mix: { add: 100% } }
 
 variants:
   - { name: 8 commands a record }
-  - { name: 1 command a record, set: { settings.recordSize: 512B, settings.appendsAtOnce: 100 } }
+  - { name: 1 command a record, set: { settings.recordSize: 512B, settings.maxAppendsInFlight: 100 } }
   - name: reads beside writes
     set:
       system: replicated-kv
       settings.servers: 18
-      settings.copies: 18
+      settings.replicas: 18
       workload:
         - { name: writers, arrival: { poisson: { rate: 10k/s } }, mix: { put: 100% } }
         - { name: readers, arrival: { closedLoop: { clients: 2000 } }, mix: { get: 100% } }

@@ -55,7 +55,7 @@ export type LogOperationName = (typeof LOG_OPERATIONS)[number];
  * Where in the log an operation is about: before and behind everything, at the record that this body appended last, at the one
  * that it was shown last, or right behind that. With no such record: `start`.
  */
-export const LOG_PLACES = ["start", "tail", "appended", "found", "behindFound"] as const;
+export const LOG_PLACES = ["start", "tail", "appended", "found", "afterFound"] as const;
 export type LogPlace = (typeof LOG_PLACES)[number];
 
 /**

@@ -15,6 +15,10 @@ export interface SettingDetails<Value> {
    * For a constant of the performance model: whether it was measured, read from source, assumed or fitted.
    */
   readonly provenance?: Provenance;
+  /** The setting's name in an earlier release. Scenario and case files may still use it. @internal */
+  readonly formerName?: string;
+  /** The words that an earlier release used, each with its present word. @internal */
+  readonly formerValues?: Readonly<Record<string, string>>;
   /** The values that `bokisim fuzz` tries. Without them, it uses the default. */
   readonly fuzzValues?: readonly Value[];
 }

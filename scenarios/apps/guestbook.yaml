@@ -3,7 +3,7 @@
 name: guestbook
 summary: Notes and their readers; the smallest application that has everything
 variables:
-  words: { whole: [10, 60] } # of a note
+  words: { integer: [10, 60] } # of a note
 stores:
   notes: { kind: mongodb, machine: database }
   newest: { kind: redis, machine: cache }

@@ -10,7 +10,7 @@ summary: A web shop; 13 functions in Go, Node.js and Python
 variables:
   # What is in the session's cart: adds and checkouts are equally likely, so that each further item is half as likely.
   items: { geometric: 1 }
-  categories: { whole: [1, 3] } # of a product
+  categories: { integer: [1, 3] } # of a product
 stores:
   productcatalog-redis: { kind: redis, machine: cache }
   cart-redis: { kind: redis, machine: cache }

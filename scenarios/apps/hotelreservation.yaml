@@ -27,13 +27,13 @@ functions:
           - branch:
               share: 51.7%
               steps:
-                - draw:
+                - sample:
                     hits: { weighted: { 1: 0.6%, 2: 0.6%, 3: 0.6%, 4: 0.6%, 5: 97.6% } }
                     rated: { weighted: { 0: 0.4%, 1: 33.8%, 2: 65.8% } }
                     squares: { weighted: { 100: 25%, 370: 25%, 680: 25%, 1110: 25% } }
               otherwise:
-                - draw: { squares: { weighted: { 1500: 25%, 2300: 25%, 3400: 25%, 5100: 25% } } }
-          - draw:
+                - sample: { squares: { weighted: { 1500: 25%, 2300: 25%, 3400: 25%, 5100: 25% } } }
+          - sample:
               nights:
                 weighted:
                   1: 22.122%
@@ -66,8 +66,8 @@ functions:
           # The nearest hotel for a third of the requests, five of the best for another, the cheapest for the last.
           - branch:
               share: 33%
-              steps: [{ draw: { byDistance: 1, rated: 1 } }]
-              otherwise: [{ draw: { rated: { weighted: { 1: 34%, 5: 33% } } } }]
+              steps: [{ sample: { byDistance: 1, rated: 1 } }]
+              otherwise: [{ sample: { rated: { weighted: { 1: 34%, 5: 33% } } } }]
           - call: recommendation.GetRecommendations
           - call: profile.GetProfiles
           - work: { json: 42 }
@@ -82,7 +82,7 @@ functions:
       Call:
         steps:
           - work: { handler: 1, json: 250 }
-          - draw: { nights: { whole: [1, 5] } }
+          - sample: { nights: { integer: [1, 5] } }
           - call: users.CheckUser
           - call: Reservation.MakeReservation
   geo:

@@ -4,8 +4,8 @@
 name: ledger
 summary: Deposits and balances of accounts, kept in the shared log
 variables:
-  account: { whole: [1, 1000] }
-  book: { whole: [1, 16] }
+  account: { integer: [1, 1000] }
+  book: { integer: [1, 16] }
 logBook: book
 functions:
   Account:

@@ -2,7 +2,7 @@
 # Messages through queues on the shared log (BokiQueue), by functions that begin without knowing anything of the queue.
 name: mail
 summary: Functions that push to and pop from queues on the log
-variables: { shard: { whole: [0, 7] } }
+variables: { shard: { integer: [0, 7] } }
 functions:
   Mail:
     language: go

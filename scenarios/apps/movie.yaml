@@ -4,8 +4,8 @@
 name: movie
 summary: Reviews that workflows put together from parts; 10 Go functions
 variables:
-  user: { whole: [1, 1000] }
-  movie: { whole: [1, 1000] }
+  user: { integer: [1, 1000] }
+  movie: { integer: [1, 1000] }
 stores:
   tables:
     kind: dynamodb

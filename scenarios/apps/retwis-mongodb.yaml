@@ -3,7 +3,7 @@
 name: retwis-mongodb
 summary: A small Twitter on MongoDB with two secondaries
 variables:
-  user: { whole: [0, 9999] }
+  user: { integer: [0, 9999] }
   ofAll: { weighted: { 0: 75%, 1: 25% } }
   users: 10000 # that there are
   posts: 2000 # that there are before anybody comes

@@ -3,7 +3,7 @@
 name: retwis
 summary: A small Twitter on durable objects of the shared log
 variables:
-  user: { whole: [0, 9999] }
+  user: { integer: [0, 9999] }
   ofAll: { weighted: { 0: 75%, 1: 25% } }
   among: 100 # percent of the users that ask for anything
   users: 10000 # that there are

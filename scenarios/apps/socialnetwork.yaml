@@ -9,9 +9,9 @@ name: socialnetwork
 summary: Posts, timelines and followers; 11 C++ functions behind a web server
 variables:
   text: 256 # characters of a post, without its mentions and links
-  mentions: { whole: [1, 6] }
-  urls: { whole: [1, 6] }
-  media: { whole: [1, 5] }
+  mentions: { integer: [1, 6] }
+  urls: { integer: [1, 6] }
+  media: { integer: [1, 5] }
   shortPosts: 0 # 1: posts have 1 to 3 mentions, links and media each, as in the published mix, which sets text to 64
   posts: 100 # in the document of a user
   userFound: 964 # of 1,000 reads of a user's timeline: find a post,
@@ -218,7 +218,7 @@ requests:
       - branch:
           share: shortPosts
           steps:
-            [{ draw: { mentions: { whole: [1, 3] }, urls: { whole: [1, 3] }, media: { whole: [1, 3] } } }]
+            [{ sample: { mentions: { integer: [1, 3] }, urls: { integer: [1, 3] }, media: { integer: [1, 3] } } }]
       - parallel:
           - [{ call: { to: Media.Upload, input: [40, media] } }]
           - [{ call: User.UploadCreator }]

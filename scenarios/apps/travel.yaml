@@ -6,10 +6,10 @@
 name: travel
 summary: Searches, recommendations and bookings of trips as workflows; 10 Go functions
 variables:
-  north: { whole: [0, 480] } # thousandths of degrees
-  east: { whole: [0, 325] }
-  hotel: { whole: [1, 100] }
-  flight: { whole: [1, 100] }
+  north: { integer: [0, 480] } # thousandths of degrees
+  east: { integer: [0, 325] }
+  hotel: { integer: [1, 100] }
+  flight: { integer: [1, 100] }
 stores:
   tables:
     kind: dynamodb

@@ -3,6 +3,7 @@
 import { z } from "zod";
 import type { Setting, Settings } from "../../models/system/settings.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
+import { formerNamesOf } from "../format/fields.ts";
 import type { Layout } from "./layout.ts";
 
 /** The syntax of one system's case files. */
@@ -50,7 +51,10 @@ export const distribution: z.ZodType = z.lazy(() =>
 /** Settings of a model, by the names that it has for them. What is left out is as always. */
 export const settingsOf = (settings: Settings): Record<string, z.ZodType> =>
   Object.fromEntries(
-    Object.entries(settings).map(([name, each]) => [name, settingOf(name, each).optional()]),
+    Object.entries(settings).map(([name, each]) => [
+      name,
+      settingOf(name, each).optional().meta(formerNamesOf(each)),
+    ]),
   );
 
 function settingOf(name: string, { kind, words }: Setting): z.ZodType {

@@ -10,11 +10,13 @@ import type { Mistake } from "../../models/system/fuzz/fuzzing.ts";
 import type { Verdict } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import { DEFAULT_SYSTEM } from "../format/defaults.ts";
+import { standardize } from "../format/deprecated-names.ts";
 import { keyOf, problemAt, readSource } from "../format/files/source.ts";
 import { yamlText } from "../format/files/yaml-text.ts";
 import type { Path } from "../format/findings.ts";
 import type { Problem } from "../format/input-error.ts";
 import { ScenarioError, shown, suggestion } from "../format/problems.ts";
+import { formatOf } from "../format/zod-format.ts";
 import { BOKISIM_VERSION } from "../version.ts";
 import type { CaseSyntax } from "./case-fields.ts";
 import { caseFields, expectedFields } from "./case-fields.ts";
@@ -102,18 +104,23 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
     layout === undefined || written !== found
       ? written
       : { system: name, ...upgraded(found as object as Readonly<Record<string, unknown>>, layout) };
-  const whole = { ...rest, case: given };
+  const syntax = systems.syntaxOf(system);
+  // Only settings have been renamed.
+  const settingsFormat = formatOf(z.object({ case: z.object({ settings: syntax.fields.settings }) }));
+  const { content: whole, duplicates, writtenPath } = standardize(settingsFormat, { ...rest, case: given });
+  if (duplicates.length > 0)
+    throw new ScenarioError(duplicates.map(({ path, message }) => problemOf(path, message)));
   const parsed = z
-    .strictObject({ case: caseFields(system, systems.syntaxOf(system)), expected: expectedFields.optional() })
+    .strictObject({ case: caseFields(system, syntax), expected: expectedFields.optional() })
     .safeParse(whole);
   if (!parsed.success) {
     throw new ScenarioError(
-      parsed.error.issues.map((issue) => problemOf(issue.path as Path, messageOf(issue, whole))),
+      parsed.error.issues.map((issue) => problemOf(writtenPath(issue.path as Path), messageOf(issue, whole))),
     );
   }
   const subject = { ...system.fuzz.empty, ...parsed.data.case } as Case;
   const wrong = system.fuzz.validate(subject) ?? strangerIn(subject, system.fuzz.namesIn(subject));
-  if (wrong !== undefined) throw mistake(["case", ...wrong.path], wrong.message);
+  if (wrong !== undefined) throw mistake(writtenPath(["case", ...wrong.path]), wrong.message);
   return { system, case: subject, expected: parsed.data.expected };
 
   function nearestSpan(path: Path) {

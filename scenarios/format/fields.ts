@@ -21,7 +21,20 @@ export interface FieldDoc {
   readonly source?: string;
   /** The default, where it is not a value that could be written. */
   readonly otherwise?: string;
+  /** A deprecated name that files may still use for this field (deprecated-names.ts). */
+  readonly formerName?: string;
+  /** Deprecated values that files may still use, each with its standard value. */
+  readonly formerValues?: Readonly<Record<string, string>>;
 }
+
+/** Returns the keywords that declare a setting's deprecated names, for the schema of its field. */
+export const formerNamesOf = ({
+  formerName,
+  formerValues,
+}: Pick<FieldDoc, "formerName" | "formerValues">): Pick<FieldDoc, "formerName" | "formerValues"> => ({
+  ...(formerName !== undefined && { formerName }),
+  ...(formerValues !== undefined && { formerValues }),
+});
 
 /** Keywords of a scalar for the JSON Schema; `kind` is its column in the reference. */
 interface ScalarDoc extends FieldDoc {

@@ -25,6 +25,8 @@ export interface FieldSchema {
   readonly source?: string;
   readonly otherwise?: string;
   readonly hidden?: boolean;
+  readonly formerName?: string;
+  readonly formerValues?: Readonly<Record<string, string>>;
 }
 
 /** A file format, described: what can stand where. */
@@ -33,6 +35,10 @@ export interface Format {
   described(): FieldSchema;
   /** The schema itself where another one only refers to it. */
   resolved(schema: FieldSchema): FieldSchema;
+  /** Returns the alternative schemas for the value at a path. Empty if the format has no such field. */
+  schemasAt(path: Path): readonly FieldSchema[];
+  /** Returns the alternative schemas for one field or list entry of a value that has `schemas`. */
+  schemasIn(schemas: readonly FieldSchema[], step: string | number): readonly FieldSchema[];
   /** What can stand in a field that was wrong; undefined for none: it has a default, or there is no simple value. */
   substituteAt(path: Path): unknown;
   /** Names of the fields that the mapping at `path` may have; empty where any name is right. */
@@ -71,10 +77,12 @@ export function createFormat(describe: () => unknown): Format {
     });
   }
 
+  function schemasIn(schemas: readonly FieldSchema[], step: string | number): FieldSchema[] {
+    return schemas.flatMap((schema) => stepInto(schema, step)).flatMap(alternatives);
+  }
+
   function schemasAt(path: Path): FieldSchema[] {
-    let schemas: readonly FieldSchema[] = [described()];
-    for (const step of path) schemas = schemas.flatMap((schema) => stepInto(schema, step));
-    return schemas.flatMap(alternatives);
+    return path.reduce(schemasIn, alternatives(described()));
   }
 
   function withDefaults(value: unknown, schema: FieldSchema): unknown {
@@ -93,6 +101,8 @@ export function createFormat(describe: () => unknown): Format {
   return {
     described,
     resolved,
+    schemasAt,
+    schemasIn,
     substituteAt(path) {
       const schemas = schemasAt(path);
       if (schemas.some((schema) => schema.default !== undefined)) return undefined;
@@ -113,15 +123,16 @@ export type JsonSchema = Readonly<Record<string, unknown>>;
 /** As editors want it: standard keywords only, and no hidden fields. */
 export const editorSchema = (format: Format): JsonSchema => forEditors(format.described()) as JsonSchema;
 
-const OWN_KEYWORDS = new Set(["kind", "example", "source", "otherwise", "hidden"]);
+const OWN_KEYWORDS = new Set(["kind", "example", "source", "otherwise", "hidden", "formerName"]);
 
 function forEditors(schema: unknown): unknown {
   if (Array.isArray(schema)) return schema.map(forEditors);
   if (typeof schema !== "object" || schema === null) return schema;
-  const { source, otherwise, example } = schema as FieldSchema;
+  const { source, otherwise, example, properties = {}, formerValues } = schema as FieldSchema;
   const result: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(schema)) {
     if (OWN_KEYWORDS.has(name) && typeof value !== "object") continue;
+    if (name === "formerValues") continue;
     if ((value as FieldSchema | null)?.hidden === true) continue;
     // Zod emits this for every record. yaml-language-server would reject numeric YAML keys because of it.
     if (name === "propertyNames" && isDeepStrictEqual(value, { type: "string" })) continue;
@@ -133,5 +144,20 @@ function forEditors(schema: unknown): unknown {
     if (otherwise !== undefined) result.description += ` Default: ${otherwise}.`;
     if (source !== undefined) result.description += ` (${source})`;
   }
+  for (const [name, { formerName }] of Object.entries(properties)) {
+    if (typeof formerName !== "string" || Object.hasOwn(properties, formerName)) continue;
+    const fields = result.properties as Record<string, JsonSchema>;
+    fields[formerName] = { ...fields[name], ...deprecatedFor(name) };
+  }
+  if (formerValues !== undefined) {
+    const old = Object.entries(formerValues).map(([value, now]) => ({ const: value, ...deprecatedFor(now) }));
+    result.anyOf = [{ enum: result.enum }, ...old];
+    delete result.enum;
+  }
   return result;
 }
+
+const deprecatedFor = (standard: string): JsonSchema => ({
+  deprecated: true,
+  description: `Deprecated. Use \`${standard}\`.`,
+});

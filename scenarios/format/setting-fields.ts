@@ -5,7 +5,7 @@ import type { Setting, Settings, ValuesOf } from "../../models/system/settings.t
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { writtenDistribution } from "./distribution-field.ts";
 import { FACTORS, TIMES } from "./distribution-fields.ts";
-import { count, decimal, type FieldDoc, onOff, quantity, share, word } from "./fields.ts";
+import { count, decimal, type FieldDoc, formerNamesOf, onOff, quantity, share, word } from "./fields.ts";
 import {
   BIT_RATE,
   BYTE_RATE,
@@ -88,6 +88,7 @@ function settingField(setting: Setting, otherwise?: string): z.ZodType {
     description: description,
     ...(source === undefined ? {} : { source }),
     ...(otherwise === undefined ? {} : { otherwise }),
+    ...formerNamesOf(setting),
   };
   const field = KINDS[kind].field(doc, setting);
   return otherwise === undefined ? field.prefault(KINDS[kind].written(byDefault)) : field.optional();

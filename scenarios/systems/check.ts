@@ -1,6 +1,7 @@
 /** Checks the content of a scenario against the format of its system, and says in our own words what is wrong. */
 
 import { isDeepStrictEqual } from "node:util";
+import { standardize } from "../format/deprecated-names.ts";
 import type { Path } from "../format/findings.ts";
 import { type Finding, findingsOf, misspeltOf, overlap, valueAt } from "../format/findings.ts";
 import type { AnyScenario } from "../format/scenario.ts";
@@ -11,7 +12,18 @@ export type Checked =
   | { readonly ok: false; readonly findings: readonly Finding[] };
 
 /** Either the scenario that the content stands for, or everything that is wrong with it. Variants are not looked into. */
-export function check(form: ScenarioSyntax, content: Readonly<Record<string, unknown>>, from: From): Checked {
+export function check(form: ScenarioSyntax, written: Readonly<Record<string, unknown>>, from: From): Checked {
+  const { content, duplicates, asWritten } = standardize(form.format, written);
+  const checked = checkStandardized(form, content, from);
+  if (checked.ok && duplicates.length === 0) return { ...checked, remarks: checked.remarks.map(asWritten) };
+  return { ok: false, findings: [...duplicates, ...(checked.ok ? [] : checked.findings.map(asWritten))] };
+}
+
+function checkStandardized(
+  form: ScenarioSyntax,
+  content: Readonly<Record<string, unknown>>,
+  from: From,
+): Checked {
   const parsed = form.fields.safeParse(content);
   if (parsed.success) {
     const written = form.format.withDefaults(content) as Record<string, unknown>;

@@ -5,6 +5,7 @@ import { allSystems, findSystem } from "../../models/registry.ts";
 import { isCaseText } from "../cases/case-text.ts";
 import { isApplicationText } from "../format/application-text.ts";
 import { DEFAULT_SYSTEM } from "../format/defaults.ts";
+import { duplicateMessage, isDeprecatedName, spelledAsIn } from "../format/deprecated-names.ts";
 import type { NamedTexts } from "../format/files/named-files.ts";
 import { fileNamed, NamedFiles } from "../format/files/named-files.ts";
 import { keyOf, problemAt, readSource, type Source, spanAt } from "../format/files/source.ts";
@@ -14,7 +15,7 @@ import type { Problem } from "../format/input-error.ts";
 import { idleClockError } from "../format/measured.ts";
 import { ScenarioError, shown, suggestion } from "../format/problems.ts";
 import type { AnyScenario, VariantOf } from "../format/scenario.ts";
-import { applySetting, readSetting } from "../format/settings.ts";
+import { type Applied, applySetting, readSetting } from "../format/settings.ts";
 import {
   countVariants,
   findNamed,
@@ -62,6 +63,11 @@ function syntaxFor({
 }: Readonly<Record<string, unknown>>): ScenarioSyntax | undefined {
   const found = findSystem(system);
   return found && scenarioSyntaxOf(found);
+}
+
+/** Sets a field in place, under whichever of its standard and deprecated names the content already uses. */
+function applyOverride(content: Record<string, unknown>, dotted: string, value: unknown): Applied {
+  return applySetting(content, spelledAsIn(content, syntaxFor(content)?.format, dotted), value);
 }
 
 /** Those that a scenario names, which was read from the file. */
@@ -175,7 +181,7 @@ class Loader {
         continue;
       }
       const { path: dotted, value } = setting;
-      const applied = applySetting(content, dotted, value);
+      const applied = applyOverride(content, dotted, value);
       if (!applied.ok) {
         this.problems.push({ where: text, path: "", message: applied.reason });
         continue;
@@ -188,7 +194,8 @@ class Loader {
 
   checkBase(content: Record<string, unknown>): AnyScenario | undefined {
     const names = (path: Path) => syntaxFor(content)?.format.fieldNamesAt(path) ?? [];
-    for (const finding of unknownAmong(this.empty, names))
+    const empty = this.empty.filter((path) => !isDeprecatedName(syntaxFor(content)?.format, path));
+    for (const finding of unknownAmong(empty, names))
       this.problems.push(this.place(finding, content, this.commandLine));
     const checked = this.check(content);
     if (checked.ok) {
@@ -279,10 +286,22 @@ class Loader {
     const content = structuredClone(base);
     const overrides: Override[] = [...this.commandLine];
     const before = this.problems.length;
-    for (const { dotted, value, at } of plan.settings) {
-      const applied = /^(variants|sweep|name)\b/.test(dotted)
-        ? { ok: false as const, reason: `a variant cannot change ${dotted}` }
-        : applySetting(content, dotted, value);
+    const spell = (dotted: string): string => spelledAsIn(content, syntaxFor(content)?.format, dotted);
+    for (const [i, { dotted, value, at }] of plan.settings.entries()) {
+      // An earlier entry of the same `set` that names this field by its other name.
+      const twin = plan.settings
+        .slice(0, i)
+        .find(
+          (other) =>
+            other.dotted !== dotted &&
+            overlap(other.at, at.slice(0, -1)) &&
+            spell(other.dotted) === spell(dotted),
+        );
+      const applied: Applied = /^(variants|sweep|name)\b/.test(dotted)
+        ? { ok: false, reason: `a variant cannot change ${dotted}` }
+        : twin !== undefined
+          ? { ok: false, reason: duplicateMessage(twin.dotted, dotted) }
+          : applyOverride(content, dotted, value);
       if (applied.ok) overrides.push({ path: applied.path, origin: { at } });
       else this.add(this.place({ path: at, at: "key", message: applied.reason }, this.source.value, []));
     }
@@ -293,7 +312,7 @@ class Loader {
     );
     if (isAlone) {
       for (const given of contested) {
-        applySetting(content, given.dotted, given.value);
+        applyOverride(content, given.dotted, given.value);
         overrides.push(given);
         // Last, as it is applied last.
         settings.delete(given.dotted);
@@ -348,7 +367,7 @@ class Loader {
     for (const { path, origin } of this.commandLine) {
       const everywhere = plans.every(({ settings }) =>
         settings.some(({ dotted }) => {
-          const applied = applySetting(structuredClone(content), dotted, undefined);
+          const applied = applyOverride(structuredClone(content), dotted, undefined);
           return applied.ok && applied.path.length <= path.length && overlap(applied.path, path);
         }),
       );

@@ -115,7 +115,7 @@ describe("the JSON Schema", () => {
     ["call: Feed.Add", "cal: Feed.Add"],
     ["call: Feed.Add", "call: Feed"],
     ["kind: redis", "kind: postgres"],
-    ["whole: [10, 60]", "whole: [10]"],
+    ["integer: [10, 60]", "integer: [10]"],
     ["branch: { share: 5%, steps:", "branch: { share: 5%, then:"],
   ])("refuses %j replaced by %j in an application", (from, to) => {
     const text = readFileSync(join(SCENARIOS, "apps/guestbook.yaml"), "utf8");

@@ -46,7 +46,7 @@ useFunctions({
 const runFor = (program: string) => ({ steps: [{ run: { program, with: { book: "book" } } }] });
 const library = {
   name: "loans",
-  variables: { book: { whole: [1, 100] } },
+  variables: { book: { integer: [1, 100] } },
   stores: { tables: { kind: "dynamodb" } },
   functions: { Library: { language: "go", methods: { Lend: runFor("lend"), Find: runFor("find") } } },
   requests: { lend: { call: "Library.Lend" } },

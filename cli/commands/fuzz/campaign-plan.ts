@@ -61,7 +61,7 @@ function campaignOf(
   loaded: AnyScenario | undefined,
   options: FuzzOptions,
 ): Campaign {
-  const { seed, mutation = "none", profile, defect = [], calm } = options;
+  const { seed, mutation = "none", profile, defect = [], faults } = options;
   const name = options.system ?? loaded?.system ?? DEFAULT_SYSTEM;
   const system = findFuzzTarget(name);
   if (system === undefined) {
@@ -94,7 +94,7 @@ function campaignOf(
     ...released,
     ...(switched.length > 0 && { defects: switched }),
   };
-  return { system: name, seed, mutation: bug, calm: calm === true, given };
+  return { system: name, seed, mutation: bug, calm: faults === false, given };
 }
 
 /** Finds a bug by name or number, such as `deadWorkerRuns`, `4` or `B4`. Unnumbered bugs count from 1. */

@@ -1,7 +1,7 @@
 /** `bokisim fuzz`: parses the options and chooses what to fuzz. */
 
 import { join } from "node:path";
-import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
+import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { EXIT_CODES_HELP } from "../../exit-codes.ts";
@@ -65,7 +65,8 @@ export function addFuzz(program: Command, services: Services, finish: (status: n
     .option("--profile <name>", "intended, or published: with all defects of the released code", profile)
     .option("--mutation <id>", "switch on a known bug, by number or name")
     .option("--defect <id>", "switch on a defect of the released code; may be repeated", collect)
-    .option("--calm", "workloads only: no faults, no reconfigurations")
+    .option("--no-faults", "generate workloads only, without faults or reconfigurations")
+    .addOption(new Option("--calm").implies({ faults: false }).hideHelp())
     .option("--out <directory>", "where to save failing cases", parseDirectory, join("out", "fuzz"))
     .option(
       "--shrink <runs>",

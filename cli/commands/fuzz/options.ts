@@ -14,7 +14,7 @@ export interface FuzzOptions {
   readonly profile?: string | undefined;
   readonly mutation?: string | undefined;
   readonly defect?: readonly string[] | undefined;
-  readonly calm?: true | undefined;
+  readonly faults?: boolean;
   readonly out: string;
   readonly shrink?: number | undefined;
   readonly json?: true | undefined;
@@ -31,7 +31,7 @@ export function commandOf(
   options: FuzzOptions,
   system = DEFAULT_SYSTEM,
 ): string {
-  const { seed, set = [], variant, profile, mutation, calm, defect = [] } = options;
+  const { seed, set = [], variant, profile, mutation, faults, defect = [] } = options;
   return [
     "bokisim fuzz",
     ...(system === DEFAULT_SYSTEM ? [] : [`--system ${system}`]),
@@ -41,7 +41,7 @@ export function commandOf(
     ...(variant === undefined ? [] : [`--variant ${shellWord(variant)}`]),
     ...(profile === undefined ? [] : [`--profile ${profile}`]),
     ...(mutation === undefined ? [] : [`--mutation ${mutation}`]),
-    ...(calm ? ["--calm"] : []),
+    ...(faults === false ? ["--no-faults"] : []),
     ...defect.map((id) => `--defect ${id}`),
     ...loadWords(options),
   ].join(" ");

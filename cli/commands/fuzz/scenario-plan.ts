@@ -56,11 +56,16 @@ export function scenarioPlan(
 
 /** Rejects options that only apply to campaigns, and scenarios in which nothing could fail. */
 function checkOptions(scenario: AnyScenario, name: string, options: FuzzOptions): void {
-  const { mutation, profile, defect, calm } = options;
-  const given = Object.entries({ mutation, profile, defect, calm }).find(([, value]) => value !== undefined);
+  const { mutation, profile, defect, faults } = options;
+  const given = Object.entries({
+    mutation,
+    profile,
+    defect,
+    "no-faults": faults === false || undefined,
+  }).find(([, value]) => value !== undefined);
   if (given !== undefined) {
     const instead =
-      given[0] === "calm" ? "`bokisim run` runs it without faults" : `--set ${given[0]}=... does that`;
+      given[0] === "no-faults" ? "`bokisim run` runs it without faults" : `--set ${given[0]}=... does that`;
     throw new InputError(`--${given[0]} is for campaigns of a system, and ${name} is a scenario: ${instead}`);
   }
   const judges = variantsOf(scenario).map(({ scenario: alone }) => alone);

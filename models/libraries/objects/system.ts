@@ -41,10 +41,14 @@ const MUTATIONS = {
 export const bokiStore = defineSystem({
   name: "boki-store",
   summary: "BokiStore: what its clients do, on a log that never fails",
-  settings: { patience: time(100 * MILLISECOND, "A client waits for the log this long.") },
+  settings: {
+    requestTimeout: time(100 * MILLISECOND, "A client waits for the log this long.", {
+      formerName: "patience",
+    }),
+  },
   build: ({ settings, mutation, add }): Topology => ({
     log: add("log", { machine: log, config: undefined }),
-    patienceNanos: settings.patience,
+    patienceNanos: settings.requestTimeout,
     options: mutation === undefined ? {} : { mutation: mutation as ObjectsMutation },
   }),
   operations: {

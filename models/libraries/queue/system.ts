@@ -48,7 +48,9 @@ export const bokiQueue = defineSystem({
   summary: "BokiQueue: what its clients do, on a log that never fails",
   settings: {
     shards: count(1, "Shards of the queue.", { min: 1, max: 64, fuzzValues: [1, 2] }),
-    patience: time(100 * MILLISECOND, "A client waits for the log this long."),
+    requestTimeout: time(100 * MILLISECOND, "A client waits for the log this long.", {
+      formerName: "patience",
+    }),
     rest: time(100 * MILLISECOND, "A vacuum so soon after another one does nothing.", {
       fuzzValues: [0, 2 * MILLISECOND, 20 * MILLISECOND],
     }),
@@ -59,7 +61,7 @@ export const bokiQueue = defineSystem({
   build: ({ settings, mutation, add }): Topology => ({
     log: add("log", { machine: log, config: undefined }),
     shards: settings.shards,
-    patienceNanos: settings.patience,
+    patienceNanos: settings.requestTimeout,
     restNanos: settings.rest,
     leaseNanos: settings.lease,
     mutation: mutation as Topology["mutation"],

@@ -85,7 +85,7 @@ export const bokiLog: Log<typeof settings, BokiTopology> = {
         storageThreads: values.storageThreads,
         zookeeperSessionTimeoutNanos: values.zookeeperSessionTimeout,
         journal: values.durable,
-        operationTimeoutNanos: values.giveUp,
+        operationTimeoutNanos: values.operationTimeout,
       },
       "server",
     );
@@ -94,9 +94,9 @@ export const bokiLog: Log<typeof settings, BokiTopology> = {
       const topology = {
         engine,
         recordBytes: values.recordSize,
-        patienceNanos: values.patience,
+        patienceNanos: values.requestTimeout,
         retryWaitNanos: values.retryWait,
-        giveUpNanos: values.giveUp,
+        giveUpNanos: values.operationTimeout,
       };
       const server = add(topology, { colocateWith: engine, costs: SERVER_COSTS });
       workers.push(server);
@@ -133,10 +133,10 @@ function conflicts(values: Values, servers: number): Conflict<typeof settings>[]
         message: `${values[field]} replicas need as many ${role}, but there are only ${nodes}`,
       });
   }
-  if (values.giveUp <= values.patience)
+  if (values.operationTimeout <= values.requestTimeout)
     found.push({
-      field: "giveUp",
-      related: ["patience"],
+      field: "operationTimeout",
+      related: ["requestTimeout"],
       message: "operations would time out before their first retry",
     });
   return found;

@@ -59,7 +59,10 @@ export const LOG_SETTINGS: Settings & typeof SHARED_SETTINGS & { readonly log: S
     NAMES.flatMap((log) =>
       Object.entries<Setting>(LOGS[log].settings)
         .filter(([name]) => !(name in SHARED_SETTINGS))
-        .map(([name, setting]) => [prefixed(log, name), setting]),
+        .map(([name, setting]) => [
+          prefixed(log, name),
+          { ...setting, ...(setting.formerName && { formerName: prefixed(log, setting.formerName) }) },
+        ]),
     ),
   ),
 };

@@ -30,8 +30,8 @@ export interface ServerConfig {
   readonly commandBytes: Bytes;
   /** The batch size limit. */
   readonly commandsPerRecord: number;
-  readonly appendsAtOnce: number;
-  readonly readsAtOnce: number;
+  readonly maxAppendsInFlight: number;
+  readonly maxReadsInFlight: number;
   readonly mutation: Mutation | undefined;
 }
 

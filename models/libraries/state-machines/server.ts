@@ -139,11 +139,11 @@ export function createServer(
   }
 
   /**
-   * Batches commands: those that arrive while `appendsAtOnce` appends are in flight share the next record.
+   * Batches commands: those that arrive while `maxAppendsInFlight` appends are in flight share the next record.
    */
   function appendNext(state: ServerState, out: Out): void {
-    const { commandsPerRecord, appendsAtOnce } = state.config;
-    while (state.commands.length > 0 && state.appending < appendsAtOnce) {
+    const { commandsPerRecord, maxAppendsInFlight } = state.config;
+    while (state.commands.length > 0 && state.appending < maxAppendsInFlight) {
       const commands = state.commands.slice(0, commandsPerRecord);
       state.commands = state.commands.slice(commandsPerRecord);
       appendRecord(state, commands, out);
@@ -167,7 +167,7 @@ export function createServer(
 
   function readNext(state: ServerState, out: Out): void {
     const { early, config } = state;
-    while (state.read < state.end && state.reading < config.readsAtOnce && !state.isRestoring) {
+    while (state.read < state.end && state.reading < config.maxReadsInFlight && !state.isRestoring) {
       const position = state.read++;
       if (early.has(position)) continue;
       state.reading++;

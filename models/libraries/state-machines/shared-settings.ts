@@ -6,7 +6,7 @@ import { raft } from "../../logs/raft/raft.ts";
 import { scalog } from "../../logs/scalog/scalog.ts";
 import type { Setting } from "../../system/settings.ts";
 
-type Name = "durable" | "recordSize" | "patience" | "retryWait" | "giveUp";
+type Name = "durable" | "recordSize" | "requestTimeout" | "retryWait" | "operationTimeout";
 
 /** Takes the default from Raft. The fuzzer tries only the values that it tries on each of these logs alone. */
 function shared<N extends Name>(name: N, description: string): (typeof raft.settings)[N] {
@@ -20,10 +20,10 @@ function shared<N extends Name>(name: N, description: string): (typeof raft.sett
 export const SHARED_SETTINGS = {
   durable: shared("durable", "The log acknowledges a record once it is on disk; off: once it is in memory."),
   recordSize: shared("recordSize", "Size of a log record in messages and on disk."),
-  patience: shared("patience", "Request timeout, after which a client or server retries."),
+  requestTimeout: shared("requestTimeout", "Request timeout, after which a client or server retries."),
   retryWait: shared(
     "retryWait",
-    "Initial backoff while the log is unavailable. It doubles up to `patience`.",
+    "Initial backoff while the log is unavailable. It doubles up to `requestTimeout`.",
   ),
-  giveUp: shared("giveUp", "Operation timeout, including all retries."),
+  operationTimeout: shared("operationTimeout", "Operation timeout, including all retries."),
 };

@@ -26,9 +26,10 @@ const OWN_SETTINGS = {
     max: 10_000,
     fuzzValues: [1, 2, 5],
   }),
-  copies: count(3, "Replicas of each state machine, each on a different server.", {
+  replicas: count(3, "Replicas of each state machine, each on a different server.", {
     min: 1,
     fuzzValues: [1, 2, 3],
+    formerName: "copies",
   }),
   commandSize: size(
     512,
@@ -39,15 +40,20 @@ const OWN_SETTINGS = {
     },
   ),
   applyCost: cost(1 * MICROSECOND, "CPU time to apply a command on each replica."),
-  appendsAtOnce: count(
+  maxAppendsInFlight: count(
     2,
     "Appends that a server has in flight at most. Further commands are batched into the next record.",
     {
       min: 1,
       fuzzValues: [1, 2, 8],
+      formerName: "appendsAtOnce",
     },
   ),
-  readsAtOnce: count(64, "Reads that a server has in flight at most.", { min: 1, fuzzValues: [1, 8] }),
+  maxReadsInFlight: count(64, "Reads that a server has in flight at most.", {
+    min: 1,
+    fuzzValues: [1, 8],
+    formerName: "readsAtOnce",
+  }),
   followEvery: time(
     10 * MILLISECOND,
     "How often a server polls the log's tail, which bounds the age of stale reads.",
@@ -107,12 +113,12 @@ export function defineStateMachine<State extends object>(
     summary: machine.summary,
     settings,
     conflicts(values) {
-      const { servers, copies, commandSize, recordSize } = values;
+      const { servers, replicas, commandSize, recordSize } = values;
       return [
-        ...(copies > servers && copies !== OWN_SETTINGS.copies.byDefault
+        ...(replicas > servers && replicas !== OWN_SETTINGS.replicas.byDefault
           ? [
               {
-                field: "copies" as const,
+                field: "replicas" as const,
                 related: ["servers" as const],
                 message: `there are only ${servers} servers`,
               },
@@ -128,7 +134,7 @@ export function defineStateMachine<State extends object>(
     build(deployment) {
       const { settings: values, mutation, add } = deployment;
       const { servers, machines, commandSize, recordSize, snapshotEvery, snapshotSize } = values;
-      const copies = Math.min(values.copies, servers);
+      const replicas = Math.min(values.replicas, servers);
       const hosts: Address[][] = Array.from({ length: machines }, () => []);
       const log = chosenLog(values);
       const attachServer = log.build(deployment);
@@ -138,21 +144,21 @@ export function defineStateMachine<State extends object>(
         snapshots: snapshotEvery === 0 ? undefined : values.snapshotsIn === "log" ? "log" : addStore(),
         snapshotEveryNanos: snapshotEvery,
         snapshotBytes: snapshotSize,
-        patienceNanos: values.patience,
+        patienceNanos: values.requestTimeout,
         followEveryNanos: values.followEvery,
         applyNanos: values.applyCost,
         recordBytes: recordSize,
         commandBytes: commandSize,
         commandsPerRecord: Math.floor(recordSize / commandSize),
-        appendsAtOnce: values.appendsAtOnce,
-        readsAtOnce: values.readsAtOnce,
+        maxAppendsInFlight: values.maxAppendsInFlight,
+        maxReadsInFlight: values.maxReadsInFlight,
         mutation: mutation as Mutation | undefined,
       } as const;
       const server = createServer(machine, log.client);
       for (let index = 0; index < servers; index++) {
         // Replicas are placed round-robin, so those of one state machine are on different servers.
         const own = hosts.flatMap((_, number) =>
-          (index - ((number * copies) % servers) + servers) % servers < copies ? [number] : [],
+          (index - ((number * replicas) % servers) + servers) % servers < replicas ? [number] : [],
         );
         const address = attachServer(index, (topology, placement) =>
           add("server", {
@@ -166,8 +172,8 @@ export function defineStateMachine<State extends object>(
       return {
         hosts,
         commandBytes: commandSize,
-        patienceNanos: values.patience,
-        giveUpNanos: values.giveUp,
+        patienceNanos: values.requestTimeout,
+        giveUpNanos: values.operationTimeout,
       };
 
       function addStore(): Address {

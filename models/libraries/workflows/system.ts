@@ -53,7 +53,7 @@ const UNSAFE = {
 
 const SETTINGS = {
   workers: count(2, "Workers that run functions.", { min: 1, max: 64, fuzzValues: [1, 2, 3] }),
-  patience: time(SECOND, "A function waits for an answer this long."),
+  requestTimeout: time(SECOND, "A function waits for an answer this long.", { formerName: "patience" }),
   retryAfter: time(SECOND, "A client that has no answer asks again after this time.", {
     fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND, SECOND],
   }),
@@ -96,7 +96,7 @@ function workflowsOn(
     ...about,
     settings: library === "beldi" ? { ...SETTINGS, ...BELDI_SETTINGS } : SETTINGS,
     build({ settings, mutation, add }): Topology {
-      const { patience: patienceNanos, retryAfter: retryAfterNanos, restartAfter } = settings;
+      const { requestTimeout: patienceNanos, retryAfter: retryAfterNanos, restartAfter } = settings;
       const { rowCapacity = WORKFLOW_DEFAULTS.rowCapacity } = settings as Partial<
         ValuesOf<typeof BELDI_SETTINGS>
       >;

@@ -50,17 +50,17 @@ const settings = {
   recordSize: size(4_096, "What a record takes in messages and on disk.", {
     source: `${PAPER}: an entry is a page of flash, into which clients pack small records`,
   }),
-  patience: time(
+  requestTimeout: time(
     100 * MILLISECOND,
     "How long a client waits for an answer before it looks for a newer projection and tries again.",
-    { fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND] },
+    { fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND], formerName: "patience" },
   ),
   fillWait: time(100 * MILLISECOND, "How long a reader waits at a hole before it fills it.", {
     source: "Tango, SOSP'13; CorfuDB waits 10 s",
     fuzzValues: [MILLISECOND, 20 * MILLISECOND, 100 * MILLISECOND],
   }),
   retryWait: time(MILLISECOND, "The first wait before something is tried again.", { min: 1_000 }),
-  giveUp: time(10 * SECOND, "After this a client gives an operation up."),
+  operationTimeout: time(10 * SECOND, "After this a client gives an operation up.", { formerName: "giveUp" }),
   probeEvery: time(100 * MILLISECOND, "How often a manager looks whether everybody answers.", {
     fuzzValues: [5 * MILLISECOND, 50 * MILLISECOND],
   }),
@@ -123,14 +123,14 @@ export const corfu = defineSystem({
   summary: "CORFU: a sequencer hands out positions, and clients write them to chains of storage units",
   settings,
 
-  conflicts({ patience, fillWait, giveUp }) {
+  conflicts({ requestTimeout, fillWait, operationTimeout }) {
     const waits = [
-      ["patience", patience, "clients give up before they have tried again"],
+      ["requestTimeout", requestTimeout, "clients give up before they have tried again"],
       ["fillWait", fillWait, "readers give up before they may fill a hole"],
     ] as const;
     return waits
-      .filter(([, nanos]) => giveUp <= nanos)
-      .map(([related, , message]) => ({ field: "giveUp", related: [related], message }));
+      .filter(([, nanos]) => operationTimeout <= nanos)
+      .map(([related, , message]) => ({ field: "operationTimeout", related: [related], message }));
   },
 
   build({ settings, mutation: named, add }): CorfuTopology {
@@ -166,7 +166,7 @@ export const corfu = defineSystem({
       next: 0,
       spares: units.slice(chains * replicas),
     };
-    const writer = { patienceNanos: settings.patience, recordBytes, mutation };
+    const writer = { patienceNanos: settings.requestTimeout, recordBytes, mutation };
     const register = add("auxiliary", {
       machine: auxiliaryOf<Projection>(),
       config: { first, replaces: mutation === "projectionReplaced" },
@@ -191,7 +191,7 @@ export const corfu = defineSystem({
       first,
       fillWaitNanos: settings.fillWait,
       retryWaitNanos: settings.retryWait,
-      giveUpNanos: settings.giveUp,
+      giveUpNanos: settings.operationTimeout,
     };
   },
 

@@ -39,7 +39,12 @@ const settings = {
     min: 1,
     fuzzValues: [1, 2, 3],
   }),
-  copies: count(3, "Storage servers in a shard.", { min: 1, source: PAPER, fuzzValues: [1, 2, 3] }),
+  shardReplicas: count(3, "Storage servers in a shard.", {
+    min: 1,
+    source: PAPER,
+    fuzzValues: [1, 2, 3],
+    formerName: "copies",
+  }),
   durable: onOff(true, "Storage servers answer when records are on disk; off: when they are in memory.", {
     fuzzValues: [true, false],
   }),
@@ -53,17 +58,18 @@ const settings = {
     min: 1_000,
     fuzzValues: [5 * MILLISECOND],
   }),
-  patience: time(
+  requestTimeout: time(
     100 * MILLISECOND,
     "How long a client waits for an answer before it looks for a newer view.",
     {
       fuzzValues: [MILLISECOND, 10 * MILLISECOND],
+      formerName: "patience",
     },
   ),
   retryWait: time(MILLISECOND, "How long a client waits for a newer view before it tries again.", {
     min: 1_000,
   }),
-  giveUp: time(10 * SECOND, "After this a client gives an operation up."),
+  operationTimeout: time(10 * SECOND, "After this a client gives an operation up.", { formerName: "giveUp" }),
   probeEvery: time(100 * MILLISECOND, "How often the controller looks whether all replicas answer.", {
     fuzzValues: [5 * MILLISECOND, 50 * MILLISECOND],
   }),
@@ -143,7 +149,7 @@ export const erwin = defineSystem({
     const shards = several(settings.shards, () => 0).map(() => {
       const members: Address[] = [];
       const config = { members, durable, recordBytes, mutation };
-      for (let i = 0; i < settings.copies; i++) {
+      for (let i = 0; i < settings.shardReplicas; i++) {
         members.push(
           add("storage", {
             machine: shard,
@@ -194,9 +200,9 @@ export const erwin = defineSystem({
       shards,
       recordBytes,
       mutation,
-      patienceNanos: settings.patience,
+      patienceNanos: settings.requestTimeout,
       retryWaitNanos: settings.retryWait,
-      giveUpNanos: settings.giveUp,
+      giveUpNanos: settings.operationTimeout,
     };
   },
 
@@ -232,9 +238,9 @@ export const erwin = defineSystem({
   phases,
 
   // A view may shrink to two replicas. Storage servers have to come back with what they had.
-  mayCrash: ({ durable, shards, copies }) => ({
+  mayCrash: ({ durable, shards, shardReplicas }) => ({
     replica: 1,
     controller: 1,
-    storage: durable ? shards * copies : 0,
+    storage: durable ? shards * shardReplicas : 0,
   }),
 });

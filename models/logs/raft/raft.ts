@@ -46,15 +46,20 @@ const settings = {
     "After one to two times as long without a leader a node stands for election.",
     { source: `${ETCD}: \`election-timeout\``, fuzzValues: [10 * MILLISECOND, 50 * MILLISECOND] },
   ),
-  patience: time(100 * MILLISECOND, "How long a client waits for an answer before it asks the next node.", {
-    fuzzValues: [MILLISECOND, 10 * MILLISECOND],
-  }),
+  requestTimeout: time(
+    100 * MILLISECOND,
+    "How long a client waits for an answer before it asks the next node.",
+    {
+      fuzzValues: [MILLISECOND, 10 * MILLISECOND],
+      formerName: "patience",
+    },
+  ),
   retryWait: time(
     MILLISECOND,
-    "How long a client waits while nobody leads before it asks again; each time twice as long, up to `patience`.",
+    "How long a client waits while nobody leads before it asks again; each time twice as long, up to `requestTimeout`.",
     { min: 1_000 },
   ),
-  giveUp: time(10 * SECOND, "After this a client gives an operation up."),
+  operationTimeout: time(10 * SECOND, "After this a client gives an operation up.", { formerName: "giveUp" }),
 };
 
 /** What a storage node of Boki takes for the same, so that the two differ by their protocols. */
@@ -99,7 +104,7 @@ export const raft = defineSystem({
   summary: "A log on one replicated leader (Raft): what most systems use instead of a shared log",
   settings,
 
-  conflicts({ heartbeat, electionTimeout, patience, giveUp }) {
+  conflicts({ heartbeat, electionTimeout, requestTimeout, operationTimeout }) {
     return [
       ...(electionTimeout <= 2 * heartbeat
         ? [
@@ -110,11 +115,11 @@ export const raft = defineSystem({
             },
           ]
         : []),
-      ...(giveUp <= patience
+      ...(operationTimeout <= requestTimeout
         ? [
             {
-              field: "giveUp" as const,
-              related: ["patience" as const],
+              field: "operationTimeout" as const,
+              related: ["requestTimeout" as const],
               message: "clients give up before they have tried again",
             },
           ]
@@ -148,9 +153,9 @@ export const raft = defineSystem({
     return {
       nodes,
       recordBytes,
-      patienceNanos: settings.patience,
+      patienceNanos: settings.requestTimeout,
       retryWaitNanos: settings.retryWait,
-      giveUpNanos: settings.giveUp,
+      giveUpNanos: settings.operationTimeout,
     };
   },
 

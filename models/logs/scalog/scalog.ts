@@ -75,15 +75,16 @@ const settings = {
       fuzzValues: [10 * MILLISECOND, 50 * MILLISECOND],
     },
   ),
-  patience: time(
+  requestTimeout: time(
     100 * MILLISECOND,
     "How long a client waits for an answer before it asks the others of the shard.",
     {
       fuzzValues: [MILLISECOND, 10 * MILLISECOND],
+      formerName: "patience",
     },
   ),
   retryWait: time(MILLISECOND, "The first wait before something is tried again.", { min: 1_000 }),
-  giveUp: time(10 * SECOND, "After this a client gives an operation up."),
+  operationTimeout: time(10 * SECOND, "After this a client gives an operation up.", { formerName: "giveUp" }),
 };
 
 /** What a storage node of Boki takes for the same, so that the two differ by their protocols. */
@@ -208,9 +209,9 @@ export const scalog = defineSystem({
       shards,
       recordBytes,
       mutation,
-      patienceNanos: settings.patience,
+      patienceNanos: settings.requestTimeout,
       retryWaitNanos: settings.retryWait,
-      giveUpNanos: settings.giveUp,
+      giveUpNanos: settings.operationTimeout,
     };
   },
 

@@ -122,8 +122,9 @@ export const NIGHTCORE_SETTINGS = {
     "By what the gateway knows its nodes: their connections, or ZooKeeper as well, which is what `nightcore-boki` does unless this says otherwise.",
   ),
   gatewayLost: oneOf(
-    ["reconnect", "goOn", "stop"],
+    ["reconnect", "continue", "stop"],
     "An engine whose gateway is gone looks for it, goes on alone, or stops.",
+    { formerValues: { goOn: "continue" } },
   ),
   workerLost: oneOf(
     ["fail", "forget", "stop"],
@@ -183,7 +184,7 @@ export const RELEASED: Partial<NightcoreConfig> = {
   waitForNode: false,
   gatewayFifo: false,
   nodesLeave: false,
-  gatewayLost: "goOn",
+  gatewayLost: "continue",
   workerLost: "forget",
   droppedCalls: "forget",
   callerChecked: false,

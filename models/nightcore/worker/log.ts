@@ -171,7 +171,7 @@ function seqnumAt(place: LogPlace, { appended, found }: SessionRun): Seqnum {
       return appended ?? 0;
     case "found":
       return found ?? 0;
-    case "behindFound":
+    case "afterFound":
       return found === undefined ? 0 : found + 1;
   }
 }

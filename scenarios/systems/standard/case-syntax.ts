@@ -4,6 +4,7 @@ import { z } from "zod";
 import type { Setting } from "../../../models/system/settings.ts";
 import type { System } from "../../../models/system/system.ts";
 import { type CaseSyntax, distribution, nanos } from "../../cases/case-fields.ts";
+import { formerNamesOf } from "../../format/fields.ts";
 
 export function standardCaseSyntax(system: System): CaseSyntax {
   const { settings } = system;
@@ -13,7 +14,10 @@ export function standardCaseSyntax(system: System): CaseSyntax {
       population: z.strictObject({}),
       settings: z.strictObject(
         Object.fromEntries(
-          Object.entries(settings).map(([name, each]) => [name, settingOf(each).optional()]),
+          Object.entries(settings).map(([name, each]) => [
+            name,
+            settingOf(each).optional().meta(formerNamesOf(each)),
+          ]),
         ),
       ),
       network: z.strictObject({ latency: distribution.optional() }),

@@ -73,7 +73,7 @@ describe.each([corfu, erwin, raft, scalog] as (typeof erwin)[])("in $name", (sys
       seed: 2,
       disk: { ...DISK_DEFAULTS, syncLatency: { kind: "constant", value: MILLISECOND } },
       faults: { timed: [{ atNanos: 60 * MILLISECOND, forNanos: 1_000, fault: crash }] },
-      settings: { patience: 10 * MILLISECOND },
+      settings: { requestTimeout: 10 * MILLISECOND },
     });
     expect([outputs("trim").length, outputs("read").length > 70]).toEqual([8, true]);
     expect(violated).toEqual([]);

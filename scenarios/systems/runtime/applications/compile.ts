@@ -194,8 +194,8 @@ class Compiler {
   /** Variables that only bodies draw have a place, too. */
   private collectDrawn(): void {
     const add = (steps: readonly WrittenStep[]): void => {
-      for (const { draw, parallel = [], branch, ifLast = [], once = [], repeat } of steps) {
-        for (const name of Object.keys(draw ?? {})) {
+      for (const { sample, parallel = [], branch, ifLast = [], once = [], repeat } of steps) {
+        for (const name of Object.keys(sample ?? {})) {
           if (!this.variables.includes(name)) this.variables.push(name);
         }
         for (const inner of [
@@ -406,9 +406,12 @@ class Compiler {
         behind: code.length,
       };
     } else {
-      for (const [name, value] of Object.entries(step.draw!)) {
+      for (const [name, value] of Object.entries(step.sample!)) {
         if (value.kind === "client")
-          this.find([...path, "draw", name], 'found "client", which only variables of the application have');
+          this.find(
+            [...path, "sample", name],
+            'found "client", which only variables of the application have',
+          );
         else code.push({ op: "draw", variable: this.variables.indexOf(name), value });
       }
     }

@@ -1,6 +1,7 @@
 /** Reads an application file: everything that is wrong with it, each at its place, or an application that is ready to run. */
 
 import type { Application } from "../../../../models/applications/application.ts";
+import { isDeprecatedName, type Standardized, standardize } from "../../../format/deprecated-names.ts";
 import { problemAt, readSource, type Source, spanAt } from "../../../format/files/source.ts";
 import type { Path } from "../../../format/findings.ts";
 import { type Finding, findingsOf, unknownAmong } from "../../../format/findings.ts";
@@ -20,6 +21,7 @@ export interface ApplicationOptions {
 export interface ReadApplication {
   readonly fields: ApplicationFields;
   readonly source: Source;
+  readonly asWritten: Standardized<unknown>["asWritten"];
 }
 
 /** Throws a `ScenarioError` with every mistake that was found in the form of the file. */
@@ -27,20 +29,23 @@ export function readApplication(text: string, file: string): ReadApplication {
   const { source, problems } = readSource(text, file);
   if (problems.length > 0) throw new ScenarioError(problems);
   const names = (path: Path) => applicationFormat.fieldNamesAt(path);
-  const findings = unknownAmong(source.empty, names);
-  const parsed = applicationFields.safeParse(source.value);
-  if (parsed.success && findings.length === 0) return { fields: parsed.data, source };
-  findings.push(...findingsOf(parsed.error?.issues ?? [], source.value, names));
+  const { content, duplicates, asWritten } = standardize(applicationFormat, source.value);
+  const empty = source.empty.filter((path) => !isDeprecatedName(applicationFormat, path));
+  const findings = [...duplicates, ...unknownAmong(empty, names)];
+  const parsed = applicationFields.safeParse(content);
+  if (parsed.success && findings.length === 0) return { fields: parsed.data, source, asWritten };
+  findings.push(...findingsOf(parsed.error?.issues ?? [], content, names).map(asWritten));
   throw new ScenarioError(findings.map((finding) => place(source, finding)));
 }
 
 /** Throws a `ScenarioError` with every other mistake. */
 export function compileRead(
-  { fields, source }: ReadApplication,
+  { fields, source, asWritten }: ReadApplication,
   { mix, variables = {} }: ApplicationOptions,
 ): Application {
   const compiled = compileApplication(withSet(fields, variables), mix);
-  if (!compiled.ok) throw new ScenarioError(compiled.findings.map((finding) => place(source, finding)));
+  if (!compiled.ok)
+    throw new ScenarioError(compiled.findings.map((finding) => place(source, asWritten(finding))));
   return compiled.application;
 }
 

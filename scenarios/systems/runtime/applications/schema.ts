@@ -102,14 +102,15 @@ const valueFields = z
     plainDistribution(AMOUNT, parseValue),
     choice(
       {
-        whole: z
+        integer: z
           .tuple([value({ description: "The least." }), value({ description: "The greatest." })])
           .check(({ value: [low, high], issues }) => {
             if (low <= high) return;
             issues.push({ code: "custom", input: low, message: "the least must not be above the greatest" });
           })
           .meta({
-            description: "Whole numbers from the first to the second, each as likely: `whole: [1, 6]`.",
+            description: "Whole numbers from the first to the second, each as likely: `integer: [1, 6]`.",
+            formerName: "whole",
           }),
         geometric: scalar(
           {
@@ -151,8 +152,8 @@ const valueFields = z
       { description: "Drawn." },
     ).transform((written): Distribution | ClientNumber => {
       if (written.client !== undefined) return { kind: "client", count: written.client };
-      if (written.whole !== undefined) {
-        const [low, high] = written.whole;
+      if (written.integer !== undefined) {
+        const [low, high] = written.integer;
         return { kind: "uniform", low, high: high + 1 };
       }
       if (written.geometric !== undefined) {
@@ -246,7 +247,7 @@ export interface WrittenStep {
   readonly ifLast?: readonly WrittenStep[] | undefined;
   readonly once?: readonly WrittenStep[] | undefined;
   readonly repeat?: { readonly times: WrittenAmount; readonly steps: readonly WrittenStep[] } | undefined;
-  readonly draw?: Readonly<Record<string, Distribution | ClientNumber>> | undefined;
+  readonly sample?: Readonly<Record<string, Distribution | ClientNumber>> | undefined;
 }
 
 const methodName = text(
@@ -333,7 +334,8 @@ const step: z.ZodType<WrittenStep> = choice(
         at: word(
           {
             description:
-              "Where: before or behind all records (`start`, `tail`), at the record that this body appended last (`appended`) or was shown last (`found`), or right behind that (`behindFound`).",
+              "Where: before or behind all records (`start`, `tail`), at the record that this body appended last (`appended`) or was shown last (`found`), or right behind that (`afterFound`).",
+            formerValues: { behindFound: "afterFound" },
             otherwise:
               "`tail` of `readPrev` and `checkTail`, `found` of `setAuxData` and `trim`, else `start`",
           },
@@ -379,7 +381,8 @@ const step: z.ZodType<WrittenStep> = choice(
         steps: steps.meta({ description: "What is run each time." }),
       })
       .meta({ description: "Runs the steps several times, one after the other." }),
-    draw: z.record(z.string(), valueFields).meta({
+    sample: z.record(z.string(), valueFields).meta({
+      formerName: "draw",
       description: "Draws variables for what follows here and in what is called from here.",
     }),
   },

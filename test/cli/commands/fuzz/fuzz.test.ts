@@ -30,7 +30,15 @@ const bokisim = (...args: string[]): Promise<Ended> =>
 
 describe("bokisim fuzz", () => {
   test("finds a bug that is switched on, writes a small case, and the case replays", async () => {
-    const found = await bokisim("fuzz", "--calm", "--runs", "20", "--mutation", "readPrevStrict", "--quiet");
+    const found = await bokisim(
+      "fuzz",
+      "--no-faults",
+      "--runs",
+      "20",
+      "--mutation",
+      "readPrevStrict",
+      "--quiet",
+    );
     expect({ status: found.status, err: found.err }).toEqual({ status: 1, err: "" });
     expect(found.out).toMatch(/R1 a read shows the log as of the position it returns/);
     const files = readdirSync(join(directory, "out", "fuzz"));
@@ -60,7 +68,7 @@ describe("bokisim fuzz", () => {
   });
 
   test("prints JSON, the same for one job and for two, and nothing else", async () => {
-    const args = ["fuzz", "--calm", "--runs", "40", "--json", "--quiet"];
+    const args = ["fuzz", "--no-faults", "--runs", "40", "--json", "--quiet"];
     const [one, two] = await Promise.all(
       ["1", "2"].map(async (jobs) => {
         const { status, out } = await bokisim(...args, "--jobs", jobs);
@@ -101,7 +109,7 @@ describe("bokisim fuzz", () => {
   });
 
   test("takes the cluster of a scenario", async () => {
-    const { status, out } = await bokisim("fuzz", QUICKSTART, "--calm", "--runs", "10", "--quiet");
+    const { status, out } = await bokisim("fuzz", QUICKSTART, "--no-faults", "--runs", "10", "--quiet");
     expect(status).toBe(0);
     expect(out).toContain("No failures in 10 runs.");
   });
@@ -145,7 +153,7 @@ variants: [{ name: one }, { name: two servers, set: { cluster.nodes: 2 } }]
     [["--system", "nightcore", "--defect", "P1"], "there is no released nightcore with defects"],
     [["quickstart", "--system", "nightcore"], "campaigns of nightcore draw everything"],
     [["noop"], "nothing could fail, because the scenario expects nothing"],
-    [["functions-on-log", "--calm"], "`bokisim run` runs it without faults"],
+    [["functions-on-log", "--no-faults"], "`bokisim run` runs it without faults"],
     [["functions-on-log", "--profile", "published"], "--set profile=... does that"],
     [["--set", "seed=2"], "--set is about a scenario, and none is named"],
     [["--system", "lambda"], "there are: boki, nightcore, corfu"],

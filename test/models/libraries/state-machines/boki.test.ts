@@ -36,7 +36,7 @@ function run({ settings = {}, faults = [], ...options } = {}) {
     settings: {
       log: "boki",
       bokiZookeeperSessionTimeout: 30 * MILLISECOND,
-      patience: 5 * MILLISECOND,
+      requestTimeout: 5 * MILLISECOND,
       ...settings,
     },
     ...options,
@@ -66,7 +66,7 @@ describe("a state machine on Boki's log", () => {
   });
 
   test("reads through remote indexes when there are more servers than index replicas", () => {
-    const result = run({ settings: { servers: 5, copies: 5 } });
+    const result = run({ settings: { servers: 5, replicas: 5 } });
     expectConverged(result);
     expect(result.simulation.recorder.counts().get("readIndex.remote")).toBeGreaterThan(0);
   });

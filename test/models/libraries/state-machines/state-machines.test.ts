@@ -33,7 +33,7 @@ const run = (options: RunOptions<typeof counter.settings>) =>
     ...FREE,
     untilNanos: 2 * LOAD_NANOS,
     ...options,
-    settings: { patience: 2 * MILLISECOND, ...options.settings },
+    settings: { requestTimeout: 2 * MILLISECOND, ...options.settings },
   });
 const crash = (name: string): TimedFault => ({
   atNanos: 15 * MILLISECOND,
@@ -109,11 +109,11 @@ test("settings that contradict each other are told by their own names, those of 
   expect([
     conflicts({}),
     conflicts({ servers: 2 }),
-    conflicts({ servers: 2, copies: 4 }),
+    conflicts({ servers: 2, replicas: 4 }),
     conflicts({ recordSize: 100 }),
     conflicts({ raftHeartbeat: 600 * MILLISECOND }),
     conflicts({ log: "corfu", corfuFillWait: 20_000 * MILLISECOND }),
-  ]).toEqual([[], [], ["copies"], ["commandSize"], ["raftElectionTimeout"], ["giveUp"]]);
+  ]).toEqual([[], [], ["replicas"], ["commandSize"], ["raftElectionTimeout"], ["operationTimeout"]]);
 });
 
 test("a definition that could not do what its author expects is refused in words", () => {

@@ -172,7 +172,9 @@ describe("settings contradict each other", () => {
     const conflicts = (given: object) =>
       corfu.conflicts!({ ...QUICK, ...given } as never).map(({ field, related }) => [field, related]);
     expect(conflicts({})).toEqual([]);
-    expect(conflicts({ giveUp: QUICK.patience })).toEqual([["giveUp", ["patience"]]]);
-    expect(conflicts({ fillWait: QUICK.giveUp })).toEqual([["giveUp", ["fillWait"]]]);
+    expect(conflicts({ operationTimeout: QUICK.requestTimeout })).toEqual([
+      ["operationTimeout", ["requestTimeout"]],
+    ]);
+    expect(conflicts({ fillWait: QUICK.operationTimeout })).toEqual([["operationTimeout", ["fillWait"]]]);
   });
 });

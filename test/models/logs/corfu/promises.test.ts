@@ -112,7 +112,7 @@ describe("what campaigns have found:", () => {
 
   test("a record that is not on its whole chain is not read, also while it is being trimmed", () => {
     const latency = { kind: "exponential", mean: 1_765_000, floor: 441_250 } as const;
-    const settings = { durable: false, patience: 10 * MILLISECOND, detection: 10 * MILLISECOND };
+    const settings = { durable: false, requestTimeout: 10 * MILLISECOND, detection: 10 * MILLISECOND };
     const requests = [
       ...ask("append", 0, 1),
       ...ask("latest", 3),

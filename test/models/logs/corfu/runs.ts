@@ -9,13 +9,13 @@ import { runLog } from "../log-run.ts";
 
 /** Everything is quicker than in a data centre, so that much happens in little time. */
 export const QUICK = {
-  patience: 3 * MILLISECOND,
+  requestTimeout: 3 * MILLISECOND,
   detection: 3 * MILLISECOND,
   probeEvery: MILLISECOND,
   fillWait: MILLISECOND,
   retryWait: 200 * MICROSECOND,
   agreement: 500 * MICROSECOND,
-  giveUp: 100 * MILLISECOND,
+  operationTimeout: 100 * MILLISECOND,
 };
 const LOAD_NANOS = 60 * MILLISECOND;
 
@@ -47,7 +47,7 @@ export function randomRun(seed: number, mutation?: Mutation, mode: "fast" | "che
       stopNanos: LOAD_NANOS,
     })),
     faults: { timed: faults(random, replicas, durable), healAtNanos: LOAD_NANOS },
-    untilNanos: LOAD_NANOS + 2 * QUICK.giveUp,
+    untilNanos: LOAD_NANOS + 2 * QUICK.operationTimeout,
   });
 }
 

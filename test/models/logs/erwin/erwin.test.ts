@@ -31,7 +31,7 @@ const run = (mix: Record<string, number>, options: RunOptions<typeof erwin.setti
     ],
     ...options,
     settings: {
-      patience: 2 * MILLISECOND,
+      requestTimeout: 2 * MILLISECOND,
       probeEvery: MILLISECOND,
       detection: 6 * MILLISECOND,
       agreement: MILLISECOND,

@@ -22,7 +22,7 @@ const FREE = {
   network: { ...NETWORK_DEFAULTS, coresPerHost: 8, latency: always(HOP) },
   disk: { ...DISK_DEFAULTS, syncLatency: always(WRITE), bytesPerSecond: 1e18 },
 } as const;
-const QUICK = { heartbeat: MILLISECOND, electionTimeout: 10 * MILLISECOND, patience: 2 * MILLISECOND };
+const QUICK = { heartbeat: MILLISECOND, electionTimeout: 10 * MILLISECOND, requestTimeout: 2 * MILLISECOND };
 const LOAD_NANOS = 100 * MILLISECOND;
 
 const client = (name: string, mix: Record<string, number>) => ({
@@ -85,7 +85,7 @@ describe("when a node fails", () => {
     expect(states[0]!.role).toBe("follower");
     const { maxNanos } = result.simulation.recorder.results()[0]!;
     expect(maxNanos).toBeGreaterThan(QUICK.electionTimeout - QUICK.heartbeat);
-    expect(maxNanos).toBeLessThan(2 * QUICK.electionTimeout + 2 * QUICK.patience);
+    expect(maxNanos).toBeLessThan(2 * QUICK.electionTimeout + 2 * QUICK.requestTimeout);
     const [first, second, third] = logsOf(result);
     expect(first!.length).toBeGreaterThan(100);
     expect([second, third]).toEqual([first, first]);
@@ -150,10 +150,10 @@ test("samePrefix is seen to be broken by two logs that meet again", () => {
 
 test("settings contradict each other where one late heartbeat would unseat a leader, or clients never ask again", () => {
   const conflicts = (given: object) =>
-    raft.conflicts!({ ...QUICK, giveUp: LOAD_NANOS, ...given } as never).map(({ field }) => field);
+    raft.conflicts!({ ...QUICK, operationTimeout: LOAD_NANOS, ...given } as never).map(({ field }) => field);
   expect([
     conflicts({}),
     conflicts({ heartbeat: 5 * MILLISECOND }),
-    conflicts({ giveUp: MILLISECOND }),
-  ]).toEqual([[], ["electionTimeout"], ["giveUp"]]);
+    conflicts({ operationTimeout: MILLISECOND }),
+  ]).toEqual([[], ["electionTimeout"], ["operationTimeout"]]);
 });

@@ -26,7 +26,7 @@ const QUICK = {
   heartbeat: MILLISECOND,
   detection: 10 * MILLISECOND,
   electionTimeout: 10 * MILLISECOND,
-  patience: 2 * MILLISECOND,
+  requestTimeout: 2 * MILLISECOND,
   shards: 2,
   replicas: 2,
 };

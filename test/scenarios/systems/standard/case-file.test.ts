@@ -10,9 +10,9 @@ const opened = (settings: string) =>
   );
 
 test("settings are held to what the system says of them", () => {
-  expect(opened("{ replicas: 2, patience: 5000000 }").case.settings).toEqual({
+  expect(opened("{ replicas: 2, requestTimeout: 5000000 }").case.settings).toEqual({
     replicas: 2,
-    patience: 5_000_000,
+    requestTimeout: 5_000_000,
   });
   for (const [settings, description] of [
     ["{ replicas: 0 }", "case.settings.replicas: found 0, but it is a whole number from 1 to "],

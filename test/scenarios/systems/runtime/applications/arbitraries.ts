@@ -36,7 +36,7 @@ function drawn(value: fc.Arbitrary<unknown>): fc.Arbitrary<unknown> {
 const aValue = fc.oneof(
   aNumber,
   drawn(aNumber),
-  one<unknown>({ whole: [0, 3] }, { whole: [0, 1e9] }, { whole: [7, 7] }),
+  one<unknown>({ integer: [0, 3] }, { integer: [0, 1e9] }, { integer: [7, 7] }),
   one<unknown>({ geometric: 0.001 }, { geometric: 2 }, { geometric: 1e9 }),
   one<unknown>({ weighted: { 0: 1, 5: 2 } }, { weighted: { "4KiB": "10%" } }),
 );
@@ -87,7 +87,7 @@ function steps(callees: readonly string[], parallel: boolean, log: boolean): fc.
       fc.record({ publish: fc.record({ to: fc.constant("queue"), size: aSize }) }),
       ...method.flatMap((call) => [fc.record({ call }), fc.record({ callAsync: call })]),
       ...(log ? [fc.record({ log: operation }), fc.record({ run: queueing })] : []),
-      fc.record({ draw: fc.record({ y: aValue }) }),
+      fc.record({ sample: fc.record({ y: aValue }) }),
       fc.record({
         branch: fc.record({
           share: one<unknown>(0, 1, "30%", [0.01, "x"]),
@@ -125,7 +125,7 @@ export function anApplication(log: boolean): fc.Arbitrary<Content> {
   );
   return fc.record({
     name: fc.constant("drawn"),
-    variables: fc.record({ x: aValue, y: aValue, few: fc.constant({ whole: [0, 3] }) }),
+    variables: fc.record({ x: aValue, y: aValue, few: fc.constant({ integer: [0, 3] }) }),
     stores: fc.constant(Object.fromEntries(STORE_KINDS.map((kind) => [kind, { kind }]))),
     queues: fc.record({
       queue: fc.record({

@@ -74,7 +74,7 @@ describe("an application file", () => {
       codeOf(`
           - branch: { share: 40%, steps: [{ call: F.Two }], otherwise: [{ work: { json: 3 } }] }
           - repeat: { times: 3, steps: [{ once: [{ call: F.Two }] }] }
-          - draw: { x: { whole: [0, 4] }, y: { geometric: 1 } }
+          - sample: { x: { integer: [0, 4] }, y: { geometric: 1 } }
           - store: { to: cache, command: set, arrivalOf: 6 }
           - ifLast: [{ callAsync: F.Two }]`),
     ).toMatchObject([
@@ -188,7 +188,7 @@ describe("an application file", () => {
 
   test("has times that are drawn and multiplied", () => {
     const steps =
-      "[{ draw: { x: { whole: [1, 3] } } }, { cpu: 2ms }, { sleep: uniform 1ms 3ms }, { cpu: [2, 1ms, x] }]";
+      "[{ sample: { x: { integer: [1, 3] } } }, { cpu: 2ms }, { sleep: uniform 1ms 3ms }, { cpu: [2, 1ms, x] }]";
     const once = { factor: 1, variables: [] };
     expect(codeOf(steps).slice(1, -1)).toEqual([
       { op: "cpu", time: { nanos: { kind: "constant", value: 2e6 }, times: once } },
@@ -201,7 +201,7 @@ describe("an application file", () => {
   });
 
   test("has sizes with their units wherever bytes are counted", () => {
-    const steps = "[{ work: { json: 4KiB } }, { draw: { x: { whole: [1KiB, 2KiB] }, y: 3KB } }]";
+    const steps = "[{ work: { json: 4KiB } }, { sample: { x: { integer: [1KiB, 2KiB] }, y: 3KB } }]";
     expect(codeOf(steps)).toMatchObject([
       { amount: { factor: 4_096 } },
       { value: { low: 1_024, high: 2_049 } },
@@ -253,7 +253,7 @@ describe("an application file", () => {
     ["2.5", "found 2.5, but it must be a whole number"],
     ["2e9", "found 2000000000, but it must be at most 1,000,000,000"],
     ["4kib", 'has the unknown unit "kib"; a number is in B, KB, KiB, MB, MiB, GB, GiB; did you mean "4KiB"?'],
-    ["{ whole: [6, 1] }", "the least must not be above the greatest"],
+    ["{ integer: [6, 1] }", "the least must not be above the greatest"],
     ["{ weighted: { 5: 0 } }", "one number must have a share of more than 0"],
     ["{ weighted: { five: 1 } }", 'found "five", which is not a number'],
     ["{ geometric: .inf }", "found Infinity, which is not a mean above 0"],
@@ -282,7 +282,7 @@ describe("an application file", () => {
     const broker = small("[]").replace("kind: redis", "kind: pulsar");
     expect(problemsOf(broker).join()).toContain("writes to stores of the kind bookkeeper; there is none");
     expect(problemsOf(broker.replace("stores: {", "stores: { bookie: { kind: bookkeeper },"))).toEqual([]);
-    const [drawn] = problemsOf(small("[{ draw: { who: { client: 4 } } }]"));
+    const [drawn] = problemsOf(small("[{ sample: { who: { client: 4 } } }]"));
     expect(drawn).toContain('found "client", which only variables of the application have');
   });
 
