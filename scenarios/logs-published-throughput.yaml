@@ -21,7 +21,10 @@ variants:
   - { name: "Scalog, 1 shard", set: { settings.shards: 1, settings.replicas: 2 } }
   - name: "Scalog, 17 shards"
     set: { settings.shards: 17, settings.replicas: 2, workload.writers.arrival.closedLoop.clients: 2000 }
-  - { name: "CORFU, 1 chain", set: { system: corfu, settings: { requestTimeout: 1s, chains: 1, replicas: 2 } } }
+  - {
+      name: "CORFU, 1 chain",
+      set: { system: corfu, settings: { requestTimeout: 1s, chains: 1, replicas: 2 } },
+    }
   - name: "CORFU, 16 chains"
     set:
       system: corfu

@@ -38,11 +38,19 @@ variants:
     set:
       system: scalog
       settings:
-        { durable: off, recordSize: 1KiB, requestTimeout: 1s, shards: 16, reportEvery: 300us, cutEvery: 300us }
+        {
+          durable: off,
+          recordSize: 1KiB,
+          requestTimeout: 1s,
+          shards: 16,
+          reportEvery: 300us,
+          cutEvery: 300us,
+        }
   - name: "Scalog, 48 nodes, slow cuts"
     set:
       system: scalog
-      settings: { durable: off, recordSize: 1KiB, requestTimeout: 1s, shards: 16, reportEvery: 1ms, cutEvery: 1ms }
+      settings:
+        { durable: off, recordSize: 1KiB, requestTimeout: 1s, shards: 16, reportEvery: 1ms, cutEvery: 1ms }
   - name: "Erwin, 3 nodes"
     set:
       system: erwin

@@ -218,7 +218,12 @@ requests:
       - branch:
           share: shortPosts
           steps:
-            [{ sample: { mentions: { integer: [1, 3] }, urls: { integer: [1, 3] }, media: { integer: [1, 3] } } }]
+            [
+              {
+                sample:
+                  { mentions: { integer: [1, 3] }, urls: { integer: [1, 3] }, media: { integer: [1, 3] } },
+              },
+            ]
       - parallel:
           - [{ call: { to: Media.Upload, input: [40, media] } }]
           - [{ call: User.UploadCreator }]

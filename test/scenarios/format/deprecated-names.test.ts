@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
-import { Ajv } from "ajv";
+import { Ajv2020 } from "ajv/dist/2020.js";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
+import { load as loadInProgram } from "../../../api/released.ts";
 import { useSystem } from "../../../models/registry.ts";
 import { ScenarioError } from "../../../scenarios/format/problems.ts";
 import { applicationJsonSchema, scenarioJsonSchema } from "../../../scenarios/systems/formats.ts";
@@ -95,6 +96,11 @@ sweep: { path: settings.patience, values: [9ms] }`;
     expect(problemsOf(() => load(scenario("register", "requestTimeout: 7ms")))).toHaveLength(1);
   });
 
+  test("can still be read from a scenario that a program loads", () => {
+    const { settings, written } = loadInProgram("raft", { set: ["settings.requestTimeout=7ms"] });
+    expect([settings.patience, written.settings.patience]).toEqual([7e6, "7ms"]);
+  });
+
   test("works in a saved case", () => {
     const open = (settings) =>
       openCase(`format: bokisim-case-2\ncase: { system: corfu, settings: { ${settings} } }`, "case.yaml");
@@ -142,8 +148,8 @@ describe("deprecated names in an application", () => {
 });
 
 test("the schemas for editors accept deprecated names and mark them", () => {
-  const ajv = new Ajv({ strict: false, validateSchema: false });
-  const accepts = ({ $schema: _, ...schema }, text) => ajv.validate(schema, parse(text));
+  const ajv = new Ajv2020({ strict: false });
+  const accepts = (schema, text) => ajv.validate(schema, parse(text));
   expect(accepts(scenarioJsonSchema(), scenario("raft", "patience: 7ms"))).toBe(true);
   expect(accepts(applicationJsonSchema(), application("draw", "whole", "behindFound"))).toBe(true);
   expect(accepts(applicationJsonSchema(), application("draw", "whole", "elsewhere"))).toBe(false);
