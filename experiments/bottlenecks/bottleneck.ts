@@ -131,7 +131,7 @@ function maxBy(
   );
 }
 
-// ---- Pools ----
+// ---- Pools ------------------------------------------------------------------------------------------------
 
 /**
  * Describes a saturated pool. If its members were waiting for a saturated pool or station, names that as the

@@ -82,7 +82,7 @@ test("what the application does not have is told with the line that asks for it"
 test("a search for faults tells of a program that keeps something between runs", () => {
   const [space] = faultSpacesOf(scenarioWith("remembers") as RuntimeScenario);
   const [{ broken }] = runTrials(space!, 1, 0, 1).failed as [FailedTrial];
-  expect(broken).toMatchObject([{ kind: "unsteady", message: expect.stringContaining("keeps something") }]);
+  expect(broken).toMatchObject([{ kind: "unsteady", message: expect.stringContaining("digests") }]);
   expect(runTrials(faultSpacesOf(scenarioWith("computes") as RuntimeScenario)[0]!, 1, 0, 1).failed).toEqual(
     [],
   );
