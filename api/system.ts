@@ -6,7 +6,6 @@ import { fraction, oneOf, type ProcessSpec } from "../models/deprecated.ts";
 import type { InputContext } from "../models/system/definition.ts";
 import { starred } from "../models/system/missing-yield.ts";
 import * as requests from "../models/system/requests.ts";
-import { now as plainNow, sleep as plainSleep } from "../models/system/requests.ts";
 import type { Tagged } from "../sim/machine.ts";
 
 export {
@@ -47,11 +46,10 @@ export {
 /** The requests of an operation. Call each with `yield*`. */
 export const { ask, askAll, choose, now, recall, remember, sample, sleep } = starred(requests);
 
-const aliases = starred({ clock: plainNow, pause: plainSleep });
 /** @deprecated Use `now`. */
-export const clock = aliases.clock;
+export const clock = now;
 /** @deprecated Use `sleep`. */
-export const pause = aliases.pause;
+export const pause = sleep;
 /** @deprecated Use `replyTo`. */
 export const answer = requests.replyTo;
 /** @deprecated Use `fraction`. */
