@@ -47,9 +47,9 @@ export {
 export const { ask, askAll, choose, now, recall, remember, sample, sleep } = starred(requests);
 
 /** @deprecated Use `now`. */
-export const clock = now;
+export const clock: typeof now = () => now();
 /** @deprecated Use `sleep`. */
-export const pause = sleep;
+export const pause: typeof sleep = (nanos) => sleep(nanos);
 /** @deprecated Use `replyTo`. */
 export const answer = requests.replyTo;
 /** @deprecated Use `fraction`. */

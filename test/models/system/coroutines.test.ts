@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { sequentialRole } from "../../../models/system/coroutines.ts";
-import { ask, askAll, recall, remember, replyTo, sleep } from "../../../models/system/requests.ts";
+import { ask, askAll, recall, remember, replyTo, sample, sleep } from "../../../models/system/requests.ts";
 import type { Address, Machine, Tagged } from "../../../sim/machine.ts";
 import { Simulation } from "../../../sim/simulation.ts";
 
@@ -20,7 +20,7 @@ const server: Machine<undefined, { heard: number }, Tagged> = {
 const asking = sequentialRole<{ readonly server: Address }>(function* ({ server: to }) {
   const before = (yield* recall<(string | undefined)[]>()) ?? [];
   if (before.length >= 6) {
-    yield* sleep(1_000_000);
+    yield* sleep(yield* sample({ kind: "constant", value: 1_000_000 }));
     return;
   }
   const one = yield* ask(to, { kind: "question" }, 100);
