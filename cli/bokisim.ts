@@ -1,6 +1,6 @@
-/** The `bokisim` command. Its modules come from Node's compile cache, so that only the first start compiles them. */
+/** Entry point of the `bokisim` command. It enables Node's compile cache before it loads other modules. */
 
-// Not by name: Node 20 has no compile cache, and an import of what is not there fails.
+// Not a named import, which would fail on Node 20 because that version has no compile cache.
 import nodeModule from "node:module";
 
 nodeModule.enableCompileCache?.();

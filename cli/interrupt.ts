@@ -1,6 +1,6 @@
 /**
- * Ctrl-C during long work, the end of a time limit, or a terminal that is closed: the work is told to stop, what it has by then is kept, and the
- * command ends in any case.
+ * Graceful shutdown on Ctrl-C, SIGTERM or a closed terminal. The work is aborted and its partial results are
+ * kept. The process exits even if the work does not stop.
  */
 
 import tty from "node:tty";
@@ -8,10 +8,13 @@ import { EXIT_INTERRUPTED } from "./exit-codes.ts";
 import { printAside } from "./output.ts";
 
 const PATIENCE_MILLIS = 2_000;
-/** npm passes Ctrl-C on, and `timeout -s INT` tells the process and its group: what comes so soon is the same signal once more. */
+/**
+ * A SIGINT this soon after the first is a duplicate: npm forwards Ctrl-C, and `timeout -s INT` signals both
+ * the process and its group.
+ */
 const ECHO_MILLIS = 1_000;
 
-/** Raised by the first signal to end; another Ctrl-C ends the process at once. */
+/** Returns a signal that aborts on the first termination signal. A second Ctrl-C exits immediately. */
 export function interruptSignal(): AbortSignal {
   const controller = new AbortController();
   let firstMillis: number | undefined;
@@ -23,24 +26,32 @@ export function interruptSignal(): AbortSignal {
     if (firstMillis === undefined || performance.now() - firstMillis < ECHO_MILLIS) stop();
     else end();
   });
-  // `timeout` and shells may send these twice, also while files are written, and know how to end what does not.
+  // Repeats of these signals do not force an exit. `timeout` and shells can send them twice, even while files
+  // are being written, and can kill the process if it does not stop.
   process.on("SIGTERM", stop);
   if (!isAlone()) process.on("SIGHUP", stop);
   return controller.signal;
 }
 
-/** Lets the command go on where it was begun with `nohup`, and its terminal is closed: Node has undone that the signal was to be ignored. */
+/**
+ * Keeps the command running after its terminal closes, if it was started with `nohup`. Node resets the SIGHUP
+ * disposition that `nohup` set.
+ */
 export function outliveTerminal(): void {
   if (isAlone()) process.on("SIGHUP", () => {});
 }
 
-/** Whether nobody at a terminal waits for this. On macOS `nohup` leaves the input as it is, and shells say what they have begun. */
+/**
+ * Whether the process is detached from a terminal. On macOS, `nohup` does not redirect standard input, so
+ * this also checks `$_`, which shells set to the command they started.
+ */
 const isAlone = (): boolean =>
   ![0, 1, 2].some((stream) => tty.isatty(stream)) || process.env._?.endsWith("/nohup") === true;
 
 /**
- * Runs `work` with that signal, and returns what it makes, even if it was stopped: then that is what it had. Work
- * that throws because of the signal had nothing. Work that does not stop within two seconds ends with the process.
+ * Runs `work` with an interrupt signal and returns its result, which is partial if the work was interrupted.
+ * Returns "interrupted" if the work throws after the signal. Exits the process if the work does not stop
+ * within two seconds.
  */
 export async function withInterrupt<T>(
   work: (signal: AbortSignal) => Promise<T>,
@@ -54,14 +65,14 @@ export async function withInterrupt<T>(
   try {
     return await work(signal);
   } catch (error) {
-    // Whatever fails after the signal fails because of it.
+    // An error after the signal is assumed to be caused by the signal.
     if (!signal.aborted) throw error;
   } finally {
-    // What follows writes what the work made, however long that takes.
+    // The caller writes the results next, which must not be subject to the time limit.
     signal.removeEventListener("abort", hurry);
     clearTimeout(patience);
   }
-  printAside("bokisim: interrupted; there was nothing yet that could be kept\n");
+  printAside("bokisim: interrupted before there were any results to save\n");
   return "interrupted";
 }
 

@@ -1,14 +1,14 @@
-/** How commands end that make many runs and report numbers only: what a broken invariant says of these must not go unseen. */
+/** Exit status of commands that aggregate many runs. A violated invariant casts doubt on their numbers. */
 
 import type { Violated } from "../experiments/run/violated.ts";
 import { EXIT_FAILED, EXIT_HELD } from "./exit-codes.ts";
 import { printAside } from "./output.ts";
 
-/** The exit status; names what did not hold. */
+/** Prints the names of the violated invariants, if any, and returns the exit status. */
 export function invariantStatus(runs: readonly (Violated | undefined)[]): number {
   const names = [...new Set(runs.flatMap((each) => each?.violated ?? []))].sort();
   if (names.length === 0) return EXIT_HELD;
   const what = names.length === 1 ? "invariant" : "invariants";
-  printAside(`${what} violated: ${names.join(", ")}; "bokisim run" says where\n`);
+  printAside(`${what} violated: ${names.join(", ")}. Use "bokisim run" for details.\n`);
   return EXIT_FAILED;
 }

@@ -1,6 +1,8 @@
 #!/usr/bin/env node
 "use strict";
-/** The `bokisim` command. It uses only old syntax, so that an unsupported Node can print the required version. */
+/**
+ * The `bokisim` command. It uses only old syntax, so that an unsupported Node can print the required version.
+ */
 
 var NODE_NEEDED = 20;
 var found = process.versions.node;

@@ -1,11 +1,11 @@
-/** The `--load` option, and error messages that point at the loaded programs. */
+/** The `--load` option, and error messages that point to the loaded modules. */
 
 import type { Command } from "@commander-js/extra-typings";
 import { wordsOf } from "../scenarios/cases/describe-error.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { guardAgainstPrograms, placeInProgram } from "../scenarios/programs/program-guards.ts";
 
-/** `check` loads models instead, which no other command has (load-models.ts). */
+/** For `check`, `--load` loads consistency models rather than systems (see load-models.ts). */
 const MODELS_COMMAND = "check";
 const COMMANDS = [
   "run",
@@ -31,8 +31,8 @@ export function addLoadOption(program: Command): void {
   for (const command of program.commands) {
     const isOfModels = command.name() === MODELS_COMMAND;
     if (!isOfModels && !COMMANDS.includes(command.name())) continue;
-    const what = isOfModels ? "models" : "a system or functions";
-    command.option("--load <file>", `a program with ${what} of your own; may be repeated`, collect);
+    const what = isOfModels ? "models" : "systems or functions";
+    command.option("--load <file>", `module that defines custom ${what}; can be repeated`, collect);
   }
   program.hook("preAction", async (_, command) => {
     const { load = [] } = command.opts() as { readonly load?: readonly string[] };
@@ -46,30 +46,30 @@ export function addLoadOption(program: Command): void {
 }
 
 /**
- * Describes an error that a loaded program caused, or returns undefined if it cannot be attributed to one. A thrown
- * value that is not an Error has no stack, but bokisim never throws such values.
+ * Describes an error that a loaded program caused, or returns undefined if it cannot be attributed to one. A
+ * thrown value that is not an Error has no stack, but bokisim never throws such values.
  */
 export function describeProgramError(error: unknown): string | undefined {
   if (given.length === 0) return undefined;
   const names = given.join(" or ");
   if (!(error instanceof Error))
-    return `${names} throws ${wordsOf(error)}; an Error in its place would say where`;
+    return `${names} threw ${wordsOf(error)}. Throw an Error instead to get a stack trace.`;
   const place = placeInProgram(error);
-  if (place !== undefined) return `${place} throws, or what it calls does:\n${error.stack}`;
+  if (place !== undefined) return `uncaught error in ${place} or in code that it calls:\n${error.stack}`;
   if ("code" in error && error.code === "ERR_UNHANDLED_REJECTION") {
     const [, reason = ""] = /with the reason (.*)\.$/s.exec(error.message) ?? [];
-    return `${names} rejects a promise that nobody waits for, with ${reason}`;
+    return `${names} caused an unhandled promise rejection: ${reason}`;
   }
   // Infinite recursion in the program itself has a stack frame there and was handled above.
   return error instanceof RangeError && error.message.startsWith("Maximum call stack")
-    ? `${names} gives a value that contains itself, or is nested too deeply`
+    ? `${names} returned a value that is circular or nested too deeply`
     : undefined;
 }
 
 /** The error for a promise that can never settle. Without a loaded program, that is a bug in bokisim. */
 export const endlessWait = (): Error =>
   given.length === 0
-    ? new Error("the work waits for something that never comes")
+    ? new Error("the command is waiting for a promise that can never settle")
     : new InputError(
-        `${given.join(" or ")} waits for something that never comes: is there an \`await\` of it?`,
+        `${given.join(" or ")} is waiting for a promise that can never settle. Check its \`await\` expressions.`,
       );

@@ -1,4 +1,4 @@
-/** A run that is to be had again: of a result, or of a scenario. */
+/** Loads the run that a command repeats, from a result or a scenario, and warns about mismatched reports. */
 
 import { dirname, join, resolve } from "node:path";
 import { codeVersion } from "../experiments/run/code-version.ts";
@@ -13,30 +13,30 @@ import type { Services } from "./services.ts";
 import { readInput } from "./text.ts";
 
 export interface OpenedRun {
-  /** What was read: a result, or a scenario. */
+  /** The result or scenario file that was read. */
   readonly file: string;
   readonly scenario: AnyScenario;
-  /** Where a result was given, and nothing was changed. */
+  /** Undefined if the input was a scenario. */
   readonly result: StoredResult | undefined;
-  /** Where more about it is written, unless the user says otherwise: beside the result. */
+  /** The default output directory. For a result, this is the result's directory. */
   readonly directory: string;
 }
 
-/** What the command line says of the run, besides its file. */
+/** The command-line options that select a run. */
 interface Chosen {
   readonly set?: readonly string[] | undefined;
   readonly seed?: number | undefined;
   readonly variant?: string | undefined;
 }
 
-/** Reads a result, and with it the scenario that it came from, or a scenario. */
+/** Reads a scenario, or a result together with the scenario embedded in it. */
 export async function openRun(
   services: Services,
   name: string,
   { set = [], seed, variant }: Chosen,
 ): Promise<OpenedRun> {
   const { loadAny } = await import("../scenarios/systems/load.ts");
-  // A directory of other things may have the name of a scenario.
+  // An unrelated directory can have the same name as a built-in scenario, so look for result.json in it.
   const inside = join(name, "result.json");
   const file = (await isFile(inside)) ? inside : await scenarioFile(services, name);
   const text = await readInput(file);
@@ -50,7 +50,7 @@ export async function openRun(
   }
   if (set.length > 0 || seed !== undefined) {
     throw new InputError(
-      `${name} is a result, and a result is of one scenario: --set and --seed are for scenarios`,
+      `--set and --seed cannot be used with ${name}, which is a result. Pass the scenario file instead.`,
     );
   }
   const [{ readResult }, { ScenarioError }] = await Promise.all([
@@ -63,15 +63,18 @@ export async function openRun(
     return { file, scenario, result, directory: dirname(file) };
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
-    // The scenario's own file may be as it should.
-    throw new InputError(`${file} holds a scenario that is wrong:\n${error.message}`, error.problems);
+    // Name the result in the message, because the original scenario file may be valid.
+    throw new InputError(`The scenario embedded in ${file} is invalid:\n${error.message}`, error.problems);
   }
 }
 
-/** Scenarios may be JSON as well, above all those that programs write. */
+/** Scenarios can be JSON too, so this also looks for a field that only results have. */
 const isResult = (text: string): boolean => /^\s*\{/.test(text) && /"(format|bokisimVersion)"\s*:/.test(text);
 
-/** Tells people whose result is of another version where this one simulates it differently, or may: a run that was not finished has no digest. */
+/**
+ * Warns if the result came from another version of bokisim and this version simulates the run differently. A
+ * partial run has no digest to compare, so the warning then says that it may differ.
+ */
 export function tellOfVersion(
   name: string,
   { result }: OpenedRun,
@@ -80,7 +83,8 @@ export function tellOfVersion(
   if (result === undefined) return;
   const { bokisimVersion, source, variants } = result;
   const isNumberSame = bokisimVersion === BOKISIM_VERSION;
-  // Packages of the same number may have other code, which a digest would have shown.
+  // Two builds with the same version number can have different code. A digest would already have revealed
+  // that.
   if (isNumberSame && (digest !== undefined || source.code === undefined || source.code === codeVersion()))
     return;
   const { digests, seeds } = findNamed(variants, (each) => each.variant, variant)!;
@@ -88,13 +92,14 @@ export function tellOfVersion(
   const [before, now] = isNumberSame ? [source.code, codeVersion()] : [bokisimVersion, BOKISIM_VERSION];
   const simulates = digest === undefined ? "may simulate" : "simulates";
   printAside(
-    `${name} was made by bokisim ${before}. Version ${now} ${simulates} it differently; what follows is its run.\n`,
+    `${name} was produced by bokisim ${before}. Version ${now} ${simulates} this run differently, and the output below comes from version ${now}.\n`,
   );
 }
 
 /**
- * Tells people whose result is of another state of the programs that --load names. `isStillSo`: makes the run again, where only its digest shows that; results of
- * another version have another one anyway.
+ * Warns if the `--load` modules have changed since the result was produced. `isStillSo` repeats the run and
+ * compares digests, which detects changes in data that the modules read. It is skipped for results from
+ * another version, whose digests differ anyway.
  */
 export async function tellOfPrograms(
   name: string,
@@ -107,11 +112,11 @@ export async function tellOfPrograms(
   const isOfVersion = result.bokisimVersion === BOKISIM_VERSION && code === codeVersion();
   if (programs === programsHash() && (!isOfVersion || (await isStillSo(result)))) return;
   printAside(
-    `The program of ${name}, or what it reads, has changed since; what follows is of the program as it is now\n`,
+    `A module used by ${name}, or data that it reads, has changed. The output below uses the current module.\n`,
   );
 }
 
-/** The result that lies in a directory; undefined: there is none that can be read. */
+/** Returns the result stored in a directory, or undefined if there is no readable one. */
 export async function resultIn(directory: string): Promise<StoredResult | undefined> {
   const { readResult } = await import("../experiments/run/stored-result.ts");
   const path = join(directory, "result.json");
@@ -121,8 +126,9 @@ export async function resultIn(directory: string): Promise<StoredResult | undefi
 }
 
 /**
- * Tells people that what was written beside a report is of another run, such as of a scenario that was changed since. `of`: the result that was opened; by now
- * another may lie there, and `tellOfVersion` has told of one of another version.
+ * Warns if the report in the output directory belongs to a different run, for example because the scenario
+ * has changed since. `of` is the result that the command opened, which may have been overwritten by now. If
+ * it came from another version, `warnOfVersion` has already printed a warning.
  */
 export async function tellOfReportBeside(
   directory: string,
@@ -133,11 +139,14 @@ export async function tellOfReportBeside(
   const beside = await resultIn(directory);
   if (beside === undefined || beside.variants.some(({ digests }) => digests.includes(digest))) return;
   printAside(
-    `The report in ${directory} is of another run: with another seed, or of the scenario as it was\n`,
+    `Note: the report in ${directory} belongs to a different run (another seed, or an earlier version of the scenario).\n`,
   );
 }
 
-/** Who copies a scenario to change it seldom thinks of the name inside, and would miss the report of the first. */
+/**
+ * Warns before overwriting the report of another scenario with the same name. Users who copy a scenario file
+ * often forget to change its `name` field.
+ */
 export async function tellOfNamesake(
   directory: string,
   data: string,
@@ -147,11 +156,11 @@ export async function tellOfNamesake(
   const other = (await filesIn(join(directory, data))).find((file) => !known.includes(resolve(file)));
   if (other === undefined) return;
   printAside(
-    `The report takes the place of that of ${other}, which has the same name; --out names another directory\n`,
+    `Overwriting the report of ${other}, which has the same scenario name. Use --out to choose another directory.\n`,
   );
 }
 
-/** The scenarios that a result or a comparison is of; none where it cannot be read. */
+/** Returns the scenario files that a stored result or comparison came from, or none if it is unreadable. */
 async function filesIn(data: string): Promise<string[]> {
   try {
     const { file, variants } = JSON.parse(await readInput(data));
@@ -163,8 +172,9 @@ async function filesIn(data: string): Promise<string[]> {
 }
 
 /**
- * Whether a report has all runs of one that was stopped. Who starts long work again by mistake, and stops it, would otherwise have less than before.
- * `runs`: what tells each of them from others, as it stands in the data.
+ * Whether the existing report already contains every run of an interrupted command. Such a report is kept, so
+ * that accidentally restarting and then stopping a long command loses nothing. `runs` has a value that
+ * identifies each run in the JSON file `data`.
  */
 export async function hasAllRuns(
   directory: string,
@@ -179,4 +189,4 @@ export async function hasAllRuns(
 const withoutSpace = (json: string): string => json.replaceAll(/\s+/g, "");
 
 export const staysText = (directory: string): string =>
-  `\nThe report in ${directory} has these runs already, and stays.\n`;
+  `\nThe report in ${directory} already contains these runs and was left unchanged.\n`;

@@ -1,4 +1,4 @@
-/** The program: what it says of itself, and how everything that can go wrong ends. */
+/** Builds the command-line program and maps errors to messages and exit statuses. */
 
 import { Command, CommanderError } from "@commander-js/extra-typings";
 import { SLIP } from "../models/system/user-code-error.ts";
@@ -14,25 +14,25 @@ import type { Services } from "./services.ts";
 
 const HELP = `
 Examples:
-  bokisim run quickstart                     simulate a scenario of the catalogue
-  bokisim run my-scenario.yaml --seed 7      simulate your own
-  bokisim list                               show the catalogue
-  bokisim validate my-scenario.yaml          check a file
-  bokisim check store/latest                 is this history right? any system's
-  bokisim fuzz --runs 1000                   look for schedules that break the protocol
+  bokisim run quickstart                      simulate a built-in scenario
+  bokisim run my-scenario.yaml --seed 7       simulate your own scenario
+  bokisim list                                list the built-in scenarios
+  bokisim validate my-scenario.yaml           check a scenario file for errors
+  bokisim check store/latest                  check a recorded history for consistency
+  bokisim fuzz --runs 1000                    look for schedules that break the protocol
   bokisim compare cut-interval --metric append.p99
   bokisim capacity my-scenario.yaml --slo "p99<20ms"
-  bokisim explain out/quickstart --op append  where does the time go?
-  bokisim spacetime quickstart --op append   who sent what to whom?
+  bokisim explain out/quickstart --op append  break down the latency of slow appends
+  bokisim spacetime quickstart --op append    draw the messages of one append
   bokisim replay quickstart --at 1s --node storage-1
-  bokisim help run                           everything about a command
+  bokisim help run                            show the options of a command
 ${EXIT_CODES_HELP}`;
 
 /** Runs the command line and returns the exit status. */
 export async function main(argv: readonly string[], services: Services): Promise<number> {
   const isOutputLost = tolerateFullOutput();
   if (!hasPlace()) {
-    printAside("bokisim: the folder that this was started in has been removed; change to another\n");
+    printAside("bokisim: the current directory no longer exists. Change to another directory.\n");
     return EXIT_INPUT_WRONG;
   }
   let status = EXIT_HELD;
@@ -46,28 +46,28 @@ export async function main(argv: readonly string[], services: Services): Promise
     .version(BOKISIM_VERSION, "-V, --version", "print the version")
     .helpOption("-h, --help", "print this help")
     .configureHelp({ showGlobalOptions: false })
-    .showHelpAfterError("(add --help for what is possible)")
+    .showHelpAfterError("(add --help for usage)")
     .exitOverride()
     .configureOutput({ writeErr: (text) => printAside(withoutPasswords(text)) })
     .addHelpText("after", HELP);
   for (const add of COMMANDS) add(program, services, finish);
   addLoadOption(program);
   try {
-    // Help on a command that there is not would be all of the help, without a word of the slip.
+    // For `help <unknown>`, Commander would print the general help without mentioning the typo.
     const [first, asked, ...rest] = argv;
     const isSlip =
       first === "help" && asked !== undefined && !program.commands.some((each) => each.name() === asked);
     await program.parseAsync(isSlip ? [asked, ...rest] : [...argv], { from: "user" });
   } catch (error) {
     status = statusOf(error, argv);
-    // Help is not waited for by who writes it.
+    // Flush standard output, because Commander does not wait until its help text has been written.
     await print("");
   }
   await removeEmptyDirectories();
   return status === EXIT_HELD && isOutputLost() ? EXIT_INPUT_WRONG : status;
 }
 
-/** Nearly every path begins with the working directory, and some libraries wait for ever for one. */
+/** Whether the working directory still exists. Some libraries hang if it does not. */
 function hasPlace(): boolean {
   try {
     return process.cwd() !== "";
@@ -77,13 +77,14 @@ function hasPlace(): boolean {
 }
 
 /**
- * Runs the command line as a process of its own, which ends with the work: programs of users may keep open what Node would wait for, such as a connection
- * or a timer.
+ * Runs the command line and exits the process. The exit is explicit because a loaded module can leave a
+ * connection or timer open, which would keep Node running.
  */
 export async function runProcess(argv: readonly string[], services: Services): Promise<never> {
-  // Thrown outside of all that the command waits for, such as by a timer of a user's program. Node would end with the status of an expectation that failed.
+  // Handles errors thrown outside the command's promise chain, such as in a loaded module's timer. Node would
+  // exit with status 1, which means that an expectation failed.
   process.on("uncaughtException", (error) => process.exit(statusOf(error, argv)));
-  // Nothing can happen any more, and the work is not done. Node would end with 0.
+  // The event loop is empty, but the command has not finished. Node would exit with status 0.
   process.on("beforeExit", () => process.exit(statusOf(endlessWait(), argv)));
   outliveTerminal();
   const status = await main(argv, services);
@@ -92,7 +93,7 @@ export async function runProcess(argv: readonly string[], services: Services): P
   process.exit(status);
 }
 
-/** Commander has written its message before it throws. */
+/** Prints the error and returns its exit status. Commander prints its own errors before it throws them. */
 function statusOf(error: unknown, argv: readonly string[]): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_HELD : EXIT_INPUT_WRONG;
   if (error instanceof InputError) {
@@ -105,7 +106,7 @@ function statusOf(error: unknown, argv: readonly string[]): number {
   }
   if (error instanceof Error && "code" in error && error.code === "ERR_WORKER_OUT_OF_MEMORY") {
     printAside(
-      "bokisim: this run needs more memory than Node gives a thread; take fewer machines, workers or requests, or raise it with NODE_OPTIONS=--max-old-space-size=16000\n",
+      "bokisim: the run exceeded Node's heap limit. Use fewer hosts, workers or requests, or raise the limit with NODE_OPTIONS=--max-old-space-size=16000\n",
     );
     return EXIT_INPUT_WRONG;
   }
@@ -121,13 +122,13 @@ function statusOf(error: unknown, argv: readonly string[]): number {
   }
   if (error instanceof Error && "code" in error && error.code === "ERR_MODULE_NOT_FOUND") {
     printAside(
-      `bokisim: a part of bokisim is gone, as where it is updated or removed while a command runs: give the command again. ${error.message}\n`,
+      `bokisim: one of bokisim's files is missing. This can happen if bokisim is updated or uninstalled while a command is running. Run the command again. ${error.message}\n`,
     );
     return EXIT_INPUT_WRONG;
   }
   const stack = error instanceof Error ? (error.stack ?? String(error)) : String(error);
   printAside(
-    `bokisim: this is a defect of bokisim, not of your input. The command was: bokisim ${withoutPasswords(argv.join(" "))}\n${withoutPasswords(stack)}\n`,
+    `bokisim: internal error. This is a bug in bokisim, not a problem with your input. The command was: bokisim ${withoutPasswords(argv.join(" "))}\n${withoutPasswords(stack)}\n`,
   );
   return EXIT_BUG;
 }
@@ -137,8 +138,8 @@ const withoutPasswords = (text: string): string =>
   text.replaceAll(/(rediss?:\/).*@/gi, "$1/...@").replaceAll(/([?&]password=)\S*/g, "$1...");
 
 /**
- * What the user's files and disks do not allow is no defect: a file that may not be read, a full disk, a file called `out`, a directory called
- * `report.html`, a link that leads nowhere.
+ * File system errors that are not bugs in bokisim: an unreadable file, a full disk, a file named `out`, a
+ * directory named `report.html`, a dangling symlink.
  */
 const REFUSALS: readonly unknown[] = [
   "EACCES",

@@ -1,4 +1,7 @@
-/** What a command writes, and where. All words for the terminal pass through here: names in them may have characters that it would obey. */
+/**
+ * Terminal output and output directories. All terminal text goes through this file, which escapes control
+ * characters in user-supplied names.
+ */
 
 import { createHash, randomBytes } from "node:crypto";
 import { existsSync, lstatSync } from "node:fs";
@@ -13,20 +16,23 @@ import {
 } from "../scenarios/format/files/whole-file.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 
-/** Whether colours may be written to a stream: a terminal that can, unless the user said otherwise (no-color.org). */
+/** Whether to use colour on a stream. Respects NO_COLOR (no-color.org) and FORCE_COLOR. */
 export function isColoured(stream: NodeJS.WriteStream, environment = process.env): boolean {
   if (environment.NO_COLOR) return false;
   if (environment.FORCE_COLOR) return environment.FORCE_COLOR !== "0";
   return stream.isTTY === true && environment.TERM !== "dumb";
 }
 
-/** Writes text and waits until it is out, so that the end of the process cuts nothing off. */
+/** Prints text and waits until it is flushed, so that exiting cannot truncate it. */
 export const print = (text: string): Promise<void> => write(showable(text));
 
-/** The same of JSON, or a part of it, which has to say what it said. */
+/** Prints JSON or a fragment of it. Control characters are escaped in a way that preserves the value. */
 export const printJson = (json: string): Promise<void> => write(showableJson(json));
 
-/** The same with colours, where they may be. Those of a report cannot be told from what a name in it has, so one with such a name goes without. */
+/**
+ * Prints a report, in colour if allowed. If a name in the report contains control characters, it is printed
+ * without colour, because its colour codes could not be distinguished from those characters.
+ */
 export function printReport(render: (colour: boolean) => string): Promise<void> {
   const plain = render(false);
   return isColoured(process.stdout) && showable(plain) === plain ? write(render(true)) : print(plain);
@@ -35,19 +41,20 @@ export function printReport(render: (colour: boolean) => string): Promise<void> 
 const write = (text: string): Promise<void> =>
   new Promise((resolve) => process.stdout.write(text, () => resolve()));
 
-/** To standard error. */
+/** Prints to standard error. */
 export function printAside(text: string): void {
   process.stderr.write(showable(text));
 }
 
-/** The same as a line of its own, also where a bar is. */
+/** Prints a status line to standard error, erasing the progress bar if there is one. */
 export function tell(news: string): void {
   process.stderr.write(`${process.stderr.isTTY ? "\r\x1b[K" : ""}${showable(news)}\n`);
 }
 
 /**
- * Lets work and its files be finished where standard output or standard error take no more. A reader that has seen enough (`bokisim run x | head -1`) is
- * no error. A full disk is: the function that this returns says whether there was one, and people are told.
+ * Lets the command finish and write its files even if standard output or standard error fails. A closed pipe
+ * (`bokisim run x | head -1`) is not an error. Other failures, such as a full disk, are reported. The
+ * returned function says whether one occurred.
  */
 export function tolerateFullOutput(): () => boolean {
   let isLost = false;
@@ -62,33 +69,36 @@ export function tolerateFullOutput(): () => boolean {
 }
 
 /**
- * Letters of every script may be in a file's name. What systems and shells take otherwise may not, and a name of dots is another folder. Pictures
- * become dashes as well, and what differs in them only is told apart by a hash.
+ * Returns the default output directory for a name. Letters and digits of any script are kept, and other
+ * characters become dashes. Names with non-ASCII symbols such as emoji get a hash suffix, so that they stay
+ * distinct.
  */
 export const defaultDirectory = (name: string): string =>
   directoryNamed(name, /[^\p{ASCII}\p{L}\p{M}\p{N}]/u.test(name.normalize("NFC")));
 
-/** The same with a hash wherever anything became a dash, so that `C++` and `C#` have one each. */
+/**
+ * Like `defaultDirectory`, but adds the hash if any character was replaced, so that `C++` and `C#` differ.
+ */
 export const distinctDirectory = (name: string): string => directoryNamed(name, true);
 
 function directoryNamed(name: string, tellsReplaced: boolean): string {
   const whole = name.normalize("NFC");
   const plain = whole.replaceAll(/[^\p{L}\p{M}\p{N}_.-]+/gu, "-");
   const telling = tellsReplaced ? whole : plain;
-  // Long names often differ in their ends only.
+  // A truncated name gets a hash too, because long names often differ only at the end.
   const isWhole = telling === plain && plain.length <= NAME_LENGTH_MAX;
   const short = isWhole ? plain : `${plain.slice(0, NAME_LENGTH_MAX)}-${hashOf(telling)}`;
   return join("out", /^\.*$/.test(short) ? `scenario${short.replaceAll(".", "-")}` : short);
 }
 
-/** File systems take 255 bytes, and a letter of two units may have four. */
+/** File systems limit names to 255 bytes, and one character can take four. */
 const NAME_LENGTH_MAX = 60;
 
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 8);
 
 /**
- * Makes a directory and tries to write there, so that nobody finds out after an hour that it cannot be done. `data`: the files that will be
- * written there. `reads`: the files that the command reads, which none of those may replace.
+ * Creates a directory and checks that it is writable, so that a long run does not fail at the end. `data`
+ * lists the files that will be written there. None of them may overwrite an input file in `reads`.
  */
 export async function prepareDirectory(
   directory: string,
@@ -104,9 +114,9 @@ export async function prepareDirectory(
     const { code, message } = await whyNoDirectory(error as NodeJS.ErrnoException, directory);
     const reason =
       code === "EEXIST" || code === "ENOTDIR"
-        ? "there is something of that name that is no directory"
+        ? "the path exists and is not a directory"
         : code === "ENOENT"
-          ? "no directory can be made there, or a link leads nowhere"
+          ? "the directory cannot be created, or the path contains a broken link"
           : message;
     throw cannotWrite(directory, reason);
   }
@@ -115,11 +125,11 @@ export async function prepareDirectory(
     const target = await targetOf(file).catch(({ code, message }: NodeJS.ErrnoException) => {
       throw cannotWrite(file, code === "EISDIR" ? "it is a directory" : message);
     });
-    if (await isAmong(reads, target)) throw cannotWrite(file, "the command reads this file");
+    if (await isAmong(reads, target)) throw cannotWrite(file, "it is an input of this command");
   }
 }
 
-/** The same for a report with charts, which have a directory of their own in it. */
+/** Like `prepareDirectory`, but also checks the report's `charts` subdirectory. */
 export async function prepareReport(
   directory: string,
   data: readonly string[],
@@ -130,13 +140,13 @@ export async function prepareReport(
   if (lstatSync(charts, { throwIfNoEntry: false }) !== undefined) await prepareDirectory(charts);
 }
 
-/** Throws where the disk is full. */
+/** Writes and removes a test file. Throws if the directory is not writable or the disk is full. */
 export async function tryWriting(directory: string): Promise<void> {
   const trial = join(directory, `.bokisim-${process.pid}`);
   await writeFile(trial, randomBytes(TRIAL_BYTES)).finally(() => rm(trial, { force: true }));
 }
 
-/** Of a file system that is read-only, Node says that the directory to be made does not exist. */
+/** Finds the real cause of a failed mkdir. On a read-only file system, Node reports ENOENT. */
 async function whyNoDirectory(
   error: NodeJS.ErrnoException,
   directory: string,
@@ -150,17 +160,19 @@ async function whyNoDirectory(
   );
 }
 
-/** Whether writing to a target would replace one of the files, whatever names they are given by. */
+/** Whether writing to the target would overwrite one of `files`, after resolving symlinks. */
 export async function isAmong(files: readonly string[], { file, isReplaced }: Target): Promise<boolean> {
   if (!isReplaced) return false;
   const places = await Promise.all(files.map((each) => realpath(each).catch(() => undefined)));
   return places.includes(file);
 }
 
-/** Directories that this command has made: the first that was missing, and the one that was wanted. */
+/** The directories that this command created, as ranges from the topmost new one to the requested one. */
 const made: { readonly first: string; readonly last: string }[] = [];
 
-/** Removes those in which nothing was written, as where the scenario is wrong. */
+/**
+ * Removes the directories that this command created but left empty, for example after an invalid scenario.
+ */
 export async function removeEmptyDirectories(): Promise<void> {
   for (const { first, last } of made.splice(0)) {
     for (let each = last; each.startsWith(first); each = dirname(each)) {
@@ -173,16 +185,19 @@ export async function removeEmptyDirectories(): Promise<void> {
   }
 }
 
-/** A full disk still takes an empty file, and one that compresses takes zeros. Less than any report has. */
+/**
+ * Size of the test file, which is smaller than any report. It holds random bytes, because a full disk still
+ * accepts an empty file, and a compressing one accepts zeros.
+ */
 const TRIAL_BYTES = 65_536;
 
 const cannotWrite = (path: string, reason: string): InputError =>
-  new InputError(`cannot write to ${path}: ${reason}; --out names another directory`);
+  new InputError(`cannot write to ${path}: ${reason}. Use --out to choose another directory.`);
 
-/** Pictures are files: an `InputError` where none would be written. */
+/** Throws `InputError` if `--png` was given but no files will be written. */
 export function checkPictures({ png, json, out }: PictureChoice): void {
   if (png && json && out === undefined) {
-    throw new InputError("--png writes files, and --json writes none: --out says where to");
+    throw new InputError("--png needs an output directory when used with --json. Add --out <directory>.");
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * Memoizes a dynamic import, so that a command can load its report code while the runs are executing. If the import
- * waited until the end, an update of the package could have removed or replaced the files.
+ * Memoizes a dynamic import, so that a command can load its report code while the runs are executing. If the
+ * import waited until the end, an update of the package could have removed or replaced the files.
  */
 export function preload<Code>(load: () => Promise<Code>): () => Promise<Code> {
   let loading: Promise<Code> | undefined;

@@ -1,4 +1,4 @@
-/** Shows how far a run is, on standard error: a bar on a terminal, a line every few seconds elsewhere. */
+/** Shows a run's progress on standard error: a bar on a terminal, otherwise a line every few seconds. */
 
 import { SingleBar } from "cli-progress";
 import type { Progress } from "../experiments/run/replications.ts";
@@ -6,10 +6,12 @@ import { formatDuration, formatPerSecond } from "../reports/render/format.ts";
 import { showable } from "../scenarios/format/characters.ts";
 
 const LINE_INTERVAL_MILLIS = 3_000;
-/** Before that a run is mostly its beginning, and what is left would come out ten times too long. */
+/**
+ * Below this fraction of the run, start-up dominates and the remaining time would be overestimated tenfold.
+ */
 const SHARE_KNOWN = 0.02;
 
-/** A run with programs that says nothing for so long may be in a loop of theirs. */
+/** A run that reports no progress for this long may be stuck in a loop in a loaded module. */
 const SILENCE_MILLIS = 10_000;
 
 export interface ProgressDisplay {
@@ -20,7 +22,7 @@ export interface ProgressDisplay {
 
 export type ProgressStyle = "bar" | "lines" | "none";
 
-/** The style that fits where standard error goes. */
+/** Chooses the progress style for a stream. */
 export const progressStyle = (quiet: boolean, stream: NodeJS.WriteStream): ProgressStyle =>
   quiet ? "none" : stream.isTTY ? "bar" : "lines";
 
@@ -35,7 +37,10 @@ export function progressDisplay(style: ProgressStyle, stream: NodeJS.WriteStream
   }
 }
 
-/** The same, and where a run with programs of a user is not heard of, what that may come from: a loop in one of them ends nothing, and says nothing. */
+/**
+ * Wraps a display so that it warns when a run with loaded modules stops making progress. An infinite loop in
+ * a module would otherwise hang silently.
+ */
 export function heardOf(
   display: ProgressDisplay,
   programs: readonly string[],
@@ -44,7 +49,7 @@ export function heardOf(
   if (programs.length === 0) return display;
   const silence = setTimeout(() => {
     stream.write(
-      `\nNothing was simulated for ${SILENCE_MILLIS / 1_000} s. Does ${showable(programs.join(" or "))} have a loop that asks for nothing, and so never ends?\n`,
+      `\nThe simulation has made no progress for ${SILENCE_MILLIS / 1_000} s. Check ${showable(programs.join(" or "))} for an infinite loop that never yields.\n`,
     );
   }, SILENCE_MILLIS).unref();
   return {
@@ -59,17 +64,17 @@ export function heardOf(
   };
 }
 
-/** What both styles tell, from one report and the wall time since the start. */
+/** Formats the figures that both styles show, given the wall-clock time since the start. */
 export function progressFacts(progress: Progress, elapsedMillis: number) {
   const { simulatedNanos, totalNanos } = progress;
   const share = totalNanos === 0 ? 0 : Math.min(1, simulatedNanos / totalNanos);
   const seconds = Math.max(elapsedMillis, 1) / 1_000;
   return {
     share,
-    // Rounded to milliseconds: the moment of the last event is not what anybody waits for.
+    // Rounded to milliseconds, because more digits would only flicker.
     simulated: formatDuration(Math.round(simulatedNanos / 1e6) * 1e6),
     end: formatDuration(totalNanos),
-    // `2.5 M/s` of events reads `2.5 M events/s`.
+    // Turns `2.5 M/s` into `2.5 M events/s`.
     rate: formatPerSecond(progress.events / seconds).replace(/ ?\/s$/, " events/s"),
     left: share < SHARE_KNOWN ? "?" : `${Math.ceil((seconds * (1 - share)) / share)} s`,
     run:
@@ -82,7 +87,7 @@ export function progressFacts(progress: Progress, elapsedMillis: number) {
 function barDisplay(stream: NodeJS.WriteStream): ProgressDisplay {
   const bar = new SingleBar({
     stream,
-    format: "{bar} {percentage} %  {simulated} of {end}  {rate}  {left} left  {run}",
+    format: "{bar} {percentage}%  {simulated} of {end}  {rate}  {left} left  {run}",
     barCompleteChar: "█",
     barIncompleteChar: "░",
     barsize: 24,
@@ -116,7 +121,7 @@ function lineDisplay(stream: NodeJS.WriteStream): ProgressDisplay {
       nextMillis = nowMillis + LINE_INTERVAL_MILLIS;
       const facts = progressFacts(progress, nowMillis - startedMillis);
       stream.write(
-        `${Math.floor(facts.share * 100)} %: ${facts.simulated} of ${facts.end} simulated, ${facts.rate}, ` +
+        `${Math.floor(facts.share * 100)}%: ${facts.simulated} of ${facts.end} simulated, ${facts.rate}, ` +
           `${facts.left} left (${facts.run})\n`,
       );
     },

@@ -6,8 +6,8 @@ import { tell } from "./output.ts";
 import type { WorkersChoice } from "./workers.ts";
 
 /**
- * `report` returns the report's directory, or undefined if no report is written. With `--on` there is no local
- * cache, because the queue's server stores finished runs.
+ * `report` returns the report's directory, or undefined if no report is written. With `--on` there is no
+ * local cache, because the queue's server stores finished runs.
  */
 export async function openResultCache(
   { on, quiet }: WorkersChoice,

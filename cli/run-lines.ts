@@ -1,4 +1,6 @@
-/** Tells how far a command is that makes many runs: beforehand, if it will take minutes, and then a line for each run. */
+/**
+ * Progress output for commands with many runs: one line per run, and a time estimate if it will take minutes.
+ */
 
 import { printAside } from "./output.ts";
 
@@ -6,12 +8,12 @@ const ANNOUNCED_SECONDS_MIN = 60;
 
 export interface RunCount {
   readonly runsDone: number;
-  /** All of them; `about` where only the results will tell. */
+  /** The total number of runs. `about` is true if the total is an estimate. */
   readonly runs: number;
   readonly about?: boolean;
 }
 
-/** `jobs`: runs at a time. The first of them say how long the others will take. */
+/** Returns a function to call after each run. `jobs` returns the number of concurrent runs. */
 export function runLines(
   jobs: () => number,
   write: (line: string) => void = (line) => printAside(line),
@@ -24,18 +26,20 @@ export function runLines(
     calls++;
     const left = Math.max(0, runs - runsDone);
     const seconds = (left * (nowMillis() - startedMillis)) / 1_000 / calls;
-    // Before each thread has finished a run, nobody knows how many of them work at a time.
+    // The estimate is valid only after every thread has finished a run.
     const isKnown = calls >= Math.min(jobs(), runs) && left > 0;
     if (isKnown && !isAnnounced && seconds >= ANNOUNCED_SECONDS_MIN) {
       isAnnounced = true;
-      write(`This takes about ${inWords(seconds)}. Ctrl-C stops early and keeps what is finished.\n`);
+      write(
+        `This will take about ${inWords(seconds)}. Press Ctrl-C to stop early and keep the finished runs.\n`,
+      );
     }
     const total = about ? `about ${Math.max(runs, runsDone)}` : String(runs);
     write(`${runsDone} of ${total} runs${isKnown ? `, ${inWords(seconds)} left` : ""}: ${what}\n`);
   };
 }
 
-/** `40 s`, `4 min`, `2.5 h` */
+/** Formats a wall-clock duration, such as `40 s`, `4 min` or `2.5 h`. */
 export function inWords(seconds: number): string {
   if (seconds < 90) return `${Math.max(1, Math.round(seconds))} s`;
   if (seconds < 90 * 60) return `${Math.round(seconds / 60)} min`;

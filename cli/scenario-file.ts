@@ -1,4 +1,4 @@
-/** Finds the scenario that the user means: a path, or a name of the catalogue. */
+/** Resolves a scenario argument, which is a path or the name of a built-in scenario. */
 
 import { readdir, stat } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
@@ -6,22 +6,24 @@ import { closest, distance } from "fastest-levenshtein";
 import { InputError } from "../scenarios/format/input-error.ts";
 import type { Services } from "./services.ts";
 
-/** The path of the file that `name` stands for; "-" is standard input. */
+/** Returns the path of the scenario `name`. "-" means standard input. */
 export async function scenarioFile(services: Services, name: string): Promise<string> {
   if (name === "-" || (await isFile(name))) return name;
   const catalogue = await services.catalogue();
   const entry = catalogue.find((each) => each.name === name);
-  // Relative, so that a result does not tell where bokisim is installed.
+  // The path is relative, so that results do not reveal where bokisim is installed.
   if (entry !== undefined) return relative(process.cwd(), entry.file);
   const names = [...(await filesBeside(name)), ...catalogue.map((each) => each.name)];
   const found = (await isDirectory(name)) ? "this is a directory" : "no such file";
   throw new InputError(
-    `${name}: ${found}, and no scenario of the catalogue has this name${suggestion(name, names)}\n` +
-      "`bokisim list` shows the catalogue.",
+    `${name}: ${found}, and no built-in scenario has this name${suggestion(name, names)}\n` +
+      "Run `bokisim list` to see the built-in scenarios.",
   );
 }
 
-/** Or a pipe, as shells make of `<(sed ... scenario.yaml)`. */
+/**
+ * Whether the path exists and is not a directory. Pipes count, such as those from `<(sed ... scenario.yaml)`.
+ */
 export const isFile = (path: string): Promise<boolean> =>
   stat(path).then(
     (found) => !found.isDirectory(),
@@ -34,7 +36,7 @@ const isDirectory = (path: string): Promise<boolean> =>
     () => false,
   );
 
-/** The YAML files where the missing one was looked for. */
+/** Returns the YAML files in the same directory as `path`. */
 async function filesBeside(path: string): Promise<string[]> {
   const directory = dirname(path);
   const names = await readdir(directory).catch(() => []);

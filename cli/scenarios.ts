@@ -1,4 +1,4 @@
-/** The services of the command line as the room of the scenarios offers them; loaded when asked for, so that help is fast. */
+/** The real implementation of `Services`. Its imports are lazy, so that `--help` starts quickly. */
 
 import type { Services } from "./services.ts";
 
@@ -17,7 +17,7 @@ export const scenarioServices: Services = {
     const scenario = loadAny(text, file, options);
     return {
       name: scenario.name,
-      // The history is that of the first variant.
+      // Only the first variant's history is recorded.
       hasHistory: systemOf(variantsOf(scenario)[0]!.scenario).historyLines !== undefined,
       lengthNanos: scenario.detectWarmup ? undefined : scenario.warmupNanos + scenario.durationNanos,
       reads: applicationFiles(scenario, file),

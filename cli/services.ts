@@ -1,4 +1,4 @@
-/** What the commands need from the other rooms, as one interface: tests of the command line bring their own. */
+/** The interface through which commands load and run scenarios. Tests of the command line supply a fake. */
 
 import type { ScenarioResult } from "../experiments/run/result.ts";
 import type { RunOptions as ScenarioRunOptions } from "../experiments/run/run.ts";
@@ -7,37 +7,37 @@ import type { CatalogueEntry } from "../scenarios/format/catalogue.ts";
 import type { Problem } from "../scenarios/format/input-error.ts";
 import type { Overrides } from "../scenarios/systems/load.ts";
 
-/** What the command line always gives a run. */
+/** The options that the command line passes to every run. */
 export type RunOptions = Required<ScenarioRunOptions>;
 
-/** A scenario that was read and found right, ready to run. */
+/** A validated scenario, ready to run. */
 export interface LoadedScenario {
   readonly name: string;
-  /** Whether its functions use the log, so that there is a history of what they saw of it. */
+  /** Whether the scenario uses a log, so that `--history` can record its operations. */
   readonly hasHistory: boolean;
-  /** Its length with the warm-up; undefined where that has yet to be found. */
+  /** The length including the warm-up, or undefined if the warm-up is detected automatically. */
   readonly lengthNanos: number | undefined;
-  /** The files that it names: applications. */
+  /** The application files that the scenario refers to. */
   readonly reads?: readonly string[];
-  /** What is right in it and may not be meant; results have it as warnings. */
+  /** Warnings about settings that are valid but probably unintended. Results include them too. */
   readonly remarks?: readonly Problem[];
-  /** How many runs it takes. */
+  /** The total number of runs, over all variants and replications. */
   readonly runs: number;
   readonly run: (options: RunOptions) => Promise<ScenarioResult>;
 }
 
-/** Kinds of files: those that people write, and those that commands write. */
+/** The kinds of input and output file that have a schema. */
 export const SCHEMAS = ["scenario", "application", ...RESULT_SCHEMAS] as const;
 export type SchemaKind = (typeof SCHEMAS)[number];
 
 export interface Services {
-  /** Gets ready for the run of a scenario that is still to be read. */
+  /** Starts a worker thread while the scenario is still being loaded. */
   prepareRun(): Promise<void>;
-  /** Reads and checks a scenario; an `InputError` says what is wrong with it. */
+  /** Parses and validates a scenario. Throws `InputError` if it is invalid. */
   load(text: string, file: string, options: Overrides): Promise<LoadedScenario>;
-  /** Reads and checks an application; throws as `load` does. */
+  /** Parses and validates an application. Throws `InputError` if it is invalid. */
   checkApplication(text: string, file: string): Promise<void>;
   catalogue(): Promise<readonly CatalogueEntry[]>;
-  /** The JSON Schema of a kind of files. */
+  /** Returns the JSON Schema for a kind of file. */
   schema(kind: SchemaKind): Promise<unknown>;
 }

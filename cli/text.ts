@@ -1,8 +1,8 @@
-/** Reading what the user names. */
+/** Reads input files. */
 
 import { readTextFile, readTextStream } from "../scenarios/format/files/text-file.ts";
 
-/** `file`: "-" for standard input. */
+/** Reads a text file. "-" means standard input. */
 export async function readInput(file: string): Promise<string> {
   return file === "-" ? readTextStream(process.stdin, "standard input") : readTextFile(file);
 }

@@ -1,4 +1,4 @@
-/** Reading the values of options that several commands have. */
+/** Parsers for option values that several commands share. */
 
 import { accessSync, constants, existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
@@ -8,7 +8,7 @@ export function parseWhole(least: number): (text: string) => number {
   return (text) => {
     const value = Number(text);
     if (!/^\d+$/.test(text) || !Number.isSafeInteger(value) || value < least) {
-      throw new InvalidArgumentError(`A whole number from ${least} on is wanted.`);
+      throw new InvalidArgumentError(`Expected an integer of at least ${least}.`);
     }
     return value;
   };
@@ -16,33 +16,33 @@ export function parseWhole(least: number): (text: string) => number {
 
 export function collectSetting(text: string, previous: readonly string[] | undefined): readonly string[] {
   if (!/^[^=\s]+=/.test(text)) {
-    throw new InvalidArgumentError("It has the form path=value, such as boki.globalCut=100us.");
+    throw new InvalidArgumentError("Expected path=value, such as boki.globalCut=100us.");
   }
   return [...(previous ?? []), text];
 }
 
-/** `2%` or 0.02. */
+/** Returns a parser for a fraction such as `2%` or `0.02`. */
 export function parseShare(least: number, most: number): (text: string) => number {
   return (text) => {
     const [, digits, percent] = /^(\d+(?:\.\d+)?)\s*(%)?$/.exec(text.trim()) ?? [];
     const value = Number(digits) / (percent === undefined ? 1 : 100);
     if (!(value >= least && value <= most)) {
-      throw new InvalidArgumentError(`A share from ${100 * least}% to ${100 * most}% is wanted.`);
+      throw new InvalidArgumentError(`Expected a value from ${100 * least}% to ${100 * most}%.`);
     }
     return value;
   };
 }
 
-/** Where files will be written: refused before the run, which may take long, and not after it. */
+/** Parses an output directory. An unwritable one is rejected now rather than after a long run. */
 export function parseDirectory(text: string): string {
-  if (text === "") throw new InvalidArgumentError("It has no name.");
+  if (text === "") throw new InvalidArgumentError("The directory name is empty.");
   let existing = resolve(text);
   while (!existsSync(existing)) existing = dirname(existing);
   if (!statSync(existing).isDirectory()) throw new InvalidArgumentError(`${existing} is not a directory.`);
   try {
     accessSync(existing, constants.W_OK);
   } catch {
-    throw new InvalidArgumentError(`Nothing can be written to ${existing}.`);
+    throw new InvalidArgumentError(`${existing} is not writable.`);
   }
   return text;
 }

@@ -1,4 +1,4 @@
-/** The commands, in the order of the help. Each is a file that says its name, options, help and what it does. */
+/** The commands, in the order in which the help lists them. */
 
 import type { Command } from "@commander-js/extra-typings";
 import type { Services } from "../services.ts";
@@ -16,7 +16,7 @@ import { addSweep } from "./sweep.ts";
 import { addValidate } from "./validate.ts";
 import { addWork } from "./work.ts";
 
-/** Adds a command to the program. `finish` takes the exit status where that is another than 0. */
+/** Adds a command to the program. The command calls `finish` to set its exit status, which defaults to 0. */
 type AddCommand = (program: Command, services: Services, finish: (status: number) => void) => void;
 
 export const COMMANDS: readonly AddCommand[] = [

@@ -1,4 +1,6 @@
-/** `bokisim capacity`: the highest load that still meets a latency target, and what limits it. */
+/**
+ * `bokisim capacity`: finds the highest load that meets a latency target, and the bottleneck at that load.
+ */
 
 import type { Command } from "@commander-js/extra-typings";
 import type { CapacityOptions, CapacityResult } from "../../experiments/capacity/capacity.ts";
@@ -36,12 +38,13 @@ interface Options {
 }
 
 const HELP = `
-Scales the rates of all workloads together and searches for the highest load that still meets every condition. A condition without an
-operation, such as p99<20ms, applies to requests, or to every operation if there are no requests. At least 95 % of the calls must be
-answered, and no backlog of messages or asynchronous calls may keep growing.
-Each seed is a separate search; the interval comes from their spread.
+Scales the rates of all workloads together and searches for the highest load that meets every
+condition. A condition without an operation, such as p99<20ms, applies to requests, or to every
+operation if there are no requests. In addition, at least 95% of the calls must complete, and no
+backlog of messages or asynchronous calls may keep growing.
 
-Also names what limits the system, and tries twice as much of the setting that may lift it.
+Each seed is a separate search, and the confidence interval comes from the spread of their results.
+The command also names the bottleneck, and tests whether doubling a related setting removes it.
 
 Examples:
   bokisim capacity nightcore-quickstart --slo "p99<20ms"
@@ -52,34 +55,44 @@ ${CAPACITY_EXIT_CODES_HELP}`;
 export function addCapacity(program: Command, services: Services, finish: (status: number) => void): void {
   program
     .command("capacity")
-    .summary("find the highest load that still meets a latency target, and what limits it")
+    .summary("find the highest load that meets a latency target, and the bottleneck")
     .description(
-      "Find the highest load at which a scenario, or each of its variants, meets a latency target, and what limits it.",
+      "Find the highest load at which each variant of a scenario meets a latency target, and name the bottleneck.",
     )
-    .argument("<file>", "scenario file, or a name of the catalogue")
-    .requiredOption("--slo <condition>", 'the target, such as "p99<20ms"; may be repeated', collect)
-    .option("--precision <share>", "how closely to search, such as 2%", parseShare(0.001, 0.5), PRECISION)
-    .option("--seeds <number>", "searches, each with its own seed; intervals need two", parseWhole(1), SEEDS)
-    .option("--seed <number>", "the first seed instead of the scenario's", parseWhole(0))
-    .option("--set <path=value>", "change a field of the scenario; may be repeated", collectSetting)
+    .argument("<file>", "scenario file or built-in scenario name")
+    .requiredOption("--slo <condition>", 'latency target, such as "p99<20ms"; can be repeated', collect)
+    .option(
+      "--precision <fraction>",
+      "relative precision of the search, such as 2%",
+      parseShare(0.001, 0.5),
+      PRECISION,
+    )
+    .option(
+      "--seeds <number>",
+      "number of searches, one per seed; confidence intervals need at least two",
+      parseWhole(1),
+      SEEDS,
+    )
+    .option("--seed <number>", "first seed (default: the scenario's)", parseWhole(0))
+    .option("--set <path=value>", "override a scenario field; can be repeated", collectSetting)
     .option("--variant <name>", "search only this variant of the scenario")
     .option("--jobs <number>", JOBS_HELP, parseWhole(1))
     .option("--on [address]", ON_HELP)
     .option(
       "--out <directory>",
-      "also measure latency over throughput, and write a page with charts",
+      "also measure the latency-throughput curve, and write a report with charts",
       parseDirectory,
     )
-    .option("--png", "write the charts as PNG as well")
-    .option("--json", "print the result as JSON to standard output and nothing else")
-    .option("--quiet", "show no progress")
+    .option("--png", "also write the charts as PNG")
+    .option("--json", "print only the result, as JSON")
+    .option("--quiet", "hide progress")
     .addHelpText("after", HELP)
     .action(async (file, options) => finish(await capacity(services, file, options)));
 }
 
 async function capacity(services: Services, name: string, options: Options): Promise<number> {
   if (options.png && options.out === undefined) {
-    throw new InputError("--png writes files: --out says where to");
+    throw new InputError("--png needs an output directory. Add --out <directory>.");
   }
   const file = await scenarioFile(services, name);
   const text = await readInput(file);
@@ -106,7 +119,7 @@ async function capacity(services: Services, name: string, options: Options): Pro
     }),
   );
   if (result === "interrupted") return EXIT_INTERRUPTED;
-  // Printed first: a full disk costs the files, and not what was found.
+  // Print before writing files, so that the user still gets the result if the disk is full.
   if (options.json) {
     await printJson(`${JSON.stringify(result, undefined, 2)}\n`);
   } else {
@@ -124,7 +137,7 @@ async function capacity(services: Services, name: string, options: Options): Pro
   return result.variants.every(({ perSecond }) => perSecond !== null) ? status : EXIT_FAILED;
 }
 
-/** The drawing libraries take a third of a second to load. */
+/** Loaded lazily, because the chart libraries take about 0.3 s to load. */
 const loadReports = preload(async () => {
   const [{ renderCapacity }, { writeCapacity }] = await Promise.all([
     import("../../reports/documents/capacity.ts"),
@@ -133,7 +146,7 @@ const loadReports = preload(async () => {
   return { renderCapacity, writeCapacity };
 });
 
-/** Returns what to tell of it. */
+/** Writes the report and returns the message to print. */
 async function writePage(result: CapacityResult, directory: string, { png }: Options): Promise<string> {
   const runs = result.variants.flatMap(({ searches, curve }) => [...searches, ...curve]);
   if (result.stopped === true && (await hasAllRuns(directory, "capacity.json", runs))) {
@@ -145,15 +158,18 @@ async function writePage(result: CapacityResult, directory: string, { png }: Opt
 
 function tellRuns(jobs: () => number): Pick<CapacityOptions, "onProbe" | "onCurve"> {
   const tell = runLines(jobs);
-  // The curve begins where the searches end.
+  // The curve's runs start after the last search, so their time estimate restarts with every probe.
   let tellCurve = tell;
   return {
     onProbe: ({ variant, seed, perSecond, held, runsDone, runsExpected }) => {
-      tell(`${variant}, seed ${seed}: ${formatPerSecond(perSecond)} ${held ? "holds" : "fails"}`, {
-        runsDone,
-        runs: runsExpected,
-        about: true,
-      });
+      tell(
+        `${variant}, seed ${seed}: ${formatPerSecond(perSecond)} ${held ? "meets" : "misses"} the target`,
+        {
+          runsDone,
+          runs: runsExpected,
+          about: true,
+        },
+      );
       tellCurve = runLines(jobs);
     },
     onCurve: ({ variant, seed, perSecond, runsDone, runs }) =>

@@ -1,4 +1,4 @@
-/** `bokisim compare`: variants, or scenarios, side by side, with what may be said about their differences. */
+/** `bokisim compare`: compares variants or scenarios, with confidence intervals for their differences. */
 
 import type { Command } from "@commander-js/extra-typings";
 import type { ComparisonProgress, ComparisonResult } from "../../experiments/compare/comparison.ts";
@@ -35,10 +35,11 @@ interface Options {
 }
 
 const HELP = `
-All variants run with the same seeds, so they see the same arrivals, sizes and delays, and are compared pair by pair. Replications are
-added until the interval of each difference is narrow enough, or the maximum is reached.
+All variants run with the same seeds, so they see the same arrivals, sizes and delays, and their runs
+are compared in pairs. Replications are added until the confidence interval of each difference is
+narrow enough or --max-replications is reached.
 
-Writes comparison.json, comparison.html (one page that opens offline) and charts/*.svg.
+Writes comparison.json, comparison.html (a self-contained page) and charts/*.svg.
 
 Examples:
   bokisim compare cut-interval --metric append.p99
@@ -49,41 +50,38 @@ ${NUMBERS_EXIT_CODES_HELP}`;
 export function addCompare(program: Command, services: Services, finish: (status: number) => void): void {
   program
     .command("compare")
-    .summary("compare variants or scenarios, and tell how sure the difference is")
+    .summary("compare variants or scenarios, with confidence intervals")
     .description(
-      "Compare the variants of a scenario, or several scenarios, and tell how sure each difference is.",
+      "Compare the variants of a scenario, or several scenarios, with a confidence interval for each difference.",
     )
-    .argument("<files...>", "a scenario with variants, or several; files, or names of the catalogue")
+    .argument("<files...>", "one scenario with variants, or several scenarios (files or built-in names)")
+    .option("--metric <metric>", "primary metric, such as append.p99 (default: p99 of requests or appends)")
     .option(
-      "--metric <metric>",
-      "the metric to compare first, such as append.p99 (default: p99 of requests or appends)",
-    )
-    .option(
-      "--precision <share>",
-      "add replications until the interval is within ± this share",
+      "--precision <fraction>",
+      "target half-width of the confidence interval, such as 2%",
       parseShare(0.001, 0.5),
       PRECISION,
     )
     .option(
       "--min-replications <number>",
-      "fewest replications of each variant",
+      "minimum number of replications per variant",
       parseWhole(2),
       REPLICATIONS.replicationsMin,
     )
     .option(
       "--max-replications <number>",
-      "most replications of each variant",
+      "maximum number of replications per variant",
       parseWhole(2),
       REPLICATIONS.replicationsMax,
     )
-    .option("--seed <number>", "the first seed instead of the scenario's", parseWhole(0))
-    .option("--set <path=value>", "change a field of all scenarios; may be repeated", collectSetting)
+    .option("--seed <number>", "first seed (default: the scenario's)", parseWhole(0))
+    .option("--set <path=value>", "override a field in every scenario; can be repeated", collectSetting)
     .option("--jobs <number>", JOBS_HELP, parseWhole(1))
     .option("--on [address]", ON_HELP)
-    .option("--out <directory>", "where to write (default: out/compare-<scenario name>)", parseDirectory)
-    .option("--png", "write the charts as PNG as well")
-    .option("--json", "print the result as JSON to standard output and nothing else; files only with --out")
-    .option("--quiet", "show no progress")
+    .option("--out <directory>", "output directory (default: out/compare-<scenario name>)", parseDirectory)
+    .option("--png", "also write the charts as PNG")
+    .option("--json", "print only the result, as JSON; write files only with --out")
+    .option("--quiet", "hide progress")
     .addHelpText("after", HELP)
     .action(async (files, options) => finish(await compare(services, files, options)));
 }
@@ -138,7 +136,7 @@ async function compare(services: Services, names: readonly string[], options: Op
     return invariantStatus(result.variants);
   };
   const write = (directory: string) => writeBeside(cache, () => writePage(result, directory, options));
-  // Printed first: a full disk costs the files, and not what was found.
+  // Print before writing files, so that the user still gets the result if the disk is full.
   if (options.json) {
     await printJson(`${JSON.stringify(result, undefined, 2)}\n`);
     if (options.out !== undefined) await write(options.out);
@@ -150,7 +148,7 @@ async function compare(services: Services, names: readonly string[], options: Op
   return finish();
 }
 
-/** The drawing libraries take a third of a second to load. */
+/** Loaded lazily, because the chart libraries take about 0.3 s to load. */
 const loadReports = preload(async () => {
   const [{ renderComparison }, { writeComparison }] = await Promise.all([
     import("../../reports/documents/comparison.ts"),
@@ -159,7 +157,7 @@ const loadReports = preload(async () => {
   return { renderComparison, writeComparison };
 });
 
-/** Returns what to tell of it. */
+/** Writes the report and returns the message to print. */
 async function writePage(result: ComparisonResult, directory: string, { png }: Options): Promise<string> {
   const digests = result.variants.flatMap((variant) => variant.digests);
   if (result.stopped === true && (await hasAllRuns(directory, "comparison.json", digests))) {
@@ -169,7 +167,7 @@ async function writePage(result: ComparisonResult, directory: string, { png }: O
   return `Report: ${await writeComparison(result, directory, { png })}\n`;
 }
 
-/** More rounds may follow: whether they do, only the intervals tell. */
+/** Prints progress per round, because the number of rounds depends on the confidence intervals. */
 function tellRuns(jobs: () => number): (run: ComparisonProgress) => void {
   let tell = runLines(jobs);
   let round = 1;

@@ -1,4 +1,6 @@
-/** `bokisim explain`: where the time of slow operations went, against that of ordinary ones. */
+/**
+ * `bokisim explain`: breaks down the latency of slow operations and compares it with that of typical ones.
+ */
 
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import { InputError } from "../../scenarios/format/input-error.ts";
@@ -27,11 +29,11 @@ interface Options {
 }
 
 const HELP = `
-Runs the scenario again, traces each operation along its critical path, and compares operations around the percentile with those
-around the median: at least 30 of each. The phases of an operation add up to its latency. Given a result, it repeats the run that
-the result came from and checks that the digest is the same.
+Reruns the scenario, traces the critical path of each operation, and compares the operations near the
+percentile with those near the median (at least 30 of each). The phases of an operation add up to
+its latency. Given a result, the command repeats that run and checks that the digest is the same.
 
-Writes explanation.json, explanation.html (one page that opens offline) and explanation.svg.
+Writes explanation.json, explanation.html (a self-contained page) and explanation.svg.
 
 Examples:
   bokisim explain quickstart --op append --percentile 99
@@ -45,28 +47,25 @@ export function addExplain(program: Command, services: Services, finish: (status
     .command("explain")
     .summary("show where slow operations spend their time")
     .description(
-      "Show where the operations around a percentile spend their time, compared with typical ones.",
+      "Show where the operations near a latency percentile spend their time, compared with typical ones.",
     )
-    .argument(
-      "<file>",
-      "result.json of a run or its directory; or a scenario file, or a name of the catalogue",
-    )
-    .requiredOption("--op <operation>", "the operation, such as append")
-    .option("--percentile <percent>", "which operations to explain", percent, 99)
-    .option("--against <percent>", "which to compare them with", percent, 50)
-    .option("--variant <name>", "which variant, where the scenario has several")
-    .option("--replication <number>", "which replication, from 0", parseWhole(0), 0)
-    .option("--seed <number>", "seed of the first replication instead of the scenario's", parseWhole(0))
-    .option("--set <path=value>", "change a field of the scenario; may be repeated", collectSetting)
+    .argument("<file>", "result.json or its directory, scenario file, or built-in scenario name")
+    .requiredOption("--op <operation>", "operation to explain, such as append")
+    .option("--percentile <percent>", "latency percentile to explain", percent, 99)
+    .option("--against <percent>", "latency percentile to compare with", percent, 50)
+    .option("--variant <name>", "variant to run, if the scenario has several")
+    .option("--replication <number>", "replication to run, counted from 0", parseWhole(0), 0)
+    .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseWhole(0))
+    .option("--set <path=value>", "override a scenario field; can be repeated", collectSetting)
     .option(
       "--out <directory>",
-      "where to write (default: beside the result, or out/<scenario name>)",
+      "output directory (default: the result's directory, or out/<scenario name>)",
       parseDirectory,
     )
-    .option("--details", "show every phase, and the time by resource and by place")
-    .option("--png", "write the charts as PNG as well")
-    .option("--json", "print explanation.json to standard output and nothing else; files only with --out")
-    .option("--quiet", "show no progress")
+    .option("--details", "show every phase, and the time by resource and by location")
+    .option("--png", "also write the charts as PNG")
+    .option("--json", "print only explanation.json; write files only with --out")
+    .option("--quiet", "hide progress")
     .addHelpText("after", HELP)
     .action(async (file, options) => finish(await explain(services, file, options)));
 }
@@ -119,7 +118,7 @@ async function explain(services: Services, name: string, options: Options): Prom
   return EXIT_HELD;
 }
 
-/** The drawing libraries take a third of a second to load. */
+/** Loaded lazily, because the chart libraries take about 0.3 s to load. */
 const loadReports = preload(async () => {
   const [{ renderExplanation }, { explanationJson, writeExplanation }] = await Promise.all([
     import("../../reports/documents/explain.ts"),
@@ -128,11 +127,11 @@ const loadReports = preload(async () => {
   return { renderExplanation, explanationJson, writeExplanation };
 });
 
-/** `99` or `p99`. */
+/** Parses a percentile such as `99` or `p99`. */
 export function percent(text: string): number {
   const value = Number(text.replace(/^p/, "").replace(/\s*%$/, ""));
   if (!(value > 0 && value < 100)) {
-    throw new InvalidArgumentError("A percentile above 0 and below 100 is wanted, such as 99.");
+    throw new InvalidArgumentError("Expected a percentile above 0 and below 100, such as 99.");
   }
   return value;
 }

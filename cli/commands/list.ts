@@ -1,4 +1,4 @@
-/** `bokisim list`: the scenarios that come with bokisim. */
+/** `bokisim list`: lists the built-in scenarios. */
 
 import type { Command } from "@commander-js/extra-typings";
 import { print, printJson } from "../output.ts";
@@ -12,9 +12,9 @@ Examples:
 export function addList(program: Command, services: Services): void {
   program
     .command("list")
-    .summary("list the scenarios that come with bokisim")
-    .description("List the scenarios that come with bokisim. Run one by its name: bokisim run quickstart")
-    .option("--json", "print JSON: the name, summary and file of each")
+    .summary("list the built-in scenarios")
+    .description("List the built-in scenarios. Run one by its name: bokisim run quickstart")
+    .option("--json", "print each scenario's name, summary and file as JSON")
     .addHelpText("after", HELP)
     .action(async ({ json }) => {
       const entries = await services.catalogue();

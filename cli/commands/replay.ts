@@ -1,4 +1,4 @@
-/** `bokisim replay`: the state of a process at a moment of a run, and what changed up to another. */
+/** `bokisim replay`: prints the state of a process at a given time of a run, and its later changes. */
 
 import { emitKeypressEvents } from "node:readline";
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
@@ -28,11 +28,12 @@ interface Options {
 }
 
 const HELP = `
-Runs the scenario again up to that moment and prints the state of the process. With --until, also prints each step until then: the
-message or timer it handled, and what it changed. Times count from the start of the warm-up. Long lists are shortened; --json has
-everything, with changes as patches (add, remove or replace at a path).
+Reruns the scenario up to --at and prints the state of the process. With --until, it also prints each
+later step: the message or timer that the process handled, and the resulting changes. Times are
+measured from the start of the warm-up. Long lists are truncated. --json prints everything, with
+changes as patches (add, remove or replace at a path).
 
-With --step, go through the steps on a terminal: n or → for the next, p or ← for the previous, q to quit.
+--step shows one step at a time in a terminal: n or → for the next, p or ← for the previous, q to quit.
 
 Examples:
   bokisim replay out/quickstart --at 1.2503s --node storage-1
@@ -44,22 +45,19 @@ ${SHOWING_EXIT_CODES_HELP}`;
 export function addReplay(program: Command, services: Services, finish: (status: number) => void): void {
   program
     .command("replay")
-    .summary("show the state of a process at a moment of a run")
-    .description("Show the state of a process at a moment of a run, and how it changes from there.")
-    .argument(
-      "<file>",
-      "result.json of a run or its directory; or a scenario file, or a name of the catalogue",
-    )
-    .requiredOption("--at <time>", "the moment, such as 1.2503s", time)
-    .requiredOption("--node <name>", "the process, such as storage-1")
-    .option("--until <time>", "also show every step up to this moment", time)
-    .option("--step", "go through the steps one by one, on a terminal")
-    .option("--variant <name>", "which variant, where the scenario has several")
-    .option("--replication <number>", "which replication, from 0", parseWhole(0), 0)
-    .option("--seed <number>", "seed of the first replication instead of the scenario's", parseWhole(0))
-    .option("--set <path=value>", "change a field of the scenario; may be repeated", collectSetting)
-    .option("--json", "print everything as JSON, and nothing else")
-    .option("--quiet", "show no progress")
+    .summary("show the state of a process at a given time of a run")
+    .description("Show the state of a process at a given time of a run, and how it changes afterwards.")
+    .argument("<file>", "result.json or its directory, scenario file, or built-in scenario name")
+    .requiredOption("--at <time>", "simulated time, such as 1.2503s", time)
+    .requiredOption("--node <name>", "process to inspect, such as storage-1")
+    .option("--until <time>", "also show every step up to this time", time)
+    .option("--step", "step through the changes interactively")
+    .option("--variant <name>", "variant to run, if the scenario has several")
+    .option("--replication <number>", "replication to run, counted from 0", parseWhole(0), 0)
+    .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseWhole(0))
+    .option("--set <path=value>", "override a scenario field; can be repeated", collectSetting)
+    .option("--json", "print the complete state and changes as JSON")
+    .option("--quiet", "hide progress")
     .addHelpText("after", HELP)
     .action(async (file, options) => finish(await replayStates(services, file, options)));
 }
@@ -68,7 +66,7 @@ async function replayStates(services: Services, name: string, options: Options):
   const { at: atNanos, until: untilNanos, node, variant, replication } = options;
   if (untilNanos !== undefined && untilNanos <= atNanos) throw new InputError("--until must be after --at");
   if (options.step && untilNanos === undefined) {
-    throw new InputError("--step goes through the steps up to --until, which is missing");
+    throw new InputError("--step needs --until, which sets the time of the last step");
   }
   const opened = await openRun(services, name, options);
   const [{ isStillSo, runStates }, { ExplanationError }] = await Promise.all([
@@ -107,7 +105,7 @@ async function replayStates(services: Services, name: string, options: Options):
   return EXIT_HELD;
 }
 
-/** One step on the screen at a time, until `q` or the end of the terminal. */
+/** Shows one step at a time, until the user presses `q` or the terminal closes. */
 async function goThrough(states: States): Promise<void> {
   const { changeLines, renderStates } = await import("../../reports/documents/states.ts");
   const { changes } = states;
@@ -145,6 +143,6 @@ async function goThrough(states: States): Promise<void> {
 function time(text: string): number {
   const parsed = parseQuantity(TIME, text.trim() === "0" ? "0s" : text);
   if (!parsed.ok)
-    throw new InvalidArgumentError("A time from the start of the warm-up is wanted, such as 1.2503s.");
+    throw new InvalidArgumentError("Expected a time since the start of the warm-up, such as 1.2503s.");
   return parsed.value;
 }

@@ -1,4 +1,6 @@
-/** `bokisim run` of a case that a campaign found: runs it again and says whether it does what it did. */
+/**
+ * `bokisim run` for a case saved by `bokisim fuzz`: replays it and reports whether the failure reproduces.
+ */
 
 import { parse } from "node:path";
 import { describeFailure, rulesOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
@@ -10,12 +12,12 @@ import { EXIT_FAILED, EXIT_HELD } from "../exit-codes.ts";
 import { defaultDirectory, print, printAside, printJson } from "../output.ts";
 import { type TraceFormat, writeTrace } from "./trace-options.ts";
 
-/** Failures of one name that are shown. */
+/** Maximum number of failures shown per invariant. */
 const SHOWN_MAX = 3;
 
 export interface ReplayOptions {
   readonly json: boolean;
-  /** `directory`: default one of the name of the case. */
+  /** `directory` defaults to one named after the case. */
   readonly trace:
     | {
         readonly request: TraceRequest;
@@ -37,12 +39,12 @@ export async function replay(text: string, file: string, options: ReplayOptions)
   ]);
   const { system, case: subject, expected } = openCase(text, file);
   if (expected?.program !== undefined && expected.program !== system.programHash?.())
-    printAside(`The program that describes ${subject.system} has changed since ${file} was written.\n`);
+    printAside(`The module that defines ${subject.system} has changed since ${file} was written.\n`);
   const tracing = request && traceCase(system, subject, nameOf(file), request);
   const { verdict, timeline } = tellCase(system, subject, tracing ?? {});
   if (request?.window !== undefined && request.window.fromNanos >= verdict.simulatedNanos) {
     const length = formatDuration(verdict.simulatedNanos);
-    throw new InputError(`--trace-window: the run of the case is over before that, after ${length}`);
+    throw new InputError(`--trace-window starts after the end of the case, which lasts ${length}`);
   }
   const names = Object.keys(verdict.counts).sort();
   const reproduced =
@@ -63,7 +65,7 @@ export async function replay(text: string, file: string, options: ReplayOptions)
     if (reproduced === false) {
       const was = expected!.failures.join(", ") || "no failures";
       lines.push(
-        `Not reproduced: with version ${expected!.version}, the digest was ${expected!.digest}, with ${was}.`,
+        `Not reproduced: version ${expected!.version} recorded digest ${expected!.digest} and ${was}.`,
       );
     }
     await print(`${lines.join("\n")}\n`);

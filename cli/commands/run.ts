@@ -1,4 +1,4 @@
-/** `bokisim run`: simulates a scenario, shows what came out and writes the report. */
+/** `bokisim run`: simulates a scenario, prints a summary and writes the report. */
 
 import type { Command } from "@commander-js/extra-typings";
 import type { ScenarioResult } from "../../experiments/run/result.ts";
@@ -59,60 +59,59 @@ interface Options {
 }
 
 const HELP = `
-Prints the answer and the main figures; --details prints everything that was measured.
+Prints a summary and the main measurements. --details prints all measurements.
 
 Writes to the output directory:
-  report.html                        a page with all tables and charts; opens offline
-  result.json                        everything, for programs
+  report.html                        a self-contained page with all tables and charts
+  result.json                        the complete result
   operations.csv, operations.parquet one row per operation
   charts/*.svg                       the charts
 
---trace also writes trace.perfetto.json (every step after the warm-up, or within --trace-window, up to 65,535
-messages and timers) or trace.otlp.json (a sample of operations). Both cover the first replication of one
-variant: the first, or the one given by --variant.
+--trace also writes trace.perfetto.json (every step after the warm-up, or within --trace-window, up to
+65,535 messages and timers) or trace.otlp.json (a sample of operations). Both cover the first
+replication of the first variant, or of the one given by --variant.
 
 Examples:
   bokisim run quickstart
   bokisim run scenarios/quickstart.yaml --seed 7 --out out/seed-7
   bokisim run quickstart --set boki.globalCut=100us --set cluster.storages=5
   bokisim run cut-interval --variant "cuts=1ms" --set cluster.storages=5
-  bokisim run out/fuzz/R1-seed1-run17.yaml       replay a failure found by "bokisim fuzz"; --trace works too
+  bokisim run out/fuzz/R1-seed1-run17.yaml       replay a case saved by "bokisim fuzz"; --trace works too
   bokisim run append-clients --history seen.jsonl && bokisim check seen.jsonl --model log
   bokisim run quickstart --trace perfetto --trace-window 1s..1.02s
   bokisim run quickstart --json --quiet | jq '.variants[0].operations[0].p99Nanos.mean'
 ${EXIT_CODES_HELP}`;
 
-/** Adds the command; `finish` takes the exit status. */
 export function addRun(program: Command, services: Services, finish: (status: number) => void): void {
   program
     .command("run")
     .summary("simulate a scenario and report the results")
     .description("Simulate a scenario and report the results.")
-    .argument("<file>", 'scenario file, name from the catalogue, or failure saved by "bokisim fuzz"')
+    .argument("<file>", 'scenario file, built-in scenario name, or case saved by "bokisim fuzz"')
     .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseWhole(0))
-    .option("--set <path=value>", "change a field of the scenario; can be repeated", collectSetting)
+    .option("--set <path=value>", "override a scenario field; can be repeated", collectSetting)
     .option("--variant <name>", "run only this variant of the scenario")
-    .option("--out <directory>", "where to write the report (default: out/<scenario name>)", parseDirectory)
+    .option("--out <directory>", "output directory (default: out/<scenario name>)", parseDirectory)
     .option(
       "--history <file>",
       'record all log operations of the first run as JSON Lines, for "bokisim check"',
     )
     .option("--trace <format>", "write a trace: perfetto (for ui.perfetto.dev) or otlp", traceFormat)
     .option(
-      "--trace-sample <number|share>",
+      "--trace-sample <number|percent>",
       "how many operations to trace, such as 50 or 1% (default: 100)",
       traceSample,
     )
     .option(
       "--trace-window <from..to>",
-      "when to trace, counted from the start of the warm-up, such as 1s..1.2s",
+      "interval to trace, measured from the start of the warm-up, such as 1s..1.2s",
       traceWindow,
     )
     .option("--png", "also write the charts as PNG")
-    .option("--json", "print only result.json, to standard output; write files only with --out")
-    .option("--quiet", "hide the progress bar")
-    .option("--checked", "run with immutable states: same result, much slower")
-    .option("--details", "print everything that was measured, for each variant")
+    .option("--json", "print only result.json; write files only with --out")
+    .option("--quiet", "hide progress")
+    .option("--checked", "freeze states to detect accidental mutation; same result, much slower")
+    .option("--details", "print all measurements of each variant")
     .option("--jobs <number>", JOBS_HELP, parseWhole(1))
     .option("--on [address]", ON_HELP)
     .addHelpText("after", HELP)
@@ -124,7 +123,7 @@ async function run(services: Services, name: string, options: Options): Promise<
   const text = await readInput(file);
   const trace = traceRequest(options);
   if (trace !== undefined && options.json && options.out === undefined) {
-    throw new InputError("--trace writes a file, and --json writes none: --out says where to");
+    throw new InputError("--trace needs an output directory when used with --json. Add --out <directory>.");
   }
   if (isCaseText(text)) {
     const { replay } = await import("./run-case.ts");
@@ -142,12 +141,12 @@ async function run(services: Services, name: string, options: Options): Promise<
     ...(options.variant !== undefined && { variant: options.variant }),
   });
   if (options.history !== undefined && !scenario.hasHistory) {
-    throw new InputError(`--history: there is no log in ${scenario.name}, so nothing is seen of one`);
+    throw new InputError(`--history: ${scenario.name} does not use a log, so there is no history to record`);
   }
   const { lengthNanos = Infinity } = scenario;
   if ((options.traceWindow?.fromNanos ?? 0) >= lengthNanos) {
     throw new InputError(
-      `--trace-window: the run is over before that, after ${formatDuration(lengthNanos)}, warm-up included`,
+      `--trace-window starts after the end of the run, which lasts ${formatDuration(lengthNanos)} including the warm-up`,
     );
   }
   const reads = [...(scenario.reads ?? []), ...programFiles()];
@@ -166,7 +165,7 @@ async function run(services: Services, name: string, options: Options): Promise<
     options.history === undefined
       ? undefined
       : await openHistory(options.history, { scenario: file, reads, report });
-  // A history or a trace may be longer than what can be kept.
+  // A history or a trace can be too large for the cache.
   const isKept = scenario.runs > 1 && options.history === undefined && trace === undefined;
   const cache = isKept ? await openResultCache(options, () => report) : undefined;
   const style = progressStyle(options.quiet === true, process.stderr);
@@ -179,7 +178,7 @@ async function run(services: Services, name: string, options: Options): Promise<
         checked: options.checked === true,
         onProgress: (progress) => {
           display.update(progress);
-          // Other threads are busy with the run by now, and this one has time.
+          // The simulation runs on worker threads, so the main thread is free to load the report code.
           if (!options.json || options.out !== undefined) void loadReports();
           if (trace !== undefined) void loadTraceWriters();
         },
@@ -193,7 +192,7 @@ async function run(services: Services, name: string, options: Options): Promise<
     ).finally(() => display.stop()),
   );
   if (result === "interrupted") return EXIT_INTERRUPTED;
-  // Printed first: a full disk costs the files, and not what was found.
+  // Print before writing files, so that the user still gets the result if the disk is full.
   if (options.json) {
     for (const part of resultJson(result)) await printJson(part);
   } else {
@@ -206,20 +205,22 @@ async function run(services: Services, name: string, options: Options): Promise<
   } finally {
     await history?.close();
   }
-  // Who checks it would otherwise take the verdict for that of all.
+  // Without this note, users would assume that checking the history covers all runs.
   if (history !== undefined && scenario.runs > 1)
-    printAside(`The history is of the first of ${scenario.runs} runs; --variant and --seed choose another\n`);
+    printAside(
+      `The history covers only the first of ${scenario.runs} runs. Use --variant and --seed to select another.\n`,
+    );
   if (result.stopped !== undefined) return EXIT_INTERRUPTED;
   await cache?.remove();
   return result.held ? EXIT_HELD : EXIT_FAILED;
 }
 
-/** A case is replayed as it is: what would change it belongs into the file. */
+/** Rejects options that would alter a saved case, which is always replayed exactly as written. */
 function refuseSettings(
   file: string,
   { seed, set, variant, out, history, checked, details, trace, png }: Options,
 ): void {
-  // All that a replay writes is its trace.
+  // The only file that a replay writes is its trace, so `--out` requires `--trace`.
   const settings = {
     seed,
     set,
@@ -233,11 +234,11 @@ function refuseSettings(
   const given = Object.entries(settings).find(([, value]) => value !== undefined);
   if (given === undefined) return;
   throw new InputError(
-    `${file} is a case of a campaign, which --${given[0]} does not apply to: change the file instead`,
+    `--${given[0]} does not apply to ${file}, which is a case saved by "bokisim fuzz". Edit the file instead.`,
   );
 }
 
-/** The report, and the trace where there is one, also if the report has no place. */
+/** Writes the report and the trace. The trace is written even if writing the report fails. */
 async function writeFiles(result: ScenarioResult, traced: Trace | undefined, options: Options) {
   const directory = options.out ?? defaultDirectory(result.scenario);
   const digests = result.variants.flatMap((variant) => variant.digests);
@@ -258,7 +259,7 @@ async function writeFiles(result: ScenarioResult, traced: Trace | undefined, opt
   }
 }
 
-/** What draws takes a tenth of a second to load, and most commands need none of it. */
+/** Loaded lazily, because the report code takes about 0.1 s to load and most commands do not need it. */
 const loadReports = preload(async () => {
   const [{ renderTable }, { writeReport }] = await Promise.all([
     import("../../reports/render/table.ts"),

@@ -1,13 +1,16 @@
-/** `bokisim schema`: the JSON Schemas of the files that people write, for editors, and of those that commands write, for programs. */
+/**
+ * `bokisim schema`: prints the JSON Schema of an input file (for editors) or an output file (for scripts).
+ */
 
 import { Argument, type Command } from "@commander-js/extra-typings";
 import { printJson } from "../output.ts";
 import { SCHEMAS, type Services } from "../services.ts";
 
 const HELP = `
-An editor that knows YAML completes and checks a scenario that begins with
+Editors with a YAML language server complete and validate a scenario that starts with
   # yaml-language-server: $schema=scenario.schema.json
-The other kinds are what commands write: NAME.json, and what they print with --json.
+
+Kinds other than scenario and application describe output: the file <kind>.json, and what --json prints.
 
 Examples:
   bokisim schema > scenario.schema.json
@@ -17,10 +20,10 @@ Examples:
 export function addSchema(program: Command, services: Services): void {
   program
     .command("schema")
-    .summary("print the JSON Schema of a kind of files")
-    .description("Print the JSON Schema of a kind of files, with which editors and programs check them.")
-    .addArgument(new Argument("[kind]", "of which files").choices(SCHEMAS).default("scenario" as const))
-    .option("--json", "changes nothing: a schema is JSON")
+    .summary("print the JSON Schema of an input or output file")
+    .description("Print the JSON Schema of an input or output file, for editors and validators.")
+    .addArgument(new Argument("[kind]", "kind of file").choices(SCHEMAS).default("scenario" as const))
+    .option("--json", "no effect; the output is always JSON")
     .addHelpText("after", HELP)
     .action(async (kind) => printJson(`${JSON.stringify(await services.schema(kind), null, 2)}\n`));
 }

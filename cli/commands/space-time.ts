@@ -1,4 +1,4 @@
-/** `bokisim spacetime`: who sent what to whom, drawn over time. */
+/** `bokisim spacetime`: draws a space-time diagram of the messages between processes. */
 
 import type { Command } from "@commander-js/extra-typings";
 import { InputError } from "../../scenarios/format/input-error.ts";
@@ -29,10 +29,11 @@ interface Options {
 }
 
 const HELP = `
-Runs the scenario again and draws either one operation with all messages it caused (--op), or all messages of an interval (--window).
-Processes are lines, messages are arrows, faults are shaded. Draws up to 400 messages; pick processes with --nodes to see fewer.
+Reruns the scenario and draws either one operation with all messages that it caused (--op), or all
+messages in an interval (--window). Processes are lines, messages are arrows, and faults are shaded.
+At most 400 messages are drawn. Use --nodes to select fewer processes.
 
-Writes space-time.json, space-time.html (opens offline; drag and scroll to move and zoom) and space-time.svg.
+Writes space-time.json, space-time.html (self-contained; drag to pan, scroll to zoom) and space-time.svg.
 
 Examples:
   bokisim spacetime quickstart --op append
@@ -44,33 +45,27 @@ ${SHOWING_EXIT_CODES_HELP}`;
 export function addSpaceTime(program: Command, services: Services, finish: (status: number) => void): void {
   program
     .command("spacetime")
-    .summary("draw who sent what to whom, for one operation or an interval")
-    .description("Draw who sent what to whom: processes as lines, messages as arrows, over time.")
-    .argument(
-      "<file>",
-      "result.json of a run or its directory; or a scenario file, or a name of the catalogue",
+    .summary("draw the messages of one operation or an interval")
+    .description(
+      "Draw a space-time diagram of one operation or an interval, with processes as lines and messages as arrows.",
     )
+    .argument("<file>", "result.json or its directory, scenario file, or built-in scenario name")
     .option("--op <operation>", "draw one operation, such as append")
-    .option(
-      "--percentile <percent>",
-      "pick it by its latency: the median, or another percentile",
-      percent,
-      50,
-    )
-    .option("--window <from..to>", "draw all messages of an interval, such as 1s..1.0005s", traceWindow)
-    .option("--nodes <names>", "only these processes, separated by commas; * matches anything")
-    .option("--variant <name>", "which variant, where the scenario has several")
-    .option("--replication <number>", "which replication, from 0", parseWhole(0), 0)
-    .option("--seed <number>", "seed of the first replication instead of the scenario's", parseWhole(0))
-    .option("--set <path=value>", "change a field of the scenario; may be repeated", collectSetting)
+    .option("--percentile <percent>", "draw the operation whose latency is at this percentile", percent, 50)
+    .option("--window <from..to>", "draw all messages in an interval, such as 1s..1.0005s", traceWindow)
+    .option("--nodes <names>", "comma-separated processes to draw; * is a wildcard")
+    .option("--variant <name>", "variant to run, if the scenario has several")
+    .option("--replication <number>", "replication to run, counted from 0", parseWhole(0), 0)
+    .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseWhole(0))
+    .option("--set <path=value>", "override a scenario field; can be repeated", collectSetting)
     .option(
       "--out <directory>",
-      "where to write (default: beside the result, or out/<scenario name>)",
+      "output directory (default: the result's directory, or out/<scenario name>)",
       parseDirectory,
     )
-    .option("--png", "write the charts as PNG as well")
-    .option("--json", "print space-time.json to standard output and nothing else; files only with --out")
-    .option("--quiet", "show no progress")
+    .option("--png", "also write the diagram as PNG")
+    .option("--json", "print only space-time.json; write files only with --out")
+    .option("--quiet", "hide progress")
     .addHelpText("after", HELP)
     .action(async (file, options) => finish(await spaceTime(services, file, options)));
 }
@@ -78,9 +73,7 @@ export function addSpaceTime(program: Command, services: Services, finish: (stat
 async function spaceTime(services: Services, name: string, options: Options): Promise<number> {
   const { op, window, percentile, variant, replication, nodes = "" } = options;
   if ((op === undefined) === (window === undefined)) {
-    throw new InputError(
-      "choose what to draw: an operation (--op append) or an interval (--window 1s..1.0005s)",
-    );
+    throw new InputError("Specify either an operation (--op append) or an interval (--window 1s..1.0005s).");
   }
   checkPictures(options);
   const opened = await openRun(services, name, options);
@@ -128,5 +121,5 @@ async function spaceTime(services: Services, name: string, options: Options): Pr
   return EXIT_HELD;
 }
 
-/** The drawing libraries take a third of a second to load. */
+/** Loaded lazily, because the chart libraries take about 0.3 s to load. */
 const loadReports = preload(() => import("../../reports/documents/space-time-page.ts"));

@@ -1,6 +1,7 @@
 /**
- * Where a sweep is kept if `--out` does not say. Names such as `C++` and `C#` make the same folder, which scripts know by its name: the first to be
- * swept has it, and the others one with a hash.
+ * Chooses the default directory of a sweep. Different names such as `C++` and `C#` map to the same directory.
+ * The first one to be swept keeps that directory, because scripts rely on its name, and the others get a hash
+ * suffix.
  */
 
 import { existsSync } from "node:fs";
@@ -14,7 +15,7 @@ import { readInput } from "../text.ts";
 
 export const journalIn = (directory: string): string => join(directory, "journal.jsonl");
 
-/** `text`: what the scenario's `file` says. */
+/** Returns the directory for the sweep `name`. `text` is the content of the scenario `file`. */
 export async function sweepDirectory(
   name: string,
   text: string,
@@ -27,13 +28,14 @@ export async function sweepDirectory(
   if (!existsSync(journalIn(shared))) return shared;
   const head = await headOf(journalIn(shared));
   if (head !== undefined && isJournalOf(head, subjectOf(text, file, options))) return shared;
-  // Of the same text it is that of another variant, or of other settings.
+  // The scenario text is the same, so the journal belongs to another variant or to other settings.
   if (head?.text === text) return own;
-  // Who has changed the scenario, or damaged the journal, is told so, as under any other name.
+  // If the file name matches, the scenario was edited or the journal is damaged. Reusing the directory makes
+  // the sweep report that, as it does for any other name.
   return (await reportedFile(shared)) === basename(file) ? shared : own;
 }
 
-/** Undefined where it cannot be read. */
+/** Returns the journal's header, or undefined if it is unreadable. */
 async function headOf(journal: string): Promise<JournalHead | undefined> {
   for await (const [line = ""] of wholeLines(journal)) {
     const head = readHead(line);
@@ -42,7 +44,7 @@ async function headOf(journal: string): Promise<JournalHead | undefined> {
   return undefined;
 }
 
-/** The name of the scenario's file, which a journal does not have; undefined where there is no report to tell it. */
+/** Returns the scenario's file name from sweep.json, if there is one. The journal does not record it. */
 async function reportedFile(directory: string): Promise<string | undefined> {
   try {
     return basename(JSON.parse(await readInput(join(directory, "sweep.json"))).file);

@@ -1,4 +1,4 @@
-/** `bokisim sweep`: a scenario at every combination of some fields' values. */
+/** `bokisim sweep`: runs a scenario with every combination of the given field values. */
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -40,21 +40,23 @@ interface Options {
 }
 
 const HELP = `
-Without --over it varies the load, from a tenth of the highest in the scenario, and shows latencies beside those that were measured of the
-real system (\`measured\` in the scenario). Where variants have different loads, each load has the settings of the nearest variant.
+Without --over, the sweep varies the load, starting at 10% of the highest load in the scenario. It shows
+simulated latencies next to those measured on the real system (\`measured\` in the scenario). If the
+variants have different loads, each load uses the settings of the nearest variant.
 
---sensitivity shows which constants of the machines a result hangs on: settings of costs, network and cluster that were measured or
-estimated. Constants that the scenario does not use are left out.
+--sensitivity shows which hardware constants the result depends on. These are the measured or estimated
+settings under costs, network and cluster. Constants that the scenario does not use are skipped.
 
-Values for --over are a list (cluster.storages=3,5,9) or a range with a number of steps (boki.globalCut=50us..2ms:log:8, or :lin:8). All points
-use the same seeds. Finished runs are saved at once: give the same command again to resume a sweep that was stopped, or to add seeds
-or values.
+--over takes a list (cluster.storages=3,5,9) or a range with a number of steps
+(boki.globalCut=50us..2ms:log:8, or :lin:8). All points use the same seeds.
 
-Runs of another version of bokisim are kept. Before adding to them, this version repeats one: if the digest is the same, it goes on. If
-it differs, or the scenario has changed, nothing is added and the exit status is 2. Then --out starts a separate sweep, and --renew
-repeats all runs.
+Each finished run is saved immediately. Repeat the command to resume a sweep, or to add seeds or values.
+If another version of bokisim saved the runs, this version repeats one of them and continues if the
+digest is the same. If the digest differs or the scenario has changed, it adds nothing and exits with
+status 2. Then use --out to start a separate sweep, or --renew to repeat all runs.
 
-Writes sweep.parquet and sweep.csv (a row for each operation of each run), sweep.json, sweep.html and charts/*.svg.
+Writes sweep.parquet and sweep.csv (one row per run and operation), sweep.json, sweep.html and
+charts/*.svg.
 
 Examples:
   bokisim sweep published-hotelreservation
@@ -67,47 +69,47 @@ ${NUMBERS_EXIT_CODES_HELP}`;
 export function addSweep(program: Command, services: Services, finish: (status: number) => void): void {
   program
     .command("sweep")
-    .summary("run a scenario over its load, or with every combination of some values")
+    .summary("run a scenario over a range of loads or settings")
     .description(
-      "Run a scenario over its load, with every combination of some settings, or with other constants, several seeds each.",
+      "Run a scenario over a range of loads, settings or hardware constants, with several seeds for each point.",
     )
-    .argument("<file>", "scenario file, or a name of the catalogue")
+    .argument("<file>", "scenario file or built-in scenario name")
     .option(
       "--over <path=values>",
-      "a field and its values; may be repeated (default: the load)",
+      "field to vary, and its values; can be repeated (default: the load)",
       collectOver,
     )
     .option(
-      "--sensitivity [share]",
-      "change each machine constant instead, one at a time, by this share less and more (default: 20%)",
+      "--sensitivity [fraction]",
+      "lower and raise each hardware constant by this fraction, one at a time (default: 20%)",
       parseSensitivity,
     )
     .option(
       "--seeds <number>",
-      `runs of each point, each with its own seed (default: ${SEEDS}; ${SENSITIVITY.seeds} with --sensitivity)`,
+      `runs per point, one per seed (default: ${SEEDS}; ${SENSITIVITY.seeds} with --sensitivity)`,
       parseWhole(1),
     )
     .option(
       "--metric <metric>",
-      "the metric in tables and charts, such as append.p99 (default: p99 of requests or appends)",
+      "metric for tables and charts, such as append.p99 (default: p99 of requests or appends)",
     )
-    .option("--seed <number>", "the first seed instead of the scenario's", parseWhole(0))
-    .option("--set <path=value>", "change a field for all runs; may be repeated", collectSetting)
-    .option("--variant <name>", "which variant, where the scenario has several")
+    .option("--seed <number>", "first seed (default: the scenario's)", parseWhole(0))
+    .option("--set <path=value>", "override a scenario field in all runs; can be repeated", collectSetting)
+    .option("--variant <name>", "variant to run, if the scenario has several")
     .option("--jobs <number>", JOBS_HELP, parseWhole(1))
     .option("--on [address]", ON_HELP)
     .option(
       "--out <directory>",
-      "where to write, and where finished runs are (default: out/sweep-<file>, with -load or -sensitivity behind it)",
+      "directory for the report and finished runs (default: out/sweep-<file>[-load|-sensitivity])",
       parseDirectory,
     )
     .option(
       "--renew",
-      "repeat runs of other versions or scenarios, with --load all; their journal is kept as journal-<version>.jsonl",
+      "repeat runs saved by another version or scenario (all runs with --load), and archive their journal as journal-<version>.jsonl",
     )
-    .option("--png", "write the charts as PNG as well")
-    .option("--json", "print the result as JSON to standard output and nothing else")
-    .option("--quiet", "show no progress")
+    .option("--png", "also write the charts as PNG")
+    .option("--json", "print only the result, as JSON")
+    .option("--quiet", "hide progress")
     .addHelpText("after", HELP)
     .action(async (file, options) => finish(await sweep(services, file, options)));
 }
@@ -119,7 +121,7 @@ async function sweep(services: Services, name: string, options: Options): Promis
   const { runSweep, questionOf } = await import("../../experiments/sweep/sweep.ts");
   const { journalIn, sweepDirectory } = await import("./sweep-directory.ts");
   const plain = name.replace(/^.*[\\/]/, "").replace(/\.ya?ml$/, "");
-  // Each variant has a journal of its own.
+  // Each variant has a separate journal.
   const what = options.variant === undefined ? plain : `${plain}-${options.variant}`;
   const kind = sensitivity !== undefined ? "-sensitivity" : over === undefined ? "-load" : "";
   const asked = { over, set: options.set ?? [], variant: options.variant };
@@ -144,10 +146,12 @@ async function sweep(services: Services, name: string, options: Options): Promis
       signal: interruptSignal(),
       onDamaged: (lines) =>
         printAside(
-          `${journal}: ${lines.length === 1 ? "line" : "lines"} ${lines.join(", ")} cannot be read; what was there counts as not run\n`,
+          `${journal}: cannot read ${lines.length === 1 ? "line" : "lines"} ${lines.join(", ")}. The affected runs will be repeated.\n`,
         ),
       onStale: () =>
-        printAside(`${journal}: a loaded program gives other results now, so all runs are repeated\n`),
+        printAside(
+          `${journal}: a module passed to --load now gives different results, so all runs will be repeated.\n`,
+        ),
       onChecked: options.quiet === true ? undefined : tellChecks(),
       onRun: options.quiet === true ? undefined : tellRuns(atATime),
     });
@@ -155,17 +159,17 @@ async function sweep(services: Services, name: string, options: Options): Promis
     return sweeping;
   });
   const question = questionOf(result, options.metric);
-  // Printed first: a full disk costs the files, and not what was found.
+  // Print before writing files, so that the user still gets the result if the disk is full.
   if (options.json) {
     for (const part of resultJson(result)) await printJson(part);
   } else {
     const { renderSweep } = await loadReports();
     await printReport((colour) => renderSweep(result, question, colour));
   }
-  // The report of another sweep of the journal is worth more than one without a run.
+  // Do not overwrite an earlier report with an empty one.
   const isEmpty = result.points.every(({ runs }) => runs.every((run) => run === undefined));
   if (isEmpty && result.notContinued === undefined && existsSync(join(directory, "sweep.json"))) {
-    if (!options.json) await print(`\nNo run was finished: the report in ${directory} stays.\n`);
+    if (!options.json) await print(`\nNo run finished, so the report in ${directory} was left unchanged.\n`);
     return EXIT_INTERRUPTED;
   }
   const { writeSweep } = await loadReports();
@@ -173,7 +177,7 @@ async function sweep(services: Services, name: string, options: Options): Promis
   if (!options.json) await print(`Report: ${page}\n`);
   if (result.notContinued !== undefined) {
     throw new InputError(
-      `${journal} is of another version of bokisim, and ${WHY_NOT[result.notContinued]}: name another directory with --out, or run everything anew with --renew`,
+      `${journal} was written by another version of bokisim, and ${WHY_NOT[result.notContinued]}. Choose another directory with --out, or pass --renew to repeat all runs.`,
     );
   }
   return result.stopped ? EXIT_INTERRUPTED : invariantStatus(result.points.flatMap(({ runs }) => runs));
@@ -188,33 +192,33 @@ const loadReports = preload(async () => {
 });
 
 const WHY_NOT = {
-  model: "this version simulates differently",
-  scenario: "the scenario has changed since",
+  model: "this version gives different results",
+  scenario: "the scenario has changed since then",
 } as const satisfies Record<NonNullable<SweepResult["notContinued"]>, string>;
 
 const CHECKS_FIRST_MILLIS = 1_000;
 const CHECKS_INTERVAL_MILLIS = 3_000;
 
-/** Thousands of combinations take seconds, in which nothing else is said. */
+/** Prints progress while the combinations are validated, which takes seconds if there are thousands. */
 function tellChecks(): (checked: number, combinations: number) => void {
   let nextMillis = performance.now() + CHECKS_FIRST_MILLIS;
   return (checked, combinations) => {
     if (performance.now() < nextMillis) return;
     nextMillis = performance.now() + CHECKS_INTERVAL_MILLIS;
-    printAside(`${checked} of ${combinations} combinations checked\n`);
+    printAside(`${checked} of ${combinations} combinations validated\n`);
   };
 }
 
 function tellRuns(jobs: () => number): (run: SweepProgress) => void {
   let tell = runLines(jobs);
   return ({ point, seed, runsDone, runs, repeats, isProbe }) => {
-    // They take a moment each, and say nothing of how long the others will take.
+    // Probe runs are very short, so they are excluded from the time estimate.
     if (isProbe) {
-      if (runsDone === 1) printAside(`Finding out which of ${runs - 1} constants matter at all.\n`);
+      if (runsDone === 1) printAside(`Checking which of the ${runs - 1} constants affect this scenario.\n`);
       tell = runLines(jobs);
       return;
     }
-    const same = repeats === undefined ? "" : `, the same as with bokisim ${repeats}`;
+    const same = repeats === undefined ? "" : `, same digest as with bokisim ${repeats}`;
     tell(`${point}, seed ${seed}${same}`, { runsDone, runs });
   };
 }
@@ -224,7 +228,7 @@ function parseSensitivity(text: string): number {
     return parseShare(0.01, 0.5)(text);
   } catch {
     throw new InvalidArgumentError(
-      "A share from 1% to 50% is wanted, or nothing; the scenario is named before it.",
+      "Expected a fraction from 1% to 50%, or no value. Put the scenario name before --sensitivity.",
     );
   }
 }

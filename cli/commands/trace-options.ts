@@ -1,4 +1,4 @@
-/** What `bokisim run --trace` records, as the command line says it, and the file it goes to. */
+/** Parses the `--trace` options of `bokisim run` and writes the trace file. */
 
 import { join } from "node:path";
 import { InvalidArgumentError } from "@commander-js/extra-typings";
@@ -21,12 +21,12 @@ export type TraceWindow = NonNullable<TraceRequest["window"]>;
 
 const OPERATIONS_DEFAULT = 100;
 
-/** Undefined: no trace is wanted. */
+/** Returns undefined if no trace was requested. */
 export function traceRequest({ trace, traceSample, traceWindow }: TraceOptions): TraceRequest | undefined {
   if (trace === undefined) {
     if (traceSample === undefined && traceWindow === undefined) return undefined;
     throw new InputError(
-      "--trace-sample and --trace-window say what --trace records; without it they do nothing",
+      "--trace-sample and --trace-window need --trace. Add --trace perfetto or --trace otlp.",
     );
   }
   return {
@@ -38,7 +38,7 @@ export function traceRequest({ trace, traceSample, traceWindow }: TraceOptions):
 
 export interface WrittenTrace {
   readonly file: string;
-  /** What a reader must know of it. */
+  /** Describes what the trace covers. */
   readonly note: string;
 }
 
@@ -68,7 +68,7 @@ export async function writeTrace(
     format === "otlp"
       ? operations
       : `${formatCount(trace.steps.length)} steps and ${operations}, ${formatDuration(trace.fromNanos)} to ${until}` +
-        (trace.cutShort ? ", where it was full; --trace-window chooses another part" : "");
+        (trace.cutShort ? " (size limit reached; use --trace-window to select another interval)" : "");
   return { file, note };
 }
 
@@ -78,15 +78,15 @@ export function traceFormat(text: string): TraceFormat {
   return format;
 }
 
-/** `50`, or `1%`. */
+/** Parses a number of operations such as `50`, or a percentage such as `1%`. */
 export function traceSample(text: string): TraceRequest["sample"] {
   if (/^\d+$/.test(text) && Number(text) >= 1) return { operations: Number(text) };
   const share = parseShare(text);
   if (text.endsWith("%") && share.ok && share.value > 0) return { share: share.value };
-  throw new InvalidArgumentError("A number of operations or a share of them is wanted, such as 50 or 1%.");
+  throw new InvalidArgumentError("Expected a number of operations or a percentage, such as 50 or 1%.");
 }
 
-/** `1s..1.2s` */
+/** Parses an interval such as `1s..1.2s`. */
 export function traceWindow(text: string): TraceWindow {
   const [from, until, ...more] = text
     .split("..")
@@ -95,6 +95,6 @@ export function traceWindow(text: string): TraceWindow {
     return { fromNanos: from.value, untilNanos: until.value };
   }
   throw new InvalidArgumentError(
-    "Two moments of the run are wanted, from the start of the warm-up, such as 1s..1.2s.",
+    "Expected an interval measured from the start of the warm-up, such as 1s..1.2s.",
   );
 }

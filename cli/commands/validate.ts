@@ -12,7 +12,7 @@ import type { Services } from "../services.ts";
 import { readInput } from "../text.ts";
 
 const HELP = `
-Shows every mistake with its file, line and column, what was found and what to write instead.
+Reports every error with its file, line and column, what was found and what was expected.
 
 Examples:
   bokisim validate my-scenario.yaml
@@ -22,22 +22,22 @@ Examples:
 
 Exit status:
   0    all files are valid
-  2    at least one is not`;
+  2    at least one file is invalid`;
 
 export function addValidate(program: Command, services: Services, finish: (status: number) => void): void {
   program
     .command("validate")
     .summary("check scenario and application files without running them")
     .description("Check scenario files and the applications they use, without running them.")
-    .argument("<files...>", "scenario files, application files, or names from the catalogue")
-    .option("--json", "print JSON: the problems of each file by line, column and field")
+    .argument("<files...>", "scenario files, application files or built-in scenario names")
+    .option("--json", "print each file's errors as JSON, with line, column and field")
     .addHelpText("after", HELP)
     .action(async (files, { json }) => finish(await validate(services, files, json === true)));
 }
 
 /**
- * A scenario, an application, or a case that a campaign wrote; an `InputError` says what is wrong with it. What is right and may not be
- * meant is returned.
+ * Validates a scenario, application or case file and returns its warnings. Throws `InputError` if the file is
+ * invalid.
  */
 async function readOne(services: Services, name: string): Promise<readonly Problem[]> {
   const file = await scenarioFile(services, name);
@@ -54,7 +54,7 @@ async function readOne(services: Services, name: string): Promise<readonly Probl
   return [];
 }
 
-/** Goes through all files, so that one look shows all mistakes. */
+/** Validates every file, even after one has failed, so that the user sees all errors together. */
 async function validate(services: Services, files: readonly string[], json: boolean): Promise<number> {
   const found: {
     file: string;

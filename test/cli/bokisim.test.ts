@@ -1,4 +1,4 @@
-/** The real program on real scenarios, end to end. */
+/** End-to-end tests of the real command on real scenarios. */
 
 import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -20,7 +20,7 @@ const bokisim = (...args: string[]): Promise<{ status: number; out: string; err:
     });
   });
 
-/** A few milliseconds of three engines, with the mix of operations that is asked for. */
+/** A scenario of a few milliseconds with three engines and the given operation mix. */
 const tiny = (mix: string): string => `
 name: tiny
 warmup: 0ms
@@ -36,7 +36,7 @@ workload:
 `;
 
 describe("bokisim", () => {
-  test("names file, line, column and the nearest name for a typo in a scenario", async () => {
+  test("reports the file, line, column and closest name for a typo in a scenario", async () => {
     const text = readFileSync(QUICKSTART, "utf8").replace(/^boki:/m, "bokki:");
     const line = text.split("\n").findIndex((each) => each.startsWith("bokki:")) + 1;
     writeFileSync(join(directory, "typo.yaml"), text);
@@ -57,7 +57,7 @@ describe("bokisim", () => {
     });
   });
 
-  test("checks an application by itself, and says that it is no scenario", async () => {
+  test("validates an application file, but does not run it as a scenario", async () => {
     const apps = new URL("../../scenarios/apps/", import.meta.url).pathname;
     const text = readFileSync(join(apps, "socialnetwork.yaml"), "utf8");
     writeFileSync(join(directory, "app.yaml"), text);
@@ -69,7 +69,7 @@ describe("bokisim", () => {
     expect((await bokisim("validate", "app.yaml")).err).toContain('unknown field; did you mean "call"?');
   });
 
-  test("writes the history of a run, which bokisim check finds linearizable where only appends were made", async () => {
+  test("records a history of appends that bokisim check finds linearizable", async () => {
     writeFileSync(join(directory, "tiny.yaml"), tiny("append: 100%"));
     const ran = await bokisim("run", "tiny.yaml", "--history", "history.jsonl", "--json", "--quiet");
     expect({ status: ran.status, err: ran.err }).toEqual({ status: 0, err: "" });
@@ -82,12 +82,12 @@ describe("bokisim", () => {
     });
     expect(checked.objects.map(({ key }: { key: string }) => key).sort()).toEqual(["1", "2"]);
     const [{ count }] = JSON.parse(ran.out).variants[0].operations;
-    // Those that were under way at the end are in the history too.
+    // Operations that were in flight at the end are in the history too.
     expect(checked.operations).toBeGreaterThanOrEqual(count);
     expect(checked.operations).toBeLessThanOrEqual(count + 4);
   });
 
-  test("writes the history of functions that use the log beside a runtime", async () => {
+  test("records the history of functions that use the log", async () => {
     const set = ["duration=50ms", "warmup=50ms", "check=off"].flatMap((each) => ["--set", each]);
     const ran = await bokisim(
       "run",
@@ -105,14 +105,14 @@ describe("bokisim", () => {
     expect(checked.operations).toBeGreaterThan(100);
   });
 
-  test("refuses a history that cannot be written, before it runs anything", async () => {
+  test("rejects an unwritable history file before running anything", async () => {
     writeFileSync(join(directory, "tiny.yaml"), tiny("append: 100%"));
     const { status, out, err } = await bokisim("run", "tiny.yaml", "--history", "nowhere/history.jsonl");
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err).toContain("--history: cannot write nowhere/history.jsonl: there is no such directory");
   });
 
-  test("writes the trace of a case that is replayed, of the window that is asked for", async () => {
+  test("traces the requested window of a replayed case", async () => {
     const found = new URL("../experiments/fuzz/found/", import.meta.url).pathname;
     const [name = ""] = readdirSync(found).filter((each) => each.endsWith(".yaml"));
     const run = (window: string) =>
@@ -120,17 +120,17 @@ describe("bokisim", () => {
     const { out, err } = await run("1ms..3ms");
     expect(err).toBe("");
     expect(out).toMatch(/Trace: traced\/trace\.perfetto\.json \(.* steps and .* operations, 1 ms to 3 ms\)/);
-    expect((await run("1h..2h")).err).toContain("--trace-window: the run of the case is over before that");
+    expect((await run("1h..2h")).err).toContain("--trace-window");
   });
 
-  test("refuses to write the history of a case that a campaign wrote", async () => {
+  test("rejects --history for a saved case", async () => {
     writeFileSync(join(directory, "case.yaml"), "case:\n");
     const { status, err } = await bokisim("run", "case.yaml", "--history", "history.jsonl");
     expect(status).toBe(2);
-    expect(err).toContain("case.yaml is a case of a campaign, which --history does not apply to");
+    expect(err).toContain("--history does not apply to case.yaml");
   });
 
-  test("runs a scenario to the same result whatever the number of jobs", async () => {
+  test("gives the same result for any number of jobs", async () => {
     const args = ["run", QUICKSTART, "--json", "--quiet", "--set", "warmup=50ms", "--set", "duration=100ms"];
     const one = await bokisim(...args, "--jobs", "1");
     const two = await bokisim(...args, "--jobs", "2");

@@ -15,13 +15,13 @@ beforeEach(() => {
   }
 });
 
-/** The same without a process of its own. */
+/** Runs the command line in the test's process. */
 const ended = (args: readonly string[]): Promise<Ended> => {
   process.env.FAKE_QUICKSTART = join(directory, "held.yaml");
   return command(directory, args, services);
 };
 
-/** Runs the command line in a directory of its own. */
+/** Runs the command line as a child process in a temporary directory. */
 function bokisim(
   args: readonly string[],
   onErr?: (kill: (signal: NodeJS.Signals) => void) => void,
@@ -59,7 +59,7 @@ describe("help", () => {
     [["validate", "--help"], "bokisim validate scenarios/*.yaml"],
     [["list", "--help"], "bokisim list"],
     [["schema", "--help"], "bokisim schema > scenario.schema.json"],
-  ])("of %j shows examples", async (args, example) => {
+  ])("for %j shows examples", async (args, example) => {
     const { status, out, err } = await ended(args);
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out).toContain("Usage: bokisim");
@@ -72,32 +72,29 @@ describe("help", () => {
     }
   });
 
-  test("of the version is the version of the package", async () => {
+  test("--version prints the package's version", async () => {
     const { out } = await ended(["--version"]);
     expect(out).toMatch(/^\d+\.\d+\.\d+\n$/);
   });
 });
 
-describe("a wrong command line ends with status 2 and says what is wrong", () => {
+describe("an invalid command line exits with status 2 and an explanation", () => {
   test.each([
     [["rum", "quickstart"], "Did you mean run?"],
     [["help", "rum"], "Did you mean run?"],
     [[], "Usage: bokisim"],
     [["run"], "missing required argument 'file'"],
     [["run", "quickstart", "--sed", "1"], "Did you mean one of --seed, --set?"],
-    [["run", "quickstart", "--seed", "x"], "A whole number from 0 on is wanted."],
-    [["run", "quickstart", "--jobs", "0"], "A whole number from 1 on is wanted."],
-    [["run", "quickstart", "--set", "boki.globalCut"], "It has the form path=value"],
+    [["run", "quickstart", "--seed", "x"], "at least 0"],
+    [["run", "quickstart", "--jobs", "0"], "at least 1"],
+    [["run", "quickstart", "--set", "boki.globalCut"], "Expected path=value"],
     [["run", "quickstart", "--out", "held.yaml/report"], "held.yaml is not a directory."],
-    [["run", "quickstart", "--out", ""], "It has no name."],
+    [["run", "quickstart", "--out", ""], "is empty"],
     [["run", "quikstart"], "did you mean quickstart?"],
     [["run", "hled.yaml"], "did you mean held.yaml?"],
     [["run", "."], "this is a directory"],
     [["run", "nowhere/to-be-found.yaml"], "no such file"],
-    [
-      ["run", "quickstart", "--trace", "otlp", "--trace-window", "20s..21s"],
-      "the run is over before that, after 11 s",
-    ],
+    [["run", "quickstart", "--trace", "otlp", "--trace-window", "20s..21s"], "11 s"],
     [["run", "wrong.yaml"], "wrong.yaml:1:1: unknown field wrong"],
     [["validate", "wrong.yaml"], "wrong.yaml:1:1: unknown field wrong"],
   ])("%j", async (args, message) => {
@@ -109,7 +106,7 @@ describe("a wrong command line ends with status 2 and says what is wrong", () =>
 });
 
 describe("run", () => {
-  test("prints the table and writes the report beside it, status 0 when everything held", async () => {
+  test("prints the table, writes the report and exits with status 0 if nothing failed", async () => {
     const { status, out } = await ended(["run", "quickstart"]);
     expect(status).toBe(0);
     expect(out).toContain("All 2 expectations and all invariants held.");
@@ -119,7 +116,7 @@ describe("run", () => {
     }
   });
 
-  test("ends with status 1 when an expectation or an invariant failed", async () => {
+  test("exits with status 1 if an expectation or an invariant failed", async () => {
     const { status, out } = await ended(["run", "failed.yaml", "--out", "elsewhere"]);
     expect(status).toBe(1);
     expect(out).toContain("A3 violated");
@@ -134,7 +131,7 @@ describe("run", () => {
     expect(readFileSync(join(directory, "json", "result.json"), "utf8")).toBe(written.out);
   });
 
-  test("ends without a word when its reader has seen enough", async () => {
+  test("exits silently if its output pipe is closed", async () => {
     const child = spawn(process.execPath, [PROGRAM, "run", "held.yaml", "--json", "--quiet"], {
       cwd: directory,
     });
@@ -147,55 +144,55 @@ describe("run", () => {
     expect({ status, err }).toEqual({ status: 0, err: "" });
   });
 
-  test("hands every --set to the loader, in order", async () => {
+  test("passes every --set to the loader, in order", async () => {
     const { out } = await ended(["run", "quickstart", "--json", "--set", "a.b=1", "--set", "c=x=y"]);
     expect(JSON.parse(out).summary).toBe("a.b=1 c=x=y");
   });
 
-  test("says so where a part of the package is gone, which is no defect", async () => {
+  test("exits with status 2 if a file of the package is missing", async () => {
     const { status, err } = await ended(["run", "updated.yaml"]);
-    expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("give the command again") });
+    expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("missing") });
   });
 
-  test("says so when a run needs more memory than there is, which is no defect", async () => {
+  test("exits with status 2 if a run exceeds the heap limit", async () => {
     const { status, err } = await ended(["run", "huge.yaml", "--out", "huge"]);
     expect({ status, err }).toMatchObject({
       status: 2,
-      err: expect.stringMatching(/^bokisim: .*more memory.*\n$/),
+      err: expect.stringMatching(/^bokisim: .*max-old-space-size.*\n$/),
     });
   });
 
-  test("ends with status 70, a message and the stack when bokisim itself is wrong", async () => {
+  test("exits with status 70 and a stack trace on an internal error", async () => {
     const { status, err } = await ended(["run", "defect.yaml"]);
     expect(status).toBe(70);
-    expect(err).toContain("this is a defect of bokisim");
+    expect(err).toContain("internal error");
     expect(err).toContain("assertion failed: defect");
     expect(err).toContain("    at ");
   });
 
-  test("ends with status 2 when the system refuses to write", async () => {
+  test("exits with status 2 on a file system error", async () => {
     mkdirSync(join(directory, "occupied"));
-    writeFileSync(join(directory, "occupied", "charts"), "a file where a folder has to be");
+    writeFileSync(join(directory, "occupied", "charts"), "a file in place of the directory");
     const { status, err } = await ended(["run", "held.yaml", "--quiet", "--out", "occupied"]);
     expect(status).toBe(2);
-    expect(err).toMatch(/^cannot write to occupied\/charts: .* no directory/);
+    expect(err).toMatch(/^cannot write to occupied\/charts: .* not a directory/);
   });
 
   test.each([
     ["interrupted, even if npm or `timeout` tells it twice", "SIGINT"],
     ["ended by a time limit, which tells it twice", "SIGTERM"],
-  ] as const)("keeps what it has when it is %s", async (_, signal) => {
+  ] as const)("keeps its partial results when it is %s", async (_, signal) => {
     const place = `kept-${signal}`;
     const { status, out } = await bokisim(["run", "stopped.yaml", "--out", place], (kill) => {
       kill(signal);
       setTimeout(() => kill(signal), 50);
     });
     expect(status).toBe(130);
-    expect(out).toContain("Stopped early: 1 of 3 runs were made.");
+    expect(out).toContain("1 of 3 runs");
     expect(existsSync(join(directory, place, "report.html"))).toBe(true);
   });
 
-  test("keeps the whole report of before where it is interrupted", async () => {
+  test("keeps an earlier complete report if it is interrupted", async () => {
     await ended(["run", "held.yaml", "--quiet", "--out", "whole"]);
     const file = join(directory, "whole", "result.json");
     const whole = `${readFileSync(file, "utf8")}\n`;
@@ -203,11 +200,11 @@ describe("run", () => {
     const { status, out } = await bokisim(["run", "stopped.yaml", "--out", "whole"], (kill) =>
       kill("SIGINT"),
     );
-    expect({ status, out }).toEqual({ status: 130, out: expect.stringContaining("has these runs already") });
+    expect({ status, out }).toEqual({ status: 130, out: expect.stringContaining("left unchanged") });
     expect(readFileSync(file, "utf8")).toBe(whole);
   });
 
-  test("ends with status 130 and a line when it is interrupted", async () => {
+  test("exits with status 130 and a message if it is interrupted", async () => {
     const { status, out, err } = await bokisim(["run", "slow.yaml", "--out", "slow"], (kill) =>
       kill("SIGINT"),
     );
@@ -216,23 +213,23 @@ describe("run", () => {
   });
 });
 
-test("run writes no history where there is no log", async () => {
+test("run rejects --history for a scenario without a log", async () => {
   const { status, err } = await ended(["run", "failed.yaml", "--history", "seen.jsonl"]);
   expect({ status, err }).toEqual({
     status: 2,
-    err: "--history: there is no log in quickstart, so nothing is seen of one\n",
+    err: expect.stringMatching(/^--history: quickstart /),
   });
 });
 
 describe("the other commands", () => {
-  test("validate goes through all files", async () => {
+  test("validate checks every file", async () => {
     const { status, out, err } = await ended(["validate", "held.yaml", "wrong.yaml", "quickstart"]);
     expect(status).toBe(2);
     expect(out).toBe("held.yaml: valid\nquickstart: valid\n");
     expect(err).toContain("wrong.yaml:1:1");
   });
 
-  test("list shows one line each, or JSON", async () => {
+  test("list prints one line per scenario, or JSON", async () => {
     const { out } = await ended(["list"]);
     expect(out).toBe(
       "quickstart    Appends and reads on the published deployment\ncut-interval  Append latency against the cut interval\n",

@@ -1,4 +1,7 @@
-/** The command line in the test's own process, for what ends before anything is simulated: starting a process takes half a second. */
+/**
+ * Runs the command line in the test's process, which saves the half second that starting a process takes. Use
+ * it for commands that end before simulating anything.
+ */
 
 import { main } from "../../cli/main.ts";
 import { scenarioServices } from "../../cli/scenarios.ts";
@@ -12,7 +15,9 @@ export interface Ended {
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** One at a time: the working directory and the outputs are the process's. */
+/**
+ * Must not be called concurrently, because the working directory and output streams belong to the process.
+ */
 export async function command(
   directory: string,
   args: readonly string[],
@@ -44,7 +49,7 @@ export async function command(
     process.chdir(place);
     if (NO_COLOR === undefined) delete process.env.NO_COLOR;
     else process.env.NO_COLOR = NO_COLOR;
-    // A command has its process to itself, and leaves them.
+    // A command assumes that it owns the process, and does not remove its listeners.
     for (const { name, heard } of signals)
       for (const listener of process.listeners(name)) if (!heard.has(listener)) process.off(name, listener);
     streams.forEach((stream, index) => {

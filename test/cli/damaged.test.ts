@@ -1,4 +1,7 @@
-/** Files that bokisim wrote and somebody, or a disk, has changed: each either works or is named with what is wrong, whatever was changed. */
+/**
+ * Corrupts files that bokisim wrote. A command must either work or report the file as invalid, and never
+ * crash.
+ */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,7 +27,10 @@ workload:
 `,
 );
 
-/** In this process, which has loaded everything; each command listens to the signals and streams of its process anew. */
+/**
+ * Runs in this process, which has loaded everything already. Each command adds its own signal and stream
+ * listeners.
+ */
 async function bokisim(...args: string[]): Promise<{ status: number; err: string }> {
   let err = "";
   const out = vi.spyOn(process.stdout, "write").mockImplementation((_, ...rest) => {
@@ -47,7 +53,7 @@ async function bokisim(...args: string[]): Promise<{ status: number; err: string
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** One field of it, at any depth, is missing or has something else in it. */
+/** Generates a copy in which one field, at any depth, is missing or has another value. */
 function damaged(document: Json): fc.Arbitrary<string> {
   const other = fc.constantFrom(
     undefined,
@@ -64,7 +70,7 @@ function damaged(document: Json): fc.Arbitrary<string> {
     {},
     { a: null },
   );
-  // By depth, or nearly all would be numbers of long lists.
+  // Choose by depth, because otherwise nearly all chosen fields would be elements of long number arrays.
   const deeper = (value: unknown): fc.Arbitrary<unknown> => {
     const fields = typeof value === "object" && value !== null ? Object.keys(value) : [];
     if (fields.length === 0) return other;
@@ -80,7 +86,7 @@ function damaged(document: Json): fc.Arbitrary<string> {
   return deeper(document).map((changed) => JSON.stringify(changed ?? null));
 }
 
-/** A mistake of nobody but whoever changed the file. What is run again may also break what it broke. */
+/** Expects no internal error. A replayed case may still fail in the way it failed before. */
 async function expectTold(file: string, ...args: string[]): Promise<void> {
   const { status, err } = await bokisim(...args);
   expect([0, 1, 2], err).toContain(status);
@@ -97,7 +103,7 @@ beforeAll(async () => {
 test("a result", async () => {
   const { format, file: of, source, variants } = JSON.parse(readFileSync(inside("run/result.json"), "utf8"));
   const [{ variant, seeds, digests, operations }] = variants;
-  // All else that it holds is not read again.
+  // The result's other fields are never read back.
   const own = { variant, seeds, digests, operations: [{ operation: operations[0].operation }] };
   const whole = { format, bokisimVersion: "0.1.0", file: of, source, variants: [own] };
   const file = inside("changed.json");

@@ -1,4 +1,4 @@
-/** The command line on services that need no simulation, as a child process. */
+/** An entry point that runs the command line with fake services, for use as a child process. */
 
 import { runProcess } from "../../cli/main.ts";
 import { services } from "./fake-services.ts";

@@ -1,6 +1,7 @@
 /**
- * Services that need no simulation, for tests of the command line. What a run does is the text of the scenario: `held`, `failed`, `wrong`, `defect`,
- * `huge`, `updated`, `slow` (until it is interrupted), `stopped` (the same, and then it has something).
+ * Fake services for command-line tests, which simulate nothing. The scenario's text selects the behaviour:
+ * `held`, `failed`, `wrong`, `defect`, `huge`, `updated`, `slow` (runs until interrupted) or `stopped` (like
+ * `slow`, but returns a partial result).
  */
 
 import type { RunOptions, Services } from "../../cli/services.ts";
@@ -69,7 +70,7 @@ async function runWord(
     case "stopped":
       process.stderr.write("started\n");
       return new Promise((resolve, reject) => {
-        // Something must keep the process alive, as a simulation does.
+        // Keeps the process alive, as a simulation would.
         const timer = setTimeout(() => {}, 60_000);
         signal.addEventListener("abort", () => {
           clearTimeout(timer);

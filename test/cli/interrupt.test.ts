@@ -17,14 +17,14 @@ afterEach(() => {
   vi.unstubAllEnvs();
 });
 
-test("work that does not stop ends with the process", async () => {
+test("the process exits if the work ignores the interrupt", async () => {
   void withInterrupt(() => new Promise(() => {}));
   process.emit("SIGTERM");
   await vi.advanceTimersByTimeAsync(10_000);
   expect(process.exit).toHaveBeenCalledWith(130);
 });
 
-test("what the work has made is written to the end, also where the signal comes meanwhile", async () => {
+test("results are written completely, even if the signal arrives during writing", async () => {
   await withInterrupt(async () => "made");
   process.emit("SIGTERM");
   await vi.advanceTimersByTimeAsync(10_000);
@@ -35,7 +35,7 @@ test.each([
   ["ends what was begun there", true, undefined, true],
   ["ends nothing that has no terminal, as below `nohup`", false, undefined, false],
   ["ends nothing that `nohup` of macOS has begun", true, "/usr/bin/nohup", false],
-])("a terminal that is closed %s", (_, hasTerminal, begun, isEnded) => {
+])("closing the terminal %s", (_, hasTerminal, begun, isEnded) => {
   vi.stubEnv("_", begun);
   vi.spyOn(tty, "isatty").mockReturnValue(hasTerminal);
   const signal = interruptSignal();

@@ -1,4 +1,4 @@
-/** Invariants in commands that make many runs: `check: on` has them checked in each. */
+/** With `check: on`, commands that aggregate many runs check invariants in each run. */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -25,18 +25,18 @@ workload:
 );
 const VARIANTS = "variants=[{name: a, set: {boki.localCut: 1ms}}, {name: b, set: {boki.localCut: 2ms}}]";
 
-test("a violated invariant ends a comparison and a sweep with status 1, and is named", async () => {
+test("compare and sweep name a violated invariant and exit with status 1", async () => {
   const sweep = ["sweep", "broken.yaml", "--over", "boki.localCut=1ms", "--seeds", "1"];
   for (const args of [
     ["compare", "broken.yaml", "--set", VARIANTS, "--min-replications", "2", "--max-replications", "2"],
     sweep,
-    // The runs are there by now, and what was found in them is still true.
+    // The runs are now reused from the journal, and their violations must still be reported.
     sweep,
   ]) {
     const { status, err } = await command(directory, [...args, "--quiet", "--json", "--jobs", "1"]);
     expect({ status, err }, args[0]).toEqual({
       status: 1,
-      err: expect.stringMatching(/^invariants violated: .*\bR1\b.*"bokisim run" says where\n$/),
+      err: expect.stringMatching(/^invariants violated: .*\bR1\b.*"bokisim run"/),
     });
   }
 });

@@ -1,4 +1,4 @@
-/** `--load`: what is wrong with a program, and what becomes of results when it changes. */
+/** Tests `--load`: errors in a module, and what happens to results when a module changes. */
 
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -29,7 +29,7 @@ write("my.yaml", SCENARIO);
 write("my-log.ts", PROGRAM);
 write("slip.js", "let a = 1;\nlet b = = 2;\n");
 
-describe("a program that is of no use ends with status 2 and a sentence that names it", () => {
+describe("an unusable module causes status 2 and a message that names it", () => {
   test.each<[what: string, file: string, text: string | undefined, description: string]>([
     ["is not there", "./none.ts", undefined, "./none.ts: no such file\n"],
     [
@@ -105,7 +105,7 @@ describe("a program that is of no use ends with status 2 and a sentence that nam
     expect(err.slice(0, description.length)).toBe(description);
   });
 
-  test("has the name of another's system", async () => {
+  test("reuses the name of another module's system", async () => {
     write("same.ts", PROGRAM);
     expect(await bokisim("validate", "my.yaml", "--load", "my-log.ts", "--load", "./same.ts")).toEqual({
       status: 2,
@@ -115,13 +115,10 @@ describe("a program that is of no use ends with status 2 and a sentence that nam
   });
 
   test.each<[slip: string, description: RegExp]>([
-    ["throw new Error('late')", /^bokisim: late\.ts:\d+ throws, or what it calls does:\nError: late\n/],
-    ["throw 'late'", /^bokisim: late\.ts throws "late"; an Error in its place would say where\n/],
-    [
-      "process.exit()",
-      /^bokisim: late\.ts:\d+ throws, or what it calls does:\nError: it calls process\.exit\(\)/,
-    ],
-  ])("does this in a run: %s", async (slip, description) => {
+    ["throw new Error('late')", /^bokisim: .*late\.ts:\d+ .*\nError: late\n/],
+    ["throw 'late'", /^bokisim: late\.ts threw "late"/],
+    ["process.exit()", /^bokisim: .*late\.ts:\d+ .*\nError: it calls process\.exit\(\)/],
+  ])("does this during a run: %s", async (slip, description) => {
     write("late.ts", edited("receive(state, from, message, out) {", `receive() { ${slip};`));
     const { status, err } = await bokisim("run", "my.yaml", "--load", "late.ts", "--quiet");
     expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(description) });
@@ -130,21 +127,18 @@ describe("a program that is of no use ends with status 2 and a sentence that nam
   test.each<[slip: string, description: RegExp]>([
     ["process.exit();", /^late\.ts throws when it is loaded: it calls process\.exit\(\).* \(late\.ts:1\)\n/],
     ["setTimeout(() => { throw new Error('later') });", /^bokisim: late\.ts:1 throws/],
-    [
-      "Promise.reject('later');",
-      /^bokisim: late\.ts rejects a promise that nobody waits for, with "later"\n$/,
-    ],
-    ["await new Promise(() => {});", /^late\.ts waits for something that never comes/],
-  ])("does this where it is loaded: %s", async (slip, description) => {
+    ["Promise.reject('later');", /^bokisim: late\.ts .*rejection: "later"\n$/],
+    ["await new Promise(() => {});", /^late\.ts .*never settle/],
+  ])("does this while loading: %s", async (slip, description) => {
     write("late.ts", `${slip} ${PROGRAM}`);
     const { status, err } = await bokisim("run", "my.yaml", "--load", "late.ts", "--quiet");
     expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(description) });
   });
 
   test.each<[value: string, description: RegExp]>([
-    ["1n", /^bokisim: late\.ts:\d+ throws, or what it calls does:\nTypeError: .* BigInt/],
-    ["endless", /^bokisim: late\.ts gives a value that contains itself/],
-  ])("has an input that no history can hold: %s", async (value, description) => {
+    ["1n", /^bokisim: .*late\.ts:\d+ .*\nTypeError: .* BigInt/],
+    ["endless", /^bokisim: late\.ts .*circular/],
+  ])("has an input that a history cannot store: %s", async (value, description) => {
     const endless = "const endless: any = {};\nendless.self = endless;\n";
     write("late.ts", `${endless}${edited("input: ({ id }) => id", `input: () => ${value}`)}`);
     const run = ["run", "my.yaml", "--load", "late.ts", "--quiet", "--set", "check=true"];
@@ -153,7 +147,7 @@ describe("a program that is of no use ends with status 2 and a sentence that nam
   });
 });
 
-test("what a program prints is not among the JSON of a command, and what it leaves open keeps nobody waiting", async () => {
+test("a module's output is kept out of the JSON, and its open handles do not delay the exit", async () => {
   write(
     "chatty.ts",
     `console.log("I am here");\nsetInterval(() => {}, 1_000);\n${edited("receive(state, from, message, out) {", "receive(state, from, message, out) { console.log(message);")}`,
@@ -165,8 +159,8 @@ test("what a program prints is not among the JSON of a command, and what it leav
   expect(err).toMatch(/kind: ['"]write['"]/);
 });
 
-describe("results that were made with a program", () => {
-  test("need it again", async () => {
+describe("results produced with a module", () => {
+  test("need the module again", async () => {
     const load = ["--load", "my-log.ts"];
     expect(await bokisim("run", "my.yaml", ...load, "--quiet", "--out", "made")).toMatchObject({ status: 0 });
     const question = ["spacetime", "made", "--op", "read", "--quiet"];
@@ -177,7 +171,7 @@ describe("results that were made with a program", () => {
     expect(await bokisim(...question, ...load)).toMatchObject({ status: 0 });
   });
 
-  test("are not taken for those of the program as it is now", async () => {
+  test("are recognised as stale if the module has changed", async () => {
     const receive = "receive(state, from, message, out) {";
     const isDeaf = 'readFileSync(["is", "deaf"].join("-"), "utf8") === "yes"';
     write("is-deaf", "no");
@@ -189,16 +183,15 @@ describe("results that were made with a program", () => {
     await bokisim("run", "my.yaml", ...load, "--out", "before");
     const states = async () =>
       (await bokisim("replay", "before", "--at", "1ms", "--node", "server-1", ...load)).err;
-    const told =
-      "The program of before, or what it reads, has changed since; what follows is of the program as it is now\n";
+    const warning = expect.stringMatching(/^A module used by before.* has changed/);
     expect(await states()).toBe("");
     write("is-deaf", "yes");
-    expect(await states()).toBe(told);
+    expect(await states()).toEqual(warning);
     write("later.ts", edited("value: 0", "value: 1"));
-    expect(await states()).toBe(told);
+    expect(await states()).toEqual(warning);
   });
 
-  test("are of one program, also where it is edited meanwhile", async () => {
+  test("use one version of the module, even if it is edited during the command", async () => {
     const edit = 'setImmediate(() => appendFileSync("edited.ts", "// better"))';
     write("edited.ts", PROGRAM);
     write(
@@ -211,7 +204,7 @@ describe("results that were made with a program", () => {
     });
   });
 
-  test("of a sweep are made anew when a file has changed that the program imports", async () => {
+  test("are recomputed by a sweep if a file that the module imports has changed", async () => {
     write("outer.mts", 'export { default } from "./inner.ts";\n');
     write("inner.ts", PROGRAM);
     const sweep = ["sweep", "my.yaml", "--over", "settings.servers=1,2", "--seeds", "1", "--out", "swept"];

@@ -1,4 +1,4 @@
-/** What becomes of work whose output nobody takes, or that has no place to be written. */
+/** Tests commands whose output cannot be delivered: closed pipes, full disks and unwritable directories. */
 
 import { execFile } from "node:child_process";
 import {
@@ -24,7 +24,7 @@ const PROGRAM = builtCommand();
 const directory = mkdtempSync(join(tmpdir(), "bokisim-output-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** `$bokisim` in it is the command. */
+/** Runs a shell script, in which `$bokisim` is the command. */
 const shell = (script: string): Promise<{ status: number; out: string; err: string }> =>
   new Promise((resolve) => {
     const env = { ...process.env, NO_COLOR: "1", bokisim: `${process.execPath} ${PROGRAM}` };
@@ -50,22 +50,22 @@ expect:
 const VARIANTS = "variants=[{name: a, set: {boki.localCut: 1ms}}, {name: b, set: {boki.localCut: 2ms}}]";
 
 describe("bokisim run", () => {
-  test("keeps its status and writes its files where the reader has seen enough", async () => {
-    // Whoever reads ends before anything is written.
+  test("keeps its exit status and writes its files if its output pipe is closed", async () => {
+    // The reader exits before anything is written.
     const { status, err } = await shell("$bokisim run fails.yaml --quiet | true");
     expect({ status, err }).toEqual({ status: 1, err: "" });
     for (const file of ["result.json", "report.html", "operations.parquet"])
       expect(existsSync(join(directory, "out/fails", file)), file).toBe(true);
   });
 
-  test("takes a scenario that another command writes", async () => {
+  test("reads a scenario from another command's output", async () => {
     const edited = "sed 's/name: fails/name: piped/' fails.yaml";
     expect(await shell(`${edited} | $bokisim run - --quiet`)).toMatchObject({ status: 1, err: "" });
     expect(await shell(`$bokisim validate <(${edited})`)).toMatchObject({ status: 0, err: "" });
     expect(existsSync(join(directory, "out/piped/report.html"))).toBe(true);
   });
 
-  test("tells whose report it replaces where a copied scenario has kept its name", async () => {
+  test("warns before overwriting the report of another scenario with the same name", async () => {
     mkdirSync(join(directory, "copied"));
     for (const file of ["one.yaml", "two.yaml"])
       copyFileSync(join(directory, "fails.yaml"), join(directory, "copied", file));
@@ -74,29 +74,29 @@ describe("bokisim run", () => {
     const run = (file: string) => told("run", file);
     await run("one.yaml");
     expect(await run("./one.yaml")).toBe("");
-    expect(await run("two.yaml")).toContain("one.yaml, which has the same name");
+    expect(await run("two.yaml")).toContain("one.yaml, which has the same");
     const few = ["--min-replications", "2", "--max-replications", "2"];
     const compare = (file: string) => told("compare", file, "--set", VARIANTS, ...few);
     await compare("one.yaml");
     expect(await compare("./one.yaml")).toBe("");
-    expect(await compare("two.yaml")).toContain("one.yaml, which has the same name");
-  });
-
-  test.skipIf(!existsSync("/dev/full"))("2: the disk is full, also of who only asks for help", async () => {
-    const { status, err } = await shell("$bokisim --help > /dev/full");
-    expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("no space left") });
+    expect(await compare("two.yaml")).toContain("one.yaml, which has the same");
   });
 
   test.skipIf(!existsSync("/dev/full"))(
-    "says so where its output does not fit, and does not succeed",
+    "exits with status 2 if standard output is full, even for --help",
     async () => {
-      const { status, err } = await shell('$bokisim run fails.yaml --quiet --set "expect=[]" > /dev/full');
-      expect(status).toBe(2);
-      expect(err).toMatch(/^bokisim: standard output: .*no space left/);
+      const { status, err } = await shell("$bokisim --help > /dev/full");
+      expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("no space left") });
     },
   );
 
-  test("finds out before it simulates that it cannot write", async () => {
+  test.skipIf(!existsSync("/dev/full"))("reports a failure to write its output", async () => {
+    const { status, err } = await shell('$bokisim run fails.yaml --quiet --set "expect=[]" > /dev/full');
+    expect(status).toBe(2);
+    expect(err).toMatch(/^bokisim: standard output: .*no space left/);
+  });
+
+  test("detects an unwritable directory before simulating", async () => {
     writeFileSync(join(directory, "taken"), "");
     symlinkSync("/nowhere/at/all", join(directory, "dangling"));
     mkdirSync(join(directory, "kept/result.json"), { recursive: true });
@@ -109,23 +109,28 @@ describe("bokisim run", () => {
       expect(status).toBe(2);
       expect(err).toContain(out);
     }
-    // As on a full disk: an empty file still fits.
+    // As on a full disk, an empty file can still be created.
     const full = await shell("ulimit -f 1; $bokisim run fails.yaml --set duration=1000s --out full");
     expect(full).toMatchObject({ status: 2, out: "", err: expect.stringContaining("cannot write to full") });
     expect(existsSync(join(directory, "full"))).toBe(false);
   });
 
-  test("says so where the folder it is started in has been removed", async () => {
+  test("reports that the working directory has been removed", async () => {
     const { status, err } = await shell("mkdir gone && cd gone && rmdir ../gone && $bokisim fuzz --runs 1");
-    expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("change to another") });
+    expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("no longer exists") });
   });
 
-  test.skipIf(!existsSync("/proc/self"))("says so where a file system makes no directories", async () => {
-    const { status, err } = await shell("$bokisim run fails.yaml --set duration=1000s --out /proc/none/here");
-    expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("no directory can be made") });
-  });
+  test.skipIf(!existsSync("/proc/self"))(
+    "reports a file system on which directories cannot be created",
+    async () => {
+      const { status, err } = await shell(
+        "$bokisim run fails.yaml --set duration=1000s --out /proc/none/here",
+      );
+      expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("cannot be created") });
+    },
+  );
 
-  test("writes its files also where the folder it works in is removed meanwhile, or made anew", async () => {
+  test("writes its files even if the working directory is removed or recreated during the run", async () => {
     const files = new URL("../../scenarios/format/files/whole-file.ts", import.meta.url).pathname;
     const program = `const { makeDirectory, writeWhole } = await import(${JSON.stringify(files)});
       const fs = await import("node:fs");
@@ -141,7 +146,7 @@ describe("bokisim run", () => {
     ).toMatchObject({ status: 0, out: "ab" });
   });
 
-  test.skipIf(process.getuid?.() === 0)("replaces no result that somebody has protected", async () => {
+  test.skipIf(process.getuid?.() === 0)("does not overwrite a read-only result", async () => {
     mkdirSync(join(directory, "protected"));
     writeFileSync(join(directory, "protected/result.json"), "good", { mode: 0o444 });
     const { status, err } = await shell("$bokisim run fails.yaml --set duration=1000s --out protected");
@@ -149,8 +154,9 @@ describe("bokisim run", () => {
   });
 });
 
-describe("where files cannot be written", () => {
-  // A link to this device stands for a disk that fills up meanwhile: both are found out when the file is written.
+describe("if files cannot be written", () => {
+  // A link to this device simulates a disk that fills up during the run. Both fail only when the file is
+  // written.
   const FULL = "/dev/full";
   const commands = {
     "report.html": "run fails.yaml --json --set replications=2",
@@ -161,14 +167,14 @@ describe("where files cannot be written", () => {
 
   for (const [file, command] of Object.entries(commands)) {
     test.skipIf(!existsSync(FULL))(
-      `what "bokisim ${command.split(" ")[0]}" found is printed all the same, and it is no defect`,
+      `"bokisim ${command.split(" ")[0]}" still prints its result and reports no internal error`,
       async () => {
         mkdirSync(join(directory, "blocked"));
         symlinkSync(FULL, join(directory, "blocked", file));
         const { status, out, err } = await shell(`$bokisim ${command} --quiet --out blocked`);
         expect(JSON.parse(out)).toHaveProperty("format");
         expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(/^bokisim: ENOSPC.*\n$/) });
-        // Whoever tries again need not wait for the runs.
+        // The finished runs are cached, so that a retry does not repeat them.
         const kept = file === "sweep.html" ? "journal.jsonl" : "finished-runs";
         expect(existsSync(join(directory, "blocked", kept))).toBe(true);
         rmSync(join(directory, "blocked"), { recursive: true });
@@ -180,30 +186,30 @@ describe("where files cannot be written", () => {
     ["a history of which the disk takes a part only is none", 130, "1s"],
     ["a disk without room for a history is found before anything is simulated", 1, "1000s"],
   ])("%s", async (_, blocks, duration) => {
-    // Such a limit stands for a full disk too: both take the first bytes of what is written.
+    // A file size limit also simulates a full disk, because both accept the first bytes of a write.
     const limited = `ulimit -f ${blocks}; $bokisim run fails.yaml --set duration=${duration} --quiet --json --history seen.jsonl >/dev/null`;
     const { status, err } = await shell(`echo earlier > seen.jsonl; ${limited}`);
     expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(/^--history: .*EFBIG/) });
     expect(readFileSync(join(directory, "seen.jsonl"), "utf8")).toBe("earlier\n");
   });
 
-  test("what a campaign found is told all the same", async () => {
+  test("a campaign still prints its findings", async () => {
     const campaign = "fuzz --calm --runs 20 --shrink 50 --mutation readPrevStrict --quiet --json";
     const found = JSON.parse((await shell(`$bokisim ${campaign} --out found`)).out);
-    // Its picture has no place, the case itself has.
+    // The diagram cannot be written, but the case can.
     for (const { file } of found.findings)
       mkdirSync(join(directory, file.replace("found", "lost").replace("yaml", "svg")), { recursive: true });
     const { status, out, err } = await shell(`$bokisim ${campaign} --out lost`);
     const { failedRuns, findings } = JSON.parse(out);
     expect(failedRuns).toBe(found.failedRuns);
     expect(readFileSync(join(directory, findings[0].file), "utf8")).toContain("case:");
-    // Whoever tries again need not wait for the runs.
+    // The finished runs are cached, so that a retry does not repeat them.
     const isKept = (folder: string): boolean => existsSync(join(directory, folder, "finished-runs"));
     expect([isKept("found"), isKept("lost")]).toEqual([false, true]);
     expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(/^bokisim: EISDIR.*\n$/) });
   });
 
-  test("compare and fuzz find out before they run anything", async () => {
+  test("compare and fuzz fail before running anything", async () => {
     mkdirSync(join(directory, "elsewhere/out"), { recursive: true });
     for (const name of ["compare-fails", "fuzz"]) writeFileSync(join(directory, "elsewhere/out", name), "");
     const compared = await shell(
@@ -221,7 +227,7 @@ describe("where files cannot be written", () => {
   });
 });
 
-describe("a report that has more stays where the same work is stopped:", () => {
+describe("an interrupted command keeps an existing report that has more runs:", () => {
   const commands = {
     comparison: [`compare fails.yaml --set "${VARIANTS}" --precision 0.1%`, "-replications", 3],
     capacity: ["capacity fails.yaml --slo 'p99<1s' --precision 50%", "seeds", 2],
@@ -239,7 +245,7 @@ describe("a report that has more stays where the same work is stopped:", () => {
       const { status, out } = await shell(`rm -f told; ${work} ${many(100)} 2> told & ${untilSecond}`);
       expect({ status, out }).toEqual({
         status: 130,
-        out: expect.stringContaining("has these runs already"),
+        out: expect.stringContaining("left unchanged"),
       });
       expect(readFileSync(file, "utf8")).toBe(whole);
     });
@@ -253,12 +259,15 @@ describe("a report that has more stays where the same work is stopped:", () => {
     const untilBegun =
       "until [ -e whole-sweep/journal.jsonl.pending ]; do sleep 0.05; done; sleep 0.3; kill -TERM $!; wait $!";
     const { status, out } = await shell(`${sweep}1000s & ${untilBegun}`);
-    expect({ status, out }).toEqual({ status: 130, out: expect.stringContaining("whole-sweep stays") });
+    expect({ status, out }).toEqual({
+      status: 130,
+      out: expect.stringContaining("whole-sweep was left unchanged"),
+    });
     expect(readFileSync(file, "utf8")).toBe(whole);
   });
 });
 
-test("names of files reach the terminal without what would change it", async () => {
+test("control characters in file names are escaped on the terminal", async () => {
   const { out } = await shell("cp fails.yaml $'red\\e[31m.yaml' && $bokisim run $'red\\e[31m.yaml' --quiet");
   expect(out).toContain("red\u241b[31m.yaml");
   const { err } = await shell("$bokisim run $'no\\e[31m.yaml'");
@@ -272,7 +281,7 @@ test("names of files reach the terminal without what would change it", async () 
   expect(checked.out).toContain('read -> "a\ufffd"');
 });
 
-test("names of every script have folders of their own, and none lies elsewhere", () => {
+test("names in any script get distinct directories, all inside out/", () => {
   expect(defaultDirectory("sweep-my scenario: fast")).toBe("out/sweep-my-scenario-fast");
   expect(defaultDirectory("日本")).not.toBe(defaultDirectory("中国"));
   expect(defaultDirectory("🙂")).not.toBe(defaultDirectory("🚀"));
@@ -281,10 +290,10 @@ test("names of every script have folders of their own, and none lies elsewhere",
   expect(defaultDirectory(`${"a".repeat(70)}-1ms`)).not.toBe(defaultDirectory(`${"a".repeat(70)}-2ms`));
 });
 
-describe("a file is written whole or not at all:", () => {
+describe("atomic writes:", () => {
   const file = join(directory, "kept.json");
 
-  test("what cannot be finished leaves what was there", async () => {
+  test("a failed write leaves the old file intact", async () => {
     writeFileSync(file, "old");
     await expect(writeWhole(file, { length: 3 } as never)).rejects.toThrow();
     expect(readFileSync(file, "utf8")).toBe("old");
@@ -292,7 +301,7 @@ describe("a file is written whole or not at all:", () => {
     expect(readFileSync(file, "utf8")).toBe("new");
   });
 
-  test("a new one has its name only when it is complete, and takes the place of none", async () => {
+  test("a new file gets its name only when complete, and never replaces another", async () => {
     const fresh = join(directory, "fresh.yaml");
     const slowly = async function* () {
       yield "there: ";
@@ -303,14 +312,11 @@ describe("a file is written whole or not at all:", () => {
     expect(readFileSync(fresh, "utf8")).toBe("there: false");
   });
 
-  test.skipIf(!existsSync("/dev/full"))(
-    "a full disk is told with the file that it has no room for",
-    async () => {
-      await expect(writeWhole("/dev/full", "much")).rejects.toThrow(/ENOSPC.*'\/dev\/full'/);
-    },
-  );
+  test.skipIf(!existsSync("/dev/full"))("the error for a full disk names the file", async () => {
+    await expect(writeWhole("/dev/full", "much")).rejects.toThrow(/ENOSPC.*'\/dev\/full'/);
+  });
 
-  test("what a killed process had begun is removed, and not what another writes at the moment", async () => {
+  test("temporary files of a killed process are removed, but not those of a running one", async () => {
     const [left, fresh, other] = [".bokisim-1a2b-3.part", ".bokisim-4c5d-0.part", ".bokisimrc"];
     for (const name of [left, fresh, other]) writeFileSync(join(directory, name), "half");
     const before = new Date(Date.now() - 7_200_000);
@@ -320,7 +326,7 @@ describe("a file is written whole or not at all:", () => {
     expect(isThere).toEqual([false, true, true]);
   });
 
-  test("links stay links, and what is no file stays what it is", async () => {
+  test("symlinks and special files are preserved", async () => {
     const link = join(directory, "link.json");
     symlinkSync(file, link);
     for (const text of ["by link", "by a link to nothing"]) {
@@ -333,7 +339,7 @@ describe("a file is written whole or not at all:", () => {
   });
 });
 
-test("a history that nobody reads to its end leaves the status as it is", async () => {
+test("closing the history pipe early does not change the exit status", async () => {
   const { status, err } = await shell("$bokisim run fails.yaml --quiet --json --history /dev/stdout | true");
   expect({ status, err }).toEqual({ status: 1, err: "" });
 });

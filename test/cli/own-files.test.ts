@@ -1,4 +1,4 @@
-/** What a command writes takes the place of nothing that it reads, and of nothing else that it writes. */
+/** A command's output never overwrites its inputs or its other outputs. */
 
 import {
   existsSync,
@@ -30,7 +30,7 @@ workload:
 writeFileSync(inside("tiny.yaml"), TINY);
 const run = (...args: string[]) => command(directory, ["run", "--quiet", ...args]);
 
-test("a history has a file of its own", async () => {
+test("the history file must not be another input or output", async () => {
   expect(await run("tiny.yaml", "--png", "--trace", "perfetto")).toMatchObject({ status: 0, err: "" });
   const report = inside("out/tiny");
   const written = readdirSync(report, { recursive: true, encoding: "utf8" });
@@ -39,7 +39,7 @@ test("a history has a file of its own", async () => {
       "is a file of the report",
     );
   await expect(openHistory(join(report, "seen.jsonl"), { report })).resolves.toBeDefined();
-  // Of another run, and of a sweep.
+  // Files of another run and of a sweep.
   writeFileSync(inside("journal.jsonl"), '{"format":"bokisim-sweep-journal-1","bokisimVersion":"0.1.0"}\n');
   for (const file of [join(report, "result.json"), inside("journal.jsonl")])
     await expect(openHistory(file)).rejects.toThrow("is what another command has written");
@@ -56,7 +56,7 @@ test("a history has a file of its own", async () => {
   expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("is what the scenario runs") });
 });
 
-test("a report does not replace the scenario that it is of", async () => {
+test("a report does not overwrite its own scenario", async () => {
   mkdirSync(inside("mine"));
   for (const [name, data] of [
     ["run", "result.json"],
@@ -75,13 +75,13 @@ test("a report does not replace the scenario that it is of", async () => {
     ]);
     expect({ status, err }).toEqual({
       status: 2,
-      err: expect.stringContaining("the command reads this file"),
+      err: expect.stringContaining("an input of this command"),
     });
     expect(readFileSync(inside(`mine/${data}`), "utf8")).toBe(TINY);
   }
 });
 
-test("a command that is refused leaves no empty directory, and the one that was there", async () => {
+test("a rejected command removes the empty directories that it created, but no others", async () => {
   mkdirSync(inside("there"));
   for (const out of ["new/below", "there"]) {
     const { status } = await command(directory, [
@@ -97,7 +97,7 @@ test("a command that is refused leaves no empty directory, and the one that was 
   expect([existsSync(inside("new")), existsSync(inside("there"))]).toEqual([false, true]);
 });
 
-test("a journal that is a directory is named", async () => {
+test("a journal path that is a directory is reported", async () => {
   mkdirSync(inside("taken/journal.jsonl"), { recursive: true });
   const { status, err } = await command(directory, [
     "sweep",
@@ -110,13 +110,13 @@ test("a journal that is a directory is named", async () => {
   expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("taken/journal.jsonl") });
 });
 
-test("a history of several runs says that it is of the first", async () => {
+test("recording the history of a scenario with several runs prints a note", async () => {
   const args = ["tiny.yaml", "--history", "first.jsonl"];
   expect(await run(...args)).toMatchObject({ status: 0, err: "" });
   const alone = readFileSync(inside("first.jsonl"), "utf8");
   expect(await run(...args, "--set", "replications=2")).toMatchObject({
     status: 0,
-    err: "The history is of the first of 2 runs; --variant and --seed choose another\n",
+    err: expect.stringContaining("first of 2 runs"),
   });
   expect(readFileSync(inside("first.jsonl"), "utf8")).toBe(alone);
 });

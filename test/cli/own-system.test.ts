@@ -1,4 +1,4 @@
-/** A system of one's own on the command line: the real program, end to end. */
+/** End-to-end tests of the command line with a custom system. */
 
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -26,8 +26,8 @@ const bokisim = (...args: string[]): Promise<{ status: number; out: string; err:
   });
 const LOAD = ["--load", "register.ts"];
 
-describe("a system of one's own", () => {
-  test("is attacked: what breaks it is made small, and runs again", async () => {
+describe("a custom system", () => {
+  test("can be fuzzed, and its failures are shrunk and replayed", async () => {
     const campaign = ["fuzz", "users.yaml", "--system", "register", "--runs", "50", "--quiet"];
     const found = await bokisim(...campaign, "--mutation", "forgets", ...LOAD);
     expect({ status: found.status, err: found.err }).toEqual({ status: 1, err: "" });
@@ -45,12 +45,12 @@ describe("a system of one's own", () => {
     const changed = await bokisim("run", file!, "--load", "changed.ts");
     expect([replayed.err, changed.err]).toEqual([
       "",
-      `The program that describes register has changed since ${file} was written.\n`,
+      `The module that defines register has changed since ${file} was written.\n`,
     ]);
     expect(changed.out).toBe(replayed.out);
   });
 
-  test("is compared and explained, by who names its program", async () => {
+  test("can be compared and explained with --load", async () => {
     const run = await bokisim("run", "users.yaml", "--quiet", ...LOAD);
     expect({ status: run.status, err: run.err }).toEqual({ status: 0, err: "" });
     const explained = await bokisim("explain", "out/users", "--op", "read", "--quiet", ...LOAD);
@@ -61,7 +61,7 @@ describe("a system of one's own", () => {
     expect(without.err).toContain("--load takes the file of one of your own");
   });
 
-  test("is swept anew where something has changed that its program reads unnoticed", async () => {
+  test("is swept again if data that its module reads has changed", async () => {
     writeFileSync(
       join(directory, "reads.ts"),
       `import { register } from "${SYSTEM}";
@@ -82,20 +82,18 @@ export default { ...register, build: (deployment) => register.build({ ...deploym
     expect({ status, resumed: JSON.parse(out).resumed }).toEqual({ status: 0, resumed: 0 });
   });
 
-  test("is asked for what it does not have", async () => {
+  test("rejects features that it does not have", async () => {
     const wrong = async (...args: string[]) => (await bokisim("fuzz", ...args, ...LOAD)).err;
     expect(await wrong("--system", "registre")).toMatch(/^--system registre: .*did you mean "register"\?/);
     expect(await wrong("--system", "register", "--mutation", "forget")).toMatch(
       /has no such bug; did you mean "forgets"\?/,
     );
-    expect(await wrong("quickstart", "--system", "register")).toMatch(
-      /this is a scenario of boki, not of register/,
-    );
+    expect(await wrong("quickstart", "--system", "register")).toMatch(/boki.*register/);
     const run = await bokisim("run", "users.yaml", "--history", "history.jsonl", ...LOAD);
     expect(run).toEqual({
       status: 2,
       out: "",
-      err: "--history: there is no log in users, so nothing is seen of one\n",
+      err: expect.stringMatching(/^--history: users /),
     });
   });
 });

@@ -10,24 +10,24 @@ function linesOf(jobs: number, runs: number, secondsEach: number): string[] {
     () => nowMillis,
   );
   for (let runsDone = 1; runsDone <= runs; runsDone++) {
-    // Runs that go on at a time end at a time.
+    // Concurrent runs finish at the same time.
     nowMillis = 1_000 * secondsEach * Math.ceil(runsDone / jobs);
     tell(`run ${runsDone}`, { runsDone, runs });
   }
   return lines;
 }
 
-test("a command that takes minutes says so as soon as the first runs tell, and how far it is", () => {
+test("a command that takes minutes prints an estimate after its first runs, and then its progress", () => {
   const lines = linesOf(2, 60, 10);
   expect(lines.slice(0, 3)).toEqual([
     "1 of 60 runs: run 1",
-    "This takes about 5 min. Ctrl-C stops early and keeps what is finished.",
+    expect.stringContaining("about 5 min"),
     "2 of 60 runs, 5 min left: run 2",
   ]);
   expect(lines.at(-1)).toBe("60 of 60 runs: run 60");
 });
 
-test("a command that takes seconds announces nothing", () => {
+test("a command that takes seconds prints no estimate", () => {
   expect(linesOf(2, 4, 1)).toEqual([
     "1 of 4 runs: run 1",
     "2 of 4 runs, 1 s left: run 2",
@@ -36,7 +36,7 @@ test("a command that takes seconds announces nothing", () => {
   ]);
 });
 
-test("a number of runs that is only expected is said to be", () => {
+test("an estimated number of runs is marked as approximate", () => {
   const lines: string[] = [];
   runLines(
     () => 1,
@@ -46,6 +46,6 @@ test("a number of runs that is only expected is said to be", () => {
   expect(lines).toEqual(["30 of about 30 runs: more\n"]);
 });
 
-test("times are told in the unit that fits", () => {
+test("durations use a suitable unit", () => {
   expect([0.2, 40, 240, 9_000].map(inWords)).toEqual(["1 s", "40 s", "4 min", "2.5 h"]);
 });

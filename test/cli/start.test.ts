@@ -1,4 +1,4 @@
-/** What a shell is told when there is not even a command to run. */
+/** Tests the exit status when the command cannot be loaded. */
 
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-test("an installation that cannot be loaded is no failed expectation", () => {
+test("a broken installation does not exit with the status of a failed expectation", () => {
   const directory = mkdtempSync(join(tmpdir(), "bokisim-start-"));
   mkdirSync(join(directory, "dist"));
   cpSync("cli/start.cjs", join(directory, "cli/start.cjs"));

@@ -1,4 +1,4 @@
-/** What reaches the terminal. */
+/** Tests the escaping of control characters in terminal output. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -19,25 +19,25 @@ async function printed(write: () => Promise<void>): Promise<string> {
   return all;
 }
 
-test("control characters are shown, and not obeyed", async () => {
+test("control characters are escaped", async () => {
   expect(await printed(() => print(`a${RED}\n`))).toBe("a␛[31m\n");
   expect((await command(tmpdir(), ["run", "quickstart", "--seed", RED])).err).toContain("'␛[31m'");
 });
 
-test("JSON has none of them, and says the same", async () => {
+test("JSON is escaped without changing its value", async () => {
   const name = `${RED}\u009b\u202e`;
   const json = await printed(() => printJson(JSON.stringify(name)));
   expect([JSON.parse(json), json]).toEqual([name, expect.stringMatching(/^[ -~]+$/)]);
 });
 
-test("a report has its own colours, and none of a name", async () => {
+test("a report keeps its own colour codes, but not those in a name", async () => {
   vi.stubEnv("NO_COLOR", "").stubEnv("FORCE_COLOR", "1");
   onTestFinished(() => void vi.unstubAllEnvs());
   const of = (name: string) => printed(() => printReport((colour) => (colour ? RED : "") + name));
   expect([await of("a"), await of(`a${RED}`)]).toEqual([`${RED}a`, "a␛[31m"]);
 });
 
-test("no command writes past the place that sees to this", () => {
+test("no command bypasses the escaping by writing to a stream directly", () => {
   const cli = new URL("../../cli/", import.meta.url);
   const writing = readdirSync(cli, { recursive: true, encoding: "utf8" }).filter(
     (name) => name.endsWith(".ts") && /std(out|err)\.write\(/.test(readFileSync(new URL(name, cli), "utf8")),

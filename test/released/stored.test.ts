@@ -66,7 +66,7 @@ describe("the result of a run", () => {
     const { status, out, err } = await bokisim([...args, "--json", "--quiet"], { cwd });
     expect(status).toBe(0);
     // This version may simulate it differently, and then says so.
-    expect(err).toMatch(/^(\S+ was made by bokisim 0\.1\.0\. .*\n)?$/);
+    expect(err).toMatch(/^(\S+ was produced by bokisim 0\.1\.0\. .*\n)?$/);
     expect(broken("0.1.0", kind, JSON.parse(out))).toEqual([]);
   });
 });

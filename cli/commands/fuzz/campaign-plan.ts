@@ -65,28 +65,30 @@ function campaignOf(
   const name = options.system ?? loaded?.system ?? DEFAULT_SYSTEM;
   const system = findFuzzTarget(name);
   if (system === undefined) {
-    const near = suggestion(name, fuzzTargetNames(), "there are");
+    const near = suggestion(name, fuzzTargetNames(), "available systems");
     throw new InputError(
-      `--system ${name}: there is no such system${near}; --load takes the file of one of your own`,
+      `--system ${name}: unknown system${near}. To fuzz a custom system, pass its module with --load.`,
     );
   }
   const { mutations: bugs, defects } = system;
   const { published } = system.fuzz;
   const bug = bugNamed(mutation, bugs);
   if (bug === undefined) {
-    const near = suggestion(mutation, ["none", ...Object.keys(bugs)], "it has");
+    const near = suggestion(mutation, ["none", ...Object.keys(bugs)], "available bugs");
     throw new InputError(`--mutation ${mutation}: ${name} has no such bug${near}`);
   }
   const unknown = defect.find((id) => defects?.[id] === undefined);
   if (unknown !== undefined) {
     throw new InputError(
-      `--defect ${unknown}: ${defects === undefined ? `there is no released ${name} with defects` : `the released ${name} has: ${Object.keys(defects).join(", ")}`}`,
+      `--defect ${unknown}: ${defects === undefined ? `${name} has no released implementation with known defects` : `unknown defect; the defects of the released ${name} are ${Object.keys(defects).join(", ")}`}`,
     );
   }
   if (profile === "published" && published === undefined)
-    throw new InputError(`--profile: there is no release of ${name} beside what was designed`);
+    throw new InputError(`--profile published: ${name} has no model of a released implementation`);
   if (scenario !== undefined && system.fuzz.fromScenario === undefined)
-    throw new InputError(`${scenario}: campaigns of ${name} draw everything, and take no scenario`);
+    throw new InputError(
+      `${scenario}: the fuzzer generates all settings of ${name} and cannot use a scenario. Omit it and pass --system ${name}.`,
+    );
   const released = profile === "published" ? published : {};
   const switched = [...new Set([...(released?.defects ?? []), ...defect])];
   const given = {
@@ -109,7 +111,9 @@ function bugNamed(text: string, bugs: FuzzTarget["mutations"]): string | undefin
 /** Returns the settings that a campaign takes from a scenario of its system. */
 function givenBy(loaded: AnyScenario, scenario: string, name: string, system: FuzzTarget): Given {
   if (loaded.system !== name)
-    throw new InputError(`${scenario}: this is a scenario of ${loaded.system}, not of ${name}`);
+    throw new InputError(
+      `${scenario}: this scenario is for the system ${loaded.system}, but --system is ${name}`,
+    );
   return system.fuzz.fromScenario!(loaded);
 }
 
@@ -146,7 +150,7 @@ function resultJson(
   };
 }
 
-/** The drawing libraries take a third of a second to load. */
+/** Loaded lazily, because the chart libraries take about 0.3 s to load. */
 const loadReports = preload(async () => {
   const [{ renderCampaign }, { caseDiagram }, { drawSpaceTime }] = await Promise.all([
     import("../../../reports/documents/campaign.ts"),

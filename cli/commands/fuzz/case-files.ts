@@ -1,6 +1,7 @@
 /**
- * The files of what a campaign finds. Names are short, so campaigns with other options, of other versions or of a program that has changed may find something
- * else under the same: then both are kept, the later one with a number.
+ * Writes the case files of a campaign's findings. File names are short, so a campaign with other options,
+ * another version or a changed module can find a different case under the same name. Both files are then
+ * kept, and the later one gets a numeric suffix.
  */
 
 import { existsSync } from "node:fs";
@@ -9,20 +10,23 @@ import { join } from "node:path";
 import { makeDirectory, writeNew, writeWhole } from "../../../scenarios/format/files/whole-file.ts";
 
 export interface FoundFiles {
-  /** Returns where it is. What this campaign has written under the name before is replaced. */
+  /** Writes a case and returns its path. Replaces the file that this campaign wrote earlier under `name`. */
   readonly write: (name: string, text: string) => Promise<string>;
-  /** Does nothing where another campaign has written the same. */
+  /** Removes a file, but only if this campaign created it. */
   readonly remove: (file: string) => Promise<void>;
 }
 
 interface Place {
   readonly file: string;
-  /** False: a campaign that was cut short, or ran twice, has left the same there. It may be replaced by its small case, and not be removed. */
+  /**
+   * False if an earlier campaign left an identical file. It may be replaced by the shrunk case, but not
+   * removed.
+   */
   readonly isNew: boolean;
 }
 
 export function foundFiles(directory: string): FoundFiles {
-  /** By the names without numbers. */
+  /** This campaign's files, by name without the numeric suffix. */
   const own = new Map<string, Place>();
   const remove = async (file: string): Promise<void> => {
     if ([...own.values()].some((each) => each.file === file && each.isNew)) await rm(file, { force: true });
@@ -44,7 +48,10 @@ export function foundFiles(directory: string): FoundFiles {
   };
 }
 
-/** Finds the file that has the text already, or else writes the one that is this campaign's, or else a new one. */
+/**
+ * Returns an existing file with the same text, if any. Otherwise overwrites `own` (this campaign's earlier
+ * file) or creates a new file.
+ */
 async function writeAt(
   path: string,
   text: string,

@@ -13,20 +13,21 @@ import { JOBS_HELP, ON_HELP } from "../../workers.ts";
 import type { FuzzOptions } from "./options.ts";
 
 const HELP = `
-Each run uses a random cluster, workload, network and schedule of faults. The same seed and run number always give the same run. Every
-tenth run is repeated to check that.
+Each run uses a random cluster, workload, network and fault schedule. The same seed and run number
+always give the same run, and every tenth run is repeated to check this. The first case of each kind
+of failure is shrunk and saved with its space-time diagram. Replay it with "bokisim run".
 
-Given a scenario that runs functions, it runs that scenario under random faults, and looks for those under which it does not keep what
-it expects: all variants have the same faults. Which are drawn its own \`faults\` say; \`heal\` says until when. Given a scenario of the
-log, it takes the cluster, the flags of Boki and the network from there.
-
---system nightcore tests the function runtime: random applications, loads and settings, with faults of workers, launchers, engines,
-hosts, gateway, clients and connections.
-
-Any other system is tried with what it says of itself (docs/guides/custom-protocol.md); --load takes the file of one of your own.
-
-The first case of each kind of failure is reduced to a small one and saved. Replay it with "bokisim run"; its space-time diagram is
-saved next to it.
+Targets:
+  no arguments            Boki's shared log
+  a scenario of the log   the same, with the scenario's cluster, Boki settings and network
+  a scenario that runs    that scenario under random faults, to find faults that violate its
+    functions             expectations. Its \`faults\` field selects the kinds of fault, and none is
+                          injected after \`heal\`. All variants get the same faults.
+  --system nightcore      the function runtime, with random applications, loads and settings, and
+                          faults of workers, launchers, engines, hosts, gateway, clients and
+                          connections
+  --system <name>         another system, with the settings, operations and invariants that it
+                          declares. Load a custom one with --load (docs/guides/custom-protocol.md).
 
 Examples:
   bokisim fuzz --runs 10000
@@ -45,36 +46,38 @@ export function addFuzz(program: Command, services: Services, finish: (status: n
     .command("fuzz")
     .summary("search for faults and timings that break the protocol")
     .description(
-      "Search for faults and timings that break the protocol, and reduce each failure to a small case.",
+      "Search for faults and timings that break the protocol, and shrink each failure to a small case.",
     )
-    .argument(
-      "[scenario]",
-      "a scenario that runs functions, or one to take the cluster from: a file, or a name of the catalogue",
-    )
+    .argument("[scenario]", "scenario file or built-in scenario name (see Targets below)")
+    .option("--system <name>", "system to fuzz, such as boki or nightcore (default: the scenario's, or boki)")
+    .option("--set <path=value>", "override a scenario field; can be repeated", collectSetting)
+    .option("--variant <name>", "fuzz only this variant of the scenario")
     .option(
-      "--system <name>",
-      "boki, the log; nightcore, the function runtime; or another one (default: that of the scenario, or boki)",
-    )
-    .option("--set <path=value>", "change a field of the scenario; can be repeated", collectSetting)
-    .option("--variant <name>", "take only this variant of the scenario")
-    .option("--runs <number>", "how many runs (default: 1000, of functions 100)", parseWhole(1))
-    .option("--jobs <number>", JOBS_HELP, parseWhole(1))
-    .option("--on [address]", ON_HELP)
-    .option("--time <duration>", "start no more runs after this time, such as 5m", duration)
-    .option("--seed <number>", "seed of the campaign", parseWhole(0), 1)
-    .option("--profile <name>", "intended, or published: with all defects of the released code", profile)
-    .option("--mutation <id>", "switch on a known bug, by number or name")
-    .option("--defect <id>", "switch on a defect of the released code; may be repeated", collect)
-    .option("--no-faults", "generate workloads only, without faults or reconfigurations")
-    .addOption(new Option("--calm").implies({ faults: false }).hideHelp())
-    .option("--out <directory>", "where to save failing cases", parseDirectory, join("out", "fuzz"))
-    .option(
-      "--shrink <runs>",
-      "most runs to spend on reducing one case (default: 4000, of functions 60)",
+      "--runs <number>",
+      "number of runs (default: 1000, or 100 for a scenario that runs functions)",
       parseWhole(1),
     )
-    .option("--json", "print the result as JSON to standard output and nothing else")
-    .option("--quiet", "show no progress")
+    .option("--jobs <number>", JOBS_HELP, parseWhole(1))
+    .option("--on [address]", ON_HELP)
+    .option("--time <duration>", "stop starting runs after this time, such as 5m", duration)
+    .option("--seed <number>", "seed of the campaign", parseWhole(0), 1)
+    .option(
+      "--profile <name>",
+      "intended (as designed) or published (with all defects of the released code)",
+      profile,
+    )
+    .option("--mutation <id>", "inject a known bug, by name or number")
+    .option("--defect <id>", "enable a defect of the released code; can be repeated", collect)
+    .option("--no-faults", "generate workloads only, without faults or reconfigurations")
+    .addOption(new Option("--calm").implies({ faults: false }).hideHelp())
+    .option("--out <directory>", "directory for failing cases", parseDirectory, join("out", "fuzz"))
+    .option(
+      "--shrink <runs>",
+      "maximum runs to shrink one case (default: 4000, or 60 for a scenario that runs functions)",
+      parseWhole(1),
+    )
+    .option("--json", "print only the result, as JSON")
+    .option("--quiet", "hide progress")
     .addHelpText("after", HELP)
     .action(async (scenario, options) => finish(await fuzz(services, scenario, options)));
 }
@@ -82,7 +85,7 @@ export function addFuzz(program: Command, services: Services, finish: (status: n
 async function fuzz(services: Services, scenario: string | undefined, given: FuzzOptions): Promise<number> {
   const changes = given.set === undefined ? given.variant && "--variant" : "--set";
   if (changes && scenario === undefined)
-    throw new InputError(`${changes} is about a scenario, and none is named`);
+    throw new InputError(`${changes} needs a scenario, but none was given`);
   const loaded = scenario === undefined ? undefined : await scenarioNamed(services, scenario, given);
   const { systemOf } = await import("../../../models/registry.ts");
   const { runFuzzSession } = await import("./session.ts");
@@ -109,14 +112,14 @@ const MILLIS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, min: 60_
 function duration(text: string): number {
   const [, amount, unit] = /^(\d+(?:\.\d+)?)(s|m|min|h)$/.exec(text) ?? [];
   if (amount === undefined || unit === undefined) {
-    throw new InvalidArgumentError("A time such as 30s, 5m or 2h is wanted.");
+    throw new InvalidArgumentError("Expected a duration such as 30s, 5m or 2h.");
   }
   return Number(amount) * MILLIS[unit]!;
 }
 
 function profile(text: string): string {
   if (text !== "intended" && text !== "published") {
-    throw new InvalidArgumentError("Allowed: intended, published.");
+    throw new InvalidArgumentError("Expected intended or published.");
   }
   return text;
 }

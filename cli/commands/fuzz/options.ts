@@ -1,10 +1,10 @@
-/** What `bokisim fuzz` is told, and the command that tells it the same again. */
+/** The options of `bokisim fuzz`, and the command line that reproduces a campaign. */
 
 import { DEFAULT_SYSTEM } from "../../../scenarios/format/defaults.ts";
 import { shellWord } from "../../../scenarios/format/shell-word.ts";
 
 export interface FuzzOptions {
-  /** Default: that of the scenario, or `boki`. */
+  /** Defaults to the scenario's system, or `boki`. */
   readonly system?: string | undefined;
   readonly runs?: number | undefined;
   readonly jobs?: number | undefined;
@@ -21,11 +21,11 @@ export interface FuzzOptions {
   readonly quiet?: true | undefined;
   readonly set?: readonly string[] | undefined;
   readonly variant?: string | undefined;
-  /** Programs that describe systems (load-programs.ts). */
+  /** Modules that define custom systems (see load-programs.ts). */
   readonly load?: readonly string[];
 }
 
-/** What anybody needs to see the same. `system`: where the scenario does not say it. */
+/** Returns the command line that reproduces a campaign. Pass `system` if no scenario determines it. */
 export function commandOf(
   scenario: string | undefined,
   options: FuzzOptions,

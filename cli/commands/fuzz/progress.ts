@@ -1,4 +1,4 @@
-/** Shows how far a campaign is, on standard error: a bar on a terminal, a line every few seconds elsewhere. */
+/** Shows a campaign's progress on standard error: a bar on a terminal, otherwise a line every few seconds. */
 
 import { SingleBar } from "cli-progress";
 import type { FuzzProgress } from "../../../experiments/fuzz/driver.ts";
@@ -30,7 +30,7 @@ export function campaignDisplay(style: ProgressStyle, stream: NodeJS.WriteStream
   }
   const bar = new SingleBar({
     stream,
-    format: "{bar} {percentage} %  {runs}  {perSecond}  {hours}  {failed}",
+    format: "{bar} {percentage}%  {runs}  {perSecond}  {hours}  {failed}",
     barCompleteChar: "█",
     barIncompleteChar: "░",
     barsize: 24,

@@ -1,4 +1,7 @@
-/** `bokisim fuzz SCENARIO` for a scenario that runs functions: searches for faults that break its expectations. */
+/**
+ * `bokisim fuzz SCENARIO` for a scenario that runs functions: searches for faults that break its
+ * expectations.
+ */
 
 import { basename } from "node:path";
 import { scenarioText } from "../../../experiments/fuzz/scenario-faults/found-scenario.ts";
@@ -65,13 +68,17 @@ function checkOptions(scenario: AnyScenario, name: string, options: FuzzOptions)
   }).find(([, value]) => value !== undefined);
   if (given !== undefined) {
     const instead =
-      given[0] === "no-faults" ? "`bokisim run` runs it without faults" : `--set ${given[0]}=... does that`;
-    throw new InputError(`--${given[0]} is for campaigns of a system, and ${name} is a scenario: ${instead}`);
+      given[0] === "no-faults"
+        ? "Use `bokisim run` to run it without faults."
+        : `Use --set ${given[0]}=... instead.`;
+    throw new InputError(
+      `--${given[0]} applies only when fuzzing a system, but ${name} is a scenario that runs functions. ${instead}`,
+    );
   }
   const judges = variantsOf(scenario).map(({ scenario: alone }) => alone);
   if (judges.some((each) => each.expectations.length === 0 && !hasInvariants(each)))
     throw new InputError(
-      `${name}: nothing could fail, because the scenario expects nothing: \`expect\` says what has to hold`,
+      `${name}: no run could fail, because the scenario has no expectations. Add some under \`expect\`.`,
     );
 }
 

@@ -1,4 +1,7 @@
-/** The part of `bokisim fuzz` that is the same for every target: workers, progress, case files and exit status. */
+/**
+ * The part of `bokisim fuzz` that is the same for every target: workers, progress, case files and exit
+ * status.
+ */
 
 import { CaseLost, type DriverOptions } from "../../../experiments/fuzz/driver.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";

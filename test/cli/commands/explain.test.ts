@@ -1,4 +1,4 @@
-/** `bokisim explain`, end to end: a scenario, the result of a run, and what is wrong with the rest. */
+/** End-to-end tests of `bokisim explain` with scenarios, results and invalid input. */
 
 import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -42,12 +42,12 @@ workload:
 );
 
 describe("bokisim explain", () => {
-  test("explains the result of a run by running it again, and writes a page", async () => {
+  test("explains a result by rerunning it, and writes a page", async () => {
     expect((await bokisim("run", "tiny.yaml", "--quiet", "--set", "boki.localCut=200us")).status).toBe(0);
     const { status, out, err } = await bokisim("explain", "out/tiny", "--op", "append", "--quiet");
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out).toMatch(/The p99 append takes .* longer than the median one/);
-    expect(out).toMatch(/as\s+in\s+the\s+result/);
+    expect(out).toMatch(/matches\s+the\s+result/);
     expect(out).toContain("Page: out/tiny/explanation.html");
     for (const name of ["explanation.html", "explanation.svg", "explanation.json"]) {
       expect(existsSync(join(directory, "out/tiny", name))).toBe(true);
@@ -57,29 +57,29 @@ describe("bokisim explain", () => {
     expect(explanation.digest).toBe(result.variants[0].digests[0]);
   });
 
-  test("says where the report beside it is of another run", async () => {
+  test("warns if the report in the output directory belongs to another run", async () => {
     await bokisim("run", "tiny.yaml", "--quiet", "--out", "changed");
     const explain = async (...more: string[]) =>
       (await bokisim("explain", "tiny.yaml", "--op", "append", "--quiet", "--out", "changed", ...more)).err;
     expect(await explain()).toBe("");
-    expect(await explain("--set", "boki.localCut=200us")).toContain("report in changed is of another run");
+    expect(await explain("--set", "boki.localCut=200us")).toContain("report in changed");
     const ofResult = await command(directory, ["explain", "out/tiny", "--op", "append", "--out", "changed"]);
-    expect(ofResult.err).toContain("report in changed is of another run");
+    expect(ofResult.err).toContain("report in changed");
   });
 
-  test("writes beside the result, wherever that is", async () => {
+  test("writes to the result's directory", async () => {
     expect((await bokisim("run", "tiny.yaml", "--quiet", "--out", "elsewhere")).status).toBe(0);
     const { out } = await bokisim("explain", "elsewhere", "--op", "append", "--quiet");
     expect(out).toContain("Page: elsewhere/explanation.html");
   });
 
-  test("prints JSON for programs, and nothing else", async () => {
+  test("prints only JSON with --json", async () => {
     const { status, out } = await bokisim("explain", "tiny.yaml", "--op", "append", "--json", "--quiet");
     expect(status).toBe(0);
     expect(JSON.parse(out)).toMatchObject({ format: "bokisim-explanation-1", operation: "append" });
   });
 
-  test("takes a scenario that a program has written as JSON", async () => {
+  test("accepts a scenario in JSON", async () => {
     const scenario = parse(readFileSync(join(directory, "tiny.yaml"), "utf8"));
     writeFileSync(join(directory, "tiny.json"), JSON.stringify(scenario));
     const { status, err } = await bokisim("explain", "tiny.json", "--op", "append", "--json", "--quiet");
@@ -88,15 +88,15 @@ describe("bokisim explain", () => {
 
   test.each([
     [["tiny.yaml", "--op", "apend"], 'there is no operation "apend"; did you mean "append"?'],
-    [["tiny.yaml", "--op", "append", "--percentile", "100"], "A percentile above 0 and below 100 is wanted"],
+    [["tiny.yaml", "--op", "append", "--percentile", "100"], "above 0 and below 100"],
     [["tiny.yaml"], "required option '--op <operation>' not specified"],
     [["other.json", "--op", "append"], "other.json is not the result.json of a run"],
     [["old.json", "--op", "append"], "old.json does not contain its scenario"],
     [["broken.json", "--op", "append"], "broken.json is not JSON"],
     [["changed.json", "--op", "append"], "changed.json is damaged"],
     [["emptied.json", "--op", "append"], "emptied.json is damaged"],
-    [["old.json", "--op", "append", "--seed", "2"], "--set and --seed are for scenarios"],
-  ])("%j ends with status 2 and says what is wrong", async (args, message) => {
+    [["old.json", "--op", "append", "--seed", "2"], "--set and --seed"],
+  ])("%j exits with status 2 and an explanation", async (args, message) => {
     writeFileSync(join(directory, "other.json"), '{ "format": "something" }');
     writeFileSync(join(directory, "old.json"), '{ "format": "bokisim-result-1", "variants": [] }');
     writeFileSync(join(directory, "broken.json"), '{ "format": ');

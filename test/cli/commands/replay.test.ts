@@ -33,7 +33,7 @@ workload:
 );
 
 describe("bokisim replay", () => {
-  test("shows the state of a process in the run of a result, and what its steps changed", async () => {
+  test("shows the state of a process in a result's run, and the changes of each step", async () => {
     expect((await bokisim("run", "tiny.yaml", "--quiet")).status).toBe(0);
     const args = [
       "replay",
@@ -60,23 +60,23 @@ describe("bokisim replay", () => {
       up: true,
     });
     expect(json.changes.length).toBeGreaterThan(3);
-    // Off a terminal the steps are lines.
+    // Without a terminal, the steps are printed as lines.
     expect((await bokisim(...args, "--step")).out).toBe(out);
-    // Of a package with the same number and other code.
+    // A result from a build with the same version number but different code.
     const file = join(directory, "out/tiny/result.json");
     const { source, ...rest } = JSON.parse(readFileSync(file, "utf8"));
     const code = `${rest.bokisimVersion}+aaaa`;
     writeFileSync(file, JSON.stringify({ ...rest, source: { ...source, code } }));
-    expect((await command(directory, args)).err).toContain(`was made by bokisim ${code}.`);
+    expect((await command(directory, args)).err).toContain(`by bokisim ${code}.`);
   });
 
   test.each([
     [["--node", "storage-1"], /required option '--at <time>' not specified/],
-    [["--at", "soon", "--node", "storage-1"], /A time from the start of the warm-up is wanted/],
+    [["--at", "soon", "--node", "storage-1"], /--at.*Expected a time/],
     [["--at", "20ms", "--node", "storag-1"], /no process is named storag-1; did you mean "storage-1"/],
     [["--at", "20ms", "--until", "10ms", "--node", "storage-1"], /--until must be after --at/],
-    [["--at", "20ms", "--step", "--node", "storage-1"], /--step goes through the steps up to --until/],
-  ])("%j is wrong", async (args, message) => {
+    [["--at", "20ms", "--step", "--node", "storage-1"], /--step.*--until/],
+  ])("rejects %j", async (args, message) => {
     const { status, err } = await command(directory, ["replay", "tiny.yaml", ...args, "--quiet"]);
     expect(status).toBe(2);
     expect(err).toMatch(message);
@@ -84,7 +84,7 @@ describe("bokisim replay", () => {
 });
 
 describe("bokisim spacetime", () => {
-  test("writes the diagram of an operation as data, page and picture", async () => {
+  test("writes the diagram of an operation as JSON, HTML and SVG", async () => {
     const { status, out, err } = await bokisim(
       "spacetime",
       "tiny.yaml",
@@ -103,11 +103,11 @@ describe("bokisim spacetime", () => {
   });
 
   test.each([
-    [[], /choose what to draw: an operation \(--op append\) or an interval/],
-    [["--op", "append", "--window", "1ms..2ms"], /choose what to draw/],
+    [[], /--op.*--window/],
+    [["--op", "append", "--window", "1ms..2ms"], /--op.*--window/],
     [["--op", "apend"], /no operation "apend"; did you mean "append"/],
-    [["--window", "2ms..1ms"], /Two moments of the run are wanted/],
-  ])("%j is wrong", async (args, message) => {
+    [["--window", "2ms..1ms"], /Expected an interval/],
+  ])("rejects %j", async (args, message) => {
     const { status, err } = await command(directory, ["spacetime", "tiny.yaml", ...args, "--quiet"]);
     expect(status).toBe(2);
     expect(err).toMatch(message);

@@ -1,4 +1,4 @@
-/** `bokisim sweep`, end to end, on what another version has begun. */
+/** End-to-end tests of `bokisim sweep`: resuming another version's sweep, and choosing the directory. */
 
 import { execFile, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -18,7 +18,7 @@ const sweep = (...args: string[]): Promise<{ status: number; out: string; err: s
     const env = { ...process.env, NO_COLOR: "1" };
     const all = [PROGRAM, "sweep", "tiny.yaml", "--over", "boki.globalCut=200us,1ms", ...args];
     execFile(process.execPath, all, { cwd: directory, env }, (error, out, err) => {
-      // As one line: where a sentence is wrapped is not what is tested.
+      // Joined into one line, because line wrapping is not under test.
       resolve({ status: error === null ? 0 : Number(error.code), out: out.replaceAll(/\s+/g, " "), err });
     });
   });
@@ -41,34 +41,32 @@ workload:
 `,
 );
 
-describe("bokisim sweep, where version 0.0.9 has begun", () => {
+describe("bokisim sweep with a journal from version 0.0.9", () => {
   beforeAll(async () => {
     expect((await sweep("--seeds", "1", "--quiet")).status).toBe(0);
     editJournal((text) => text.replaceAll(`"bokisimVersion":"${codeVersion()}"`, '"bokisimVersion":"0.0.9"'));
   });
 
-  test("reports what is finished, goes on with it, and names both versions", async () => {
+  test("reuses the finished runs, continues, and names both versions", async () => {
     const finished = await sweep("--seeds", "1");
     expect(finished).toMatchObject({ status: 0, err: "" });
-    expect(finished.out).toContain("The runs were made by bokisim 0.0.9.");
+    expect(finished.out).toContain("The runs were produced by bokisim 0.0.9.");
     const { status, out, err } = await sweep("--seeds", "2");
     expect(status).toBe(0);
-    expect(err).toMatch(/^2 of 4 runs: boki\.globalCut=\w+, seed 1, the same as with bokisim 0\.0\.9\n/);
-    expect(out).toContain(`Runs by version of bokisim: 2 by 0.0.9, 2 by ${codeVersion()}.`);
+    expect(err).toMatch(/^2 of 4 runs: boki\.globalCut=\w+, seed 1, .* 0\.0\.9\n/);
+    expect(out).toContain(`Runs by bokisim version: 2 by 0.0.9, 2 by ${codeVersion()}.`);
     expect(readFileSync(inOut("sweep.html"), "utf8")).toContain(`2 by 0.0.9, 2 by ${codeVersion()}.`);
     expect(readFileSync(inOut("sweep.csv"), "utf8")).toMatch(/,0\.0\.9,/);
   });
 
-  test("reports what is finished and ends with status 2 if this version simulates differently; --renew runs it anew", async () => {
+  test("reports the finished runs and exits with status 2 if this version gives different results, unless --renew is given", async () => {
     editJournal((text) =>
       `${text.split("\n").slice(0, 3).join("\n")}\n`.replaceAll('"digest":"', '"digest":"other'),
     );
     const { status, out, err } = await sweep("--seeds", "2", "--json");
     expect(status).toBe(2);
     expect(JSON.parse(out)).toMatchObject({ notContinued: "model", stopped: true, resumed: 2 });
-    expect(err).toBe(
-      "out/sweep-tiny/journal.jsonl is of another version of bokisim, and this version simulates differently: name another directory with --out, or run everything anew with --renew\n",
-    );
+    expect(err).toMatch(/^out\/sweep-tiny\/journal\.jsonl .*different results.*--renew/);
     expect(existsSync(inOut("journal-0.0.9.jsonl"))).toBe(false);
     const renewed = await sweep("--seeds", "2", "--renew");
     expect(renewed.status).toBe(0);
@@ -77,10 +75,10 @@ describe("bokisim sweep, where version 0.0.9 has begun", () => {
   });
 });
 
-describe("bokisim sweep, of names that differ only in what a folder's name cannot have", () => {
+describe("bokisim sweep with names that map to the same directory", () => {
   const TINY = readFileSync(join(directory, "tiny.yaml"), "utf8");
 
-  /** A directory with two scenarios, and what sweeps there. */
+  /** Creates a directory with two scenarios, and a function that sweeps them there. */
   function place() {
     const cwd = mkdtempSync(join(directory, "names-"));
     const write = (name: string, text: string) => writeFileSync(join(cwd, name), text);
@@ -94,14 +92,14 @@ describe("bokisim sweep, of names that differ only in what a folder's name canno
     return { cwd, write, run, folders: () => readdirSync(join(cwd, "out")) };
   }
 
-  test("gives each a folder of its own, and finds it again", () => {
+  test("gives each scenario its own directory and finds it again", () => {
     const { run, folders } = place();
     expect([run("C++.yaml"), run("C#.yaml")]).toEqual([{ resumed: 0 }, { resumed: 0 }]);
     expect([run("C#.yaml"), run("C++.yaml")]).toEqual([{ resumed: 1 }, { resumed: 1 }]);
     expect(folders().sort()).toEqual(["sweep-C-", expect.stringMatching(/^sweep-C--\w+$/)]);
   });
 
-  test("goes on in the folder without a hash where that has its journal, even without a report", () => {
+  test("resumes in the directory without a hash if that has its journal, even without a report", () => {
     const { cwd, write, run, folders } = place();
     run("C++.yaml", "--out", "out/sweep-C-");
     rmSync(join(cwd, "out/sweep-C-/sweep.json"));
@@ -112,7 +110,7 @@ describe("bokisim sweep, of names that differ only in what a folder's name canno
     expect(folders()).toHaveLength(2);
   });
 
-  test("tells variants apart as well", () => {
+  test("distinguishes variants too", () => {
     const { write, run } = place();
     write("two.yaml", `${TINY}variants: [{ name: C++ }, { name: "C#", set: { cluster.engines: 4 } }]\n`);
     run("two.yaml", "--variant", "C++", "--out", "out/sweep-two-C-");

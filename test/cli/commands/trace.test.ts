@@ -1,4 +1,4 @@
-/** `bokisim run --trace`: the file it writes, and what is wrong with the rest. */
+/** Tests the file that `bokisim run --trace` writes, and invalid trace options. */
 
 import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -44,7 +44,7 @@ workload:
 const written = (path: string) => JSON.parse(readFileSync(join(directory, path), "utf8"));
 
 describe("bokisim run --trace", () => {
-  test("perfetto writes the steps of the window, and the result has the digest it has without", async () => {
+  test("perfetto records the steps of the window without changing the digest", async () => {
     const plain = await bokisim("--json");
     const { status, out, err } = await bokisim("--trace", "perfetto", "--trace-window", "12ms..14ms");
     expect({ status, err }).toEqual({ status: 0, err: "" });
@@ -54,16 +54,16 @@ describe("bokisim run --trace", () => {
     const { traceEvents } = written("out/tiny/trace.perfetto.json");
     const moments = traceEvents.flatMap(({ ph, ts }: { ph: string; ts: number }) => (ph === "X" ? [ts] : []));
     expect(Math.min(...moments)).toBeGreaterThanOrEqual(12_000);
-    // What came in time may have had to wait for its thread.
+    // An input that arrived within the window may have waited for its thread until after it.
     expect(Math.max(...moments)).toBeLessThanOrEqual(14_100);
     expect(written("out/tiny/result.json").variants[0].digests).toEqual(
       JSON.parse(plain.out).variants[0].digests,
     );
   });
 
-  test("otlp writes a sample of operations, and nothing to standard output but the result", async () => {
+  test("otlp records a sample of operations, and prints only the result", async () => {
     const args = ["--trace", "otlp", "--trace-sample", "5", "--json", "--out", "here"];
-    // A chart has no place, which costs nothing else.
+    // One chart cannot be written, which must not prevent writing the trace.
     mkdirSync(join(directory, "here/charts/latency-cdf.svg"), { recursive: true });
     const { status, out, err } = await bokisim(...args);
     expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("latency-cdf.svg") });
@@ -79,13 +79,13 @@ describe("bokisim run --trace", () => {
 
   test.each([
     [["--trace", "jaeger"], "Allowed: perfetto, otlp."],
-    [["--trace", "otlp", "--trace-sample", "0"], "A number of operations or a share of them is wanted"],
-    [["--trace", "otlp", "--trace-sample", "200%"], "A number of operations or a share of them is wanted"],
-    [["--trace", "perfetto", "--trace-window", "2s..1s"], "Two moments of the run are wanted"],
-    [["--trace", "perfetto", "--trace-window", "1s"], "Two moments of the run are wanted"],
-    [["--trace-sample", "5"], "say what --trace records; without it they do nothing"],
-    [["--trace", "otlp", "--json"], "--out says where to"],
-  ])("%j ends with status 2 and says what is wrong", async (args, message) => {
+    [["--trace", "otlp", "--trace-sample", "0"], "such as 50 or 1%"],
+    [["--trace", "otlp", "--trace-sample", "200%"], "such as 50 or 1%"],
+    [["--trace", "perfetto", "--trace-window", "2s..1s"], "Expected an interval"],
+    [["--trace", "perfetto", "--trace-window", "1s"], "Expected an interval"],
+    [["--trace-sample", "5"], "need --trace"],
+    [["--trace", "otlp", "--json"], "Add --out"],
+  ])("%j exits with status 2 and an explanation", async (args, message) => {
     const { status, out, err } = await bokisim(...args, "--set", "name=other");
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err).toContain(message);

@@ -1,4 +1,4 @@
-/** What campaigns find stays, whatever others find under the same name. */
+/** A campaign never overwrites a different case that another campaign saved under the same name. */
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,7 +17,7 @@ const there = (): Record<string, string> =>
       .map((name) => [name, readFileSync(join(directory, name), "utf8")]),
   );
 
-test("a campaign replaces its own case with the small one, and none of another", async () => {
+test("a campaign replaces its own case with the shrunk one, but not another campaign's", async () => {
   const first = foundFiles(directory);
   await first.write("R1-run7", "drawn");
   expect(await first.write("R1-run7", "small")).toBe(join(directory, "R1-run7.yaml"));
@@ -27,7 +27,7 @@ test("a campaign replaces its own case with the small one, and none of another",
   expect(there()).toEqual({ "R1-run7.yaml": "small", "R1-run7-2.yaml": "small otherwise" });
 });
 
-test("the same campaign once more adds no file, and removes none that was there", async () => {
+test("repeating a campaign neither adds nor removes files", async () => {
   await foundFiles(directory).write("R1-run7", "small");
   const again = foundFiles(directory);
   await again.write("R1-run7", "drawn");
@@ -35,7 +35,7 @@ test("the same campaign once more adds no file, and removes none that was there"
   expect(there()).toEqual({ "R1-run7.yaml": "small" });
 });
 
-test("what a campaign left that was cut short is made small in its place", async () => {
+test("a case left by an interrupted campaign is replaced by the shrunk one", async () => {
   await foundFiles(directory).write("R1-run7", "drawn");
   const again = foundFiles(directory);
   await again.write("R1-run7", "drawn");
@@ -43,7 +43,7 @@ test("what a campaign left that was cut short is made small in its place", async
   expect(there()).toEqual({ "R1-run7.yaml": "small" });
 });
 
-test("two campaigns at the same time take a name each", async () => {
+test("two concurrent campaigns use different file names", async () => {
   const campaigns = ["a", "b", "c"].map((text) => foundFiles(directory).write("R1-run7", text));
   expect(new Set(await Promise.all(campaigns)).size).toBe(3);
   expect(Object.values(there()).sort()).toEqual(["a", "b", "c"]);

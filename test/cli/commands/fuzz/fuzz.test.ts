@@ -1,4 +1,4 @@
-/** `bokisim fuzz`, and `bokisim run` of what it wrote: the real program, end to end. */
+/** End-to-end tests of `bokisim fuzz`, and of replaying its cases with `bokisim run`. */
 
 import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -29,7 +29,7 @@ const bokisim = (...args: string[]): Promise<Ended> =>
   });
 
 describe("bokisim fuzz", () => {
-  test("finds a bug that is switched on, writes a small case, and the case replays", async () => {
+  test("finds an injected bug and saves a shrunk case that replays", async () => {
     const found = await bokisim(
       "fuzz",
       "--no-faults",
@@ -43,7 +43,7 @@ describe("bokisim fuzz", () => {
     expect(found.out).toMatch(/R1 a read shows the log as of the position it returns/);
     const files = readdirSync(join(directory, "out", "fuzz"));
     const file = files.find((each) => each.endsWith(".yaml"));
-    // Its space-time diagram lies beside it.
+    // The space-time diagram is saved next to the case.
     for (const ending of ["svg", "html"]) expect(files).toContain(file!.replace(/yaml$/, ending));
     expect(file).toMatch(/^R1-seed1-run\d+\.yaml$/);
     const path = join("out", "fuzz", file!);
@@ -52,22 +52,22 @@ describe("bokisim fuzz", () => {
     const replayed = await bokisim("run", path);
     expect({ status: replayed.status, err: replayed.err }).toEqual({ status: 1, err: "" });
     expect(replayed.out).toContain("Reproduced: same digest and same failures as in the file.");
-    // The operations of the small case, with the read that is wrong.
+    // The timeline lists the operations of the shrunk case, including the incorrect read.
     expect(replayed.out).toMatch(/from \(ms\) +to \(ms\) +actor +event +result\n/);
     expect(replayed.out).toMatch(/worker-1\.\d +append \[.*\] in LogBook 1 +0000000100000000\n/);
     expect(replayed.out).toMatch(/worker-1\.\d +readPrev from 0000000100000000 .*in LogBook 1 +nothing\n/);
     expect(await bokisim("validate", path)).toEqual({ status: 0, out: `${path}: valid\n`, err: "" });
 
-    // Without the bug nothing is broken, and the file says otherwise.
+    // Without the bug nothing fails, so the recorded failure is not reproduced.
     const text = readFileSync(join(directory, path), "utf8");
     writeFileSync(join(directory, "mended.yaml"), text.replace("mutation: readPrevStrict", "mutation: none"));
     const mended = await bokisim("run", "mended.yaml");
     expect(mended.status).toBe(0);
     expect(mended.out).toMatch(/^No failures\.\n/);
-    expect(mended.out).toContain("Not reproduced: with version");
+    expect(mended.out).toContain("Not reproduced");
   });
 
-  test("prints JSON, the same for one job and for two, and nothing else", async () => {
+  test("prints the same JSON for one job and for two", async () => {
     const args = ["fuzz", "--no-faults", "--runs", "40", "--json", "--quiet"];
     const [one, two] = await Promise.all(
       ["1", "2"].map(async (jobs) => {
@@ -82,7 +82,7 @@ describe("bokisim fuzz", () => {
     expect(two).toEqual(one);
   });
 
-  test("tries the function runtime, and replays what it finds there", async () => {
+  test("fuzzes the function runtime and replays its findings", async () => {
     const args = ["fuzz", "--system", "nightcore", "--runs", "20", "--mutation", "B14", "--quiet"];
     const found = await bokisim(...args, "--out", "runtime");
     expect({ status: found.status, err: found.err }).toEqual({ status: 1, err: "" });
@@ -108,13 +108,13 @@ describe("bokisim fuzz", () => {
     );
   });
 
-  test("takes the cluster of a scenario", async () => {
+  test("uses the cluster of a scenario", async () => {
     const { status, out } = await bokisim("fuzz", QUICKSTART, "--no-faults", "--runs", "10", "--quiet");
     expect(status).toBe(0);
     expect(out).toContain("No failures in 10 runs.");
   });
 
-  test("looks for faults that break a scenario of functions, and writes a scenario that shows it", async () => {
+  test("finds faults that break a scenario of functions, and saves a scenario that reproduces the failure", async () => {
     writeFileSync(
       join(directory, "shop.app.yaml"),
       "name: shop\nfunctions: { Shop: { language: go, methods: { Buy: { steps: [{ cpu: 100us }] } } } }\nrequests: { buy: { call: Shop.Buy } }\n",
@@ -150,18 +150,18 @@ variants: [{ name: one }, { name: two servers, set: { cluster.nodes: 2 } }]
   test.each([
     [["--mutation", "readPrevStrct"], 'boki has no such bug; did you mean "readPrevStrict"?'],
     [["--system", "nightcore", "--mutation", "B99"], "nightcore has no such bug"],
-    [["--system", "nightcore", "--defect", "P1"], "there is no released nightcore with defects"],
-    [["quickstart", "--system", "nightcore"], "campaigns of nightcore draw everything"],
-    [["noop"], "nothing could fail, because the scenario expects nothing"],
-    [["functions-on-log", "--no-faults"], "`bokisim run` runs it without faults"],
-    [["functions-on-log", "--profile", "published"], "--set profile=... does that"],
-    [["--set", "seed=2"], "--set is about a scenario, and none is named"],
-    [["--system", "lambda"], "there are: boki, nightcore, corfu"],
-    [["--defect", "P99"], "the released boki has: P1, P2"],
-    [["--time", "5"], "A time such as 30s"],
-    [["--runs", "0"], "A whole number from 1 on"],
+    [["--system", "nightcore", "--defect", "P1"], "--defect P1: nightcore"],
+    [["quickstart", "--system", "nightcore"], "cannot use a scenario"],
+    [["noop"], "no expectations"],
+    [["functions-on-log", "--no-faults"], "`bokisim run`"],
+    [["functions-on-log", "--profile", "published"], "--set profile=..."],
+    [["--set", "seed=2"], "--set needs a scenario"],
+    [["--system", "lambda"], "boki, nightcore, corfu"],
+    [["--defect", "P99"], "P1, P2"],
+    [["--time", "5"], "such as 30s"],
+    [["--runs", "0"], "at least 1"],
     [["nowhere"], "no such file"],
-  ])("refuses %j with a reason", async (args, reason) => {
+  ])("rejects %j with a reason", async (args, reason) => {
     const { status, err } = await command(directory, ["fuzz", ...args]);
     expect(status).toBe(2);
     expect(err).toContain(reason);
@@ -174,7 +174,7 @@ variants: [{ name: one }, { name: two servers, set: { cluster.nodes: 2 } }]
     expect(out).toContain("the run has more than 200000 events");
   });
 
-  test("does not take many appends that are sent again until they time out for a run without end", async () => {
+  test("does not mistake appends that are retried until they time out for a livelock", async () => {
     const all = { op: "all", operations: Array(2).fill({ op: "append", tags: [] }) };
     const request = { atNanos: 0, logBook: 1, operations: Array(10).fill(all) };
     const fault = { kind: "crash", of: { names: ["storage-2"] }, wholeHost: false, disk: "kept" };
@@ -193,7 +193,7 @@ variants: [{ name: one }, { name: two servers, set: { cluster.nodes: 2 } }]
     expect((await bokisim("run", "resent.yaml")).out).toContain("No failures.");
   });
 
-  test("does not pretend that a setting changes a case", async () => {
+  test("rejects options that would alter a saved case", async () => {
     writeFileSync(join(directory, "case.yaml"), "case: { seed: 1 }\n");
     const { status, err } = await command(directory, ["run", "case.yaml", "--set", "boki.localCut=1ms"]);
     expect(status).toBe(2);
@@ -201,7 +201,7 @@ variants: [{ name: one }, { name: two servers, set: { cluster.nodes: 2 } }]
   });
 });
 
-test("a campaign's progress tells runs, their rate, simulated time and failures", () => {
+test("a campaign's progress shows runs, their rate, simulated time and failures", () => {
   const progress = {
     runsDone: 50,
     runs: 200,
