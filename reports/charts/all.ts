@@ -1,4 +1,4 @@
-/** The charts of a result, in the order of reading. */
+/** Selects the charts of a run's report, in display order. */
 
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { anatomy } from "./anatomy.ts";
@@ -19,7 +19,7 @@ import { compareViewChanges, viewChanges } from "./view-changes.ts";
 const present = (charts: readonly (Chart | undefined)[]): readonly Chart[] =>
   charts.filter((chart) => chart !== undefined);
 
-/** What one variant did. A chart without anything to draw is left out. */
+/** Returns the charts of one variant. Charts without data are omitted. */
 export function variantCharts(whole: ScenarioResult, of: VariantResult): readonly Chart[] {
   const result = withMostDone(whole);
   const variant = result.variants[whole.variants.indexOf(of)] ?? of;
@@ -41,7 +41,7 @@ export function variantCharts(whole: ScenarioResult, of: VariantResult): readonl
   return result === whole ? charts : charts.map(withMore);
 }
 
-/** How the variants differ; nothing for a result with one. */
+/** Returns the charts that compare variants, or none if the result has only one variant. */
 export function comparisonCharts(whole: ScenarioResult): readonly Chart[] {
   if (whole.variants.length < 2) return [];
   const result = withMostDone(whole);

@@ -1,4 +1,4 @@
-/** Where the time of an operation goes: its phases as a waterfall. */
+/** Waterfall chart of the mean time that an operation spends in each phase. */
 
 import type { AnatomyResult } from "../../experiments/run/result.ts";
 import { textWidthPixels } from "../render/font.ts";
@@ -32,7 +32,7 @@ export function anatomy(result: AnatomyResult): Chart | undefined {
     sort: rows.map((row) => row.phase),
     axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 280 },
   };
-  // A label stands behind its bar, or before it where that has more room; in a narrow chart it is the time alone.
+  // Each label goes on the side of its bar that has more room. A narrow chart shows only the time.
   const widest = Math.max(...rows.map(({ label }) => textWidthPixels(String(label), LABEL_PIXELS)));
   const isBehind = "width - scale('x', datum.endNanos) > scale('x', datum.startNanos)";
   const label = {
@@ -49,8 +49,8 @@ export function anatomy(result: AnatomyResult): Chart | undefined {
   };
   return {
     name: `anatomy-${result.operation}`,
-    title: `Where the time of ${article(result.operation)} ${result.operation} goes: ${formatNanos(wholeNanos)} on average`,
-    description: `Mean time of each phase, one after the other, over ${formatCount(result.sampled)} sampled operations.`,
+    title: `Latency breakdown of ${article(result.operation)} ${result.operation}: ${formatNanos(wholeNanos)} on average`,
+    description: `Mean time of each phase, in order, over ${formatCount(result.sampled)} sampled operations.`,
     columns: [
       { field: "phase", title: "phase" },
       { field: "meanNanos", title: "mean (ns)" },

@@ -1,4 +1,4 @@
-/** What a fault did to each operation: throughput and latency before it, while it lasted, and afterwards, as small multiples. */
+/** Small multiples of each operation's throughput and latency before, during and after a fault. */
 
 import type { Impact, Latencies } from "../../experiments/faults/impact.ts";
 import type { VariantResult } from "../../experiments/run/result.ts";
@@ -19,29 +19,29 @@ const MEASURES = [
   { name: "throughput", of: throughputIn, text: formatPerSecond },
   { name: "p50", of: latency("p50Nanos"), text: formatNanos },
   { name: "p99", of: latency("p99Nanos"), text: formatNanos },
-  // What waited for the end of an outage may be too little for any percentile.
+  // The operations that waited out an outage can be too few to move any percentile.
   { name: "max", of: latency("maxNanos"), text: formatNanos },
 ] as const;
 type Measure = (typeof MEASURES)[number];
 
-/** More panels would have no room for their labels. */
+/** More panels would leave no room for their labels. */
 const OPERATIONS_MAX = 6;
 const CHARTS_MAX = 4;
-/** With more panels the words below them would touch in half a page. */
+/** With more panels, the labels overlap in a half-width chart. */
 const NARROW_OPERATIONS_MAX = 3;
-/** With more in a whole page the words are smaller, and the longest reaches into the gap beside it. */
+/** With more panels, even a full-width chart needs the smaller labels of `CROWDED`. */
 const ROOMY_OPERATIONS_MAX = 4;
 const CROWDED = { fontSize: 9, dx: { expr: "datum.stretch === 'before' ? -5 : 0" } };
 const HEIGHT = 200;
-/** What is less is drawn here: nothing at all has no place on a logarithmic axis. */
+/** Smaller ratios are clamped to this value, because a logarithmic axis cannot show zero. */
 const RATIO_MIN = 0.01;
 const TICKS = [0.01, 0.1, 0.5, 1, 2, 10, 100, 1_000, 10_000, 100_000];
 
-const BY_TIME_UNDER_WAY = "The latency of whatever was under way in that time counts as during.";
+const BY_TIME_UNDER_WAY = 'Operations that were in flight during the fault count as "during".';
 const BY_COMPLETION =
-  "In this result of an earlier version an operation counts when it completed, so what the fault held up may count as after.";
+  'This result is from an earlier version that grouped operations by completion time, so delayed ones may count as "after".';
 
-/** A chart for each of the first faults of the scenario, all its occurrences together. */
+/** Returns one chart for each of the first few faults. Repeated occurrences of a fault share a chart. */
 export function beforeAfter(variant: VariantResult): readonly Chart[] {
   const charts = episodeGroups(variant.faults?.periods ?? []).flatMap(({ fault, episodes }) => {
     const impacts = episodes.flatMap(({ operations }) => operations);
@@ -54,7 +54,9 @@ export function beforeAfter(variant: VariantResult): readonly Chart[] {
     .map(({ fault, rows, counted }, i) => chartOf(i + 1, fault, rows, counted));
 }
 
-/** A row for each operation, measure and stretch of time of which something is known, in relation to the time before. */
+/**
+ * Returns one row per operation, measure and period that has data, relative to the level before the fault.
+ */
 function rowsOf(impacts: readonly Impact[]): Row[] {
   const operations = [...new Set(impacts.map(({ operation }) => operation))].slice(0, OPERATIONS_MAX);
   return operations.flatMap((operation) =>
@@ -72,7 +74,7 @@ function rowsOf(impacts: readonly Impact[]): Row[] {
             ratio: Math.max(RATIO_MIN, compact(mean(ratios))),
             low: Math.max(RATIO_MIN, compact(Math.min(...ratios))),
             high: Math.max(RATIO_MIN, compact(Math.max(...ratios))),
-            times: `${compact(Number(mean(ratios).toPrecision(3)))} x`,
+            times: `${compact(Number(mean(ratios).toPrecision(3)))}x`,
             text: measure.text(mean(compared.map(({ value }) => value))),
             count: compared.length,
           },
@@ -85,7 +87,7 @@ function rowsOf(impacts: readonly Impact[]): Row[] {
 const mean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
-/** Nothing where there is no level before the fault, or where nothing completed that has a latency. */
+/** Returns the value and its ratio to the baseline, or an empty list if either is unknown. */
 function comparedTo(
   impact: Impact,
   stretch: StretchName,
@@ -104,7 +106,7 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
   const lowest = Math.min(0.5, ...rows.map(({ low }) => Number(low)));
   const domain = [lowest / 1.2, highest * 1.2] as const;
   const scale = { type: "log", domain, nice: false, clamp: true };
-  // The scale clamps, so a tick beyond it would label its edge.
+  // The scale clamps, so a tick outside the domain would be drawn at its edge.
   const ticks = TICKS.filter((tick) => domain[0] <= tick && tick <= domain[1]);
   const x = {
     field: "operation",
@@ -129,9 +131,9 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
     type: "quantitative",
     scale,
     axis: {
-      title: "times the level before",
+      title: "relative to baseline",
       values: ticks,
-      labelExpr: "format(datum.value, '~r') + ' x'",
+      labelExpr: "format(datum.value, '~r') + 'x'",
     },
   };
   const color = {
@@ -145,14 +147,14 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
   return {
     name: `before-after-${number}`,
     title: `Before, during and after ${fault}`,
-    description: `A panel for each operation: its throughput and latency while the fault lasted or was felt, and afterwards, in relation to up to a second before it. ${counted}${isRepeated ? " Points are means over all times it struck, lines reach from the least to the greatest." : ""} What is less than a hundredth is drawn at a hundredth; a latency is missing where nothing completed.`,
+    description: `Throughput and latency of each operation during the fault (including its recovery) and afterwards. The baseline is up to one second before the fault. ${counted}${isRepeated ? " Points are means over all occurrences, and lines span the minimum to the maximum." : ""} Ratios below 0.01 are drawn at 0.01. A latency is missing if no operation completed.`,
     columns: [
       { field: "operation", title: "operation" },
       { field: "measure", title: "measure" },
-      { field: "stretch", title: "when" },
+      { field: "stretch", title: "period" },
       { field: "text", title: "mean" },
-      { field: "times", title: "to before" },
-      { field: "count", title: "of" },
+      { field: "times", title: "vs. baseline" },
+      { field: "count", title: "occurrences" },
     ],
     rows,
     isWide: operations.length > NARROW_OPERATIONS_MAX,
@@ -190,7 +192,7 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
           encoding: { x, xOffset, y: { value: HEIGHT }, text: { field: "stretch", type: "nominal" } },
         },
         {
-          // Larger than what is seen, so that it is easily met.
+          // Invisible points that are larger than the visible ones, and therefore easier to hover over.
           name: `${HOVER_LAYER}-points`,
           mark: { type: "point", size: 220, opacity: 0 },
           encoding: {
@@ -201,9 +203,9 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
             tooltip: [
               { field: "operation", type: "nominal" },
               { field: "measure", type: "nominal" },
-              { field: "stretch", type: "nominal", title: "when" },
+              { field: "stretch", type: "nominal", title: "period" },
               { field: "text", type: "nominal", title: "mean" },
-              { field: "times", type: "nominal", title: "to before" },
+              { field: "times", type: "nominal", title: "vs. baseline" },
             ],
           },
         },

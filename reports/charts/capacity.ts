@@ -1,4 +1,4 @@
-/** The load that each variant of a capacity search carries, and what limits it. */
+/** Bar chart of each variant's capacity, labelled with its bottleneck. */
 
 import type { CapacityResult } from "../../experiments/capacity/capacity.ts";
 import { capacityTitle } from "../documents/capacity.ts";
@@ -10,7 +10,7 @@ import { barLabels, compact, LABEL_DETAIL, perSecondEncoding } from "./common/pa
 
 const ROW_HEIGHT = 30;
 
-/** Undefined: no variant has an answer. */
+/** Returns undefined if no capacity was found for any variant. */
 export function capacityBars({ variants, slo }: CapacityResult): Chart | undefined {
   const rows = variants.flatMap(({ variant, perSecond, limit }): Row[] =>
     perSecond === null
@@ -40,7 +40,7 @@ export function capacityBars({ variants, slo }: CapacityResult): Chart | undefin
     rows.map(({ label }) => String(label)),
   );
   const x = { field: "capacity", ...perSecondEncoding("calls per second", labels.scale) };
-  // The colours of the curves beside it; the names stand at the bars.
+  // Uses the same colours as the latency curves. The axis already names the variants, so there is no legend.
   const color = { ...colourOf("variant", y.sort, { names: y.sort }), legend: null };
   const tooltip = [
     { field: "variant", type: "nominal" },
@@ -51,8 +51,8 @@ export function capacityBars({ variants, slo }: CapacityResult): Chart | undefin
     name: "capacity",
     title: capacityTitle({ slo }),
     description: hasIntervals
-      ? "What limits each variant stands beside its bar. Thin lines are 95 % intervals over seeds."
-      : "What limits each variant stands beside its bar.",
+      ? "Each bar is labelled with the variant's bottleneck. Thin lines are 95% confidence intervals over seeds."
+      : "Each bar is labelled with the variant's bottleneck.",
     columns: [
       { field: "variant", title: "variant" },
       { field: "capacity", title: "calls per second" },

@@ -1,4 +1,6 @@
-/** The time around a fault: latency and throughput in steps fine enough to see an outage and how it ends. */
+/**
+ * Close-up charts of latency and throughput around a fault, fine enough to show an outage and the recovery.
+ */
 
 import type {
   CloseUpResult,
@@ -24,7 +26,7 @@ import {
 const HEIGHT = 200;
 const MEASURES = ["p50", "max"] as const;
 
-/** Latency and throughput around each of the first faults of the first replication. */
+/** Returns a latency and a throughput chart for each of the first few faults of the first replication. */
 export function closeUps(result: ScenarioResult, variant: VariantResult): readonly Chart[] {
   return (variant.faults?.closeUps ?? []).flatMap((closeUp, index) => {
     const view = viewOf(result, variant, closeUp);
@@ -36,11 +38,11 @@ export function closeUps(result: ScenarioResult, variant: VariantResult): readon
 interface View {
   readonly span: Span;
   readonly unit: Unit;
-  /** Behind the lines: the faults. */
+  /** The fault markers, drawn behind the lines. */
   readonly lanes: ReturnType<typeof faultLanes>;
-  /** All operations of the report, by their colours. */
+  /** The colour domain, which covers all operations of the report. */
   readonly domain: readonly string[];
-  /** What the end of a view consisted of, where one fell into this time. */
+  /** Caption text on the phases of any view change in this interval. */
   readonly story: string;
 }
 
@@ -65,9 +67,9 @@ function viewOf(result: ScenarioResult, variant: VariantResult, closeUp: CloseUp
 function storyOf(change: ViewChangeResult): string {
   const phases = phasesOf(change);
   const words = CHANGE_PHASES.map(
-    (phase) => `${phase} ${phases[phase] === undefined ? "without end" : formatNanos(phases[phase])}`,
+    (phase) => `${phase} ${phases[phase] === undefined ? "never finished" : formatNanos(phases[phase])}`,
   );
-  return `View ${change.viewId} ended: ${words.join(", ")}.`;
+  return `Reconfiguration after view ${change.viewId}: ${words.join(", ")}.`;
 }
 
 function timeAxis({ span, unit }: View, atNanos: number) {
@@ -80,7 +82,7 @@ function timeAxis({ span, unit }: View, atNanos: number) {
   };
 }
 
-/** The moment an interval is drawn at, its middle, since the fault began. */
+/** Returns the midpoint of an interval, relative to the start of the fault. */
 const timeOf = ({ fromNanos, intervalNanos, atNanos }: CloseUpResult, index: number, unit: Unit): number =>
   compact((fromNanos + (index + 0.5) * intervalNanos - atNanos) / unit.size);
 
@@ -130,7 +132,7 @@ function latencyAround(closeUp: CloseUpResult, view: View, number: number): Char
     name: `fault-${number}-latency`,
     title: `Latency around ${closeUp.fault}`,
     description:
-      `Median and maximum of what completed in each ${formatNanos(closeUp.intervalNanos)}; a line breaks where nothing did. First replication. ${view.story}`.trim(),
+      `Median and maximum latency of the operations that completed in each ${formatNanos(closeUp.intervalNanos)} of the first replication. A gap means that none completed. ${view.story}`.trim(),
     columns: [
       { field: "operation", title: "operation" },
       { field: "measure", title: "measure" },
@@ -144,7 +146,7 @@ function latencyAround(closeUp: CloseUpResult, view: View, number: number): Char
       transform: [{ calculate: nanosExpression("datum.latencyNanos", 4), as: "text" }],
       layer: [
         ...lanes.layers,
-        // A point by itself, between two intervals without any, would have no line.
+        // Draws points too, because an isolated value between two empty intervals has no line.
         {
           mark: { type: "line", point: { size: 9, filled: true, aria: false } },
           encoding: { x, y, color, strokeDash },
@@ -177,7 +179,7 @@ function throughputAround(closeUp: CloseUpResult, view: View, number: number): C
     name: `fault-${number}-throughput`,
     title: `Throughput around ${closeUp.fault}`,
     description:
-      `Operations completed per second, in steps of ${formatNanos(closeUp.intervalNanos)}. First replication. ${view.story}`.trim(),
+      `Operations completed per second in the first replication, in steps of ${formatNanos(closeUp.intervalNanos)}. ${view.story}`.trim(),
     columns: [
       { field: "operation", title: "operation" },
       { field: "time", title: `time since the fault began (${unit.symbol})` },

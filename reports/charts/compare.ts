@@ -1,4 +1,4 @@
-/** Variants side by side: throughput and latency as lines along the varied quantity, or a row per variant. */
+/** Charts that compare the throughput and latency of variants, as lines over a setting or as one row each. */
 
 import type { Estimate, ScenarioResult } from "../../experiments/run/result.ts";
 import { distinctOperations } from "../documents/variant.ts";
@@ -10,7 +10,7 @@ import { type VariedQuantity, variedQuantity } from "./common/setting.ts";
 
 const LINE_HEIGHT = 260;
 const ROW_HEIGHT = 14;
-/** From this ratio of the largest to the smallest value on, points on a linear axis would crowd at one end. */
+/** The axis is logarithmic if the largest value is at least this many times the smallest. */
 const LOG_AXIS_RATIO = 20;
 
 export function compareThroughput(result: ScenarioResult): Chart | undefined {
@@ -26,7 +26,7 @@ export function compareThroughput(result: ScenarioResult): Chart | undefined {
   return {
     name: "compare-throughput",
     title: `Throughput by ${subject(result)}`,
-    description: `Completed operations per second${intervalsText(rows, "low", " with 95 % confidence intervals")}.`,
+    description: `Completed operations per second${intervalsText(rows, "low", ", with 95% confidence intervals")}.`,
     columns: columnsOf(result, "completed per second"),
     rows,
     spec: body(result, rows, value, "bars"),
@@ -49,7 +49,7 @@ export function compareLatency(result: ScenarioResult): Chart | undefined {
   return {
     name: "compare-latency",
     title: `Latency by ${subject(result)}: p50 and p99`,
-    description: `Percentiles${intervalsText(rows, "low", " with 95 % confidence intervals,")} on a logarithmic axis.`,
+    description: `Latency percentiles on a logarithmic axis${intervalsText(rows, "low", ", with 95% confidence intervals")}.`,
     columns: columnsOf(result, "latency (ns)"),
     rows,
     spec: body(result, rows, value, "points"),
@@ -96,7 +96,7 @@ const columnsOf = (result: ScenarioResult, valueTitle: string) => [
   { field: "high", title: "high" },
 ];
 
-/** The unit of the axis along the varied quantity. */
+/** Returns the unit for the axis of the varied setting. */
 function axisUnit(varied: VariedQuantity): { readonly size: number; readonly symbol: string } {
   const greatest = Math.max(...varied.values);
   switch (varied.dimension) {
@@ -128,7 +128,9 @@ const TOOLTIP = [
   { field: "measure", type: "nominal" },
 ];
 
-/** `0.5`, `200`, `10k`: the SI prefix for thousandths would stand before the unit of the axis. */
+/**
+ * Formats labels as `0.5`, `200` or `10k`. Small values avoid the SI prefix "m", because the axis has a unit.
+ */
 const SETTING_LABEL = "format(datum.value, datum.value >= 1e3 ? '~s' : '~g')";
 
 type Encoding = Readonly<Record<string, unknown>>;
@@ -144,7 +146,7 @@ function operationColour(result: ScenarioResult, rows: readonly Row[]) {
   return colourOf("operation", operationsOf(result), { names });
 }
 
-/** Percentiles are told apart by dash and shape; a single measure needs neither. */
+/** Distinguishes percentiles by dash and shape. A single measure needs neither. */
 function measureEncodings(rows: readonly Row[]): {
   readonly strokeDash?: Encoding;
   readonly shape?: Encoding;
@@ -253,7 +255,10 @@ function rowPerVariant(
   };
 }
 
-/** Confidence intervals as rules. With one replication there are none, and an axis of nothing has no extent. */
+/**
+ * Returns the layer of confidence intervals. It is omitted for a single replication, because Vega cannot
+ * compute the extent of an empty layer.
+ */
 function intervals(rows: readonly Row[], encoding: object): object[] {
   if (rows.every(({ low }) => low === null)) return [];
   return [

@@ -1,4 +1,7 @@
-/** What each variant of a comparison measured, beside each other, with how sure each difference is: the picture for a slide. */
+/**
+ * The main chart of a comparison: each variant's values as bars, labelled with their difference from the
+ * first.
+ */
 
 import type { ComparedValue, ComparisonResult } from "../../experiments/compare/comparison.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
@@ -10,7 +13,7 @@ import { barLabels, compact } from "./common/parts.ts";
 const BAR_HEIGHT = 20;
 const GROUP_GAP = 14;
 const LABEL_PIXELS = 12;
-/** One picture answers one question: the operation that was asked about, by what people ask of it. */
+/** The chart shows at most this many metrics, all of the primary metric's operation. */
 const GROUPS_MAX = 3;
 
 export function comparedValues(result: ComparisonResult): Chart {
@@ -49,12 +52,12 @@ export function comparedValues(result: ComparisonResult): Chart {
   return {
     name: "compared",
     title: variants.length === 2 ? withoutInterval(verdict!) : `${metricName(metric)} by variant`,
-    description: `Means over ${seeds.length} replication${seeds.length === 1 ? "" : "s"}${hasIntervals ? " with their 95 % intervals (thin lines)" : ""}. Behind them, the difference from ${variants[0]!.variant} with its own 95 % interval.`,
+    description: `Means over ${seeds.length} replication${seeds.length === 1 ? "" : "s"}${hasIntervals ? ", with 95% confidence intervals as thin lines" : ""}. Labels give the difference from ${variants[0]!.variant} and its 95% confidence interval.`,
     columns: [
       { field: "what", title: "metric" },
       { field: "variant", title: "variant" },
       { field: "value", title: "mean (ns, or per second)" },
-      { field: "label", title: "as shown" },
+      { field: "label", title: "label" },
     ],
     rows,
     isWide: true,
@@ -70,7 +73,7 @@ export function comparedValues(result: ComparisonResult): Chart {
             color,
             tooltip: [
               { field: "variant", type: "nominal" },
-              { field: "what", type: "nominal", title: "of" },
+              { field: "what", type: "nominal", title: "metric" },
               { field: "label", type: "nominal", title: "mean" },
             ],
           },
@@ -100,7 +103,7 @@ export function comparedValues(result: ComparisonResult): Chart {
   };
 }
 
-/** Each metric has its own unit, so bars are as long as they are to the greatest of theirs. */
+/** Metrics have different units, so each bar is scaled relative to the largest value of its metric. */
 function barOf(variant: string, compared: ComparedValue, greatest: number): Row {
   const { value, difference } = compared;
   const share = (part: number): number => (greatest === 0 ? 0 : compact(Math.max(0, part) / greatest));
@@ -119,6 +122,6 @@ function barOf(variant: string, compared: ComparedValue, greatest: number): Row 
 
 const withoutInterval = (sentence: string): string =>
   sentence
-    .replace(/; 95 % interval [^)]*\)/, ")")
-    .replace(/ \(95 % interval[^)]*\)/, "")
+    .replace(/; 95% CI [^)]*\)/, ")")
+    .replace(/ \(95% CI[^)]*\)/, "")
     .replace(/\.$/, "");

@@ -1,4 +1,4 @@
-/** How far the variants of a comparison lie apart: differences with their intervals, and what each replication measured. */
+/** Charts of a comparison's differences, with confidence intervals, and of the value in each replication. */
 
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
 import { metricName } from "../documents/comparison.ts";
@@ -9,7 +9,7 @@ import { compact, nanosExpression, perSecondExpression } from "./common/parts.ts
 
 const ROW_HEIGHT = 22;
 
-/** A row for each variant but the first, operation and metric. */
+/** Draws the difference from the first variant for every other variant, operation and metric. */
 export function differences({ variants }: ComparisonResult): Chart {
   const rows = variants.slice(1).flatMap(({ variant, compared }): Row[] =>
     compared.map(({ operation, metric, difference }) => ({
@@ -38,9 +38,9 @@ export function differences({ variants }: ComparisonResult): Chart {
   };
   const tooltip = [
     { field: "variant", type: "nominal" },
-    { field: "what", type: "nominal", title: "of" },
+    { field: "what", type: "nominal", title: "metric" },
     { field: "difference", type: "quantitative", format: "+.2%" },
-    { field: "low", type: "quantitative", format: "+.2%", title: "95 % from" },
+    { field: "low", type: "quantitative", format: "+.2%", title: "95% CI from" },
     { field: "high", type: "quantitative", format: "+.2%", title: "to" },
   ];
   const hasIntervals = rows.some(({ low }) => low !== null);
@@ -48,10 +48,10 @@ export function differences({ variants }: ComparisonResult): Chart {
     name: "differences",
     title: `Differences from ${variants[0]!.variant}`,
     description:
-      "Pairwise differences with 95 % intervals. An interval that crosses zero shows no measurable difference.",
+      "Pairwise differences with 95% confidence intervals. A difference whose interval includes zero is not statistically significant.",
     columns: [
       { field: "variant", title: "variant" },
-      { field: "what", title: "of" },
+      { field: "what", title: "metric" },
       { field: "difference", title: "difference" },
       { field: "low", title: "low" },
       { field: "high", title: "high" },
@@ -86,7 +86,7 @@ export function differences({ variants }: ComparisonResult): Chart {
   };
 }
 
-/** What was asked for, as each replication measured it: lines that go up and down together are why pairs are compared. */
+/** Draws the primary metric in each replication. The lines are correlated, which is why runs are paired. */
 export function byReplication({ variants, seeds, metric }: ComparisonResult): Chart {
   const isRate = metric.metric === "throughput";
   const rows = variants.flatMap(({ variant, compared }): Row[] =>
@@ -99,7 +99,7 @@ export function byReplication({ variants, seeds, metric }: ComparisonResult): Ch
   );
   const names = variants.map(({ variant }) => variant);
   const title = metricName(metric);
-  // Replications of one thing lie close together: from zero, or on a logarithmic axis, they would be one line.
+  // Replications are close together, so their lines would merge on a zero-based or logarithmic axis.
   const y = {
     field: "value",
     type: "quantitative",

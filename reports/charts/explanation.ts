@@ -1,4 +1,7 @@
-/** From the latency of ordinary operations to that of slow ones: their phases' differences as a waterfall, and what their time goes by with. */
+/**
+ * The charts of `bokisim explain`: a waterfall from typical to slow latency by phase, and the time by
+ * resource.
+ */
 
 import type { Explanation } from "../../scenarios/tracing/explanation.ts";
 import { explainedRows, percentileName, signed } from "../documents/explain.ts";
@@ -8,7 +11,7 @@ import { barLabels, compact, nanosExpression } from "./common/parts.ts";
 
 const BAR_HEIGHT = 24;
 const RESOURCE_BAR_HEIGHT = 16;
-/** Phases that differ less than this share of the larger latency share a bar. */
+/** Phases whose difference is below this fraction of the larger latency are combined into one bar. */
 const SHARE_MIN = 0.005;
 
 export function explanationWaterfall(explanation: Explanation): Chart {
@@ -51,7 +54,7 @@ export function explanationWaterfall(explanation: Explanation): Chart {
   return {
     name: `explain-${operation}`,
     title: `From the ${from} to the ${to} ${operation}: ${signed(slow.meanNanos - usual.meanNanos)}`,
-    description: `How much longer each phase takes in operations around ${to} than in those around ${from === "median" ? "the median" : from}. Together, the phases make up the difference.`,
+    description: `How much longer each phase takes in operations near ${to} than in those near ${from === "median" ? "the median" : from}. The bars add up to the total difference.`,
     columns: [
       { field: "phase", title: "phase" },
       { field: "label", title: "time" },
@@ -95,7 +98,7 @@ export function explanationWaterfall(explanation: Explanation): Chart {
   };
 }
 
-/** What the time of both groups goes by with, beside each other. */
+/** Draws the time by resource of the slow and the typical operations side by side. */
 export function explanationResources(explanation: Explanation): Chart {
   const { operation, slow, usual } = explanation;
   const [from, to] = [percentileName(usual), percentileName(slow)];
@@ -116,7 +119,7 @@ export function explanationResources(explanation: Explanation): Chart {
     field: "nanos",
     type: "quantitative",
     scale: labels.scale,
-    axis: { title: "mean time of an operation", labelExpr: nanosExpression("datum.value", 3), tickCount: 6 },
+    axis: { title: "mean time per operation", labelExpr: nanosExpression("datum.value", 3), tickCount: 6 },
   };
   const y = {
     field: "resource",
@@ -128,7 +131,7 @@ export function explanationResources(explanation: Explanation): Chart {
   return {
     name: `explain-${operation}-resources`,
     title: `Time by resource: ${from} vs. ${to} ${operation}`,
-    description: `What operations were waiting for: the network, a processor, a timer. Means around ${from === "median" ? "the median" : from} and around ${to}; what explains most of the difference comes first.`,
+    description: `Mean time spent on each resource, such as the network, a CPU or a timer, in operations near ${from === "median" ? "the median" : from} and near ${to}. Resources are sorted by their contribution to the difference.`,
     columns: [
       { field: "resource", title: "resource" },
       { field: "group", title: "operations" },

@@ -1,4 +1,6 @@
-/** Operations of a history as bars, a line for each client: those that show what is wrong stand out, others are grey. */
+/**
+ * Draws a history's operations as bars, one lane per client. Those involved in the anomaly are highlighted.
+ */
 
 import type { Clock, Operation } from "../../histories/history.ts";
 import type { Story } from "../histories/story.ts";
@@ -11,7 +13,9 @@ import { FAULT_COLOUR } from "./common/theme.ts";
 const LANE_HEIGHT = 42;
 const PLOT_PIXELS = 760;
 const LABEL_PIXELS = 11;
-/** Of the distance between events: those that matter get more room for their words. */
+/**
+ * The spacing after an event of a highlighted operation, relative to other events. It leaves room for labels.
+ */
 const TOLD_WEIGHT = 5;
 const TOLD_COLOUR = "#2f8fd8";
 const OTHER_COLOUR = "#8b949e";
@@ -19,7 +23,7 @@ const EDGE_COLOUR = "#9a6ee8";
 
 interface Bar {
   readonly operation: Operation;
-  /** Place in the operations of the story; -1 for those around. */
+  /** The index in the story's operations, or -1 for a surrounding operation. */
   readonly place: number;
   readonly lane: number;
   readonly start: number;
@@ -87,7 +91,7 @@ export function historyChart(story: Story, clock: Clock, name = "check"): Chart 
   return {
     name,
     title: story.message,
-    description: `A line for each client, time from left to right with equal distances between events; a triangle ends what never returned.`,
+    description: `Each client has one lane. Events are in time order from left to right, but not to scale. A triangle marks an operation that never returned.`,
     columns: [
       { field: "index", title: "operation" },
       { field: "process", title: "client" },
@@ -126,7 +130,7 @@ export function historyChart(story: Story, clock: Clock, name = "check"): Chart 
   };
 }
 
-/** Where events stand: in their order, equally far apart, those of the story farther. */
+/** Assigns an x position to each event, in time order, with wider spacing for highlighted operations. */
 function columnsOf(all: readonly Operation[], told: ReadonlySet<Operation>) {
   const weights = new Map<number, number>();
   for (const operation of all) {
@@ -144,7 +148,7 @@ function columnsOf(all: readonly Operation[], told: ReadonlySet<Operation>) {
   return { at, width };
 }
 
-/** A line for each client, and more where its operations overlap. */
+/** Assigns one lane to each client, and additional lanes where its operations overlap. */
 function lanesOf(all: readonly Operation[]) {
   const ends: { readonly process: string | number; free: number }[] = [];
   const found = new Map<Operation, (typeof ends)[number]>();
@@ -155,7 +159,7 @@ function lanesOf(all: readonly Operation[]) {
     lane.free = returned;
     found.set(operation, lane);
   }
-  // Clients in their order, as far as they have one.
+  // Sort clients numerically if possible, otherwise by name.
   const inOrder = ends.toSorted((a, b) =>
     typeof a.process === "number" && typeof b.process === "number"
       ? a.process - b.process
@@ -167,7 +171,7 @@ function lanesOf(all: readonly Operation[]) {
   };
 }
 
-/** Pixels to the right of where a bar begins, up to the next one with words in its line. */
+/** Returns the pixels from the start of a bar to the next labelled bar in its lane. */
 function roomOf(bar: Bar, bars: readonly Bar[], width: number): number {
   const next = bars
     .filter(({ lane, place, start }) => lane === bar.lane && place >= 0 && start > bar.start)
@@ -193,7 +197,7 @@ function edgeLayers(edges: Story["edges"], bars: readonly Bar[], x: Axis, y: Axi
   const middle = ({ start, end }: Bar): number => (start + end) / 2;
   const values = edges.map(({ from, to, name }, number) => {
     const [a, b] = [bars[from]!, bars[to]!];
-    // Two arrows between the same bars would lie on each other.
+    // Offset the arrows, so that two between the same bars do not overlap.
     const shift = (number % 2 === 0 ? 0.12 : -0.12) * Math.max(1, a.end - a.start);
     const [startX, endX] = a.lane === b.lane ? [a.end, b.start] : [middle(a) + shift, middle(b) + shift];
     return {

@@ -1,4 +1,4 @@
-/** How latencies are distributed, drawn so that the tail is as readable as the middle. */
+/** Latency distributions (CDFs), drawn on a percentile axis that stretches the tail. */
 
 import type {
   MeasurementResult,
@@ -20,12 +20,12 @@ import {
 } from "./common/parts.ts";
 
 const POINTS_PER_LINE_MAX = 240;
-/** Fewer different latencies are no distribution. */
+/** An operation with fewer distinct latencies is not drawn. */
 const POINTS_PER_LINE_MIN = 5;
-/** More lines than colours can be told apart are not drawn. */
+/** With more variants, the lines could not be distinguished. */
 const COMPARED_VARIANTS_MAX = 8;
 
-/** One line per operation of a variant. */
+/** Draws one line per operation of a variant. */
 export function latencyCdf(result: ScenarioResult, variant: VariantResult): Chart | undefined {
   const operations = distinctOperations(variant).filter(
     (operation) => operation.cdf.length >= POINTS_PER_LINE_MIN,
@@ -40,7 +40,7 @@ export function latencyCdf(result: ScenarioResult, variant: VariantResult): Char
   );
 }
 
-/** Per operation one chart with a line per variant; none when there are too many variants to tell apart. */
+/** Returns one chart per operation with one line per variant, or none if there are too many variants. */
 export function latencyCdfByVariant(result: ScenarioResult): readonly Chart[] {
   if (result.variants.length < 2 || result.variants.length > COMPARED_VARIANTS_MAX) return [];
   const names = new Set(
@@ -72,10 +72,13 @@ export function latencyCdfByVariant(result: ScenarioResult): readonly Chart[] {
   });
 }
 
-/** A letter of a file's name may have four bytes, and a name has 255. */
+/** File names are limited to 255 bytes, and one character can take four. */
 const NAME_LENGTH_MAX = 50;
 
-/** Requests have names such as `GET /users`. Some systems take names that differ in capitals for the same. */
+/**
+ * Returns a safe, unique file name for an operation such as `GET /users`. Uniqueness ignores case, because
+ * some file systems do.
+ */
 function fileFor(operation: string, taken: Set<string>): string {
   const plain = operation.replaceAll(/[^\p{L}\p{M}\p{N}_.-]+/gu, "-").slice(0, NAME_LENGTH_MAX);
   let name = plain;
@@ -98,7 +101,7 @@ function cdfChart(
   const y = {
     field: "slower",
     type: "quantitative",
-    // From all operations at the bottom to the rare slowest at the top: each nine is as high as the one before.
+    // The axis is logarithmic in the fraction of slower operations, so p90, p99 and p99.9 are equally spaced.
     scale: { type: "log", domain: [1, Math.min(slowest / 1.3, 0.001)], nice: false },
     axis: {
       title: "percentile",
@@ -117,11 +120,11 @@ function cdfChart(
   return {
     name,
     title,
-    description: `Read a percentile on the left and the latency below it. The vertical axis is logarithmic in the share of slower operations, so that the tail is not squeezed.${measured.length === 0 ? "" : " Diamonds are what was measured of the real system."}`,
+    description: `Latency at each percentile. The vertical axis is logarithmic in the fraction of slower operations, which stretches the tail.${measured.length === 0 ? "" : " Diamonds are measurements of the real system."}`,
     columns: [
       { field: "series", title: seriesTitle },
       { field: "latencyNanos", title: "latency (ns)" },
-      { field: "share", title: "share at or below" },
+      { field: "share", title: "cumulative fraction" },
     ],
     rows,
     spec: {
@@ -150,7 +153,9 @@ function cdfChart(
   };
 }
 
-/** How many were slower than what a measured percentile says; a mean has no place among percentiles. */
+/**
+ * The fraction of operations that are slower than each percentile. The mean cannot be placed on this axis.
+ */
 const SLOWER: Readonly<Record<MeasurementResult["metric"], number | undefined>> = {
   p50: 0.5,
   p75: 0.25,
@@ -174,7 +179,7 @@ function* latencies(rows: readonly Row[]): Iterable<number> {
   for (const row of rows) yield row.latencyNanos as number;
 }
 
-/** The last point has nobody slower: it lies at infinity of the logarithmic axis and is left out. */
+/** Omits the last point (100%), which lies at infinity on the logarithmic axis. */
 function cdfRows(series: string, operation: OperationResult): readonly Row[] {
   const points = operation.cdf.filter((point) => point.share > 0 && point.share < 1);
   return thinnedByTail(points).map((point) => ({
@@ -185,7 +190,7 @@ function cdfRows(series: string, operation: OperationResult): readonly Row[] {
   }));
 }
 
-/** Thins evenly over the drawn height: the first halving and the last thousandth keep equally many points. */
+/** Downsamples evenly along the logarithmic axis, so that the tail keeps as many points as the body. */
 function thinnedByTail(points: OperationResult["cdf"]): OperationResult["cdf"] {
   if (points.length <= POINTS_PER_LINE_MAX) return points;
   const depth = (share: number): number => -Math.log(1 - share);

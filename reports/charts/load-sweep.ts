@@ -1,4 +1,4 @@
-/** Latency over the load, and what was measured of the real system in the same axes. */
+/** Chart of simulated latency against load, together with any measurements of the real system. */
 
 import type { SweepResult } from "../../experiments/sweep/sweep.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
@@ -11,7 +11,7 @@ const HEIGHT = 320;
 const SIMULATED = "simulated";
 const MEASURED = "measured";
 
-/** Undefined: nothing of the operation has been simulated yet. */
+/** Returns undefined if there are no simulated results for the operation yet. */
 export function loadLatency(result: SweepResult, shown: ShownOperation): Chart | undefined {
   const { operation, metrics } = shown;
   const rows = loadLatencies(result, shown).flatMap(
@@ -48,7 +48,7 @@ export function loadLatency(result: SweepResult, shown: ShownOperation): Chart |
   );
   if (!rows.some(({ what }) => what === SIMULATED)) return undefined;
   const hasMeasured = rows.some(({ what }) => what === MEASURED);
-  // The tail lies above the median in the picture, so its name comes first.
+  // Reversed, so that the legend has the same order as the lines: the tail above the median.
   const percentiles = metrics.map(shownMetric).reverse();
   const x = { field: "load", ...perSecondEncoding("offered per second") };
   const scale = { domain: [0, topOf(rows)], clamp: true, nice: false };
@@ -72,7 +72,7 @@ export function loadLatency(result: SweepResult, shown: ShownOperation): Chart |
     legend: hasMeasured ? { title: null, symbolFillColor: "#8b949e" } : null,
   };
   const tooltip = [
-    { field: "what", type: "nominal", title: "of" },
+    { field: "what", type: "nominal", title: "source" },
     { field: "percentile", type: "nominal" },
     { field: "load", type: "quantitative", title: "offered per second" },
     { field: "text", type: "nominal", title: "latency" },
@@ -80,10 +80,10 @@ export function loadLatency(result: SweepResult, shown: ShownOperation): Chart |
   const only = (what: string) => [{ filter: `datum.what === '${what}'` }];
   return {
     name: `load-${operation.replaceAll(/\W+/g, "-")}`,
-    title: `Latency of ${operation} over the load${hasMeasured ? ", simulated and measured" : ""}`,
-    description: `Lines are simulated${rows.some(({ low }) => low !== null) ? ", with 95 % intervals over seeds" : ""}.${hasMeasured ? " Diamonds are what was measured of the real system." : ""}`,
+    title: `Latency of ${operation} vs. load${hasMeasured ? ", simulated and measured" : ""}`,
+    description: `Lines are simulated${rows.some(({ low }) => low !== null) ? ", with 95% confidence intervals over seeds" : ""}.${hasMeasured ? " Diamonds are measurements of the real system." : ""}`,
     columns: [
-      { field: "what", title: "of" },
+      { field: "what", title: "source" },
       { field: "percentile", title: "percentile" },
       { field: "load", title: "offered per second" },
       { field: "latency", title: "latency (ns)" },
@@ -94,7 +94,7 @@ export function loadLatency(result: SweepResult, shown: ShownOperation): Chart |
     spec: {
       height: HEIGHT,
       layer: [
-        // The first layer decides what the legend shows.
+        // The first layer determines the legend's symbols.
         { transform: only(SIMULATED), mark: "line", encoding: { x, y, color } },
         {
           transform: [{ filter: "datum.low !== null" }],
@@ -116,6 +116,8 @@ export function loadLatency(result: SweepResult, shown: ShownOperation): Chart |
   };
 }
 
-/** An interval of few seeds may reach far: it leaves the chart at its edge. */
+/**
+ * The axis ignores confidence intervals, which can be very wide with few seeds. They are clipped at the edge.
+ */
 const topOf = (rows: readonly Row[]): number =>
   1.15 * Math.max(...rows.map(({ latency }) => Number(latency)));

@@ -1,4 +1,4 @@
-/** Who talks how much: messages by kind. */
+/** Bar chart of message rates by kind. */
 
 import type { VariantResult } from "../../experiments/run/result.ts";
 import { formatBytes, formatPerSecond } from "../render/format.ts";
@@ -35,7 +35,7 @@ export function messagesByKind(variant: VariantResult): Chart | undefined {
   return {
     name: "messages",
     title: "Messages by kind",
-    description: `Messages per second over the whole system and the bytes they carry.${omittedCount === 0 ? "" : ` ${omittedCount} rarer kinds are not drawn.`}`,
+    description: `Message rate and bandwidth of each kind, over the whole system.${omittedCount === 0 ? "" : ` ${omittedCount} rarer kinds are not drawn.`}`,
     columns: [
       { field: "kind", title: "kind" },
       { field: "countPerSecond", title: "messages per second" },

@@ -1,4 +1,4 @@
-/** What happened when: throughput and latency of each operation over virtual time. */
+/** Charts of each operation's throughput and latency over simulated time. */
 
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { distinctOperations } from "../documents/variant.ts";
@@ -19,9 +19,9 @@ import {
   warmupLayers,
 } from "./common/parts.ts";
 
-const FIRST_REPLICATION = "The first replication; the shaded warm-up does not count in the tables.";
+const FIRST_REPLICATION = "This is the first replication. The tables exclude the shaded warm-up.";
 
-/** The moment an interval is drawn at: its middle. */
+/** Returns the midpoint of an interval, where its value is drawn. */
 const middle = (index: number, intervalNanos: number, unitNanos: number): number =>
   compact(((index + 0.5) * intervalNanos) / unitNanos);
 
@@ -50,7 +50,7 @@ export function throughputOverTime(result: ScenarioResult, variant: VariantResul
   return {
     name: "throughput",
     title: "Throughput over time",
-    description: `Operations completed per second of virtual time. ${FIRST_REPLICATION}`,
+    description: `Operations completed per second of simulated time. ${FIRST_REPLICATION}`,
     columns: [
       { field: "operation", title: "operation" },
       { field: "time", title: `time (${unit.symbol})` },
@@ -94,7 +94,7 @@ export function latencyOverTime(result: ScenarioResult, variant: VariantResult):
     ...latencyEncoding(
       rows.map((row) => row.latencyNanos as number | null),
       "latency",
-      // Room above the lines for the word in the shaded period.
+      // Headroom for the "warm-up" label.
       1.6,
     ),
   };
@@ -142,7 +142,7 @@ export function latencyOverTime(result: ScenarioResult, variant: VariantResult):
   };
 }
 
-/** How variants fare under faults: the operation that most of them carry out most. */
+/** Compares the variants' throughput under faults, for the most frequent operation. */
 export function compareThroughputOverTime(result: ScenarioResult): Chart | undefined {
   const withFaults = result.variants.find(({ faults }) => faults !== undefined);
   if (withFaults === undefined) return undefined;
@@ -179,7 +179,7 @@ export function compareThroughputOverTime(result: ScenarioResult): Chart | undef
   return {
     name: "compare-throughput-over-time",
     title: `Throughput of ${operation} over time, by variant`,
-    description: `Operations completed per second of virtual time. ${FIRST_REPLICATION}`,
+    description: `Operations completed per second of simulated time. ${FIRST_REPLICATION}`,
     columns: [
       { field: "variant", title: "variant" },
       { field: "time", title: `time (${unit.symbol})` },
@@ -205,7 +205,7 @@ function busiestOf({ operations }: VariantResult): string | undefined {
   return busiest?.operation;
 }
 
-/** Of the operations that tables show. */
+/** Returns the time series, without the duplicate operations that tables omit. */
 function seriesOf(variant: VariantResult): VariantResult["series"]["operations"] {
   const shown = distinctOperations(variant).map(({ operation }) => operation);
   const all = variant.operations.map(({ operation }) => operation);
@@ -214,7 +214,7 @@ function seriesOf(variant: VariantResult): VariantResult["series"]["operations"]
   );
 }
 
-/** The faults of the first replication, whose series is drawn. */
+/** Returns the fault lanes of the first replication, which is the one that the charts show. */
 const lanesOf = (variant: VariantResult, unit: Unit, endNanos: number) =>
   faultLanes(faultsOfFirst(variant.faults), { fromNanos: 0, untilNanos: endNanos }, unit);
 

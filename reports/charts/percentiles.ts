@@ -1,4 +1,6 @@
-/** Percentiles of latencies as points with their intervals, and what was measured of the real system beside them. */
+/**
+ * Latency percentiles as points with confidence intervals, together with any measurements of the real system.
+ */
 
 import type { Estimate, ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { distinctOperations } from "../documents/variant.ts";
@@ -14,12 +16,12 @@ const PERCENTILES = [
   ["max", "maxNanos"],
 ] as const;
 const ROW_HEIGHT = 26;
-/** How far beyond the outermost points an interval is shown. */
+/** The axis extends at most this factor beyond the outermost points to show an interval. */
 const EDGE = 2;
 const SIMULATED = "simulated";
 const MEASURED = "measured";
 
-/** A row for each operation of a variant. */
+/** Draws one row per operation of a variant. */
 export function percentiles(variant: VariantResult): Chart | undefined {
   const operations = distinctOperations(variant).filter(({ count }) => count > 0);
   if (operations.length === 0) return undefined;
@@ -33,7 +35,9 @@ export function percentiles(variant: VariantResult): Chart | undefined {
   return pointChart("percentiles", "Latency percentiles by operation", "operation", rows);
 }
 
-/** A row for each variant and operation of which something was measured; nothing where that is of one variant only. */
+/**
+ * Draws one row per variant and operation that has a measurement. Returns undefined for fewer than two rows.
+ */
 export function measuredBesides(result: ScenarioResult): Chart | undefined {
   const rows = result.variants.flatMap(({ variant, measurements = [] }) =>
     measurements.flatMap(({ operation, metric, measuredNanos, simulatedNanos }) => {
@@ -52,7 +56,8 @@ const nameOf = (metric: string): string | undefined =>
   PERCENTILES.find(([, field]) => field === `${metric}Nanos`)?.[0];
 
 function simulatedRow(row: string, percentile: string, { mean, low, high }: Estimate): Row {
-  // Two or three replications may leave an interval that reaches below nothing: a line across the chart would hide the others.
+  // With two or three replications the interval can extend below zero. It would then span the whole
+  // logarithmic axis and hide the others.
   const isKnown = low !== null && high !== null && low > 0;
   return {
     row,
@@ -82,7 +87,7 @@ function pointChart(name: string, title: string, rowTitle: string, rows: readonl
   );
   const withMeasured = rows.some(({ what }) => what === MEASURED);
   const points = rows.map(({ latencyNanos }) => Number(latencyNanos));
-  // An interval of few replications may reach to nothing: it leaves the chart at its edge.
+  // Very wide intervals are clipped at the edge instead of stretching the axis.
   const [least, greatest] = [Math.min(...points) / EDGE, Math.max(...points) * EDGE];
   const values = rows
     .flatMap((row) => [row.latencyNanos, row.lowNanos, row.highNanos] as (number | null)[])
@@ -104,11 +109,11 @@ function pointChart(name: string, title: string, rowTitle: string, rows: readonl
   return {
     name,
     title,
-    description: `Means over the replications with 95 % intervals, on a logarithmic axis. Intervals that extend below zero are omitted.${withMeasured ? " Diamonds are what was measured of the real system." : ""}`,
+    description: `Means over replications with 95% confidence intervals, on a logarithmic axis. Intervals that extend below zero are omitted.${withMeasured ? " Diamonds are measurements of the real system." : ""}`,
     columns: [
       { field: "row", title: rowTitle },
       { field: "percentile", title: "percentile" },
-      { field: "what", title: "of" },
+      { field: "what", title: "source" },
       { field: "text", title: "latency" },
       { field: "latencyNanos", title: "latency (ns)" },
       { field: "lowNanos", title: "from (ns)" },
@@ -141,7 +146,7 @@ function pointChart(name: string, title: string, rowTitle: string, rows: readonl
             tooltip: [
               { field: "row", type: "nominal", title: rowTitle },
               { field: "percentile", type: "nominal" },
-              { field: "what", type: "nominal", title: "of" },
+              { field: "what", type: "nominal", title: "source" },
               { field: "text", type: "nominal", title: "latency" },
             ],
           },

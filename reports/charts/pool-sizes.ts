@@ -1,4 +1,4 @@
-/** How many workers each function had over virtual time. */
+/** Charts of each function's worker count over simulated time. */
 
 import type { PoolSeries, ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import type { Unit } from "../render/format.ts";
@@ -6,7 +6,7 @@ import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, variantsOf } from "./common/colours.ts";
 import { compact, hoverLayer, timeEncoding, timeUnit, warmupLayers } from "./common/parts.ts";
 
-/** More lines cannot be told apart: those of the functions with the largest pools are drawn. */
+/** Only the largest pools are drawn, because more lines could not be distinguished. */
 const FUNCTIONS_DRAWN_MAX = 8;
 
 export function poolSizes(result: ScenarioResult, { series: { pools } }: VariantResult): Chart | undefined {
@@ -22,7 +22,7 @@ export function poolSizes(result: ScenarioResult, { series: { pools } }: Variant
   return {
     name: "pool-sizes",
     title: "Workers of each function over time",
-    description: `Connected workers of all nodes together, in the first replication; the shaded warm-up does not count in the tables.${omitted === 0 ? "" : ` ${omitted} functions with smaller pools are not drawn.`}`,
+    description: `Connected workers on all nodes, in the first replication. The tables exclude the shaded warm-up.${omitted === 0 ? "" : ` ${omitted} functions with smaller pools are not drawn.`}`,
     ...linesOf(
       result,
       "function",
@@ -33,7 +33,7 @@ export function poolSizes(result: ScenarioResult, { series: { pools } }: Variant
   };
 }
 
-/** The pool that differs most between the variants, a line for each. Nothing where the variants have the same pools. */
+/** Draws the pool whose final size differs most between variants. Returns undefined if no pool differs. */
 export function comparePoolSizes(result: ScenarioResult): Chart | undefined {
   const sampled = result.variants.flatMap(({ variant, series: { pools } }) =>
     pools === undefined ? [] : [{ variant, ...pools }],
@@ -61,7 +61,7 @@ export function comparePoolSizes(result: ScenarioResult): Chart | undefined {
     name: "compare-pool-sizes",
     title: `Workers of ${widest[0]} over time, by variant`,
     description:
-      "Connected workers of all nodes together, in the first replication, of the function whose pools differ most at the end.",
+      "Connected workers on all nodes, in the first replication. This is the function whose final pool size differs most between variants.",
     ...linesOf(result, "variant", lines, timeUnit(endNanos), endNanos),
   };
 }
@@ -72,7 +72,7 @@ interface Line {
   readonly intervalNanos: number;
 }
 
-/** Steps over time, with what ran and what waited at the pointer. */
+/** Builds a step chart of worker counts. Its tooltip shows the running and waiting calls. */
 function linesOf(
   result: ScenarioResult,
   field: "function" | "variant",

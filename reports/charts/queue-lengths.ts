@@ -1,4 +1,4 @@
-/** Where work waits: the mean number of waiting jobs over virtual time, at the stations where most wait. */
+/** Chart of the mean queue length over simulated time, for the stations with the longest queues. */
 
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { formatNumber } from "../render/format.ts";
@@ -7,15 +7,15 @@ import { colourOf, dashesOf } from "./common/colours.ts";
 import { faultLanes, faultsOfFirst } from "./common/fault-lanes.ts";
 import { belowWords, compact, hoverLayer, timeEncoding, timeUnit, warmupLayers } from "./common/parts.ts";
 
-/** More lines cannot be told apart. */
+/** More lines could not be distinguished. */
 const STATIONS_DRAWN_MAX = 6;
-/** Where never as many wait, on average over an interval, there is no queue to look at. */
+/** A station is drawn only if its mean queue length reaches this value in some interval. */
 const NOTABLE_LENGTH = 0.05;
 
 export function queueLengths(result: ScenarioResult, variant: VariantResult): Chart | undefined {
   const { intervalNanos, stations } = variant.series;
   const queues = stations.flatMap(({ station, role, queueLength = [] }) => {
-    // Clients that all begin at one moment make a queue that is gone before anything is measured.
+    // Skip the warm-up, because clients that all start together cause a brief queue.
     const measured = queueLength.slice(Math.ceil(result.warmupNanos / intervalNanos));
     const longest = Math.max(0, ...measured);
     return longest < NOTABLE_LENGTH ? [] : [{ station, role, queueLength, longest, mean: meanOf(measured) }];
@@ -42,22 +42,22 @@ export function queueLengths(result: ScenarioResult, variant: VariantResult): Ch
     field: "length",
     type: "quantitative",
     scale: belowWords(Math.max(...drawn.map(({ longest }) => longest))),
-    axis: { title: "mean number waiting", tickCount: 5 },
+    axis: { title: "mean queue length", tickCount: 5 },
   };
-  // Named even when it is the only one: the title does not say where the queue is.
+  // The legend is shown even for a single station, because the title does not name it.
   const shown = { names, symbol: "stroke" } as const;
   const color = colourOf("station", names, shown);
   const strokeDash = dashesOf("station", names, shown);
   const omitted = queues.length - drawn.length;
   return {
     name: "queue-lengths",
-    title: "Queues over time",
-    description: `Jobs that wait at a station, not in service, averaged over each interval of the first replication: the stations where most wait.${omitted === 0 ? "" : ` ${omitted} more with shorter queues are not drawn.`}`,
+    title: "Queue lengths over time",
+    description: `Mean number of waiting jobs (excluding those in service) in each interval of the first replication, for the stations with the longest queues.${omitted === 0 ? "" : ` ${omitted} more with shorter queues are not drawn.`}`,
     columns: [
       { field: "station", title: "station" },
       { field: "role", title: "role" },
       { field: "time", title: `time (${unit.symbol})` },
-      { field: "length", title: "mean number waiting" },
+      { field: "length", title: "mean queue length" },
     ],
     rows,
     spec: {

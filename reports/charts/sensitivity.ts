@@ -1,4 +1,4 @@
-/** How far less and more of each constant move a result, the strongest first. */
+/** Tornado chart of how lowering and raising each constant changes a metric. */
 
 import type { SweepResult } from "../../experiments/sweep/sweep.ts";
 import { movingConstants, type Sensitivity, shareOf } from "../documents/sensitivity.ts";
@@ -8,16 +8,16 @@ import { compact } from "./common/parts.ts";
 import { PERIOD_COLOUR, PERIOD_OPACITY } from "./common/theme.ts";
 
 const ROW_HEIGHT = 26;
-/** More are in the table. */
+/** The table lists any further constants. */
 const ROWS_MAX = 20;
 
-/** Undefined: no constant moves it. */
+/** Returns undefined if no constant has a significant effect. */
 export function sensitivityChart(result: SweepResult, sensitivity: Sensitivity): Chart | undefined {
   const { name, chance, moved } = sensitivity;
   const paths = movingConstants(result, [sensitivity]).slice(0, ROWS_MAX);
   if (paths.length === 0) return undefined;
   const share = shareOf(result);
-  const [less, more] = [`${share} less`, `${share} more`];
+  const [less, more] = [`${share} lower`, `${share} higher`];
   const rows = paths.flatMap((path): Row[] => {
     const found = moved.get(path)!;
     const row = (how: string, change: number) => ({
@@ -35,20 +35,20 @@ export function sensitivityChart(result: SweepResult, sensitivity: Sensitivity):
     axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 260 },
   };
   const x = {
-    // Both may be on the same side.
+    // Not stacked, because both changes can have the same sign.
     field: "change",
     type: "quantitative",
     stack: null,
-    axis: { title: `change of ${name}`, format: "+.2~%", tickCount: 6 },
+    axis: { title: `change in ${name}`, format: "+.2~%", tickCount: 6 },
   };
   return {
     name: `sensitivity-${name.replaceAll(/\W+/g, "-")}`,
-    title: `What ${name} hangs on`,
-    description: `How ${name} changes with ${share} less and ${share} more of one constant at a time.${chance === null ? "" : ` Changes within the grey band (${formatShare(chance)}) may be chance.`}`,
+    title: `Sensitivity of ${name}`,
+    description: `Change in ${name} when one constant at a time is lowered or raised by ${share}.${chance === null ? "" : ` Changes within the grey band (${formatShare(chance)}) are not statistically significant.`}`,
     columns: [
       { field: "constant", title: "constant" },
-      { field: "how", title: "of it" },
-      { field: "text", title: `change of ${name}` },
+      { field: "how", title: "direction" },
+      { field: "text", title: `change in ${name}` },
     ],
     rows,
     spec: {
@@ -67,7 +67,7 @@ export function sensitivityChart(result: SweepResult, sensitivity: Sensitivity):
             },
             tooltip: [
               { field: "constant", type: "nominal" },
-              { field: "how", type: "nominal", title: "of it" },
+              { field: "how", type: "nominal", title: "direction" },
               { field: "text", type: "nominal", title: "change" },
             ],
           },

@@ -1,4 +1,4 @@
-/** A space-time diagram: a line for each process, time to the right, an arrow for each message. */
+/** A space-time diagram, with one horizontal line per process and one arrow per message. */
 
 import type { SpaceTime } from "../../scenarios/tracing/space-time.ts";
 import { formatDuration, formatNanos } from "../render/format.ts";
@@ -8,21 +8,25 @@ import { compact, laneEncoding, timeUnit } from "./common/parts.ts";
 import { FAULT_COLOUR } from "./common/theme.ts";
 
 const LANE_HEIGHT = 46;
-/** What a plot measures at least. */
+/** The minimum plot width, which is assumed when placing labels. */
 const PLOT_PIXELS = 540;
-/** More labels than these would lie on each other. */
+/** More labels would overlap. */
 const LABELS_MAX = 25;
-/** Labels of operations behind this share of the time stand before them, where there is room. */
+/**
+ * An operation that starts after this fraction of the time axis is labelled on its left, where there is room.
+ */
 const LABEL_LEFT_SHARE = 0.85;
 const KINDS_MAX = 6;
-/** Between those of light and dark grounds. */
+/** Visible in both the light and the dark theme. */
 const OPERATION_COLOUR = "#2f8fd8";
-/** Violet, which no kind of message has. */
+/** Violet, which is not used for any message kind. */
 const CHANGE_COLOUR = "#9a6ee8";
 const ON_PATH = "on the critical path";
 const BESIDES = "other messages";
 const OTHER = "other kinds";
-/** How far a message that is lost gets, as a share of the way and of the time that is shown. */
+/**
+ * The length of a lost message's arrow, as fractions of the distance to its receiver and of the time axis.
+ */
 const LOST_WAY = 0.6;
 const LOST_TIME = 0.03;
 
@@ -73,8 +77,7 @@ export function spaceTimeChart(diagram: SpaceTime): Chart {
       operation === null
         ? `Messages from ${formatDuration(fromNanos)} to ${formatDuration(untilNanos)}`
         : `The p${operation.percentile} ${operation.name}: ${formatNanos(operation.latencyNanos)}`,
-    description:
-      "One line per process, time from left to right. Arrows are messages; a cross marks a lost one. A line is thick while its process works. Dashed lines mark view changes and violations. Drag to move in time, scroll to zoom.",
+    description: `Each process is a line, which is thick while the process is busy. Arrows are messages, and a cross marks a lost one.${diagram.marks.length === 0 ? "" : " Dashed lines mark the labelled events."} Drag to pan and scroll to zoom.`,
     columns: [
       { field: "kind", title: "message" },
       { field: "from", title: "from" },
@@ -91,7 +94,7 @@ export function spaceTimeChart(diagram: SpaceTime): Chart {
         ...faultLayers(diagram, at, x, y),
         ...markLayers(diagram, at, x),
         {
-          // Nothing to see: it lets the pointer move and stretch time, which a picture cannot.
+          // An invisible layer that enables panning and zooming. Image files omit it.
           name: `${HOVER_LAYER}-move`,
           params: [{ name: "move", select: { type: "interval", encodings: ["x"] }, bind: "scales" }],
           data: { values: [{ end: 0 }, { end: at(untilNanos) }] },
@@ -121,7 +124,7 @@ export function spaceTimeChart(diagram: SpaceTime): Chart {
             y: y("node"),
             opacity: { condition: { test: `datum.class === '${BESIDES}'`, value: 0.4 }, value: 0.9 },
             tooltip: [
-              { field: "input", type: "nominal", title: "step on" },
+              { field: "input", type: "nominal", title: "handling" },
               { field: "length", type: "nominal", title: "length" },
             ],
           },
@@ -178,7 +181,7 @@ export function spaceTimeChart(diagram: SpaceTime): Chart {
   };
 }
 
-/** The words beside arrows, those to the right of theirs and those to the left; for the others there is the pointer. */
+/** Returns the arrow labels, grouped by alignment. Arrows whose label does not fit have only a tooltip. */
 function messageLabels(rows: readonly Row[], end: number) {
   const pixelsPerUnit = PLOT_PIXELS / end;
   const point = (time: string, node: string) => (row: Row) =>
@@ -204,7 +207,7 @@ function messageLabels(rows: readonly Row[], end: number) {
     .filter((each) => each.values.length > 0);
 }
 
-/** Kinds of messages that have a colour of their own, the most frequent first. */
+/** Returns the message classes that get their own colour, most frequent first. */
 function classesOf({ messages, operation }: SpaceTime): string[] {
   if (operation !== null) return [ON_PATH, BESIDES];
   const counts = new Map<string, number>();
@@ -213,14 +216,14 @@ function classesOf({ messages, operation }: SpaceTime): string[] {
   return kinds.length <= KINDS_MAX + 1 ? kinds : [...kinds.slice(0, KINDS_MAX), OTHER];
 }
 
-/** The sixth colour of the theme is that of faults and of what broke: nothing has it. */
+/** Skips the theme's sixth colour, which is reserved for faults and violations. */
 const withoutFaultColour = (classes: readonly string[]): string[] =>
   classes.length < 6 ? [...classes] : [...classes.slice(0, 5), "", ...classes.slice(5)];
 
 const sinceText = ({ operation, fromNanos }: SpaceTime): string =>
   operation === null ? formatDuration(fromNanos) : "the call";
 
-/** The outcome of an operation without one. */
+/** The outcome of an operation that never completed. */
 const OPEN = "open";
 
 type At = (nanos: number) => number;
@@ -229,7 +232,7 @@ type Axis = (field: string) => Readonly<Record<string, unknown>>;
 function operationLayers({ operations, untilNanos: endNanos }: SpaceTime, at: At, x: Axis, y: Axis) {
   const edge = LABEL_LEFT_SHARE * at(endNanos);
   const values = operations.map(({ name, node, fromNanos, untilNanos, outcome, broken }) => {
-    const length = outcome === OPEN ? "without an answer" : formatNanos(untilNanos - fromNanos);
+    const length = outcome === OPEN ? "(no response)" : formatNanos(untilNanos - fromNanos);
     return {
       name,
       node: node - 0.2,
@@ -278,7 +281,7 @@ function markLayers({ marks, untilNanos }: SpaceTime, at: At, x: Axis) {
     at: at(atNanos),
     broken,
     align: at(atNanos) < (1 - LABEL_LEFT_SHARE) * at(untilNanos) ? ("left" as const) : ("right" as const),
-    // Names that are close to each other stand on two lines.
+    // Alternate between two lines, so that neighbouring labels do not overlap.
     line: i % 2,
   }));
   const color = { condition: { test: "datum.broken", value: FAULT_COLOUR }, value: CHANGE_COLOUR };

@@ -1,4 +1,4 @@
-/** The charts of a sweep: lines along one field, a heat map over two, and which field moves the result most. */
+/** The charts of a sweep: lines over one field, a heat map over two, and the effect of each field. */
 
 import type { Estimate } from "../../experiments/run/result.ts";
 import { type Effect, effectsOf } from "../../experiments/sweep/effects.ts";
@@ -14,15 +14,15 @@ const BAR_HEIGHT = 26;
 
 const titleOf = ({ operation, metric }: SweepQuestion): string => `${operation} ${metric}`;
 const isRate = ({ metric }: SweepQuestion): boolean => metric === "throughput";
-/** As a person reads it: `1.354 ms ±0.041`. */
+/** Formats an estimate, such as `1.354 ms ±0.041`. */
 const told = (found: Estimate, question: SweepQuestion): string =>
   onOneLine(isRate(question) ? estimatePerSecond(found) : estimateNanos(found));
-/** More lines cannot be told apart. */
+/** More lines could not be distinguished. */
 const LINES_MAX = 8;
 
 /**
- * Along the field with most values, of several the last, a line for each combination of the others. Undefined with more than a handful
- * of lines: the heat map shows what matters.
+ * Plots the metric over the field with the most values (the last one, in a tie), with one line for each
+ * combination of the other fields. Returns undefined if that would be too many lines.
  */
 export function sweepLines(result: SweepResult, question: SweepQuestion): Chart | undefined {
   const { over, points } = result;
@@ -32,7 +32,7 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
   const rows = points.flatMap(({ values, runs }): Row[] => {
     const found = measuredAt({ values, runs }, question);
     if (found === undefined) return [];
-    // The last word of a path: the whole is in the table of points.
+    // Use only the last segment of each path. The table of points has the full paths.
     const line = over
       .flatMap(({ path }, i) => (i === place ? [] : [`${path.split(".").at(-1)} ${values[i]}`]))
       .join(", ");
@@ -49,7 +49,7 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
   });
   const lines = [...new Set(rows.map((row) => row.line as string))];
   if (rows.length === 0 || lines.length > LINES_MAX) return undefined;
-  // Values are told in the file's words and order: between 50us and 2ms there is no axis for both times and switches.
+  // The axis is ordinal and keeps the given order, because values can be durations, switches or a mix.
   const x = {
     field: "setting",
     type: "ordinal",
@@ -76,7 +76,7 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
   return {
     name: "sweep-lines",
     title: `${titleOf(question)} by ${along.path}`,
-    description: `Means over ${result.seeds.length} seed${result.seeds.length === 1 ? "" : "s"}${result.seeds.length > 1 ? ", with 95 % intervals" : ""}.`,
+    description: `Means over ${result.seeds.length} seed${result.seeds.length === 1 ? "" : "s"}${result.seeds.length > 1 ? ", with 95% confidence intervals" : ""}.`,
     columns: [
       { field: "line", title: "line" },
       { field: "setting", title: along.path },
@@ -88,7 +88,7 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
     spec: {
       height: LINE_HEIGHT,
       layer: [
-        // The first layer decides what the legend shows.
+        // The first layer determines the legend's symbols.
         { mark: { type: "line" }, encoding: { x, y, color } },
         ...(rows.some(({ low }) => low !== null)
           ? [
@@ -105,7 +105,10 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
   };
 }
 
-/** Over the two fields that move it most, means over the others; nothing with one field. */
+/**
+ * Plots the two fields with the largest effect, averaged over the others. Returns undefined for a single
+ * field.
+ */
 export function sweepHeatMap(result: SweepResult, question: SweepQuestion): Chart | undefined {
   const strongest = effectsOf(result, question).slice(0, 2);
   const places = result.over.flatMap(({ path }, i) =>
@@ -137,8 +140,8 @@ export function sweepHeatMap(result: SweepResult, question: SweepQuestion): Char
   };
   return {
     name: "sweep-heat-map",
-    title: `${titleOf(question)} over ${first.path} and ${second.path}`,
-    description: `Means over seeds${result.over.length > 2 ? " and over all other settings; these two have the largest effect" : ""}.`,
+    title: `${titleOf(question)} by ${first.path} and ${second.path}`,
+    description: `Means over seeds${result.over.length > 2 ? " and over all other settings. These two settings have the largest effect" : ""}.`,
     columns: [
       { field: "one", title: first.path },
       { field: "two", title: second.path },
@@ -185,7 +188,7 @@ function middleOf(rows: readonly Row[]): number {
   return (Math.min(...values) + Math.max(...values)) / 2;
 }
 
-/** Undefined with one field: there is nothing to rank. */
+/** Ranks the fields by their effect. Returns undefined for a single field. */
 export function sweepEffects(effects: readonly Effect[], question: SweepQuestion): Chart | undefined {
   if (effects.length < 2) return undefined;
   const rows = effects.map(
@@ -205,13 +208,13 @@ export function sweepEffects(effects: readonly Effect[], question: SweepQuestion
   const x = {
     field: "range",
     type: "quantitative",
-    axis: { title: "change, as a share of the mean", format: ".2~%", tickCount: 6 },
+    axis: { title: "change relative to the mean", format: ".2~%", tickCount: 6 },
   };
   return {
     name: "sweep-effects",
     title: `Effect of each setting on ${titleOf(question)}`,
     description:
-      "How far the mean changes between the values of a setting, averaged over all other settings. Thin lines are 95 % intervals over seeds; an effect whose interval reaches zero may be chance.",
+      "Range of the mean across the values of each setting, averaged over all other settings. Thin lines are 95% confidence intervals over seeds. An effect whose interval includes zero is not statistically significant.",
     columns: [
       { field: "path", title: "setting" },
       { field: "range", title: "range" },

@@ -1,4 +1,4 @@
-/** Latency over throughput: how each variant of a capacity search slows down as its load grows. */
+/** Latency-throughput curves of the variants of a capacity search. */
 
 import type { CapacityResult } from "../../experiments/capacity/capacity.ts";
 import { formatNanos } from "../render/format.ts";
@@ -8,10 +8,10 @@ import { compact, hoverLayer, latencyEncoding, perSecondEncoding } from "./commo
 
 const HEIGHT = 300;
 
-/** Operations that all requests together are counted as: the others are parts of them. */
+/** The operation that aggregates all request types. */
 const ALL_REQUESTS = "request";
 
-/** A chart for each operation; none where no capacity was found. */
+/** Returns one chart for all requests together or, if there are no requests, one per operation. */
 export function throughputLatency(result: CapacityResult): Chart[] {
   const operations = new Set(
     result.variants.flatMap(({ curve }) =>
@@ -80,7 +80,7 @@ function chartOf({ variants, bounds }: CapacityResult, operation: string, name: 
     layer: [
       {
         mark: "line",
-        // Along the load that was offered: behind the knee the throughput may fall.
+        // Connect points in order of offered load, because throughput can fall beyond saturation.
         encoding: {
           x,
           y,
@@ -105,8 +105,8 @@ function chartOf({ variants, bounds }: CapacityResult, operation: string, name: 
   };
   return {
     name,
-    title: operation === ALL_REQUESTS ? "Latency over throughput" : `Latency over throughput of ${operation}`,
-    description: `p99 (solid) and p50 (dashed) as the load grows, one line per seed. ${bounds.length === 0 ? "" : "Dotted: the target. "}Where a line turns up, the system is full.`,
+    title: operation === ALL_REQUESTS ? "Latency vs. throughput" : `Latency vs. throughput of ${operation}`,
+    description: `p99 (solid) and p50 (dashed) as the load grows, with one line per seed. ${bounds.length === 0 ? "" : "The dotted line is the target. "}The system saturates where a line turns upwards.`,
     columns: [
       { field: "variant", title: "variant" },
       { field: "percentile", title: "percentile" },

@@ -1,4 +1,4 @@
-/** Which stations are busy: over the whole run as bars, and over time as a heat map. */
+/** Station utilisation, as bars for the whole run and as a heat map over time. */
 
 import type { ScenarioResult, StationResult, VariantResult } from "../../experiments/run/result.ts";
 import { chooseStations } from "../documents/station-choice.ts";
@@ -29,12 +29,12 @@ export function utilisationBars(variant: VariantResult): Chart | undefined {
   return {
     name: "utilisation",
     title: "Utilisation by station",
-    description: `Busy share of each station's servers over the measured time, grouped by role, the busiest first${intervalsText(rows, "low", INTERVALS)}.${omittedText(omittedCount)}`,
+    description: `Fraction of the measured period in which each station's servers were busy, grouped by role with the busiest first${intervalsText(rows, "low", INTERVALS)}.${omittedText(omittedCount)}`,
     columns: [
       { field: "role", title: "role" },
       { field: "station", title: "station" },
       { field: "servers", title: "servers" },
-      { field: "utilisation", title: "utilisation (share)" },
+      { field: "utilisation", title: "utilisation (0 to 1)" },
       { field: "low", title: "low" },
       { field: "high", title: "high" },
       { field: "queueLength", title: "mean queue length" },
@@ -75,7 +75,7 @@ export function utilisationOverTime(result: ScenarioResult, variant: VariantResu
   const { shown, omittedCount } = chooseStations(known, STATIONS_SHOWN_MAX);
   const intervals = Math.max(0, ...shown.map((each) => series.get(each.station)!.utilisation.length));
   if (intervals === 0) return undefined;
-  // Several intervals share a column where the picture would have more columns than the eye can use.
+  // Merge adjacent intervals, so that there are at most `COLUMNS_MAX` columns.
   const perColumn = Math.ceil(intervals / COLUMNS_MAX);
   const endNanos = intervals * intervalNanos;
   const unit = timeUnit(endNanos);
@@ -92,19 +92,19 @@ export function utilisationOverTime(result: ScenarioResult, variant: VariantResu
   return {
     name: "utilisation-over-time",
     title: "Utilisation of each station over time",
-    description: `One row per station, one column per interval of the first replication; the dashed line is the end of the warm-up.${omittedText(omittedCount)}`,
+    description: `One row per station and one column per interval of the first replication. The dashed line marks the end of the warm-up.${omittedText(omittedCount)}`,
     columns: [
       { field: "station", title: "station" },
       { field: "start", title: `from (${unit.symbol})` },
       { field: "end", title: `to (${unit.symbol})` },
-      { field: "utilisation", title: "utilisation (share)" },
+      { field: "utilisation", title: "utilisation (0 to 1)" },
     ],
     rows,
     spec: {
       height: shown.length * BAR_HEIGHT,
       layer: [
         {
-          // Each cell reaches a little under the next one: exact edges would show as thin lines.
+          // Each cell extends slightly under the next one, because exact edges would render as thin lines.
           transform: [{ calculate: `datum.end + ${compact(endNanos / unit.size / 1_000)}`, as: "under" }],
           mark: { type: "rect", clip: true },
           encoding: {
@@ -152,7 +152,7 @@ const stationEncoding = (stations: readonly StationResult[]) => ({
   axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 160 },
 });
 
-/** Means of `perColumn` neighbours. */
+/** Averages each group of `perColumn` consecutive values. */
 function columnsOf(values: readonly number[], perColumn: number): readonly number[] {
   const columns: number[] = [];
   for (let from = 0; from < values.length; from += perColumn) {

@@ -1,4 +1,7 @@
-/** The anatomy of a reconfiguration: detection, seal, next view, each on a logarithmic axis, for they differ a thousandfold. */
+/**
+ * Chart of the phases of each reconfiguration. The axis is logarithmic, because they can differ a
+ * thousandfold.
+ */
 
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { estimate } from "../../sim/metrics/statistics.ts";
@@ -19,12 +22,12 @@ const ROW_HEIGHT = 17;
 const LABEL_PIXELS = 11;
 const CHANGES_SHOWN_MAX = 12;
 
-/** The ends of views in one variant. */
+/** Draws the view changes of one variant. */
 export function viewChanges(variant: VariantResult): Chart | undefined {
   return chartOf(changesOf(variant, ""), "view-changes");
 }
 
-/** The ends of views in all variants. */
+/** Draws the view changes of all variants. */
 export function compareViewChanges(result: ScenarioResult): Chart | undefined {
   const changes = result.variants.flatMap((variant) => changesOf(variant, `${variant.variant}: `));
   return chartOf(changes, "compare-view-changes");
@@ -56,7 +59,7 @@ function chartOf(changes: readonly Change[], name: string): Chart | undefined {
           meanNanos: null,
           lowNanos: null,
           highNanos: null,
-          label: `${phase} never came`,
+          label: `${phase} never finished`,
         };
       }
       const { mean, low, high } = estimate(nanos);
@@ -73,9 +76,9 @@ function chartOf(changes: readonly Change[], name: string): Chart | undefined {
   const values = rows.flatMap((row) => [row.meanNanos, row.highNanos] as (number | null)[]);
   if (values.every((each) => each === null)) return undefined;
   const [smallest, greatest] = positiveExtent(values);
-  // Lines begin at a round value below the least.
+  // Lines start at the power of ten below the smallest value.
   const least = 10 ** Math.floor(Math.log10(smallest * 0.999));
-  // Behind the longest line there is room for its label.
+  // Leave room for a label after the longest line.
   const room =
     18 + Math.ceil(Math.max(...rows.map(({ label }) => textWidthPixels(String(label), LABEL_PIXELS))));
   const most = { expr: `${least} * pow(${greatest / least}, width / max(width / 3, width - ${room}))` };
@@ -103,8 +106,8 @@ function chartOf(changes: readonly Change[], name: string): Chart | undefined {
   const omitted = changes.length - shown.length;
   return {
     name,
-    title: "Anatomy of a reconfiguration",
-    description: `Detection: from the fault, or the order, to the first node that learns of the freeze. Seal: from there until the controller knows how the logs end. Next view: from there to the first append that completes in it. Logarithmic axis${intervalsText(rows, "lowNanos", INTERVALS)}.${omitted === 0 ? "" : ` ${omitted} more are not drawn.`}`,
+    title: "Phases of a reconfiguration",
+    description: `Detection lasts from the fault or reconfiguration request until the first node learns that the view is frozen. Seal lasts until the controller knows where the logs end. Next view lasts until the first append completes in the new view. The axis is logarithmic${intervalsText(rows, "lowNanos", INTERVALS)}.${omitted === 0 ? "" : ` ${omitted} more are not drawn.`}`,
     columns: [
       { field: "change", title: "view" },
       { field: "phase", title: "phase" },

@@ -1,4 +1,4 @@
-/** What a run says first, in the terminal and on the page: whether it held, what faults cost, and what limits the load. */
+/** The summary at the top of a run's report: the verdict, the impact of faults, and the bottleneck. */
 
 import {
   exceedsValidatedLoad,
@@ -10,11 +10,13 @@ import { faultSentences, longestOutageText } from "./fault-costs.ts";
 
 export interface Answer {
   readonly verdict: Verdict;
-  /** In the order of reading, each a sentence or a few. The verdict comes first, unless there is none. */
+  /** The summary's paragraphs, in order. The verdict comes first, or last if it is "untested". */
   readonly sentences: readonly string[];
 }
 
-/** Without an expectation or an invariant that was checked, and without a request, nothing can fail and nothing has held. */
+/**
+ * "untested" means that nothing could fail: no request finished, or no expectation or invariant was checked.
+ */
 export type Verdict = "held" | "failed" | "untested";
 
 export const VERDICT_WORDS: Readonly<Record<Verdict, string>> = {
@@ -60,7 +62,7 @@ function verdictText(result: ScenarioResult, verdict: Verdict): string {
   const { variants, invariantsChecked, withoutInvariants } = result;
   const idle = variants.filter((variant) => !hasMeasured(variant));
   if (idle.length === variants.length)
-    return "Nothing was tested: no request was answered in the measured time.";
+    return "Nothing was tested, because no request finished in the measured period.";
   const expectations = variants.reduce((sum, variant) => sum + variant.expectations.length, 0);
   const held = [
     ...(expectations > 0
@@ -70,24 +72,24 @@ function verdictText(result: ScenarioResult, verdict: Verdict): string {
   ].join(" and ");
   const off = withoutInvariants
     ? "The system has no invariants to check."
-    : "Invariant checks are off; turn them on with `check: on`.";
+    : "Invariant checks are off (enable them with `check: on`).";
   const text =
     held === ""
-      ? `Nothing was tested: the scenario expects nothing. ${off}`
+      ? `No expectations defined. ${off}`
       : `${held[0]!.toUpperCase()}${held.slice(1)} held.${invariantsChecked ? "" : ` ${off}`}`;
   const untested =
-    idle.length === 0 ? "" : ` No request was answered in ${namesOf(idle)}: nothing was tested there.`;
+    idle.length === 0 ? "" : ` No request finished in ${namesOf(idle)}, so nothing was tested there.`;
   return text + untested;
 }
 
-/** Of several variants those that did not serve what was asked for, each with what held it back. */
+/** Returns the bottleneck of each variant that did not serve all offered requests. */
 function shortfalls({ variants }: ScenarioResult): string[] {
   const short = variants.filter(({ shortfall }) => shortfall !== undefined);
   const shown = short
     .slice(0, VARIANTS_SHOWN_MAX)
     .map(({ variant, bottleneck }) => `${variant}: ${bottleneck}`);
   const more = short.length - shown.length;
-  return more === 0 ? shown : [...shown, `${more} more variants did not serve all requests offered.`];
+  return more === 0 ? shown : [...shown, `${more} more variants did not serve all offered requests.`];
 }
 
 /** Warns that the latencies of heavily loaded variants are outside the validated range. */

@@ -1,4 +1,4 @@
-/** The report of a campaign on the terminal: how much was tried, what was reached, what broke. */
+/** The terminal report of a fuzzing campaign: its totals, coverage and failures. */
 
 import pc from "picocolors";
 import type { CampaignResult, Finding } from "../../experiments/fuzz/campaign.ts";
@@ -10,7 +10,10 @@ import { formatCount, formatNanos, formatShare } from "../render/format.ts";
 import { numberColumn, tableOf, textColumn } from "../render/table-description.ts";
 import { type Colours, paragraph, textTable } from "../render/text-table.ts";
 
-/** Renders the whole report; `files`: what `bokisim run` needs to replay each finding, parallel to them; undefined where it could not be written. */
+/**
+ * Renders the report. `files` has the `bokisim run` arguments that replay each finding, or undefined where
+ * its file could not be written.
+ */
 export function renderCampaign(
   result: CampaignResult,
   files: readonly (string | undefined)[],
@@ -26,7 +29,7 @@ export function renderCampaign(
   return `${sections.join("\n\n")}\n`;
 }
 
-/** What is the same for every system. */
+/** The part of a campaign's result that does not depend on the system. */
 type Tried = Omit<CampaignResult, "campaign" | "findings" | "failures">;
 
 function facts(result: Tried, colours: Colours): string {
@@ -68,7 +71,7 @@ function findingText(
     `${colours.red(name)} ${rulesOf(system)[name]}`,
     ...(first === undefined ? [] : [paragraph(describeFailure(first))]),
     paragraph(
-      `First seen in run ${run}; ${formatCount(runs)} run${runs === 1 ? " fails" : "s fail"} this way first. Smallest case: ${describeSize(sizeOf(system, finding.case))}.`,
+      `First seen in run ${run}. It is the first failure in ${formatCount(runs)} run${runs === 1 ? "" : "s"}. Smallest case: ${describeSize(sizeOf(system, finding.case))}.`,
     ),
     ...(file === undefined ? [] : [`  replay: bokisim run ${file}`]),
   ].join("\n");

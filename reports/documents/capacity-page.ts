@@ -1,4 +1,4 @@
-/** Writes what a capacity search found to a directory: the data, a page, and its pictures. */
+/** Writes the data, page and charts of a capacity search. */
 
 import { join } from "node:path";
 import type { CapacityResult } from "../../experiments/capacity/capacity.ts";
@@ -11,7 +11,7 @@ import { figures, renderPage } from "../render/page.ts";
 import { type PictureOptions, writeWithPictures } from "../render/pictures.ts";
 import { capacityFacts, capacitySentences, capacityTable, capacityTitle, remarksOn } from "./capacity.ts";
 
-/** `capacity.json`, `capacity.html` and `charts/*.svg` (and `.png`); returns the path of the page. */
+/** Writes `capacity.json`, `capacity.html` and `charts/`, and returns the path of the page. */
 export async function writeCapacity(
   result: CapacityResult,
   directory: string,
@@ -39,7 +39,7 @@ export function renderCapacityPage(result: CapacityResult): string {
   const body = `<header>
 <h1>${escaped(scenario)}</h1>
 <p class="lead">${escaped(capacityTitle(result))}</p>
-<p class="quiet facts">${escaped(`varied: ${varied} · to within ${precision * 100} % · ${capacityFacts(result)}`)}</p>
+<p class="quiet facts">${escaped(`varied: ${varied} · precision ${precision * 100}% · ${capacityFacts(result)}`)}</p>
 </header>
 <main>
 ${card(table.title, htmlTable(table) + sentences.map((sentence) => `<p>${escaped(sentence)}</p>`).join("\n"))}

@@ -1,4 +1,4 @@
-/** What a capacity search found, as text for the terminal. */
+/** The terminal report of a capacity search. */
 
 import pc from "picocolors";
 import type { CapacityResult, CapacitySearch, CapacityVariant } from "../../experiments/capacity/capacity.ts";
@@ -28,11 +28,11 @@ export function capacityTable({ variants }: CapacityResult): Table {
   ]);
 }
 
-/** `The highest load with p99<10ms` */
+/** Returns a title such as `Highest load with p99<10ms`. */
 export const capacityTitle = ({ slo }: Pick<CapacityResult, "slo">): string =>
   `Highest load with ${slo.join(" and ")}`;
 
-/** What limits each variant, and what was tried against it; with its name where there are several. */
+/** Returns a paragraph on each variant's bottleneck, prefixed with its name if there are several variants. */
 export const capacitySentences = ({ variants }: CapacityResult): string[] =>
   variants.flatMap(({ variant, limit, searches }) => {
     if (limit === undefined) return [];
@@ -40,14 +40,14 @@ export const capacitySentences = ({ variants }: CapacityResult): string[] =>
     return [variants.length === 1 ? text : `${variant}: ${text}`];
   });
 
-/** How the numbers were found. */
+/** Returns the footnote on how the search was run. */
 export function capacityFacts({ variants, warmup }: CapacityResult): string {
   const searches = variants.flatMap((each) => each.searches);
   const runs = searches.reduce((sum, { probes }) => sum + probes.length, 0);
   const seeds = new Set(searches.map(({ seed }) => seed)).size;
-  const interval = seeds > 1 ? " Intervals are 95 % over the seeds." : "";
+  const interval = seeds > 1 ? " Intervals are 95% confidence intervals over seeds." : "";
   const after = warmup === undefined ? "" : ` Measured after ${warmupText(warmup)}.`;
-  return `Calls per second, searched with ${seeds} seed${seeds === 1 ? "" : "s"} in ${runs} runs.${interval}${after}`;
+  return `Loads are in calls per second. The search used ${seeds} seed${seeds === 1 ? "" : "s"} and ${runs} runs.${interval}${after}`;
 }
 
 export function renderCapacity(result: CapacityResult, colour: boolean): string {
@@ -55,7 +55,7 @@ export function renderCapacity(result: CapacityResult, colour: boolean): string 
   const sentences = [
     ...capacitySentences(result),
     ...result.variants.flatMap((each) => remarksOn(each)),
-    ...(result.stopped === true ? ["Stopped early: only finished searches count."] : []),
+    ...(result.stopped === true ? ["Stopped early. Only finished searches are included."] : []),
   ];
   return [
     colours.bold(`${result.scenario}: ${lowerFirst(capacityTitle(result))}`),
@@ -75,13 +75,13 @@ function capacityOf({ perSecond, searches }: CapacityVariant): Cell {
   return searches.every(({ kind }) => kind === "never") ? "none" : "above all loads tried";
 }
 
-/** How many times the first variant's capacity. */
+/** Returns a variant's capacity relative to the first variant's. */
 function ratio({ perSecond }: CapacityVariant, reference: CapacityVariant): string {
   if (perSecond === null || reference.perSecond === null) return "–";
-  return `${(perSecond.mean / reference.perSecond.mean).toFixed(2)} x`;
+  return `${(perSecond.mean / reference.perSecond.mean).toFixed(2)}x`;
 }
 
-/** What the table does not say. */
+/** Returns notes on seeds whose search found no capacity within the range of loads tried. */
 export function remarksOn({ variant, searches }: CapacityVariant): string[] {
   const told = (kind: CapacitySearch["kind"]) => searches.filter((each) => each.kind === kind);
   const never = told("never");
@@ -90,12 +90,12 @@ export function remarksOn({ variant, searches }: CapacityVariant): string[] {
     ...(never.length === 0
       ? []
       : [
-          `${variant}: fails even at ${formatPerSecond(lowest(never))} with ${seedsOf(never)}${measuredText(never)}; the mean leaves such seeds out.`,
+          `${variant}: misses the target even at ${formatPerSecond(lowest(never))} with ${seedsOf(never)}${measuredText(never)}. Such seeds are excluded from the mean.`,
         ]),
     ...(always.length === 0
       ? []
       : [
-          `${variant}: still holds at ${formatPerSecond(Math.max(...always.map(({ perSecond }) => perSecond!)))} with ${seedsOf(always)}, the highest load tried; the mean leaves such seeds out.`,
+          `${variant}: still meets the target at ${formatPerSecond(Math.max(...always.map(({ perSecond }) => perSecond!)))}, the highest load tried, with ${seedsOf(always)}. Such seeds are excluded from the mean.`,
         ]),
   ];
 }
@@ -103,7 +103,7 @@ export function remarksOn({ variant, searches }: CapacityVariant): string[] {
 const lowest = (searches: readonly CapacitySearch[]): number =>
   Math.min(...searches.flatMap(({ probes }) => probes.map(({ perSecond }) => perSecond)));
 
-/** What the conditions had at the lowest load, of the first such search. */
+/** Lists the values that the first of these searches measured at its lowest load. */
 function measuredText([search]: readonly CapacitySearch[]): string {
   const measured = search?.probes.at(-1)?.measured ?? [];
   const backlog = search?.probes.at(-1)?.backlog;

@@ -1,4 +1,4 @@
-/** Writes what a comparison found to a directory: the data, a page, and its pictures. */
+/** Writes the data, page and charts of a comparison. */
 
 import { join } from "node:path";
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
@@ -11,7 +11,7 @@ import { figures, renderPage } from "../render/page.ts";
 import { type PictureOptions, writeWithPictures } from "../render/pictures.ts";
 import { explanation, metricName, metricTable, otherMetricsTable, verdicts } from "./comparison.ts";
 
-/** `comparison.json`, `comparison.html` and `charts/*.svg` (and `.png`); returns the path of the page. */
+/** Writes `comparison.json`, `comparison.html` and `charts/`, and returns the path of the page. */
 export async function writeComparison(
   result: ComparisonResult,
   directory: string,

@@ -1,4 +1,4 @@
-/** What a comparison found, as text for the terminal. */
+/** The terminal report of a comparison. */
 
 import pc from "picocolors";
 import type { ComparedValue, ComparisonResult } from "../../experiments/compare/comparison.ts";
@@ -26,7 +26,7 @@ export function renderComparison(result: ComparisonResult, colour: boolean): str
   ].join("\n");
 }
 
-/** The metric that the comparison was asked about, in each variant. */
+/** The primary metric in each variant. */
 export const metricTable = (result: ComparisonResult): Table =>
   comparedTable(result, metricName(result.metric), [0]);
 
@@ -45,11 +45,11 @@ function comparedTable({ variants }: ComparisonResult, title: string, indexes: r
     numberColumn(`vs. ${variants[0]!.variant}`, ({ difference }) =>
       difference === null ? "" : percent(difference.mean),
     ),
-    numberColumn("95 % interval", ({ difference }) => (difference === null ? "" : interval(difference))),
+    numberColumn("95% CI", ({ difference }) => (difference === null ? "" : interval(difference))),
   ]);
 }
 
-/** `append p99`, `append p99.9` */
+/** Returns a name such as `append p99` or `append p99.9`. */
 export const metricName = ({ operation, metric }: Pick<ComparedValue, "operation" | "metric">): string =>
   `${operation} ${shownMetric(metric)}`;
 
@@ -60,13 +60,16 @@ export function shownValue({ metric }: Pick<ComparedValue, "metric">, value: Est
 const isUnclear = ({ low, high }: Estimate): boolean =>
   low !== null && high !== null && low <= 0 && high >= 0;
 
-/** Behind a value: `, −52 % · −55 % to −49 %`, ` · no measurable difference`. */
+/** Returns the suffix of a bar label, such as `, −52% · −55% to −49%` or ` · no significant difference`. */
 export function differenceText(difference: Estimate): string {
-  if (isUnclear(difference)) return " · no measurable difference";
+  if (isUnclear(difference)) return " · no significant difference";
   return `, ${percent(difference.mean)}${difference.low === null ? "" : ` · ${interval(difference)}`}`;
 }
 
-/** `Append p99 is 52 % lower with "published" than with "released"`, a sentence for each variant but the first; and what none of them may be taken for. */
+/**
+ * Returns one sentence for each variant after the first, such as `Append p99 is 52% lower with "published"
+ * than with "released"`, followed by caveats about overload and failed operations.
+ */
 export function verdicts(result: ComparisonResult): string[] {
   const overloaded = result.variants.filter((each) => each.overloaded !== undefined);
   const names = overloaded.map(({ variant }) => `"${variant}"`).join(", ");
@@ -83,7 +86,7 @@ function unsuccessfulOf({ variants, metric }: ComparisonResult): string[] {
   );
   if (shares.length === 0) return [];
   return [
-    `The figures of ${metric.operation} leave out those that failed or ended unknown: ${shares.join(", ")}.`,
+    `The figures for ${metric.operation} exclude operations that failed or had an unknown outcome: ${shares.join(", ")}.`,
   ];
 }
 
@@ -96,24 +99,24 @@ function differencesOf({ variants, seeds }: ComparisonResult): string[] {
     const both = `with "${variant}" than with "${reference!.variant}"`;
     if (isUnclear(difference!)) {
       const of = variants.length === 2 ? "" : ` between "${variant}" and "${reference!.variant}"`;
-      return `No measurable difference in ${what}${of} (${seeds.length} replications; 95 % interval ${interval(difference!)}).`;
+      return `No significant difference in ${what}${of} (${seeds.length} replications; 95% CI ${interval(difference!)}).`;
     }
     const word = mean > 0 ? "higher" : "lower";
     if (low === null || high === null) {
-      return `${capital(what)} is ${size(mean)} ${word} ${both} in a single replication; more are needed to know whether that is chance.`;
+      return `${capital(what)} is ${size(mean)} ${word} ${both} in a single replication. More replications are needed to test significance.`;
     }
     if (mean >= 1) {
       const times = (share: number): string => (1 + share).toPrecision(3);
-      return `${capital(what)} is ${times(mean)} times as high ${both.replace(" than ", " as ")} (95 % interval ${times(low)} to ${times(high)}).`;
+      return `${capital(what)} is ${times(mean)} times as high ${both.replace(" than ", " as ")} (95% CI ${times(low)} to ${times(high)}).`;
     }
     const [near, far] = [Math.abs(low), Math.abs(high)].sort((a, b) => a - b) as [number, number];
-    return `${capital(what)} is ${size(mean)} ${word} ${both} (95 % interval ${size(near)} to ${size(far)}).`;
+    return `${capital(what)} is ${size(mean)} ${word} ${both} (95% CI ${size(near)} to ${size(far)}).`;
   });
 }
 
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-/** How it was done, and how sure it is. */
+/** Returns the footnote on the method and on the precision that was reached. */
 export function explanation({
   seeds,
   precise,
@@ -123,14 +126,14 @@ export function explanation({
   warmup,
 }: ComparisonResult): string {
   const count = `${seeds.length} replication${seeds.length === 1 ? "" : "s"}`;
-  const wanted = `±${Number((100 * precision).toPrecision(2))} %`;
-  const are = variants.length === 2 ? "interval is" : "intervals are";
-  const wide = `${variants.length === 2 ? "the interval is" : "some intervals are"} still wider than ${wanted}`;
+  const wanted = `±${Number((100 * precision).toPrecision(2))}%`;
+  const are = variants.length === 2 ? "confidence interval (CI) is" : "confidence intervals (CI) are";
+  const wide = `${variants.length === 2 ? "the confidence interval (CI) is" : "some confidence intervals (CI) are"} still wider than ${wanted}`;
   const end =
     stopped === true
       ? `Stopped early after ${count}${precise ? "" : `; ${wide}`}.`
       : precise
-        ? `The ${are} within ${wanted}, as asked.`
+        ? `The ${are} within the requested ${wanted}.`
         : `Stopped at ${count}; ${wide}.`;
   const after = warmup === undefined ? "" : ` Measured after ${warmupText(warmup)}.`;
   return `${count} of each variant (seeds ${seeds[0]} to ${seeds.at(-1)}), compared pairwise with the same random numbers.${after} ${end}`;
@@ -138,15 +141,15 @@ export function explanation({
 
 function percent(share: number): string {
   const shown = size(share);
-  return shown === "0.0 %" ? shown : `${share < 0 ? "−" : "+"}${shown}`;
+  return shown === "0.0%" ? shown : `${share < 0 ? "−" : "+"}${shown}`;
 }
 
-/** Without its sign, with the digits that mean something. */
+/** Formats the magnitude of a fraction as a percentage. */
 function size(share: number): string {
   const value = Math.abs(100 * share);
-  // An end of an interval that was rounded to 0 would deny the difference that it stands beside.
-  if (value >= 1e-6 && value < 0.05) return `${value.toPrecision(1)} %`;
-  return `${value.toFixed(value < 10 ? 1 : 0)} %`;
+  // Rounding an interval's bound to 0 would contradict the statement that the difference is significant.
+  if (value >= 1e-6 && value < 0.05) return `${value.toPrecision(1)}%`;
+  return `${value.toFixed(value < 10 ? 1 : 0)}%`;
 }
 
 const interval = ({ low, high }: Estimate): string =>

@@ -1,4 +1,4 @@
-/** An explanation as files: the data, a page that opens offline, and the waterfall as a picture. */
+/** Writes the data, page and waterfall chart of an explanation. */
 
 import { join } from "node:path";
 import { type Content, makeDirectory, writeTogether } from "../../scenarios/format/files/whole-file.ts";
@@ -17,7 +17,7 @@ export interface WrittenExplanation {
   readonly svg: string;
 }
 
-/** `explanation.json` as text. */
+/** Returns the content of `explanation.json`. */
 export const explanationJson = (explanation: Explanation): string =>
   `${JSON.stringify(explanation, undefined, 2)}\n`;
 

@@ -1,4 +1,4 @@
-/** An explanation as text: a sentence, and tables of where the time went, by phase, by what it went by with, and by place. */
+/** The text of an explanation: a summary sentence, and tables of the time by phase, resource and location. */
 
 import pc from "picocolors";
 import type { ExplainedPiece, Explanation, OperationGroup } from "../../scenarios/tracing/explanation.ts";
@@ -6,24 +6,26 @@ import { formatCount, formatNanos, formatShare } from "../render/format.ts";
 import { numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 import { paragraph, textTable } from "../render/text-table.ts";
 
-/** A row of a table: mean times of the operations of both groups, and how much of the difference it is. */
+/** The mean time that the slow and the typical operations spend on one phase, resource or location. */
 export interface ExplainedRow {
   readonly name: string;
   readonly slowNanos: number;
   readonly usualNanos: number;
   readonly differenceNanos: number;
-  /** Of the difference between the groups; null where they are equally fast. */
+  /** This row's fraction of the total difference, or null if both groups are equally fast. */
   readonly share: number | null;
 }
 
 type By = "phase" | "resource" | "place";
 
+const TITLES: Readonly<Record<By, string>> = { phase: "phase", resource: "resource", place: "location" };
+
 const ROWS_SHOWN_MAX = 10;
-/** What is less of the difference is not worth a word in the sentence. */
+/** The summary sentence omits phases that explain less than this fraction of the difference. */
 const SHARE_MIN = 0.08;
 const CAUSES_MAX = 3;
 
-/** What pieces sum up to by name, what explains the difference first. */
+/** Sums the pieces by phase, resource or location, sorted by their contribution to the difference. */
 export function explainedRows({ pieces, slow, usual }: Explanation, by: By): ExplainedRow[] {
   const sums = new Map<string, { slowNanos: number; usualNanos: number }>();
   for (const piece of pieces) {
@@ -49,11 +51,11 @@ export function explainedRows({ pieces, slow, usual }: Explanation, by: By): Exp
 
 export interface ExplanationOptions {
   readonly colour: boolean;
-  /** Every phase, and the same time by resource and by place. */
+  /** Whether to show every phase, and also the time by resource and by location. */
   readonly details: boolean;
 }
 
-/** What a terminal shows: a sentence, how sure it is, and the phases that differ most. */
+/** Renders the terminal report: the summary, the phases that differ most, and the sample sizes. */
 export function renderExplanation(explanation: Explanation, { colour, details }: ExplanationOptions): string {
   const colours = pc.createColors(colour);
   const { scenario, variant } = explanation;
@@ -62,7 +64,7 @@ export function renderExplanation(explanation: Explanation, { colour, details }:
     textTable(explainedTable(explanation, by, details ? undefined : ROWS_SHOWN_MAX), colours);
   const more = details
     ? [table("resource"), "", table("place"), ""]
-    : [colours.dim("  --details also shows the time by resource and by place."), ""];
+    : [colours.dim("  --details also shows the time by resource and by location."), ""];
   return [
     colours.bold(`${named}: ${explanationTitle(explanation)}`),
     "",
@@ -76,20 +78,20 @@ export function renderExplanation(explanation: Explanation, { colour, details }:
   ].join("\n");
 }
 
-/** `p99 append vs. median` */
+/** Returns a title such as `p99 append vs. median`. */
 export const explanationTitle = ({ operation, slow, usual }: Explanation): string =>
   `${percentileName(slow)} ${operation} vs. ${percentileName(usual)}`;
 
-/** The time of both groups by phase, resource or place. With `rowsMax`, only the largest differences. */
+/** The time of both groups by phase, resource or location. With `rowsMax`, only the largest differences. */
 export function explainedTable(explanation: Explanation, by: By, rowsMax?: number): Table {
   const all = explainedRows(explanation, by);
   const rows = rowsMax === undefined ? all : chosen(all, rowsMax);
   const omitted = all.length - rows.length;
   return tableOf(
-    `Time by ${by}`,
+    `Time by ${TITLES[by]}`,
     rows,
     [
-      textColumn(by, ({ name }) => name),
+      textColumn(TITLES[by], ({ name }) => name),
       numberColumn(percentileName(explanation.slow), ({ slowNanos }) => formatNanos(slowNanos)),
       numberColumn(percentileName(explanation.usual), ({ usualNanos }) => formatNanos(usualNanos)),
       numberColumn("difference", ({ differenceNanos }) => signed(differenceNanos)),
@@ -99,7 +101,7 @@ export function explainedTable(explanation: Explanation, by: By, rowsMax?: numbe
   );
 }
 
-/** The rows that differ most, either way, in their order. */
+/** Returns the rows with the largest absolute differences, in their original order. */
 function chosen(rows: readonly ExplainedRow[], most: number): readonly ExplainedRow[] {
   const large = new Set(
     [...rows].sort((a, b) => Math.abs(b.differenceNanos) - Math.abs(a.differenceNanos)).slice(0, most),
@@ -107,7 +109,7 @@ function chosen(rows: readonly ExplainedRow[], most: number): readonly Explained
   return rows.filter((row) => large.has(row));
 }
 
-/** `The p99 append takes 1.80 ms longer than the median one: 71 % of it is wait for the global cut (sequencer-1), ...` */
+/** Returns the summary: how much slower the slow operations are, and the phases that contribute most. */
 export function explanationSentence(explanation: Explanation): string {
   const { operation, slow, usual } = explanation;
   const differenceNanos = slow.meanNanos - usual.meanNanos;
@@ -120,14 +122,14 @@ export function explanationSentence(explanation: Explanation): string {
     .map(({ name, share }, i) => {
       const place = mainPlace(explanation.pieces.filter(({ phase }) => phase === name));
       const where = i > 0 || place === undefined ? "" : `, mostly at ${place}`;
-      return `${Math.round(share! * 100)} % of it is “${name}”${where}`;
+      return `“${name}” (${Math.round(share! * 100)}% of the difference${where})`;
     });
   const [first, ...more] = causes;
   if (first === undefined) return `${head} longer than ${other}, spread evenly over its phases.`;
-  return `${head} longer than ${other}: ${[first, ...more.map((each) => each.replace(" of it is", ""))].join("; ")}.`;
+  return `${head} longer than ${other}. Main cause${more.length === 0 ? "" : "s"}: ${[first, ...more.map((each) => each.replace(" of the difference", ""))].join(", ")}.`;
 }
 
-/** Where most of a difference is; undefined: at no single place. */
+/** Returns the location that accounts for more than half of a difference, if there is one. */
 function mainPlace(pieces: readonly ExplainedPiece[]): string | undefined {
   const byPlace = new Map<string, number>();
   let whole = 0;
@@ -138,7 +140,7 @@ function mainPlace(pieces: readonly ExplainedPiece[]): string | undefined {
   return [...byPlace].find(([, nanos]) => nanos > whole / 2)?.[0];
 }
 
-/** How many operations it goes by, and what a reader must know of them. */
+/** Returns the footnotes: the sample sizes, the seed and digest, and a warning about incomplete paths. */
 export function factsOf({
   operation,
   slow,
@@ -151,32 +153,28 @@ export function factsOf({
   seed,
 }: Explanation): string[] {
   const group = (each: OperationGroup): string =>
-    `${formatCount(each.operations)} operations around ${withArticle(each)} (${formatNanos(each.minNanos)} to ${formatNanos(each.maxNanos)}, mean ${formatNanos(each.meanNanos)})`;
+    `${formatCount(each.operations)} operations near ${withArticle(each)} (${formatNanos(each.minNanos)} to ${formatNanos(each.maxNanos)}, mean ${formatNanos(each.meanNanos)})`;
   const some = followed < completed ? `, of which ${formatCount(followed)} were traced` : "";
   return [
-    `Compares ${group(slow)} with ${group(usual)}, of ${formatCount(completed)} ${pluralOf(operation)}${some}. Seed ${seed}, digest ${digest}${digestConfirmed === true ? ", as in the result" : ""}.`,
+    `Compares ${group(slow)} with ${group(usual)}, out of ${formatCount(completed)} ${operation} operations${some}. Seed ${seed}, digest ${digest}${digestConfirmed === true ? " (matches the result)" : ""}.`,
     ...(completeShare < 1
       ? [
-          `${formatShare(1 - completeShare)} of them could not be traced back to their start; that part of their time is missing here.`,
+          `${formatShare(1 - completeShare)} of these operations could not be traced back to their start, so the earliest part of their latency is not broken down.`,
         ]
       : []),
   ];
 }
 
-/** `appends`; names such as `readPrev` and `call writers` stay as they are. */
-const pluralOf = (operation: string): string =>
-  ["append", "request", "trim"].includes(operation) ? `${operation}s` : `${operation} operations`;
-
-/** `p99`, `median` */
+/** Returns a name such as `p99` or `median`. */
 export const percentileName = ({ percentile }: Pick<OperationGroup, "percentile">): string =>
   percentile === 50 ? "median" : `p${String(percentile)}`;
 
 export const withArticle = (group: Pick<OperationGroup, "percentile">): string =>
   group.percentile === 50 ? "the median" : percentileName(group);
 
-/** `-5.9 %`, and no sign where there is nothing. */
+/** Formats a fraction such as `−5.9%`. A value that rounds to zero has no sign. */
 export const shareText = (share: number | null): string =>
   share === null ? "–" : formatShare(Math.abs(share) < 0.0005 ? 0 : share);
 
-/** `+184.0 us` */
+/** Formats a signed duration such as `+184.0 us`. */
 export const signed = (nanos: number): string => `${nanos < 0 ? "−" : "+"}${formatNanos(Math.abs(nanos))}`;

@@ -1,4 +1,4 @@
-/** What it was that failed in a run, in a few words. */
+/** Summarises a failed run: the number of failed expectations and of invariant violations. */
 
 import type { ScenarioResult } from "../../experiments/run/result.ts";
 import { formatCount } from "../render/format.ts";

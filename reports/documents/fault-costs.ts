@@ -18,7 +18,7 @@ import { CHANGE_PHASES, type ChangePhase, episodeGroups, FAULT_NAME, phasesOf } 
 const NONE = "–";
 const SENTENCES_MAX = 3;
 
-/** How long each phase of the changes of view took that a fault brought about; empty where it brought none. */
+/** Returns the mean duration of each phase of the view changes that a fault caused, if it caused any. */
 function phasesAfter(
   { viewChanges }: FaultsResult,
   episodes: readonly Episode[],
@@ -42,12 +42,12 @@ function phasesAfter(
 const shown = (nanos: number | null | undefined): string => (nanos ? formatNanos(nanos) : NONE);
 const recovered = ({ recoveredNanos }: Cost): string =>
   recoveredNanos === "never"
-    ? "not by the end"
+    ? "not recovered"
     : recoveredNanos === "untold"
-      ? "not known"
+      ? "unknown"
       : shown(recoveredNanos);
 
-/** Who felt each fault, how much, and how long: the first few. */
+/** Describes the impact of the first few faults: the operations affected, how badly, and for how long. */
 export function faultSentences(faults: FaultsResult | undefined, warmupNanos: number): string[] {
   if (faults === undefined) return [];
   const groups = episodeGroups(faults.periods);
@@ -55,7 +55,7 @@ export function faultSentences(faults: FaultsResult | undefined, warmupNanos: nu
     const phases = [...phasesAfter(faults, episodes)].map(
       ([phase, nanos]) => `${phase} ${formatNanos(nanos)}`,
     );
-    const change = phases.length === 0 ? "" : ` The change of view took: ${phases.join(", ")}.`;
+    const change = phases.length === 0 ? "" : ` Reconfiguration: ${phases.join(", ")}.`;
     return `${fault} (${whenOf(episodes)}): ${whatOf(episodes, warmupNanos)}${overlapOf(episodes)}${change}`;
   });
   const more = groups.length - sentences.length;
@@ -72,7 +72,7 @@ function whenOf(episodes: readonly Episode[]): string {
     (last, each) => Math.max(last, each.untilNanos ?? Number.POSITIVE_INFINITY),
     fromNanos,
   );
-  if (untilNanos === Number.POSITIVE_INFINITY) return `from ${formatDuration(fromNanos)} on`;
+  if (untilNanos === Number.POSITIVE_INFINITY) return `from ${formatDuration(fromNanos)} to the end`;
   return untilNanos === fromNanos
     ? `at ${formatDuration(fromNanos)}`
     : `at ${formatDuration(fromNanos)}, for ${formatDuration(untilNanos - fromNanos)}`;
@@ -81,10 +81,8 @@ function whenOf(episodes: readonly Episode[]): string {
 const isMixed = ({ periods }: Episode): boolean => periods.some(({ fault }) => fault !== periods[0]!.fault);
 
 function overlapOf(episodes: readonly Episode[]): string {
-  if (episodes.some(isMixed)) return " These faults overlap, so they are judged together.";
-  return episodes.some(({ periods }) => periods.length > 1)
-    ? " Where it overlaps itself, it is judged as one."
-    : "";
+  if (episodes.some(isMixed)) return " These faults overlap, so their impact is reported together.";
+  return episodes.some(({ periods }) => periods.length > 1) ? " Overlapping occurrences count as one." : "";
 }
 
 function whatOf(episodes: readonly Episode[], warmupNanos: number): string {
@@ -92,12 +90,14 @@ function whatOf(episodes: readonly Episode[], warmupNanos: number): string {
     operations.some(({ loadChanged }) => loadChanged),
   );
   if (comparableOf(episodes).length === 0) {
-    if (withOtherLoad.length > 0) return "the load changed with it or just before, so its cost is not known.";
+    if (withOtherLoad.length > 0)
+      return "impact unknown, because the load changed at the same time or just before.";
     return episodes.every(({ periods }) => periods[0]!.fromNanos <= warmupNanos)
-      ? "it struck in the warm-up, so its cost is not known."
-      : "too little was measured before it to say what it cost.";
+      ? "impact unknown, because it started during the warm-up."
+      : "impact unknown, because too few operations completed before it to give a baseline.";
   }
-  const rest = withOtherLoad.length === 0 ? "" : " Its cost is not known where the load changed as well.";
+  const rest =
+    withOtherLoad.length === 0 ? "" : " The impact is unknown where the load changed at the same time.";
   const costs = costsOf(episodes);
   const [worst] = costs;
   if (worst === undefined) return `${nothingSeenText(episodes)}${rest}`;
@@ -107,38 +107,42 @@ function whatOf(episodes: readonly Episode[], warmupNanos: number): string {
       ? ` Also, ${failing!.operation} ${listed(unservedParts(failing!, episodes))}.`
       : "";
   const spared = undisturbedOf(episodes);
-  const others = spared.length === 0 ? "" : ` Not felt by ${spared.join(", ")}.`;
+  const others = spared.length === 0 ? "" : ` Not affected: ${spared.join(", ")}.`;
   return `${costText(worst, episodes)}${also}${others}${rest}`;
 }
 
 function nothingSeenText(episodes: readonly Episode[]): string {
   const { spared, untold } = unaffectedOf(episodes);
-  if (spared.length === 0) return "the time after it is too short to tell whether it was felt.";
+  if (spared.length === 0) return "impact unknown, because the period after it is too short.";
   if (untold.length > 0)
-    return `${spared.join(", ")} did not feel it; for ${untold.join(", ")} the time after it is too short to tell.`;
+    return `no effect on ${spared.join(", ")}. For ${untold.join(", ")}, the period after the fault is too short to tell.`;
   const isAlwaysTold = comparableOf(episodes).every(({ recovery }) => recovery.kind === "recovered");
-  const who = spared.length === 1 ? `${spared[0]} did not feel it` : "no operation felt it";
-  return isAlwaysTold ? `${who}.` : `${who} where the time after it was long enough to tell.`;
+  const who = spared.length === 1 ? `no effect on ${spared[0]}` : "no effect on any operation";
+  return isAlwaysTold
+    ? `${who}.`
+    : `${who}, although some occurrences were followed by too short a period to tell.`;
 }
 
 function costText(cost: Cost, episodes: readonly Episode[]): string {
   const { operation, outageNanos, recoveredNanos, usualNanos, slowNanos } = cost;
   const parts = [
-    ...(outageNanos > 0 ? [`stopped for ${formatNanos(outageNanos)}`] : []),
+    ...(outageNanos > 0 ? [`was unavailable for ${formatNanos(outageNanos)}`] : []),
     ...unservedParts(cost, episodes),
   ];
   if (recoveredNanos === "never") parts.push("had not recovered by the end");
   else if (recoveredNanos !== "untold" && recoveredNanos > 0)
-    parts.push(`was back to normal after ${formatNanos(recoveredNanos)}`);
+    parts.push(`recovered after ${formatNanos(recoveredNanos)}`);
   if (parts.length === 0) parts.push("was slower");
-  // The p99 of a few hundred completions differs by a tenth by chance alone.
+  // The p99 of a few hundred operations varies by 10% through noise alone.
   const factor = cost.wasSlow ? 1.1 : 1.5;
   const isSlower = usualNanos !== null && slowNanos !== null && slowNanos > factor * usualNanos;
   const tail = isSlower
     ? `, with a p99 of ${formatNanos(slowNanos)} instead of ${formatNanos(usualNanos)}`
     : "";
   const untold =
-    recoveredNanos === "untold" ? " The time after it is too short to tell when it recovered." : "";
+    recoveredNanos === "untold"
+      ? " The period after the fault is too short to measure the recovery time."
+      : "";
   return `${operation} ${listed(parts)}${tail}.${untold}`;
 }
 
@@ -146,27 +150,27 @@ function unservedParts({ unserved }: Cost, episodes: readonly Episode[]): string
   const parts = (
     [
       ["failed", unserved.failed],
-      ["ended unknown", unserved.unknown],
-      ["was left unanswered", unserved.unanswered - unserved.killed],
-      ["died with its function", unserved.killed],
+      ["had an unknown outcome", unserved.unknown],
+      ["got no response", unserved.unanswered - unserved.killed],
+      ["was killed with its function", unserved.killed],
     ] as const
   ).flatMap(([what, count]) =>
     count === 0 ? [] : `${what} ${count === 1 ? "once" : `${formatCount(count)} times`}`,
   );
   if (parts.length === 0) return [];
-  const inAll = episodes.length > 1 ? " in all" : "";
-  const usual = unserved.usual > 0 ? ` (${formatCount(unserved.usual)} would be usual)` : "";
+  const inAll = episodes.length > 1 ? " in total" : "";
+  const usual = unserved.usual > 0 ? ` (baseline: ${formatCount(unserved.usual)})` : "";
   return [...parts.slice(0, -1), `${parts.at(-1)}${inAll}${usual}`];
 }
 
 const listed = (parts: readonly string[]): string =>
   parts.length < 2 ? parts.join("") : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}`;
 
-/** What stands for the operations where none shows anything of a fault. */
+/** Returns the "affected" cell for a fault that had no visible effect on any operation. */
 function nobodyOf(episodes: readonly Episode[]): string {
   const { spared, untold } = unaffectedOf(episodes);
-  if (spared.length === 0) return "not known";
-  return untold.length === 0 ? "nobody" : "none seen";
+  if (spared.length === 0) return "unknown";
+  return untold.length === 0 ? "none" : "none seen";
 }
 
 const unservedCell = (cost: Cost): string =>
@@ -192,7 +196,7 @@ export function costsTable(faults: FaultsResult | undefined): Table {
   ]);
 }
 
-/** Of several variants: who waited longest. */
+/** Names the longest outage across all variants. */
 export function longestOutageText({ variants }: ScenarioResult): string | undefined {
   const outages = variants.flatMap(({ variant, faults }) =>
     (faults === undefined ? [] : episodeGroups(faults.periods)).flatMap(({ episodes }) =>
@@ -203,7 +207,7 @@ export function longestOutageText({ variants }: ScenarioResult): string | undefi
   if (first === undefined) return undefined;
   const worst = others.reduce((most, each) => (each.outageNanos > most.outageNanos ? each : most), first);
   if (worst.outageNanos === 0) return undefined;
-  return `The longest outage: no ${worst.operation} for ${formatNanos(worst.outageNanos)}, in "${worst.variant}".`;
+  return `Longest outage: ${worst.operation} was unavailable for ${formatNanos(worst.outageNanos)} in "${worst.variant}".`;
 }
 
 /** One row for each variant and fault, with the operation that the fault affected most. */

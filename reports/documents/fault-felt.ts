@@ -1,59 +1,70 @@
-/** Who felt a fault and how much, over all its occurrences: the figures behind the sentences and rows of fault-costs.ts. */
+/**
+ * Aggregates a fault's impact on each operation over all its occurrences. fault-costs.ts presents the result.
+ */
 
 import { type Episode, hasNotRecovered } from "../../experiments/faults/episodes.ts";
 import { GROUP, type Impact, type Unserved } from "../../experiments/faults/impact.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { SECOND } from "../../sim/units.ts";
 
-/** What a fault did to an operation that felt it: the worst of all its occurrences. */
+/** A fault's impact on one affected operation. Durations are those of the worst occurrence. */
 export interface Cost {
   readonly operation: string;
-  /** How often it completed before. */
+  /** The throughput before the fault. */
   readonly usualPerSecond: number;
-  /** How long nothing completed; 0: never for long. */
+  /** The longest time without a completion, or 0 if there was no outage. */
   readonly outageNanos: number;
-  /** Until it was as before; `never`: it was not, up to the next fault or the end; `untold`: too little followed to tell. */
+  /**
+   * The time until the operation was back to normal. "never" means that it had not recovered by the next
+   * fault or the end of the run. "untold" means that the period after the fault was too short to tell.
+   */
   readonly recoveredNanos: number | "never" | "untold";
-  /** The same for how bad it was: to the end where it did not recover. */
+  /**
+   * How long the operation was affected, for ranking. If it never recovered, this is the whole fault period.
+   */
   readonly feltNanos: number;
-  /** The p99 before, and until then. */
+  /** The p99 before the fault, and while the operation was affected. */
   readonly usualNanos: number | null;
   readonly slowNanos: number | null;
-  /** Latencies were seen to rise, by more than chance makes them. */
+  /** Whether latencies rose significantly. */
   readonly wasSlow: boolean;
-  /** Sums of all occurrences. */
+  /** Totals over all occurrences. */
   readonly unserved: Required<Pick<Unserved, "failed" | "unknown" | "unanswered" | "killed" | "usual">>;
 }
 
-/** Whether the time before the fault is fit to hold the time after it against. */
+/** Whether the period before the fault is a usable baseline. */
 const isComparable = ({ before, loadChanged }: Impact): boolean =>
   before !== null && before.completed > 0 && loadChanged !== true;
 
 export const comparableOf = (episodes: readonly Episode[]): Impact[] =>
   episodes.flatMap(({ operations }) => operations).filter(isComparable);
 
-/** How long the fault is known to have been felt: in throughput, in latency or in operations without success. */
+/** Returns how long the fault is known to have affected throughput, latency or the failure rate. */
 const feltNanos = ({ recovery, slow, unserved }: Impact): number =>
   Math.max(recovery.kind === "recovered" ? recovery.nanos : 0, slow?.nanos ?? 0, unserved?.nanos ?? 0);
 
 const isFelt = (impact: Impact): boolean =>
   hasNotRecovered(impact) || feltNanos(impact) > 0 || (impact.outageNanos ?? 0) > 0 || !!impact.unserved;
 
-/** Where throughput cannot tell, latencies do if they were seen to come down again and nothing goes on failing. */
+/**
+ * Whether recovery was observed. If throughput is inconclusive, it is enough that latencies returned to
+ * normal and operations stopped failing.
+ */
 function isEndSeen({ recovery, slow, unserved, during, after }: Impact): boolean {
   if (recovery.kind === "recovered") return true;
   if (!slow || unserved?.goesOn === true) return false;
-  // A fault without an end has no time after it: there they must have stayed down for as long as they were up.
+  // A permanent fault has no "after" period, so latencies must have stayed normal for as long as they were
+  // high.
   return after !== null || 2 * slow.nanos < during.untilNanos - during.fromNanos;
 }
 
-/** Whether latencies were still up when the next fault came or the run ended. */
+/** Whether latencies were still high at the next fault or at the end of the run. */
 function staysSlow({ slow, during, after }: Impact): boolean {
   const { untilNanos, throughputPerSecond } = after ?? during;
   return !!slow && ((untilNanos - during.fromNanos - slow.nanos) / SECOND) * throughputPerSecond < GROUP;
 }
 
-/** So many completions after a fault were time enough for latencies to come down. */
+/** Latencies that are still high after this many completions following a fault count as not recovered. */
 const AFTER_COMPLETIONS_MIN = 5 * GROUP;
 
 function recoveredNanosOf(impacts: readonly Impact[]): Cost["recoveredNanos"] {
@@ -67,7 +78,7 @@ function recoveredNanosOf(impacts: readonly Impact[]): Cost["recoveredNanos"] {
 export const unservedCount = ({ unserved }: Cost): number =>
   unserved.failed + unserved.unknown + unserved.unanswered;
 
-/** Operations that felt a fault, the worst first. */
+/** Returns the operations that a fault affected, worst first. */
 export function costsOf(episodes: readonly Episode[]): Cost[] {
   const byOperation = groupBy(comparableOf(episodes).filter(isFelt), ({ operation }) => operation);
   const costs = [...byOperation].map(([operation, impacts]): Cost => {
@@ -83,7 +94,7 @@ export function costsOf(episodes: readonly Episode[]): Cost[] {
           hasNotRecovered(each) ? each.during.untilNanos - each.during.fromNanos : feltNanos(each),
         ),
       ),
-      // An occurrence that follows another closely has that one in its time before.
+      // The median, because an occurrence that closely follows another has an inflated baseline.
       usualNanos:
         medianOf(impacts.map(({ slow }) => slow?.usualP99Nanos)) ??
         medianOf(impacts.map(({ before }) => before?.p99Nanos)),
@@ -105,12 +116,18 @@ export function costsOf(episodes: readonly Episode[]): Cost[] {
   return worstFirst(costs);
 }
 
-/** An operation has felt a fault as the worst one has if it has felt it for this share of that time. */
+/** An operation counts as equally affected if it was affected for this fraction of the worst one's time. */
 const ALIKE_SHARE = 0.9;
-/** And that one is rare beside it if it completes so many times as often. */
+/**
+ * An equally affected operation is listed first if it is at least this many times as frequent as the worst
+ * one.
+ */
 const RARER_BY = 2;
 
-/** Of those that felt it alike the most frequent leads: a rare one seems to stop for longer only because its completions lie further apart. */
+/**
+ * Sorts by severity, but prefers the most frequent of equally affected operations. A rare operation appears
+ * to have a longer outage only because its completions are further apart.
+ */
 function worstFirst(costs: readonly Cost[]): Cost[] {
   const badness = (cost: Cost): number => cost.outageNanos + cost.feltNanos;
   const sorted = costs.toSorted((a, b) => badness(b) - badness(a));
@@ -124,7 +141,10 @@ function worstFirst(costs: readonly Cost[]): Cost[] {
   return [first, ...sorted.filter((each) => each !== first)];
 }
 
-/** Operations that show nothing of a fault: those that are known not to have felt it, and those of which too little followed it. */
+/**
+ * Splits the operations without a visible impact into those known to be unaffected and those with too little
+ * data after the fault.
+ */
 export function unaffectedOf(episodes: readonly Episode[]): { spared: string[]; untold: string[] } {
   const spared: string[] = [];
   const untold: string[] = [];
@@ -135,7 +155,10 @@ export function unaffectedOf(episodes: readonly Episode[]): { spared: string[]; 
   return { spared, untold };
 }
 
-/** Of those that have not felt a fault, the ones that kept at least half of their pace: few in the time of a fault show nothing of it. */
+/**
+ * Returns the unaffected operations that kept at least half of their throughput. With fewer completions
+ * during the fault, there is too little evidence to call an operation unaffected.
+ */
 export function undisturbedOf(episodes: readonly Episode[]): string[] {
   const fell = comparableOf(episodes).filter(
     ({ before, during }) =>

@@ -1,4 +1,4 @@
-/** What a search for faults has found, on the terminal and above the scenarios that it writes. */
+/** Reports a fault search, on the terminal and in the header comments of the scenarios that it writes. */
 
 import pc from "picocolors";
 import type { Broken } from "../../experiments/fuzz/scenario-faults/evaluate-trial.ts";
@@ -8,7 +8,7 @@ import { numberColumn, tableOf, textColumn } from "../render/table-description.t
 import { type Colours, paragraph, textTable } from "../render/text-table.ts";
 import { formatMeasured } from "./measured.ts";
 
-/** `commands`: what shows each finding again, parallel to them; undefined where it could not be written. */
+/** `commands` has the command that replays each finding, or undefined where its file could not be written. */
 export function renderFaultSearch(
   result: FaultSearchResult,
   commands: readonly (string | undefined)[],
@@ -32,7 +32,7 @@ function variantsTable(result: FaultSearchResult, colours: Colours): string {
   const head = [
     colours.bold(`${scenario} under faults`),
     paragraph(
-      `${formatCount(runs)} runs in ${(wallMillis / 1_000).toFixed(1)} s. Faults strike between ${formatNanos(fromNanos)} and ${formatNanos(healNanos)}; then everything is whole again.`,
+      `${formatCount(runs)} runs in ${(wallMillis / 1_000).toFixed(1)} s. Faults are injected between ${formatNanos(fromNanos)} and ${formatNanos(healNanos)}, when all of them heal.`,
     ),
   ].join("\n");
   if (isAlone(result)) return head;
@@ -75,7 +75,7 @@ function findingText(found: FoundTrial, command: string | undefined, colours: Co
     paragraph(
       `First seen in run ${run}; ${formatCount(runs)} run${runs === 1 ? " fails" : "s fail"} this way. ${smallText(found)}`,
     ),
-    ...(command === undefined ? [] : [`  see it: ${command}`]),
+    ...(command === undefined ? [] : [`  replay: ${command}`]),
   ].join("\n");
 }
 
@@ -84,13 +84,14 @@ function verdict({ variants, stopped }: FaultSearchResult, colours: Colours): st
     variants.reduce((sum, each) => sum + each[what], 0),
   ) as [number, number];
   const early = stopped ? " (stopped early)" : "";
-  if (runs === 0) return colours.yellow("Nothing was tried: it was stopped before any run was over.");
+  if (runs === 0)
+    return colours.yellow("Nothing was tested, because the search stopped before any run finished.");
   return failed === 0
-    ? colours.green(`Everything held in ${formatCount(runs)} runs${early}.`)
+    ? colours.green(`No failures in ${formatCount(runs)} runs${early}.`)
     : colours.red(`${formatCount(failed)} of ${formatCount(runs)} runs failed${early}.`);
 }
 
-/** Prose for the top of the scenario that shows it. */
+/** Returns the header comment of the scenario that reproduces a finding. */
 export function headingOf(found: FoundTrial, command: string): string[] {
   const { space, broken, original, run, attempts } = found;
   const where = space.variant === "base" ? "" : `, variant "${space.variant}"`;
@@ -99,8 +100,8 @@ export function headingOf(found: FoundTrial, command: string): string[] {
     `${titleOf(broken)}.`,
     ...detailsOf(broken),
     "",
-    `Found by \`${command}\`, run ${run}${where}, with ${drawn === 0 ? "no fault" : drawn === 1 ? "one fault" : `${drawn} faults`}. ${attempts === 0 ? "Not made small." : smallText(found)}`,
-    "`bokisim run` and the name of this file show it again.",
+    `Found by \`${command}\`, run ${run}${where}, with ${drawn === 0 ? "no fault" : drawn === 1 ? "one fault" : `${drawn} faults`}. ${attempts === 0 ? "Not shrunk." : smallText(found)}`,
+    "To replay it, pass this file to `bokisim run`.",
   ];
 }
 
@@ -113,7 +114,7 @@ function titleOf(broken: Broken): string {
     case "error":
       return "a run ends with an error";
     case "unsteady":
-      return "a run is not the same when it is made again";
+      return "two runs with the same seed differ (nondeterminism)";
   }
 }
 
@@ -131,9 +132,9 @@ function detailsOf(broken: Broken): string[] {
 function smallText({ trial: { faults, load } }: FoundTrial): string {
   const which =
     faults.length === 0
-      ? "It needs no fault"
+      ? "The smallest case has no faults"
       : faults.length === 1
-        ? "One fault does it"
-        : `${faults.length} faults do it`;
+        ? "The smallest case has one fault"
+        : `The smallest case has ${faults.length} faults`;
   return `${which}${load === 1 ? "" : `, at ${formatShare(load)} of the load`}.`;
 }

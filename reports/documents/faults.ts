@@ -15,14 +15,14 @@ import {
   textColumn,
 } from "../render/table-description.ts";
 
-/** Nothing was measured, or nothing can be said. */
+/** The cell for a value that is missing or unknown. */
 const NONE = "–";
 const NAMES_SHOWN_MAX = 2;
 
 /** Long enough for `crash any running worker of ComposePost`, and short enough for the terminal. */
 export const FAULT_NAME = { shortenTo: 39 } as const;
 
-/** Periods of one fault of the scenario, in all replications, by their label in the order of time. */
+/** Groups the fault periods of all replications by label, in order of first occurrence. */
 export function faultGroups(
   periods: readonly FaultPeriodResult[],
 ): readonly { readonly fault: string; readonly periods: readonly FaultPeriodResult[] }[] {
@@ -33,15 +33,15 @@ export function faultGroups(
   return [...groups].map(([fault, each]) => ({ fault, periods: each }));
 }
 
-/** What can be told apart: the occurrences of one fault by itself, or of the same faults together. */
+/** All episodes of one fault on its own, or of one combination of overlapping faults. */
 export interface EpisodeGroup {
-  /** The labels of its faults, as one. */
+  /** The labels of the group's faults, joined with " + ". */
   readonly fault: string;
   readonly episodes: readonly Episode[];
 }
 
 export function episodeGroups(periods: readonly FaultPeriodResult[]): EpisodeGroup[] {
-  // One order for all episodes, whichever of their faults came first.
+  // Order labels the same way in every episode, whichever of its faults started first.
   const labels = faultGroups(periods).map(({ fault }) => fault);
   const groups = groupBy(episodesOf(periods), (episode) =>
     labels.filter((label) => episode.periods.some(({ fault }) => fault === label)).join(" + "),
@@ -79,17 +79,17 @@ function lengthOf(group: readonly FaultPeriodResult[]): string {
   if (lengths.includes(null)) return "to the end";
   const known = lengths as number[];
   const isOne = known.every((each) => each === known[0]);
-  if (isOne) return known[0] === 0 ? "at once" : formatDuration(known[0]!);
+  if (isOne) return known[0] === 0 ? "instant" : formatDuration(known[0]!);
   return `${formatNanos(mean(known))} on average`;
 }
 
-/** The longest of all, with its operation. */
+/** Returns the longest recovery time, and the operation that had it. */
 function recoveryOf(group: readonly FaultPeriodResult[]): string {
   const alone = group.filter(({ togetherFromNanos }) => togetherFromNanos === undefined);
   if (alone.length === 0) return "overlaps";
   const all = alone.flatMap(({ operations }) => operations).filter(({ loadChanged }) => !loadChanged);
   const never = all.find(({ recovery }) => recovery.kind === "notRecovered");
-  if (never !== undefined) return `not by the end (${never.operation})`;
+  if (never !== undefined) return `not recovered (${never.operation})`;
   let longest: { readonly operation: string; readonly nanos: number } | undefined;
   for (const { operation, recovery } of all) {
     if (recovery.kind !== "recovered") continue;
@@ -98,7 +98,7 @@ function recoveryOf(group: readonly FaultPeriodResult[]): string {
   }
   if (longest === undefined) return NONE;
   if (longest.nanos > 0) return `${formatNanos(longest.nanos)} (${longest.operation})`;
-  return all.some(({ unserved }) => unserved !== undefined) ? NONE : "not felt";
+  return all.some(({ unserved }) => unserved !== undefined) ? NONE : "not affected";
 }
 
 /** Throughput and tail latency before, during and after each fault; means over its occurrences. */
@@ -125,7 +125,7 @@ export function impactTable({ periods }: FaultsResult): Table {
 export const STRETCHES = ["before", "during", "after"] as const;
 export type StretchName = (typeof STRETCHES)[number];
 
-/** A result of an earlier version has them only by when operations completed. */
+/** Returns the latencies of a period. Results from earlier versions group them only by completion time. */
 export const latenciesIn = (impact: Impact, stretch: StretchName): Latencies | null =>
   stretch === "before" ? impact.before : (impact.latencies ?? impact)[stretch];
 
@@ -153,7 +153,7 @@ const outagesTable = ({ outages }: FaultsResult): Table =>
 export const CHANGE_PHASES = ["detection", "seal", "next view"] as const;
 export type ChangePhase = (typeof CHANGE_PHASES)[number];
 
-/** How long each phase of a change took, in nanoseconds; undefined for one that did not come to its end. */
+/** Returns the duration of each phase of a view change in nanoseconds, or undefined if it never finished. */
 export function phasesOf(change: ViewChangeResult): Readonly<Record<ChangePhase, number | undefined>> {
   const between = (from: number | null, until: number | null): number | undefined =>
     from === null || until === null ? undefined : until - from;
@@ -164,7 +164,7 @@ export function phasesOf(change: ViewChangeResult): Readonly<Record<ChangePhase,
   };
 }
 
-/** Changes of the same view for the same reason, in all replications. */
+/** Groups the view changes of all replications by view and cause. */
 export function changeGroups(changes: readonly ViewChangeResult[]): readonly {
   readonly name: string;
   readonly cause: string;

@@ -1,4 +1,4 @@
-/** What a sweep over the load found: latency by load, and beside it what was measured of the real system. */
+/** Reports a load sweep: simulated latency by load, compared with any measurements of the real system. */
 
 import type { Estimate } from "../../experiments/run/result.ts";
 import { measuredAt, type SweepQuestion, type SweepResult } from "../../experiments/sweep/sweep.ts";
@@ -16,7 +16,7 @@ import {
 import { closeness } from "./measurements.ts";
 import { overloadSentence } from "./overload.ts";
 
-/** An operation, and which of its latencies are shown. */
+/** An operation, and the latency metrics to show for it. */
 export interface ShownOperation {
   readonly operation: string;
   readonly metrics: readonly SweepMetric[];
@@ -27,14 +27,17 @@ export interface LoadLatency {
   readonly operation: string;
   readonly metric: SweepMetric;
   readonly offeredPerSecond: number;
-  /** Undefined: not run yet, or never completed. */
+  /** Undefined if the point has not been run or the operation never completed. */
   readonly simulated: Estimate | undefined;
   readonly measuredNanos: number | undefined;
-  /** Of the simulated mean over the measured value. */
+  /** The relative error of the simulated mean against the measured value. */
   readonly difference: number | undefined;
 }
 
-/** What is asked for, or the medians and tails of all operations that were measured, or those of the usual operation. */
+/**
+ * Returns the requested metric if there is one. Otherwise returns p50, p99 and any measured percentiles of
+ * each operation that has measurements, or of the default operation if none has.
+ */
 export function shownOperations(
   { points }: SweepResult,
   { operation, metric, isAsked }: SweepQuestion,
@@ -69,7 +72,7 @@ export function loadLatencies(
 
 const isMeasured = ({ measuredNanos }: LoadLatency): boolean => measuredNanos !== undefined;
 
-/** `3,000/s`: as variants of published experiments are called. */
+/** Formats a load as `3,000/s`, which matches the variant names of the published scenarios. */
 const formatLoad = (perSecond: number): string =>
   `${perSecond < 100 ? Number(perSecond.toPrecision(3)) : formatCount(Number(perSecond.toPrecision(4)))}/s`;
 
@@ -101,7 +104,7 @@ const optional = (value: number | undefined, format: (value: number) => string):
 /** The cell of a point that has no value: it was not run, or the operation never completed. */
 export const missingCell = ({ runs }: SweepPoint): string => (runs.some((run) => run) ? "–" : "not run");
 
-/** The result in a few sentences, the first of which must do for who reads no other. */
+/** Summarises the sweep in a few sentences, the most important first. */
 export function loadSentences(result: SweepResult, question: SweepQuestion): string[] {
   const shown = shownOperations(result, question);
   const latencies = shown.flatMap((each) => loadLatencies(result, each));
@@ -118,7 +121,7 @@ function measuredSentences(latencies: readonly LoadLatency[]): string[] {
     (each): each is LoadLatency & { readonly difference: number } => each.difference !== undefined,
   );
   const missing = latencies.filter(isMeasured).length - compared.length;
-  const unfinished = missing === 0 ? [] : [`${missing} more that were measured have not been simulated yet.`];
+  const unfinished = missing === 0 ? [] : [`${missing} more measured latencies have not been simulated yet.`];
   const kinds = closeness(compared);
   if (kinds.length === 0) return unfinished;
   const furthest = kinds.map(({ of }) => {
@@ -131,14 +134,14 @@ function measuredSentences(latencies: readonly LoadLatency[]): string[] {
   const lowest = Math.min(...loads);
   const isBelow = latencies.some(({ offeredPerSecond }) => offeredPerSecond < lowest);
   return [
-    `Simulated latencies against measured ones: ${kinds.map(({ words }) => words).join(", ")}.`,
-    `The largest differences are ${furthest.join(" and ")}.`,
+    `Simulated vs. measured latency: ${kinds.map(({ words }) => words).join(", ")}.`,
+    `Largest differences: ${furthest.join(" and ")}.`,
     ...unfinished,
-    ...(isBelow ? [`Nothing was measured below ${formatLoad(lowest)}.`] : []),
+    ...(isBelow ? [`There are no measurements below ${formatLoad(lowest)}.`] : []),
   ];
 }
 
-/** Where nothing was measured: how latencies rise with the load. */
+/** Reports the latency at the lowest and the highest load, for sweeps without measurements. */
 function rise(result: SweepResult, shown: ShownOperation): string[] {
   return shown.metrics.flatMap((metric) => {
     const own = loadLatencies(result, { ...shown, metrics: [metric] }).filter(({ simulated }) => simulated);
@@ -155,6 +158,6 @@ function overloaded({ points }: SweepResult): string[] {
   const loads = points.filter(isShort).map(({ load }) => formatLoad(load!.offeredPerSecond));
   if (loads.length === 0) return [];
   const isFromThere = points.slice(points.findIndex(isShort)).every(isShort);
-  const where = loads.length > 1 && isFromThere ? `From ${loads[0]} on` : `At ${loads.join(", ")}`;
+  const where = loads.length > 1 && isFromThere ? `At ${loads[0]} and above` : `At ${loads.join(", ")}`;
   return [overloadSentence(where)];
 }

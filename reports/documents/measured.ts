@@ -1,15 +1,15 @@
-/** The measured value of an expectation, in the unit its expression asks for. */
+/** Formats the measured value of an expectation with the right unit. */
 
 import type { ExpectationResult } from "../../experiments/run/result.ts";
 import { formatNanos, formatNumber, formatPerSecond, formatShare } from "../render/format.ts";
 
 /**
- * A result holds the bare number: nanoseconds, per second or a share. Which of them follows from the expression
- * (`append.p50 < 2ms`, `append.throughput > 10k/s`, `storage.utilisation < 80%`): first from the unit of its bound, then
- * from the name of the metric.
+ * A result stores a bare number: nanoseconds, a rate or a fraction. The unit is inferred from the expression
+ * (`append.p50 < 2ms`, `append.throughput > 10k/s`, `storage.utilisation < 80%`), first from the unit of its
+ * bound and then from the name of its metric.
  */
 export function formatMeasured({ expression, measured }: ExpectationResult): string {
-  if (measured === null) return "nothing measured";
+  if (measured === null) return "no data";
   const bound =
     expression
       .split(/[<>=]+/)

@@ -1,16 +1,16 @@
-/** Published measurements beside what a run had: one table for the terminal and the page. */
+/** Compares published measurements of the real system with a run's results. */
 
 import type { ScenarioResult } from "../../experiments/run/result.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
 import { estimateNanos, formatDifference, formatNanos } from "../render/format.ts";
 import { estimateCell, numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 
-/** How close counts as close, as a share: medians are steadier than tails. */
+/** The relative error that counts as close. It is larger for tails, which are noisier than medians. */
 const KINDS = [
   { metrics: ["p50", "mean"], name: "medians and means", share: 0.1 },
   { metrics: ["p75", "p90", "p95", "p99", "p999"], name: "tails", share: 0.25 },
 ] as const;
-/** Of which there is but one metric, it has its own name. */
+/** The name to use if all comparisons in a group are of the same metric. */
 const NAMES: Readonly<Record<string, string>> = { p50: "medians", mean: "means", p99: "99th percentiles" };
 
 /** Compares the latencies measured on the real system with the simulated ones. */
@@ -27,7 +27,7 @@ export function measurementsTable(result: ScenarioResult): Table {
       textColumn(
         "latency",
         ({ operation, metric, clockErrorNanos }) =>
-          `${operation} ${shownMetric(metric)}${clockErrorNanos ? ", by two clocks" : ""}`,
+          `${operation} ${shownMetric(metric)}${clockErrorNanos ? ", measured across two clocks" : ""}`,
       ),
       numberColumn("published", ({ measuredNanos }) => formatNanos(measuredNanos)),
       numberColumn("simulated", ({ simulatedNanos }) => estimateCell(estimateNanos(simulatedNanos))),
@@ -40,16 +40,21 @@ export function measurementsTable(result: ScenarioResult): Table {
   );
 }
 
-/** `10 of 14 medians within 10 %, 13 of 14 99th percentiles within 25 %`; empty where nothing was measured. */
+/**
+ * Returns a summary such as `10 of 14 medians within 10%`, or an empty string if there are no measurements.
+ */
 export const measurementSummary = ({ variants }: ScenarioResult): string =>
   closeness(variants.flatMap(({ measurements = [] }) => measurements))
     .map(({ words }) => words)
     .join(", ");
 
-/** What is known of how far a simulated latency is from a measured one. */
+/** The relative error of a simulated latency. */
 type Compared = { readonly metric: string; readonly difference: number };
 
-/** Medians, and tails: how many of them are close, in words, and which there are. Without any of a kind that is left out. */
+/**
+ * Groups comparisons into medians and tails, and describes how many in each group are close. Empty groups are
+ * omitted.
+ */
 export function closeness<Each extends Compared>(
   all: readonly Each[],
 ): { readonly words: string; readonly of: readonly Each[] }[] {
@@ -59,7 +64,7 @@ export function closeness<Each extends Compared>(
     if (first === undefined) return [];
     const isOne = of.every(({ metric }) => metric === first.metric);
     const called = (isOne && NAMES[first.metric]) || name;
-    return [{ words: `${of.filter(isClose).length} of ${of.length} ${called} within ${100 * share} %`, of }];
+    return [{ words: `${of.filter(isClose).length} of ${of.length} ${called} within ${100 * share}%`, of }];
   });
 }
 

@@ -17,7 +17,7 @@ import { verdictCell } from "./variant-tables.ts";
 type Operation = VariantResult["operations"][number];
 type OperationColumn = ColumnOf<Operation>;
 
-const NO_OPERATIONS = { whenEmpty: "No operation completed in the measured time." };
+const NO_OPERATIONS = { whenEmpty: "No operation completed in the measured period." };
 /** Beyond this many rows, a brief comparison keeps only the main operation and those with expectations. */
 const COMPARED_ROWS_MAX = 12;
 

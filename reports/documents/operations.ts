@@ -1,4 +1,4 @@
-/** What a run measured of its operations, as a table for other programs. */
+/** The columns of `operations.csv` and `operations.parquet`. */
 
 import type { ScenarioResult } from "../../experiments/run/result.ts";
 import type { Column } from "../render/columns.ts";
@@ -11,14 +11,15 @@ const ESTIMATES = [
   "p99Nanos",
   "p999Nanos",
   "maxNanos",
-  // Last, because scripts may count the columns before them.
+  // These come last, because scripts may address the earlier columns by position.
   "p75Nanos",
   "p95Nanos",
 ] as const;
 
 /**
- * A row for each variant and operation. An estimate has three columns: its mean over the replications, and the ends of its 95 % interval,
- * `p99NanosLow` and `p99NanosHigh`, which are null with one replication.
+ * Returns one row per variant and operation. Each estimate has three columns: its mean over replications, and
+ * the bounds of its 95% confidence interval (such as `p99NanosLow` and `p99NanosHigh`), which are null for a
+ * single replication.
  */
 export function operationColumns({ scenario, variants }: ScenarioResult): Column[] {
   const rows = variants.flatMap((variant) => variant.operations.map((operation) => ({ variant, operation })));

@@ -1,3 +1,3 @@
-/** Latencies of what a system does not keep up with say how long the run was, and little else: told wherever they are shown or compared. */
+/** The warning that accompanies latencies of an overloaded system, which mostly reflect the run's length. */
 export const overloadSentence = (where: string): string =>
-  `${where} the simulated system does not serve all that is offered, and its latencies depend on the length of the run.`;
+  `${where} the system does not serve all offered requests, so its latencies depend on the length of the run.`;

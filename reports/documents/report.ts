@@ -1,4 +1,4 @@
-/** For programs: whatever was found out as files, as the commands write them. */
+/** The API for writing a result to files, in the same way as the commands do. */
 
 import type { CapacityResult } from "../../experiments/capacity/capacity.ts";
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
@@ -13,7 +13,7 @@ import { writeComparison } from "./comparison-page.ts";
 import { writeExplanation } from "./explain-page.ts";
 import { writeSpaceTime } from "./space-time-page.ts";
 
-/** What `report` writes: whatever the functions of this package answer with, but for states. */
+/** A result that `report` can write: that of any experiment in this package, except process states. */
 export type Reported =
   | ScenarioResult
   | ComparisonResult
@@ -22,15 +22,17 @@ export type Reported =
   | Explanation
   | SpaceTime;
 
-/** What a report looks like. */
+/** Options of `report`. */
 export interface ReportOptions {
-  /** Pictures also as PNG, for programs that want pixels. */
+  /** Also writes the charts as PNG. */
   readonly png?: boolean | undefined;
-  /** Of a sweep: what its charts show, such as `append.p99`. */
+  /** For a sweep, the metric that its charts show, such as `append.p99`. */
   readonly metric?: string | undefined;
 }
 
-/** Writes the data, a page that opens offline and its pictures to a directory; returns the path of the page. */
+/**
+ * Writes the data, a self-contained HTML page and the charts to a directory. Returns the path of the page.
+ */
 export async function report(
   result: Reported,
   directory: string,
@@ -51,7 +53,7 @@ export async function report(
       return writeSpaceTime(result, directory, pictures);
     default:
       throw new TypeError(
-        "this is nothing that there is a report of: what simulate, compare and others answer with is wanted",
+        "report: unsupported value. Expected the result of simulate, compare, sweep or another experiment.",
       );
   }
 }

@@ -1,4 +1,4 @@
-/** What a sweep over constants found: how far the result moves with each of them, and how far by chance. */
+/** Sensitivity analysis: how much each constant changes a metric, and whether the change is significant. */
 
 import type { SweepQuestion, SweepResult } from "../../experiments/sweep/sweep.ts";
 import { measuredIn } from "../../experiments/sweep/sweep.ts";
@@ -7,34 +7,45 @@ import { shownMetric } from "../../scenarios/format/metric-names.ts";
 import { formatDifference, formatShare } from "../render/format.ts";
 import { numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 
-/** How a metric changes, as a share of what it usually is. */
+/** The relative change in a metric when a constant is lowered and when it is raised. */
 export interface Moved {
   readonly less: number;
   readonly more: number;
-  /** Whether it is more than chance. */
+  /** Whether the change is statistically significant. */
   readonly isCertain: boolean;
 }
 
 export interface Sensitivity {
-  /** `request p99` */
+  /** The metric, such as `request p99`. */
   readonly name: string;
-  /** Changes up to this share may be chance; null: with one seed nobody knows, and none counts. */
+  /**
+   * The noise threshold, as a relative change. It is null with a single seed, and no change is then
+   * significant.
+   */
   readonly chance: number | null;
-  /** By constant; without those that were not run. */
+  /** The effect of each constant that has been run, by path. */
   readonly moved: ReadonlyMap<string, Moved>;
 }
 
-/** The median and the tail, or what was asked for. */
+/** Analyses the requested metric, or p50 and p99 by default. */
 export const sensitivities = (result: SweepResult, question: SweepQuestion): Sensitivity[] =>
   (question.isAsked ? [question.metric] : (["p50", "p99"] as const)).map((metric) =>
     sensitivityOf(result, question.operation, metric),
   );
 
-/** So many standard errors, as most constants have them, are no chance, also where dozens are looked at. */
+/**
+ * A significant change exceeds this many standard errors, pooled over all constants. The threshold is high
+ * because dozens of constants are tested.
+ */
 const ERRORS_MIN = 3;
-/** And so many of its own: seeds must agree. */
+/**
+ * A significant change also exceeds this many of the constant's own standard errors, so the seeds must agree.
+ */
 const OWN_ERRORS_MIN = 2;
-/** The median of the size of a normal error, in standard deviations. */
+/**
+ * The median absolute value of a standard normal variable, which converts a median error to a standard
+ * deviation.
+ */
 const MEDIAN_ERROR = 0.6745;
 
 type Pair = Pick<Moved, "less" | "more">;
@@ -45,7 +56,7 @@ function sensitivityOf({ points, over }: SweepResult, operation: string, metric:
   const found: { readonly path: string; readonly pairs: readonly Pair[] }[] = [];
   for (const [i, { path }] of over.entries()) {
     const [less, more] = [others[2 * i], others[2 * i + 1]];
-    // Seed by seed: what chance does to all three runs alike falls out.
+    // Pair the runs by seed, so that noise common to all three runs cancels out.
     const pairs = usual!.runs.flatMap((run, seed) => {
       const values = [valueIn(run), valueIn(less?.runs[seed]), valueIn(more?.runs[seed])];
       const [base, low, high] = values;
@@ -71,23 +82,23 @@ function sensitivityOf({ points, over }: SweepResult, operation: string, metric:
   };
 }
 
-/** From one seed to the next, in what is compared. */
+/** Estimates the noise in the effect from the differences between consecutive seeds. */
 const errorsOf = (pairs: readonly Pair[]): number[] =>
   pairs.slice(1).map((pair, i) => Math.abs(halfway(pair) - halfway(pairs[i]!)) / Math.SQRT2);
 
 const mean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
-/** What chance has done to the usual runs falls out. */
+/** The central difference, in which the noise of the baseline runs cancels out. */
 const halfway = ({ less, more }: Pair): number => (more - less) / 2;
 
-/** How far it moves, or 0 where that may be chance. */
+/** Returns the size of a constant's effect, or 0 if it is not significant. */
 function effectIn({ moved }: Sensitivity, path: string): number {
   const found = moved.get(path);
   return found?.isCertain ? Math.abs(halfway(found)) : 0;
 }
 
-/** Constants that move anything, those first that move it most. */
+/** Returns the constants with a significant effect on any metric, largest effect first. */
 export function movingConstants({ over }: SweepResult, all: readonly Sensitivity[]): string[] {
   const greatest = (path: string): number => Math.max(...all.map((each) => effectIn(each, path)));
   return over
@@ -113,17 +124,17 @@ export function sensitivityTable(result: SweepResult, question: SweepQuestion): 
   ]);
 }
 
-/** `20 %` */
+/** Formats the fraction by which the constants were varied, such as `20%`. */
 export const shareOf = ({ constants }: SweepResult): string =>
-  `${Number((100 * constants!.share).toFixed(1))} %`;
+  `${Number((100 * constants!.share).toFixed(1))}%`;
 
-/** `5us`; of what is drawn the first parameter, which says how much it is. */
+/** Abbreviates a setting's value, such as `5us`. A distribution is represented by one parameter. */
 function brief(written: string): string {
   if (!written.startsWith("{")) return written;
   const [, sigma] = /"median":[\d.]+,"sigma":([\d.]+)/.exec(written) ?? [];
   if (sigma !== undefined) return `sigma ${sigma}`;
   const [, amount] = /"(\d[\d.]*[a-zµ]+)"/.exec(written) ?? [];
-  return amount === undefined ? "drawn" : `~${amount}`;
+  return amount === undefined ? "random" : `~${amount}`;
 }
 
 const NAMED_MAX = 3;
@@ -138,18 +149,18 @@ export function sensitivitySentences(result: SweepResult, question: SweepQuestio
   const found = all.filter(({ moved }) => moved.size > 0);
   const share = shareOf(result);
   if (!found.some(({ chance }) => chance !== null))
-    return ["Each constant needs runs with two seeds: before, nobody knows which changes are chance."];
+    return ["Not enough runs yet. Testing significance needs at least two seeds for each constant."];
   const most = found.map((each) => {
     const paths = movingConstants(result, [each]).slice(0, NAMED_MAX);
-    if (paths.length === 0) return `No constant moves ${each.name} measurably.`;
+    if (paths.length === 0) return `No constant has a significant effect on ${each.name}.`;
     const told = paths.map((path, i) => {
       const change = formatDifference(each.moved.get(path)!.more);
-      return `${path} (${change}${i === 0 ? ` with ${share} more of it` : ""})`;
+      return `${path} (${change}${i === 0 ? ` when it is raised by ${share}` : ""})`;
     });
-    return `${capital(each.name)} hangs most on ${inWords(told)}.`;
+    return `${capital(each.name)} is most sensitive to ${inWords(told)}.`;
   });
   const chances = found.flatMap(({ name, chance }) =>
-    chance === null ? [] : [`${formatShare(chance)} of ${name}`],
+    chance === null ? [] : [`${formatShare(chance)} in ${name}`],
   );
   const none = over.length - movingConstants(result, all).length + constants!.unused.length;
   const isOverloaded = (index: number): boolean =>
@@ -157,18 +168,18 @@ export function sensitivitySentences(result: SweepResult, question: SweepQuestio
   const overloading = over.filter((_, i) => isOverloaded(2 * i + 2)).map(({ path }) => path);
   const overload = isOverloaded(0)
     ? "The system is overloaded"
-    : `With ${share} more of ${overloading.length > NAMED_MAX ? `any of ${overloading.length} constants` : overloading.join(" or ")} the system is overloaded`;
+    : `Raising ${overloading.length > NAMED_MAX ? `any of ${overloading.length} constants` : overloading.join(" or ")} by ${share} overloads the system`;
   return [
     most.join(" "),
     ...(isOverloaded(0) || overloading.length > 0
-      ? [`${overload}, and latencies depend on the length of the run.`]
+      ? [`${overload}, so latencies depend on the length of the run.`]
       : []),
-    `Changes of up to ${chances.join(" and ")} may be chance, and count as none.`,
-    ...(result.stopped ? [] : [`${none} other constants have no measurable effect here.`]),
+    `Changes of up to ${chances.join(" and ")} are within the noise and are shown as "none".`,
+    ...(result.stopped ? [] : [`${none} other constants have no significant effect in this scenario.`]),
     ...(constants!.variant === undefined
       ? []
       : [
-          `All this is so in the variant "${constants!.variant}", and may differ at another load; --variant names another.`,
+          `These results are for the variant "${constants!.variant}" and may differ at another load. Use --variant to select another.`,
         ]),
   ];
 }

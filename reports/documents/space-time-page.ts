@@ -1,4 +1,4 @@
-/** A space-time diagram as files: the data, a page that opens offline and can be zoomed, and a picture. */
+/** Writes the data, zoomable page and image of a space-time diagram. */
 
 import { join } from "node:path";
 import {
@@ -17,7 +17,7 @@ import { type PictureOptions, picture } from "../render/pictures.ts";
 
 export const spaceTimeJson = (diagram: SpaceTime): string => `${JSON.stringify(diagram, undefined, 2)}\n`;
 
-/** Writes space-time.json, .html and .svg; returns where the page is. */
+/** Writes space-time.json, .html and .svg, and returns the path of the page. */
 export async function writeSpaceTime(
   diagram: SpaceTime,
   directory: string,
@@ -29,7 +29,7 @@ export async function writeSpaceTime(
   return drawSpaceTime(diagram, name, pictures);
 }
 
-/** Writes NAME.svg and NAME.html; returns where the page is. */
+/** Writes `name`.svg and `name`.html, and returns the path of the page. */
 export async function drawSpaceTime(
   diagram: SpaceTime,
   name: string,
@@ -43,7 +43,7 @@ export async function drawSpaceTime(
   return `${name}.html`;
 }
 
-/** What is shown, in a sentence: `31 messages between 9 processes, 1.2 s to 1.201 s`. */
+/** Summarises a diagram, such as `31 messages between 9 processes: 1.2 s to 1.201 s`. */
 export function spaceTimeSentence({ messages, nodes, operation, fromNanos, untilNanos }: SpaceTime): string {
   const lost = messages.filter(({ arrivedNanos }) => arrivedNanos === null).length;
   const what = `${formatCount(messages.length)} messages between ${nodes.length} processes`;

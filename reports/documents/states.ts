@@ -1,4 +1,4 @@
-/** The state of a process, and what its steps changed, as text for the terminal. */
+/** Renders the state of a process and its changes for the terminal. */
 
 import pc from "picocolors";
 import type { Patch, Plain } from "../../experiments/explain/plain-state.ts";
@@ -6,7 +6,7 @@ import type { StateChange, States } from "../../experiments/explain/states.ts";
 import { showable } from "../../scenarios/format/characters.ts";
 import { formatCount } from "../render/format.ts";
 
-/** Of longer lists and maps the first and the last are shown. */
+/** Longer lists and maps are truncated to their first and last few entries. */
 const SHOWN_MAX = 12;
 const FIRST = 6;
 const LAST = 3;
@@ -32,7 +32,7 @@ export function renderStates(
   return `${lines.join("\n")}\n`;
 }
 
-/** When and what was taken in; then a line for each change. */
+/** Returns a line with the time and input of a step, followed by one line per change. */
 export function changeLines({ atNanos, inputs, patches }: StateChange): string[] {
   const what = inputs.map(({ kind, name, from }) =>
     from === null ? `${kind} ${name}` : `${name} from ${from}`,
@@ -43,7 +43,7 @@ export function changeLines({ atNanos, inputs, patches }: StateChange): string[]
   ].map(showable);
 }
 
-/** `live.17: + {…}`, `tail: 3 → 4`. */
+/** Formats a patch, such as `live.17: + {…}` or `tail: 3 → 4`. */
 function patchText({ op, path, value, was }: Patch): string {
   const at = path.length === 0 ? "the state" : path.join(".");
   const text = (each: Plain | undefined): string => (each === undefined ? "" : clipped(inline(each)));
@@ -60,10 +60,10 @@ function patchText({ op, path, value, was }: Patch): string {
 const clipped = (text: string): string =>
   text.length <= VALUE_LETTERS_MAX ? text : `${text.slice(0, VALUE_LETTERS_MAX - 1)}…`;
 
-/** In seconds to the nanosecond, as `--at` takes it. */
+/** Formats a time in seconds with nanosecond precision, in a form that `--at` accepts. */
 export const moment = (nanos: number): string => `${(nanos / 1e9).toFixed(9).replace(/0{1,6}$/, "")}s`;
 
-/** Whatever fits on a line is on one; the rest is a line for each field or element, further in. */
+/** Formats a value. An entry that does not fit on one line gets an indented line per field or element. */
 function stateLines(value: Plain, margin: string): string[] {
   if (typeof value !== "object" || value === null) return [`${margin}${inline(value)}`];
   return Object.entries(value).flatMap(([key, each]) => {
@@ -74,7 +74,7 @@ function stateLines(value: Plain, margin: string): string[] {
   });
 }
 
-/** As JSON, without what only machines need. */
+/** Formats a value like JSON, but without quotes. */
 function inline(value: Plain): string {
   if (typeof value !== "object" || value === null) return String(value);
   if (Array.isArray(value)) return `[${value.map(inline).join(", ")}]`;
@@ -91,7 +91,8 @@ function shortened(value: Plain): Plain {
   }
   if (typeof value !== "object" || value === null) return value;
   const pairs = Object.entries(value);
-  // Fields of a state have names; numbers and the like are keys of a map, of which there may be thousands.
+  // Keys that are not identifiers indicate a map, which can have thousands of entries. Named fields are all
+  // kept.
   const isMap = pairs.length > SHOWN_MAX && pairs.every(([key]) => !/^[a-zA-Z]\w*$/.test(key));
   if (!isMap) return Object.fromEntries(pairs.map(([key, each]) => [key, shortened(each)]));
   return Object.fromEntries([

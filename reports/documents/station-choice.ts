@@ -1,19 +1,21 @@
-/** Which of many stations a person needs to see: the busiest, with every role among them, grouped by role. */
+/** Selects the stations to show: the busiest ones, with every role represented. */
 
 import type { StationResult } from "../../experiments/run/result.ts";
 
 export interface StationChoice {
-  /** By role, the role with the busiest station first; within a role the busiest first. */
+  /** Grouped by role. Both the roles and the stations within a role are sorted busiest first. */
   readonly shown: readonly StationResult[];
   readonly omittedCount: number;
 }
 
-/** Chooses at most `limit` stations: the busiest of each role (as far as they fit), then the busiest of all. */
+/**
+ * Chooses at most `limit` stations: the busiest of each role (as far as they fit), then the busiest of all.
+ */
 export function chooseStations(stations: readonly StationResult[], limit: number): StationChoice {
   const busiestFirst = [...stations].sort(
     (a, b) => b.utilisation.mean - a.utilisation.mean || (a.station < b.station ? -1 : 1),
   );
-  // In the order in which the busiest station of each role appears, so that the role under pressure comes first.
+  // Order the roles by their busiest station, so that the role under the most pressure comes first.
   const roles = [...new Set(busiestFirst.map((station) => station.role))];
   const chosen = new Set(
     roles.map((role) => busiestFirst.find((station) => station.role === role)!).slice(0, limit),

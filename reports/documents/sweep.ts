@@ -1,4 +1,4 @@
-/** What a sweep found, as text for the terminal, and as rows. */
+/** The terminal report of a sweep, and the columns of its CSV and Parquet files. */
 
 import pc from "picocolors";
 import { effectsOf } from "../../experiments/sweep/effects.ts";
@@ -20,10 +20,10 @@ import { loadSentences, loadTable, missingCell, shownOperations } from "./load-s
 import { overloadSentence } from "./overload.ts";
 import { sensitivitySentences, sensitivityTable } from "./sensitivity.ts";
 
-/** More points are in the files. */
+/** The terminal shows this many points. The files have all of them. */
 const POINTS_SHOWN_MAX = 40;
 
-/** What a sweep has to say, whatever it varied. */
+/** The content of a sweep's report, for any kind of sweep. */
 export interface SweepAnswer {
   readonly title: string;
   readonly sentences: readonly string[];
@@ -34,14 +34,14 @@ export function answerOf(result: SweepResult, question: SweepQuestion): SweepAns
   const { scenario, constants } = result;
   if (isOverLoad(result)) {
     return {
-      title: `${scenario}: latency over the load`,
+      title: `${scenario}: latency vs. load`,
       sentences: [loadSentences(result, question).join(" ")],
       tables: shownOperations(result, question).map((shown) => loadTable(result, shown)),
     };
   }
   if (constants !== undefined) {
     return {
-      title: `${scenario}: which constants ${question.operation} latency hangs on`,
+      title: `${scenario}: sensitivity of ${question.operation} latency`,
       sentences: sensitivitySentences(result, question),
       tables: [sensitivityTable(result, question)],
     };
@@ -63,7 +63,7 @@ export function renderSweep(result: SweepResult, question: SweepQuestion, colour
     .filter(({ rows }) => rows.length > 0)
     .flatMap((table) => [textTable(firstRows(table, POINTS_SHOWN_MAX, "the files"), colours), ""]);
   const told = sentences.length === 0 ? [] : [...sentences.map((sentence) => paragraph(sentence)), ""];
-  // Of a grid the table is the answer, and the ranking an addition to it.
+  // For a grid sweep the table is the main result, so it comes before the ranking.
   const isGrid = !isOverLoad(result) && result.constants === undefined;
   return [
     colours.bold(title),
@@ -74,14 +74,12 @@ export function renderSweep(result: SweepResult, question: SweepQuestion, colour
   ].join("\n");
 }
 
-/** How much there is, and where it came from. */
+/** Returns the footnote: the number of points and seeds, and where the runs came from. */
 function factsOf(result: SweepResult): string {
   const { points, seeds, resumed, stopped, notContinued } = result;
   const facts = [
     `${points.length} point${points.length === 1 ? "" : "s"}, ${seeds.length} seed${seeds.length === 1 ? "" : "s"} each`,
-    ...(resumed > 0
-      ? [resumed === 1 ? "1 run was already there" : `${resumed} runs were already there`]
-      : []),
+    ...(resumed > 0 ? [resumed === 1 ? "1 saved run was reused" : `${resumed} saved runs were reused`] : []),
     ...(stopped
       ? [notContinued ? missingRuns(result) : "stopped early; run the same command to continue"]
       : []),
@@ -106,7 +104,7 @@ function pointsTable({ over, points }: SweepResult, question: SweepQuestion): Ta
   ]);
 }
 
-/** `At 6 of 30 points, such as cluster.nodes=1 boki.globalCut=2ms, the simulated system does not serve ...` */
+/** Returns a warning with the number of overloaded points and one example, if there are any. */
 function overloadedPoints({ over, points }: SweepResult): string[] {
   const overloaded = points.filter(({ runs }) => runs.some((run) => run?.shortfall));
   const [first] = overloaded;
@@ -120,7 +118,7 @@ function overloadedPoints({ over, points }: SweepResult): string[] {
   ];
 }
 
-/** Which field moves it most, where there are several. */
+/** Ranks the swept fields by their effect, if there are several. */
 export function effectSentences(result: SweepResult, question: SweepQuestion): string[] {
   const effects = effectsOf(result, question);
   if (effects.length < 2) return [];
@@ -130,11 +128,14 @@ export function effectSentences(result: SweepResult, question: SweepQuestion): s
     const sorted = [...levels].sort((a, b) => a.mean - b.mean);
     const [least, most] = [sorted[0]!, sorted.at(-1)!];
     const rank = i === 0 && range > 0 ? `${path} has the largest effect` : path;
-    return `${rank}: from ${told(least.mean)} at ${least.value} to ${told(most.mean)} at ${most.value}, ${(100 * range).toFixed(0)} % of the mean${bySeed !== null && bySeed.low! <= 0 ? "; this may be chance" : ""}.`;
+    return `${rank}: from ${told(least.mean)} at ${least.value} to ${told(most.mean)} at ${most.value}, a range of ${(100 * range).toFixed(0)}% of the mean${bySeed !== null && bySeed.low! <= 0 ? " (not significant)" : ""}.`;
   });
 }
 
-/** Which versions made the runs, and what is known of their agreement; nothing where all are of the version that tells of them. */
+/**
+ * Describes the bokisim versions that produced the runs and whether they agree. Returns nothing if all runs
+ * are from the current version.
+ */
 export function versionSentences(result: SweepResult): string[] {
   const { points, bokisimVersion, repeated = [], notContinued } = result;
   const counts = new Map<string, number>();
@@ -146,19 +147,17 @@ export function versionSentences(result: SweepResult): string[] {
   const [[first] = [bokisimVersion], ...others] = counts;
   const made =
     others.length > 0
-      ? `Runs by version of bokisim: ${[...counts].map(([version, count]) => `${count} by ${version}`).join(", ")}.`
-      : `The runs were made by bokisim ${first}.`;
+      ? `Runs by bokisim version: ${[...counts].map(([version, count]) => `${count} by ${version}`).join(", ")}.`
+      : `The runs were produced by bokisim ${first}.`;
   const held = repeated.map(
     ({ variant, settings, seed, bokisimVersion: of, repeatedBy, same }) =>
-      `${repeatedBy} repeated a run of ${of} (${[...(variant === undefined ? [] : [variant]), ...settings.map((each) => shortened(each, 50)), `seed ${seed}`].join(", ")}) and got ${same ? "the same digest" : "another digest, so it made no others"}.`,
+      `Version ${repeatedBy} repeated a run of ${of} (${[...(variant === undefined ? [] : [variant]), ...settings.map((each) => shortened(each, 50)), `seed ${seed}`].join(", ")}) and got ${same ? "the same digest" : "a different digest, so it added no runs"}.`,
   );
   return [
     ...(others.length > 0 || first !== bokisimVersion ? [made] : []),
     ...(others.length > 0 || notContinued === "model" ? held : []),
     ...(notContinued === "scenario"
-      ? [
-          `The scenario has changed since: these runs are of what it was, and ${bokisimVersion} made no others.`,
-        ]
+      ? [`The scenario has changed since these runs were saved, so version ${bokisimVersion} added no runs.`]
       : []),
   ];
 }
@@ -184,7 +183,9 @@ const UNIT_NAMES = {
   number: "",
 } as const;
 
-/** Values that are all quantities of one kind, as numbers to compute with; undefined for words. */
+/**
+ * Parses a field's values as numbers, if all are quantities of the same kind. Returns undefined otherwise.
+ */
 function numbersOf(
   written: readonly string[],
 ): { readonly unit: string; readonly byText: ReadonlyMap<string, number> } | undefined {
@@ -200,7 +201,7 @@ function numbersOf(
 
 const RUNS_AT_A_TIME = 20_000;
 
-/** The same, by so many runs at a time; all in one block unless there are more. */
+/** Splits `sweepColumns` into lazily built blocks of about `RUNS_AT_A_TIME` runs. */
 export function sweepBlocks(result: SweepResult): Blocks {
   const { points, seeds } = result;
   const size = Math.max(1, Math.floor(RUNS_AT_A_TIME / seeds.length));
@@ -210,7 +211,7 @@ export function sweepBlocks(result: SweepResult): Blocks {
   );
 }
 
-/** A row is one operation of one run; swept fields have their paths for names. */
+/** Returns one row per run and operation. The columns of swept fields are named after their paths. */
 export function sweepColumns(result: SweepResult): Column[] {
   const { over, seeds, points } = result;
   const rows = points.flatMap(({ values, runs }) =>
@@ -245,7 +246,7 @@ export function sweepColumns(result: SweepResult): Column[] {
     ...NANOS.map((name) => column(name, "DOUBLE", ({ operation }) => operation[name])),
     column("digest", "STRING", ({ run }) => run.digest),
     column("bokisimVersion", "STRING", ({ run }) => versionOf(run, result)),
-    // Last, because scripts may count the columns before them.
+    // These come last, because scripts may address the earlier columns by position.
     column("p75Nanos", "DOUBLE", ({ operation }) => operation.p75Nanos ?? null),
     column("p95Nanos", "DOUBLE", ({ operation }) => operation.p95Nanos ?? null),
   ];

@@ -1,11 +1,11 @@
-/** What happened in the run of a case, as a table for the terminal. */
+/** Renders the timeline of a replayed case as a terminal table. */
 
 import pc from "picocolors";
 import type { Happening } from "../../models/system/fuzz/happening.ts";
 import { firstRows, numberColumn, tableOf, textColumn } from "../render/table-description.ts";
 import { textTable } from "../render/text-table.ts";
 
-/** Of a case that was not made small the beginning. */
+/** Truncates the long timelines of cases that were not shrunk. */
 const SHOWN_MAX = 60;
 
 export function renderTimeline(timeline: readonly Happening[]): string {

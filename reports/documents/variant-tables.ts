@@ -43,7 +43,7 @@ export const verdictCell = (verdict: Verdict): Cell => VERDICT_CELLS[verdict];
 export function stationsTable({ stations }: VariantResult, limit = BUSIEST_STATIONS): Table {
   const { shown, omittedCount } = chooseStations(stations, limit);
   return tableOf(
-    omittedCount === 0 ? "Stations" : "The busiest stations",
+    omittedCount === 0 ? "Stations" : "Busiest stations",
     shown,
     [
       textColumn("role", ({ role }) => role, { groups: true, shortenTo: 14 }),
@@ -55,7 +55,7 @@ export function stationsTable({ stations }: VariantResult, limit = BUSIEST_STATI
         bar: utilisation.mean,
       })),
       numberColumn("queue", ({ queueLength }) => estimateCell(estimateNumber(queueLength))),
-      numberColumn("queue max", ({ queueLengthMax }) => formatCount(queueLengthMax)),
+      numberColumn("max queue", ({ queueLengthMax }) => formatCount(queueLengthMax)),
       numberColumn("mean wait", ({ waitMeanNanos }) => estimateCell(estimateNanos(waitMeanNanos)), {
         interval: "omitted",
       }),

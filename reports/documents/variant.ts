@@ -1,12 +1,12 @@
-/** What is said about a run or a variant in more than one place. */
+/** Descriptions of a run or variant that several reports share. */
 
 import type { ScenarioResult, SettledSeries, VariantResult } from "../../experiments/run/result.ts";
 import type { FoundWarmup } from "../../experiments/run/warmup.ts";
 import { formatDuration, formatSetting } from "../render/format.ts";
 
 /**
- * The operations of a variant that differ from each other: where all requests are of one kind, that kind says nothing that all
- * requests together do not say.
+ * Returns a variant's operations without duplicates. If all requests are of one type, that type repeats the
+ * `request` total and is omitted.
  */
 export function distinctOperations({
   operations,
@@ -22,10 +22,10 @@ export function distinctOperations({
   );
 }
 
-/** The operation that people ask of first, of those that variants have. */
+/** Returns the operation to list first: `request` or `append` if present, otherwise the first operation. */
 export function mainOperation({ variants }: Pick<ScenarioResult, "variants">): string | undefined {
   const all = variants.map(({ operations }) => operations.map(({ operation }) => operation));
-  // Where variants do different things, one that all of them have done.
+  // Prefer an operation that completed in every variant.
   const done = variants.map(({ operations }) => operations.filter(({ count }) => count > 0));
   const everywhere = all[0]?.filter((name) =>
     done.every((operations) => operations.some(({ operation }) => operation === name)),
@@ -34,26 +34,29 @@ export function mainOperation({ variants }: Pick<ScenarioResult, "variants">): s
   return ["request", "append"].find((each) => names.includes(each)) ?? names[0];
 }
 
-/** `boki.globalCut = 300us, cluster.storages = 5`; empty for a variant that changes nothing. What was measured has a table of its own. */
+/**
+ * Lists a variant's overrides, such as `boki.globalCut = 300us, cluster.storages = 5`. `measured` is omitted,
+ * because it has its own table.
+ */
 export const settingsText = (variant: VariantResult): string =>
   Object.entries(variant.settings)
     .filter(([path]) => !/^measured\b/.test(path))
     .map(([path, value]) => `${path} = ${formatSetting(value)}`)
     .join(", ");
 
-/** What the command line changed, as `--set` took it; a warm-up that was found is not of these. */
+/** Returns the `--set` overrides, without the one that records an automatically detected warm-up. */
 function givenSettings({ source, settled }: ScenarioResult): readonly string[] {
   const set = source?.set ?? [];
   return settled !== undefined && set.at(-1)?.startsWith("warmup=") === true ? set.slice(0, -1) : set;
 }
 
-/** `--set boki.globalCut=100us`; empty where the command line changed nothing. */
+/** Formats the command-line overrides, such as `--set boki.globalCut=100us`. Empty if there are none. */
 export const givenText = (result: ScenarioResult): string =>
   givenSettings(result)
     .map((each) => `--set ${each}`)
     .join(" ");
 
-/** All that a variant had otherwise than the file says: what it sets itself, and what the command line does. */
+/** Lists all overrides of a variant, both its own and those from the command line. */
 export function changedText(result: ScenarioResult, variant: VariantResult): string {
   const given = givenSettings(result).flatMap((each) => {
     const path = each.slice(0, each.indexOf("="));
@@ -62,7 +65,7 @@ export function changedText(result: ScenarioResult, variant: VariantResult): str
   return [settingsText(variant), ...given].filter((each) => each !== "").join(", ");
 }
 
-/** The name of the only variant, where there are others that were not run. */
+/** Names the variant if it was selected from several. Returns an empty list otherwise. */
 export function onlyVariant({ variants }: ScenarioResult): readonly string[] {
   const [only, ...others] = variants;
   return only === undefined || only.variant === "base" || others.length > 0
@@ -70,18 +73,21 @@ export function onlyVariant({ variants }: ScenarioResult): readonly string[] {
     : [`variant ${only.variant}`];
 }
 
-/** Why there is less than was asked for; empty where there is not. */
+/** Returns a notice if the run was stopped early, or else an empty string. */
 export const stoppedText = ({ stopped }: ScenarioResult): string =>
-  stopped === undefined ? "" : `Stopped early: ${stopped.runsDone} of ${stopped.runs} runs were made.`;
+  stopped === undefined ? "" : `Stopped early after ${stopped.runsDone} of ${stopped.runs} runs.`;
 
-/** How long was measured, and after what. */
+/** Describes the measured duration and the warm-up. */
 export function measuredText({ durationNanos, warmupNanos, settled, variants }: ScenarioResult): string {
   const text = `${formatDuration(durationNanos)} measured after ${warmupText({ nanos: warmupNanos, settled: settled ?? [] })}`;
   const own = variants.filter(({ settings }) => "duration" in settings || "warmup" in settings).length;
-  return own === 0 || variants.length === 1 ? text : `${text} (other times in ${own} of the variants)`;
+  return own === 0 || variants.length === 1 ? text : `${text} (overridden in ${own} of the variants)`;
 }
 
-/** `120 ms of warm-up (append p50 settled last)`; without what it was found from only its length. */
+/**
+ * Describes the warm-up. A detected one also names the series that settled last, as in `120 ms of warm-up
+ * (append p50 settled last)`.
+ */
 export function warmupText({ nanos, settled }: FoundWarmup): string {
   const text = `${formatDuration(nanos)} of warm-up`;
   const [first, ...others] = settled;

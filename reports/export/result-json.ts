@@ -2,8 +2,8 @@ import type { ScenarioResult } from "../../experiments/run/result.ts";
 import type { SweepResult } from "../../experiments/sweep/sweep.ts";
 
 /**
- * `result.json` and `sweep.json` as text, for people and programs. In parts, made when they are asked for: those of a large deployment, and of half a
- * million runs, are longer than a string can be, and would take more memory than the runs.
+ * Serialises `result.json` or `sweep.json` lazily, in chunks. The text for a large deployment or half a
+ * million runs exceeds the maximum string length, and would take more memory than the runs themselves.
  */
 export const resultJson = (result: ScenarioResult | SweepResult): Iterable<string> => ({
   *[Symbol.iterator]() {
@@ -18,11 +18,14 @@ export const resultJson = (result: ScenarioResult | SweepResult): Iterable<strin
   },
 });
 
-/** Each part is written for itself. */
+/** The chunk size. Each chunk is written separately. */
 const PART_LENGTH = 1_048_576;
 const INDENT = "  ";
 
-/** As `JSON.stringify` with an indent, except that a list of numbers has one line: with a line for each they would be most of the file. */
+/**
+ * Like an indented `JSON.stringify`, but keeps each array of numbers on one line. With one line per number,
+ * those arrays would make up most of the file.
+ */
 export function* jsonPieces(value: unknown, margin: string): Generator<string> {
   if (isShort(value)) {
     yield shortText(value);
@@ -48,7 +51,7 @@ export function* jsonPieces(value: unknown, margin: string): Generator<string> {
 
 const shortText = (value: unknown): string => JSON.stringify(value) ?? "null";
 
-/** Whether it stands on one line. */
+/** Whether the value is written on one line. */
 function isShort(value: unknown): value is string | number | boolean | null | undefined | readonly number[] {
   if (typeof value !== "object" || value === null) return true;
   if (Array.isArray(value)) return value.every((each) => typeof each === "number" || each === null);

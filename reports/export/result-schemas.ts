@@ -1,4 +1,4 @@
-/** The JSON Schemas of what the commands write, which `npm run docs` makes. */
+/** The JSON Schemas of the commands' output files, which `npm run docs` generates. */
 
 import { readFile } from "node:fs/promises";
 

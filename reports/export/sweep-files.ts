@@ -1,4 +1,4 @@
-/** Writes what a sweep found to a directory: Parquet, CSV, JSON, a page and its pictures. */
+/** Writes the data, page and charts of a sweep. */
 
 import { join } from "node:path";
 import { effectsOf } from "../../experiments/sweep/effects.ts";
@@ -17,7 +17,7 @@ import { figures, renderPage } from "../render/page.ts";
 import { type PictureOptions, writeWithPictures } from "../render/pictures.ts";
 import { resultJson } from "./result-json.ts";
 
-/** `sweep.parquet`, `sweep.csv`, `sweep.json`, `sweep.html` and `charts/*.svg` (and `.png`); returns the path of the page. */
+/** Writes `sweep.json`, `.csv`, `.parquet`, `.html` and `charts/`, and returns the path of the page. */
 export async function writeSweep(
   result: SweepResult,
   question: SweepQuestion,

@@ -1,12 +1,14 @@
 /**
- * Sampled operations as OpenTelemetry spans: an `ExportTraceServiceRequest` in OTLP's JSON encoding, as collectors and tools take it at
- * `/v1/traces` or from a file. A trace an operation: its root is the operation, the other spans are the steps on its critical path and
- * those that it caused, each a child of the step that caused it.
+ * Exports sampled operations as OpenTelemetry spans: an `ExportTraceServiceRequest` in OTLP's JSON encoding,
+ * which collectors accept at `/v1/traces` or from a file. Each operation is one trace, with the operation as
+ * its root span. The other spans are the steps on its critical path and the steps that it caused. Each span
+ * is a child of the step that caused it.
  *
- * Form: opentelemetry/proto/trace/v1/trace.proto, with the rules of "OTLP/HTTP, JSON Protobuf Encoding": ids as lower-case hexadecimal,
- * 64-bit integers as decimal strings, enumerations as numbers, names in lowerCamelCase.
+ * The format is opentelemetry/proto/trace/v1/trace.proto with the rules of "OTLP/HTTP, JSON Protobuf
+ * Encoding": IDs in lower-case hexadecimal, 64-bit integers as decimal strings, enums as numbers, and names
+ * in lowerCamelCase.
  *
- * Virtual time has no date, and tools expect one: it begins on 1 January 2000, 00:00 UTC, with the warm-up.
+ * Tools expect dates, so simulated time 0 (the start of the warm-up) maps to 1 January 2000, 00:00 UTC.
  */
 
 import type { SampledOperation, Trace, TracedProcess, TraceStep } from "../../scenarios/tracing/trace.ts";
@@ -17,7 +19,7 @@ const SERVER = 2;
 const CLIENT = 3;
 const STATUS_OK = 1;
 const STATUS_ERROR = 2;
-/** Roots are numbered apart from inputs: 2^63 and more. */
+/** Root span IDs start at 2^63, so that they cannot collide with the IDs of steps. */
 const ROOT = 2n ** 63n;
 
 interface Span {
@@ -88,7 +90,7 @@ function spansOf(trace: Trace, operation: SampledOperation, digest: string): Spa
           name: String(step.name),
           kind: step.kind === "message" ? SERVER : INTERNAL,
           startTimeUnixNano: unixNanos(step.nanos.onCore!),
-          // The step that completes the operation goes on, but what is known of it ends with the operation.
+          // Tracing stops when the operation completes, so the step that completes it has no recorded end.
           endTimeUnixNano: unixNanos(step.nanos.ended ?? Math.max(endNanos, step.nanos.onCore!)),
           attributes: attributesOf(step, trace.processes, onPath),
         },

@@ -1,10 +1,12 @@
 /**
- * A trace in the JSON form of Chrome's trace events, which Perfetto (https://ui.perfetto.dev) and chrome://tracing open: processes with
- * their threads as tracks, steps as slices, the sampled operations as spans of their own and as flows along their critical paths, faults
- * as instants and spans, lost messages as instants, and how many jobs wait in each process as a counter.
+ * Exports a trace as Chrome trace events in JSON, which Perfetto (https://ui.perfetto.dev) and
+ * chrome://tracing can open. Threads are tracks and steps are slices. Sampled operations are spans, with
+ * flows along their critical paths. Faults are instants and spans, lost messages are instants, and each
+ * process has a counter of its waiting jobs.
  *
- * Form: "Trace Event Format" (https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU). Times are microseconds,
- * here with three decimals, which is to the nanosecond.
+ * The format is "Trace Event Format"
+ * (https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU). Times are in
+ * microseconds, with three decimals for nanosecond precision.
  */
 
 import type { SampledOperation, Trace, TraceStep } from "../../scenarios/tracing/trace.ts";
@@ -18,9 +20,9 @@ interface TraceEvent {
   readonly [field: string]: unknown;
 }
 
-/** What is of no process: faults. Processes have their number and one more. */
+/** The pid of events that belong to no process, such as faults. A process's pid is its index plus one. */
 const RUN_PID = 0;
-/** Threads of a station in the numbers of tracks. */
+/** The number of track IDs reserved for the threads of each station. */
 const SERVERS_MAX = 1_000;
 
 export function perfettoJson(trace: Trace, digest: string, bokisimVersion: string): string {
@@ -43,7 +45,7 @@ export function perfettoJson(trace: Trace, digest: string, bokisimVersion: strin
     bokisimVersion,
     times: "since the start of the warm-up",
   };
-  // A line an event: a program that reads lines can find its way, and people can.
+  // One event per line, for readability and for line-oriented tools.
   const lines = events.map((event) => JSON.stringify(event)).join(",\n");
   return `{"displayTimeUnit":"ns","otherData":${JSON.stringify(otherData)},"traceEvents":[\n${lines}\n]}\n`;
 }
@@ -51,7 +53,7 @@ export function perfettoJson(trace: Trace, digest: string, bokisimVersion: strin
 const micros = (nanos: number): number => nanos / 1_000;
 const pidOf = (process: number): number => process + 1;
 
-/** The track of a step: its thread, numbered by station and thread within it. */
+/** Returns the track ID of a step, from its station and its thread within that station. */
 function tidOf({ thread, server }: TraceStep): number {
   return Math.max(0, thread) * SERVERS_MAX + Math.max(0, server) + 1;
 }
@@ -93,19 +95,23 @@ function namesOf({ processes, steps }: Trace): TraceEvent[] {
   ];
 }
 
-/** Steps that have run, in the order in which they began. */
+/** Returns the steps that ran, in order of their start. */
 function ran(steps: readonly TraceStep[]): TraceStep[] {
   return steps
     .filter(({ nanos }) => nanos.onCore !== undefined)
     .sort((a, b) => a.nanos.onCore! - b.nanos.onCore! || a.id - b.id);
 }
 
-/** A step from when it has a thread and a core to its end; what it had waited before is in its arguments. */
+/**
+ * Returns one slice per step, from when it got a thread and a core until its end. Its earlier waits are in
+ * the slice's arguments.
+ */
 function slicesOf({ steps, processes, untilNanos }: Trace): TraceEvent[] {
   const inOrder = ran(steps);
   const nextOn = new Map<string, number>();
   const ends = new Map<number, number>();
-  // A step of a process that crashes ends in any case; the next life may begin before that.
+  // A step keeps its scheduled end if its process crashes, and the next incarnation can start before then.
+  // Clip each step at the start of the next one on its track.
   for (const step of [...inOrder].reverse()) {
     const track = `${step.process}/${tidOf(step)}`;
     const { onCore, ended = Math.max(untilNanos, step.nanos.onCore!) } = step.nanos;
@@ -138,7 +144,7 @@ function slicesOf({ steps, processes, untilNanos }: Trace): TraceEvent[] {
 const difference = (to: number | undefined, from: number | undefined): number =>
   to === undefined || from === undefined ? 0 : to - from;
 
-/** An operation as a span of its client, and as a flow that leads from step to step of its path. */
+/** Returns a span for an operation on its client, and a flow along the steps of its critical path. */
 function operationEvents({ steps }: Trace, operation: SampledOperation): TraceEvent[] {
   const { name, process, startNanos, endNanos, outcome, path, phases } = operation;
   const pid = pidOf(process);
@@ -172,7 +178,7 @@ function stepById(steps: readonly TraceStep[], id: number): TraceStep | undefine
   return index.get(id);
 }
 
-/** How many jobs of each process wait for a thread or a core, wherever any do. */
+/** Returns counter events for the number of jobs in each process that wait for a thread or a core. */
 function waitingOf({ steps }: Trace): TraceEvent[] {
   const changes = new Map<number, [atNanos: number, by: number][]>();
   for (const { process, nanos } of ran(steps)) {
@@ -200,7 +206,7 @@ function waitingOf({ steps }: Trace): TraceEvent[] {
   });
 }
 
-/** Messages that nobody got, at the moment at which they were sent, in the process that sent them. */
+/** Returns an instant for each lost message, at its sender and send time. */
 function lostEvents({ steps, processes }: Trace): TraceEvent[] {
   return steps
     .filter(({ kind, nanos }) => kind === "message" && nanos.arrived === undefined)

@@ -1,11 +1,11 @@
-/** Types of fit.js for projects that do not check JavaScript and link a checkout. */
+/** Types of fit.js, for projects that link to a checkout and do not type-check JavaScript. */
 
 export function fitted(
   spec: object,
   widthPixels: number,
   textWidth: (text: string, sizePixels: number) => number,
   besidePixels?: number,
-  // biome-ignore lint/suspicious/noExplicitAny: a specification of Vega-Lite, which has no type of its own there.
+  // biome-ignore lint/suspicious/noExplicitAny: fit.js treats Vega-Lite specifications as untyped objects.
 ): any;
 
 export function distinctLabels(

@@ -1,6 +1,6 @@
 /**
- * Fits a chart to its width: a title in as many lines as it needs, legends in rows that end at the edge, and long names cut so that
- * no two look alike. Pages carry this file along and run it as it is; pictures are fitted by it too.
+ * Fits a chart to its width. It wraps the title, arranges legends in rows, and truncates long names while
+ * keeping them distinct. Pages embed this file unchanged, and the SVG renderer uses it too.
  *
  * @typedef {Record<string, any>} Plain A part of a Vega-Lite specification.
  * @typedef {(text: string, sizePixels: number) => number} TextWidth
@@ -8,13 +8,13 @@
 
 const TITLE_PIXELS = 15;
 const LABEL_PIXELS = 11;
-/** The symbol of an entry and the room around it. */
+/** The width of a legend entry's symbol and padding. */
 const ENTRY_PIXELS = 40;
 const LEGEND_CHANNELS = ["color", "strokeDash", "shape"];
 const NAMES_SHARE_MAX = 0.4;
 
 /**
- * The specification for a chart of `widthPixels`, of which title and legends leave `besidePixels` free.
+ * Returns the specification fitted to `widthPixels`. The title and legends leave `besidePixels` free.
  * @param {Plain} spec
  * @param {number} widthPixels
  * @param {TextWidth} textWidth
@@ -35,8 +35,8 @@ export function fitted(spec, widthPixels, textWidth, besidePixels = 0) {
 
 /**
  * @param {any} part
- * @param {{ widthPixels: number, headPixels: number, textWidth: TextWidth, legends: Map<string, number> }} room
- *   `headPixels`: of title and legends; `legends`: the width of each, by its field.
+ * @param {{ widthPixels: number, headPixels: number, textWidth: TextWidth, legends: Map<string, number> }}
+ * room `headPixels` is the width available to the title and legends. `legends` collects each legend's width.
  * @returns {any}
  */
 function fittedPart(part, room) {
@@ -72,7 +72,7 @@ function fittedPart(part, room) {
 }
 
 /**
- * The names of a channel for categories, if it has any.
+ * Returns the category names of a nominal channel, if it lists any.
  * @param {Plain} channel
  * @returns {string[] | undefined}
  */
@@ -82,7 +82,8 @@ function namesOf(channel) {
 }
 
 /**
- * Names with what is too long of them cut out: the middle, or, where names would look alike then, what they have in common.
+ * Truncates names to a width. It removes their middle or, if that would make two names identical, another
+ * part.
  * @param {readonly string[]} names
  * @param {number} limitPixels
  * @param {number} sizePixels
@@ -107,12 +108,12 @@ export function distinctLabels(names, limitPixels, sizePixels, textWidth) {
     const labels = all.map((name) => cut(name, headShare));
     if (isDistinct(labels)) return new Map(all.map((name, i) => [name, labels[i] ?? name]));
   }
-  // They differ in the middle only, or hardly: their numbers tell them apart, in the order of the legend or table.
+  // No truncation keeps the names distinct, so number them in the order of the legend or table.
   return new Map(all.map((name, i) => [name, fits(name) ? name : `${i + 1}: ${cut(name, 0.5)}`]));
 }
 
 /**
- * What writes labels instead of names, where they differ.
+ * Returns a Vega label expression that replaces names with their truncated labels, if any differ.
  * @param {readonly string[]} names
  * @param {Map<string, string>} labels
  * @returns {Plain}
@@ -134,7 +135,7 @@ function widestOf(texts, sizePixels, textWidth) {
 }
 
 /**
- * Lines of whole words.
+ * Wraps text at word boundaries.
  * @param {string} text
  * @param {number} widthPixels
  * @param {number} sizePixels

@@ -1,4 +1,4 @@
-/** Tables for other programs: the same columns as CSV and as Parquet. */
+/** Writes columns of data as CSV or Parquet. */
 
 import { isAscii } from "node:buffer";
 import { ByteWriter, ParquetWriter, schemaFromColumnData } from "hyparquet-writer";
@@ -6,16 +6,16 @@ import { ByteWriter, ParquetWriter, schemaFromColumnData } from "hyparquet-write
 export interface Column {
   readonly name: string;
   readonly type: "STRING" | "INT64" | "DOUBLE";
-  /** A row each; null where there is no value. */
+  /** One value per row, or null if it is missing. */
   readonly values: readonly (string | number | null)[];
 }
 
-/** Rows by so many at a time, made when it is their turn: those of half a million runs do not fit into memory together. */
+/** A table as lazily built blocks of rows. The rows of half a million runs do not fit in memory together. */
 export type Blocks = readonly (() => readonly Column[])[];
 
 /**
- * RFC 4180: titles first, then a line a row. Spreadsheets take a file for one of an older encoding unless a byte-order mark says otherwise; a few programs
- * take that for a letter, so it is there only where it matters.
+ * Returns RFC 4180 CSV with a header row. Spreadsheets assume a legacy encoding unless there is a byte-order
+ * mark, but some programs treat the mark as text. It is therefore added only if the data is not ASCII.
  */
 export const csvOf = (columns: readonly Column[]): string => [...csvParts([() => columns])].join("");
 
@@ -36,8 +36,8 @@ const isPlain = ({ name, type, values }: Column): boolean =>
   (type !== "STRING" || values.every((value) => value === null || isAscii(Buffer.from(String(value)))));
 
 /**
- * A spreadsheet takes text that begins like a formula for one, and runs it: an apostrophe before it says that it is text. Some take the wide signs of
- * East Asian keyboards as well, and some trim spaces first.
+ * Quotes a cell and prevents CSV injection: text that starts like a formula gets a leading apostrophe, so
+ * that spreadsheets do not execute it. Some spreadsheets also accept full-width signs or trim leading spaces.
  */
 function quoted(value: string | number): string {
   const text =

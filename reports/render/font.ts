@@ -1,11 +1,11 @@
 /**
- * The one font of pages and pictures: Inter (SIL Open Font License 1.1), its Latin part, which they carry along, so that they look
- * the same on every machine.
+ * The font of pages and images: the Latin subset of Inter (SIL Open Font License 1.1). It is embedded, so
+ * that they look the same on every machine.
  */
 
 import { readFileSync } from "node:fs";
 
-/** Read with this module: when pages are written, somebody may have updated the package. */
+/** Read at import time, because the package could be updated before the pages are written. */
 const FILES = {
   400: readFileSync(
     new URL("../../node_modules/@fontsource/inter/files/inter-latin-400-normal.woff2", import.meta.url),
@@ -15,18 +15,18 @@ const FILES = {
   ),
 };
 
-/** The file of a weight, WOFF2. */
+/** Returns the WOFF2 data of a weight. */
 export const fontData = (weight: keyof typeof FILES): Uint8Array => FILES[weight];
 
-/** CSS that brings the font along, some 32 KB for a weight. */
+/** Returns CSS that embeds one weight of the font, about 32 KB. */
 export function fontFace(weight: keyof typeof FILES): string {
   const data = Buffer.from(fontData(weight)).toString("base64");
   return `@font-face{font-family:Inter;font-weight:${weight};src:url(data:font/woff2;base64,${data}) format("woff2")}`;
 }
 
 /**
- * Advances of the weight 400 in thousandths of the size, from the space to the tilde, as a browser's `measureText` tells them for each letter
- * (a test asks one). Pictures are laid out by them where there is no browser.
+ * Advance widths of weight 400 in thousandths of an em, from the space to the tilde. They come from a
+ * browser's `measureText`, and a test checks them. Images use them for layout without a browser.
  */
 const ASCII_ADVANCES = [
   281, 288, 466, 633, 642, 982, 644, 300, 365, 365, 501, 662, 288, 460, 288, 360, 631, 407, 610, 618, 646,
@@ -45,10 +45,10 @@ const OTHER_ADVANCES: Readonly<Record<string, number>> = {
   µ: 586,
 };
 
-/** Of what is in neither table: wide enough for nearly all. */
+/** The width assumed for other characters, which is enough for nearly all of them. */
 const WIDE_ADVANCE = 750;
 
-/** How wide a text in the weight 400 is, without kerning, which takes off a percent or two. */
+/** Returns the width of text in weight 400. It ignores kerning, which would reduce the width by 1% to 2%. */
 export function textWidthPixels(text: string, sizePixels: number): number {
   let thousandths = 0;
   for (const letter of text) {

@@ -1,8 +1,8 @@
-/** Numbers as people read them: times, rates, sizes and shares in the unit that fits, and estimates with their interval. */
+/** Formats times, rates, sizes, percentages and estimates with suitable units. */
 
 import type { Estimate } from "../../experiments/run/result.ts";
 
-/** A unit to show a quantity in: the shown number is the value divided by `size`. */
+/** A display unit. The displayed number is the value divided by `size`. */
 export interface Unit {
   readonly size: number;
   readonly symbol: string;
@@ -28,7 +28,7 @@ const BYTES_UNITS: readonly Unit[] = [
   { size: 1, symbol: "B" },
 ];
 
-/** The largest unit that keeps the shown number at 1 or above; the smallest unit for 0 and for less than it. */
+/** Returns the largest unit in which the value is at least 1, or else the smallest unit. */
 function fittingUnit(units: readonly Unit[], value: number): Unit {
   const magnitude = Math.abs(value);
   return units.find((unit) => magnitude >= unit.size) ?? units.at(-1)!;
@@ -38,7 +38,7 @@ export const nanosUnit = (nanos: number): Unit => fittingUnit(NANOS_UNITS, nanos
 export const bytesUnit = (bytes: number): Unit => fittingUnit(BYTES_UNITS, bytes);
 const perSecondUnit = (perSecond: number): Unit => fittingUnit(PER_SECOND_UNITS, perSecond);
 
-/** Decimals that show `digits` significant digits of a number, without decimals that would be noise. */
+/** Returns the number of decimals needed to show `digits` significant digits. */
 function decimalsOf(shown: number, digits: number): number {
   if (shown === 0) return 0;
   return Math.max(0, digits - 1 - Math.floor(Math.log10(Math.abs(shown))));
@@ -49,52 +49,55 @@ function inUnit(value: number, unit: Unit, digits: number): string {
   return `${shown.toFixed(decimalsIn(unit, shown, digits))} ${unit.symbol}`;
 }
 
-/** A tenth of the smallest unit (a nanosecond, a byte) says nothing. */
+/** Nanoseconds and bytes are shown without decimals. */
 function decimalsIn(unit: Unit, shown: number, digits: number): number {
   const smallest = unit.symbol === "ns" || unit.symbol === "B";
   return Math.min(smallest ? 0 : 3, decimalsOf(shown, digits));
 }
 
-/** `1.095 ms` */
+/** Formats a measured time, such as `1.095 ms`. */
 export const formatNanos = (nanos: number): string => inUnit(nanos, nanosUnit(nanos), 4);
-/** A length of time that somebody chose, without zeros that would suggest a measurement: `10 s`, `1.5 ms` */
+/** Formats a configured duration without trailing zeros, such as `10 s` or `1.5 ms`. */
 export function formatDuration(nanos: number): string {
   const unit = nanosUnit(nanos);
   return `${Number((nanos / unit.size).toPrecision(6))} ${unit.symbol}`;
 }
-/** `46.13 k/s` */
+/** Formats a rate, such as `46.13 k/s`. */
 export const formatPerSecond = (perSecond: number): string => {
   const unit = perSecondUnit(perSecond);
   const shown = perSecond / unit.size;
   return `${shown.toFixed(decimalsOfRate(shown, 3))} ${unit.symbol}`;
 };
-/** What happens once in minutes has a rate as well: it is not rounded to none. */
+/** Rates below 1/s get two significant digits, so that they do not round to zero. */
 const decimalsOfRate = (shown: number, most: number): number =>
   Math.abs(shown) < 1 ? decimalsOf(shown, 2) : Math.min(most, decimalsOf(shown, 4));
-/** `1.50 MiB` */
+/** Formats a size, such as `1.50 MiB`. */
 export const formatBytes = (bytes: number): string => inUnit(bytes, bytesUnit(bytes), 3);
-/** `47.1 %`, `−0.3 %` */
+/** Formats a fraction as a percentage, such as `47.1%` or `−0.3%`. */
 export function formatShare(share: number): string {
   const size = Math.abs(share * 100).toFixed(1);
-  return `${share < 0 && size !== "0.0" ? "−" : ""}${size} %`;
+  return `${share < 0 && size !== "0.0" ? "−" : ""}${size}%`;
 }
-/** `+7.5 %`, `−0.3 %` */
+/** Formats a fraction as a signed percentage, such as `+7.5%`. */
 export const formatDifference = (share: number): string => `${share >= 0 ? "+" : ""}${formatShare(share)}`;
-/** `12,345,678`; by hand, because the first `toLocaleString` of a process takes 15 ms. */
+/** Formats a count, such as `12,345,678`. It avoids `toLocaleString`, whose first call takes 15 ms. */
 export const formatCount = (count: number): string =>
   String(Math.round(count)).replaceAll(/\B(?=(\d{3})+$)/g, ",");
-/** Numbers without a unit, such as a queue length: three significant digits. */
+/** Formats a unitless number, such as a queue length, with three significant digits. */
 export const formatNumber = (value: number): string => value.toFixed(Math.min(3, decimalsOf(value, 3)));
 
-/** An estimate as its mean and half the width of its interval, in the same unit; no interval with one replication. */
+/** A formatted estimate: its mean and its confidence interval, in the same unit. */
 export interface ShownEstimate {
   readonly mean: string;
-  /** `±0.012`, or `0 to 408` where little more is known than that it is not negative. */
+  /**
+   * A half-width such as `±0.012`, or `0 to 408` if the interval reaches zero. Null for a single replication.
+   */
   readonly interval: string | null;
 }
 
 function shownEstimate(estimate: Estimate, unit: Unit, decimals: number): ShownEstimate {
-  const mean = `${(estimate.mean / unit.size).toFixed(decimals)}${unit.symbol && ` ${unit.symbol}`}`;
+  const suffix = unit.symbol === "" || unit.symbol === "%" ? unit.symbol : ` ${unit.symbol}`;
+  const mean = `${(estimate.mean / unit.size).toFixed(decimals)}${suffix}`;
   if (estimate.low === null || estimate.high === null) return { mean, interval: null };
   if (estimate.low <= 0 && estimate.mean > 0)
     return { mean, interval: `0 to ${(estimate.high / unit.size).toFixed(decimals)}` };
@@ -107,7 +110,7 @@ export function estimateNanos(estimate: Estimate): ShownEstimate {
   return shownEstimate(estimate, unit, decimalsIn(unit, estimate.mean / unit.size, 4));
 }
 
-/** A latency of an operation; none where it never completed. */
+/** Formats a latency estimate, or a dash if the operation never completed. */
 export const estimateLatency = (estimate: Estimate, count: number): ShownEstimate =>
   count === 0 ? { mean: "–", interval: null } : estimateNanos(estimate);
 
@@ -122,12 +125,12 @@ export const estimateShare = (estimate: Estimate): ShownEstimate =>
 export const estimateNumber = (estimate: Estimate): ShownEstimate =>
   shownEstimate(estimate, { size: 1, symbol: "" }, Math.min(3, decimalsOf(estimate.mean, 3)));
 
-/** `1.095 ms ±0.012` */
+/** Joins a mean and its interval, as in `1.095 ms ±0.012`. */
 export const onOneLine = (shown: ShownEstimate): string =>
   shown.interval === null
     ? shown.mean
     : `${shown.mean} ${shown.interval.startsWith("±") ? shown.interval : `(${shown.interval})`}`;
 
-/** A setting's value as it stands in the scenario. */
+/** Formats a setting's value in scenario syntax. */
 export const formatSetting = (value: unknown): string =>
   typeof value === "string" ? value : JSON.stringify(value);

@@ -10,10 +10,10 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "'": "&#39;",
 };
 
-/** Text as HTML, in elements and in quoted attributes. */
+/** Escapes text for HTML elements and quoted attributes. */
 export const escaped = (text: string): string =>
   showable(text).replaceAll(/[&<>"']/g, (found) => ESCAPES[found]!);
 
-/** A card with a heading; nothing when there is nothing in it. */
+/** Returns a card with a heading, or an empty string if there is no content. */
 export const card = (title: string, content: string): string =>
   content === "" ? "" : `<div class="card"><h3>${escaped(title)}</h3>${content}</div>`;

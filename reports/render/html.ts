@@ -1,4 +1,4 @@
-/** The report as one HTML file that opens offline: tables, charts with tooltips, and everything they are made of. */
+/** Renders a run's report as a self-contained HTML page with tables and interactive charts. */
 
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { comparisonCharts, variantCharts } from "../charts/all.ts";
@@ -23,7 +23,7 @@ import { htmlTable, tableCard } from "./html-table.ts";
 import { card, escaped } from "./html-text.ts";
 import { figures, renderPage } from "./page.ts";
 
-/** With more variants their own charts would make a page of a hundred megabytes; the comparison says what matters. */
+/** With more variants, only the comparison is charted. Charts for each one could make the page 100 MB. */
 const CHARTED_VARIANTS_MAX = 16;
 /** The most stations that the page lists. `result.json` has all of them. */
 const STATIONS_LISTED_MAX = 400;
@@ -38,7 +38,7 @@ ${tableCard(measurementsTable(result))}
 ${variantSections(result, charts)}
 </main>
 <footer>
-<h2>What was run</h2>
+<h2>Reproducing this run</h2>
 ${tableCard(provenanceTable(result))}
 <p class="quiet facts">${escaped(`${result.file} · bokisim ${result.bokisimVersion} · the same scenario, seed and version give the same digests on every machine`)}</p>
 </footer>`;
@@ -65,7 +65,7 @@ function pageHeader(result: ScenarioResult): string {
 <h1>${escaped(result.scenario)}</h1>
 <p class="lead">${escaped(result.summary)}</p>
 <p class="quiet facts">${escaped(facts.join(" · "))}</p>
-${given === "" ? "" : `<p class="facts">changed: <code>${escaped(given)}</code></p>`}
+${given === "" ? "" : `<p class="facts">overrides: <code>${escaped(given)}</code></p>`}
 ${result.stopped === undefined ? "" : `<p class="bad">${escaped(stoppedText(result))}</p>`}
 <div class="verdict ${verdict}"><strong>${VERDICT_WORDS[verdict]}</strong><div>${lines.join("\n")}</div></div>
 ${result.variants.length === 1 ? warningsList(result.variants[0]!) : ""}
@@ -95,11 +95,11 @@ ${variantBody(result, variant, charted ? charts : undefined)}</details>`;
   });
   const note = charted
     ? ""
-    : `<p class="quiet">Charts of single variants are drawn for at most ${CHARTED_VARIANTS_MAX} variants; run one alone with --set to see its own.</p>`;
-  return result.variants.length === 0 ? "" : `<h2>Variants one by one</h2>\n${note}${sections.join("\n")}`;
+    : `<p class="quiet">Charts of individual variants are omitted when there are more than ${CHARTED_VARIANTS_MAX}. Run one with --variant to see its charts.</p>`;
+  return result.variants.length === 0 ? "" : `<h2>Results by variant</h2>\n${note}${sections.join("\n")}`;
 }
 
-/** Everything about one variant; without its charts when there is no list to add them to. */
+/** Renders one variant and appends its charts to `charts`. Without that list, it renders no charts. */
 function variantBody(result: ScenarioResult, variant: VariantResult, charts: Chart[] | undefined): string {
   const isOnly = result.variants.length === 1;
   return [

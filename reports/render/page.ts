@@ -1,4 +1,4 @@
-/** The frame of every report: one HTML file that opens offline, with the charts' data, tooltips and a table behind each chart. */
+/** The HTML shell of every report: one self-contained file with the chart data, libraries and font. */
 
 import { readFileSync } from "node:fs";
 import { type Chart, chartSpec } from "../charts/common/chart.ts";
@@ -8,7 +8,9 @@ import { escaped } from "./html-text.ts";
 
 const CHART_PADDING_PIXELS = 2;
 
-/** `body`: HTML, with places for the charts made by `figures` with the same list. */
+/**
+ * Renders a page. `body` is HTML whose chart placeholders come from calling `figures` with the same `charts`.
+ */
 export function renderPage(title: string, body: string, charts: readonly Chart[]): string {
   const slots: Readonly<Record<string, string>> = {
     title: escaped(`${title} · bokisim`),
@@ -19,11 +21,14 @@ export function renderPage(title: string, body: string, charts: readonly Chart[]
     fit: FIT.replaceAll(/^export /gm, ""),
     libraries: LIBRARIES.map(libraryScript).join("\n"),
   };
-  // One pass: what is filled in is never searched for slots again.
+  // A single pass, so that inserted content is never scanned for slots.
   return TEMPLATE.replaceAll(/\{\{(\w+)\}\}/g, (_, slot: string) => slots[slot]!);
 }
 
-/** Places for charts, which are added to the list of the page: a figure names its chart by the index in that list. */
+/**
+ * Returns placeholders for the `shown` charts and appends them to `charts`. Each refers to its chart by
+ * index.
+ */
 export function figures(shown: readonly Chart[], charts: Chart[]): string {
   if (shown.length === 0) return "";
   const elements = shown.map((chart) => {
@@ -36,12 +41,12 @@ export function figures(shown: readonly Chart[], charts: Chart[]): string {
   return `<div class="pairs">${elements.join("\n")}</div>`;
 }
 
-// Read with this module: when pages are written, somebody may have updated the package.
+// Read at import time, because the package could be updated before the pages are written.
 const textOf = (file: URL): string => readFileSync(file, "utf8");
 const TEMPLATE = textOf(new URL("../page/template.html", import.meta.url));
 const STYLE = textOf(new URL("../page/style.css", import.meta.url));
 const FIT = textOf(new URL("../page/fit.js", import.meta.url));
-/** What draws the charts in a browser. */
+/** The libraries that draw the charts in the browser. */
 const LIBRARIES = [
   new URL("../../node_modules/vega/build/vega.min.js", import.meta.url),
   new URL("../../node_modules/vega-lite/build/vega-lite.min.js", import.meta.url),
@@ -49,11 +54,11 @@ const LIBRARIES = [
 ].map(textOf);
 
 function libraryScript(source: string): string {
-  // In a string or a regular expression of the source `<\/script` means the same and does not end the element.
+  // In a string or regular expression, `<\/script` is equivalent and does not close the element.
   return `<script>${source.replaceAll(/<\/(script)/gi, "<\\/$1").replaceAll(/^\/\/# sourceMappingURL=.*$/gm, "")}</script>`;
 }
 
-/** Data in a script element: no `<` may stand in it, and JSON has an escape for that. */
+/** Serialises the charts for a script element. `<` is escaped, so that the data cannot close the element. */
 function chartsJson(charts: readonly Chart[]): string {
   const data = {
     charts: charts.map((chart) => ({

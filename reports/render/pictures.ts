@@ -1,4 +1,4 @@
-/** Charts as picture files: SVG always, PNG for programs that want pixels. */
+/** Writes charts as SVG and, optionally, PNG files. */
 
 import { readFileSync } from "node:fs";
 import { lstat, readdir, readFile, rm } from "node:fs/promises";
@@ -17,14 +17,17 @@ import { escaped } from "./html-text.ts";
 import { chartSvg } from "./svg.ts";
 
 export interface PictureOptions {
-  /** Also as PNG. */
+  /** Also writes the charts as PNG. */
   readonly png?: boolean | undefined;
 }
 
-/** Pixels of the file for each of the picture: sharp on dense screens and on paper. */
+/** PNGs have twice the chart's resolution, for high-density screens and print. */
 const PNG_SCALE = 2;
 
-/** `NAME.svg` and, if asked, `NAME.png`. `of`: the file of its data, where several commands have pictures in the same place. */
+/**
+ * Yields `name`.svg and, if requested, `name`.png. `of` names the chart's data file, which distinguishes the
+ * charts of commands that share a directory.
+ */
 export async function* picture(
   chart: Chart,
   name: string,
@@ -37,12 +40,18 @@ export async function* picture(
   else await removePng(name);
 }
 
-/** Tells a picture of ours from those that people keep in the same directory, also from copies of ours under other names. */
+/**
+ * Returns the marker that starts every generated SVG. It distinguishes them from the user's own files,
+ * including renamed copies.
+ */
 const beginningOf = (name: string, of?: string): string =>
   `<svg data-bokisim="${escaped(basename(name))}" ${of === undefined ? "" : `${OF}"${of}" `}`;
 const OF = "data-of=";
 
-/** Removes what `picture` made under the name, and nothing else. `of`: not if it is known to be of other data. */
+/**
+ * Removes the generated images with this name, but never a user's file. With `of`, it keeps images that
+ * belong to another data file.
+ */
 export async function removePicture(name: string, of?: string): Promise<void> {
   const svg = await readFile(`${name}.svg`, "utf8").catch(() => "");
   if (!svg.startsWith(beginningOf(name))) return;
@@ -52,16 +61,17 @@ export async function removePicture(name: string, of?: string): Promise<void> {
   await removePng(name);
 }
 
-/** Beside a new picture it would show an earlier run. */
+/** Removes a generated PNG, which would show an earlier run next to the new SVG. */
 async function removePng(name: string): Promise<void> {
   const png = await readFile(`${name}.png`).catch(() => undefined);
   if (png?.includes(SOFTWARE)) await rm(`${name}.png`, { force: true });
 }
 
 /**
- * Writes files to a directory, by their names, the data first, and to `charts/` the pictures of charts; returns the paths of the SVGs. Pages and pictures of
- * other data are removed as soon as the new data is there, so that what lies there belongs together, also where the rest cannot be written or the process
- * is killed. `onData`: to do the same for what others have written there.
+ * Writes `files` to a directory and the charts to its `charts/`, and returns the paths of the SVGs. The first
+ * file is the data. As soon as it is written, pages and images of earlier data are removed, so the directory
+ * stays consistent even if later writes fail or the process is killed. `onData` is called at that point, to
+ * remove other stale files.
  */
 export async function writeWithPictures(
   directory: string,
@@ -86,13 +96,14 @@ export async function writeWithPictures(
     await onData();
     if (before === undefined || isSame(before, data)) return;
     for (const name of others) await removeOwn(join(directory, name));
-    // There may be none, and whoever may not remove them is told when the new ones are written.
+    // Errors are ignored: the directory may not exist, and a permission error is reported when the new charts
+    // are written.
     await removeUndrawn().catch(() => {});
   };
   async function* all(): AsyncGenerator<[path: string, Content]> {
     for (const [name, make] of Object.entries(files)) {
       const file: [string, Content] = [join(directory, name), make()];
-      // Whatever happens while the others are made, the data is there.
+      // Write the data immediately, so that it survives a failure in rendering the other files.
       if (name === dataName) await replaceData(...file);
       yield file;
     }
@@ -119,25 +130,28 @@ function isSame(before: string, data: Content): boolean {
   return length === before.length;
 }
 
-/** What is a link, or protected, somebody has made so. */
+/** Removes a file, unless the user has made it a symlink or read-only. */
 async function removeOwn(path: string): Promise<void> {
   const found = await lstat(path).catch(() => undefined);
   if (found?.isFile() && (found.mode & 0o200) !== 0) await rm(path, { force: true });
 }
 
-/** Compressed in an installed package, of which it would be a third. */
+/** An installed package has this file compressed, because it would be a third of the package's size. */
 const WASM_FILE = new URL("../../node_modules/@resvg/resvg-wasm/index_bg.wasm", import.meta.url);
-/** Read with this module: when pictures are drawn, somebody may have updated the package. */
+/** Read at import time, because the package could be updated before the images are drawn. */
 const WASM = readFileSync(WASM_FILE);
 
 let loaded: Promise<void> | undefined;
 
-/** A chunk of a PNG that names the program, with its length and its checksum. */
+/** A PNG `tEXt` chunk (Software: bokisim) with its length and checksum, which marks generated files. */
 const SOFTWARE = Buffer.from("0000001074455874536f66747761726500626f6b6973696d29c2bc8a", "hex");
-/** The chunk that ends a PNG. */
+/** The size of the `IEND` chunk at the end of a PNG. */
 const END_BYTES = 12;
 
-/** The same bytes on every machine: the library is WebAssembly, and the font comes along. */
+/**
+ * Rasterises an SVG. The output is identical on every machine, because the renderer is WebAssembly and the
+ * font is bundled.
+ */
 export async function pngOf(svg: string): Promise<Uint8Array> {
   loaded ??= initWasm(WASM_FILE.pathname.endsWith(".br") ? brotliDecompressSync(WASM) : WASM);
   await loaded;

@@ -1,4 +1,4 @@
-/** Charts as SVG pictures, drawn without a browser. */
+/** Renders charts as SVG without a browser. */
 
 import * as vega from "vega";
 import { compile, type TopLevelSpec } from "vega-lite";
@@ -7,13 +7,14 @@ import { themeConfig } from "../charts/common/theme.ts";
 import { fitted } from "../page/fit.js";
 import { fontFace, textWidthPixels } from "./font.ts";
 
-/** What the library measures texts with, which its types leave out. */
+/** Vega's text measurement hook, which its type declarations omit. */
 interface TextMetrics {
   width: (item: { readonly fontSize?: number; readonly limit?: number }, text: unknown) => number;
 }
 
 const DEFAULT_SIZE_PIXELS = 11;
-// Without a canvas the library would guess, half as much again as it is. A text with a limit is cut there.
+// Without a canvas, Vega overestimates text widths by about 50%. Text with a `limit` is truncated to that
+// width.
 (vega as unknown as { readonly textMetrics: TextMetrics }).textMetrics.width = (
   { fontSize, limit },
   text,
@@ -27,8 +28,9 @@ const PADDING_PIXELS = 16;
 const INNER_PIXELS = WIDTH_PIXELS - 2 * PADDING_PIXELS;
 
 /**
- * Draws a chart for a light ground, which it brings along: it is readable wherever the file is shown. What Vega only warns about is a
- * mistake in a chart of ours, so it throws unless it is told not to: whoever waited for a run should have its pictures all the same.
+ * Renders a chart in the light theme with an opaque background, so that it is readable anywhere. A Vega
+ * warning indicates a bug in the chart and throws by default. Commands pass `strict: false`, so that users
+ * still get their charts after a long run.
  */
 export async function chartSvg(chart: Chart, { strict = true } = {}): Promise<string> {
   const logger = loggerOf(chart.name, strict);
@@ -40,7 +42,7 @@ export async function chartSvg(chart: Chart, { strict = true } = {}): Promise<st
     },
   );
   const view = new vega.View(vega.parse(spec), { renderer: "none", logger });
-  // Clip paths are numbered from a counter of the library; the same chart must be the same bytes.
+  // Vega numbers clip paths with a global counter. Resetting it makes the output deterministic.
   vega.resetSVGDefIds();
   try {
     return withFont(slender(await view.toSVG()));
@@ -52,7 +54,10 @@ export async function chartSvg(chart: Chart, { strict = true } = {}): Promise<st
 const withFont = (svg: string): string =>
   svg.replace(/^<svg [^>]*>/, (opened) => `${opened}<style>${fontFace(400)}</style>`);
 
-/** A picture has its title, its texts and a hundredth of a pixel; a label for each of thousands of marks would be most of the file. */
+/**
+ * Reduces the size of an SVG by rounding coordinates to 0.01 pixels and removing the ARIA label of each mark.
+ * With thousands of marks, those labels would be most of the file.
+ */
 function slender(svg: string): string {
   return svg
     .replaceAll(/ aria-label="[^"]*" role="graphics-symbol" aria-roledescription="[^"]*"/g, "")
@@ -62,7 +67,7 @@ function slender(svg: string): string {
     .replaceAll("></path>", "/>");
 }
 
-/** Layers for the pointer are invisible in a picture and would be most of the file. */
+/** Removes the hover layers, which are invisible in an image and would be most of the file. */
 function withoutHover(chart: Chart): Chart {
   const layers = chart.spec.layer as readonly { readonly name?: string }[] | undefined;
   if (layers === undefined) return chart;

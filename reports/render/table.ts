@@ -1,4 +1,4 @@
-/** The report on the terminal: what a person reads after a run, at most 110 columns wide. */
+/** Renders a run's report for the terminal, at most 110 columns wide. */
 
 import pc from "picocolors";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
@@ -21,9 +21,9 @@ import { firstRows, type Table } from "./table-description.ts";
 import { type Colours, paragraph, textTable } from "./text-table.ts";
 
 export interface TableOptions {
-  /** Whether escape sequences for colours may be written; the caller knows the terminal and NO_COLOR. */
+  /** Whether to use colour codes. The caller decides, based on the terminal and NO_COLOR. */
   readonly colour: boolean;
-  /** Everything that was measured, of each variant; otherwise what answers the question, in some 25 lines. */
+  /** Whether to show all measurements of each variant, instead of a summary of about 25 lines. */
   readonly details: boolean;
 }
 
@@ -32,7 +32,7 @@ const ROWS_SHOWN_MAX = 16;
 const VIOLATIONS_SHOWN_MAX = 3;
 const FAILURES_SHOWN_MAX = 8;
 
-/** Renders the whole report; ends with a line feed. */
+/** Renders the report, with a trailing newline. */
 export function renderTable(result: ScenarioResult, options: TableOptions): string {
   const colours = pc.createColors(options.colour);
   const { details } = options;
@@ -53,7 +53,7 @@ export function renderTable(result: ScenarioResult, options: TableOptions): stri
     }
   }
   show(measurementsTable(result));
-  if (!details) sections.push(colours.dim("  --details shows everything that was measured."));
+  if (!details) sections.push(colours.dim("  --details shows all measurements."));
   return `${sections.filter((section) => section !== "").join("\n\n")}\n`;
 }
 
@@ -72,7 +72,7 @@ function header(result: ScenarioResult, colours: Colours): string {
     colours.bold(result.scenario),
     ...(result.summary === "" ? [] : [paragraph(result.summary)]),
     colours.dim(paragraph(facts.join(" · "))),
-    ...(given === "" ? [] : [paragraph(`changed: ${given}`)]),
+    ...(given === "" ? [] : [paragraph(`overrides: ${given}`)]),
     ...(result.stopped === undefined ? [] : [colours.yellow(paragraph(stoppedText(result)))]),
   ].join("\n");
 }
@@ -105,7 +105,7 @@ const detailTables = (result: ScenarioResult, variant: VariantResult): Table[] =
   expectationsTable(variant),
 ];
 
-/** What no table may hide: failed expectations, violations and warnings, with the variant where there are several. */
+/** Lists failed expectations, violations and warnings. Each names its variant if there are several. */
 function failures(result: ScenarioResult, details: boolean, colours: Colours): string {
   const lines = result.variants.flatMap((variant) => {
     const where = result.variants.length > 1 ? ` in ${variant.variant}` : "";
@@ -118,9 +118,9 @@ function failures(result: ScenarioResult, details: boolean, colours: Colours): s
       ...firstViolations(variant).map(({ invariant, rule, atNanos, replication, message }) => {
         const count = variant.violationCounts[invariant] ?? 1;
         const times = count === 1 ? "once" : `${formatCount(count)} times`;
-        const first = `first at ${formatNanos(atNanos)} with seed ${variant.seeds[replication] ?? result.seed}`;
+        const first = `First at ${formatNanos(atNanos)} with seed ${variant.seeds[replication] ?? result.seed}`;
         return colours.red(
-          paragraph(`${invariant} violated ${times}${where}: ${rule}; ${first}: ${message}`),
+          paragraph(`${invariant} violated ${times}${where}: ${rule}. ${first}: ${message}`),
         );
       }),
       ...variant.warnings.map((warning) => colours.yellow(paragraph(`warning${where}: ${warning}`))),
@@ -128,14 +128,14 @@ function failures(result: ScenarioResult, details: boolean, colours: Colours): s
   });
   const shown = details ? lines : lines.slice(0, FAILURES_SHOWN_MAX);
   const more = lines.length - shown.length;
-  return [...shown, ...(more === 0 ? [] : [colours.dim(`  and ${more} more with --details`)])].join("\n");
+  return [...shown, ...(more === 0 ? [] : [colours.dim(`  and ${more} more (see --details)`)])].join("\n");
 }
 
 /** The first violation of each invariant. */
 const firstViolations = ({ violations }: VariantResult): VariantResult["violations"] =>
   violations.filter(({ invariant }, i) => violations.findIndex((each) => each.invariant === invariant) === i);
 
-/** By invariant: what it says, how often it was broken, and the first that were found. */
+/** Lists each violated invariant with its description, its count and its first few violations. */
 function violations(variant: VariantResult, result: ScenarioResult, colours: Colours): string {
   const invariants = [...new Set(variant.violations.map(({ invariant }) => invariant))];
   const seedOf = (replication: number): string => `seed ${variant.seeds[replication] ?? result.seed}`;
@@ -152,7 +152,7 @@ function violations(variant: VariantResult, result: ScenarioResult, colours: Col
           "    ",
         ),
       ),
-      ...(count > shown.length ? [colours.dim("    and so on; more in result.json")] : []),
+      ...(count > shown.length ? [colours.dim("    more in result.json")] : []),
     ];
   });
   return lines.join("\n");

@@ -57,7 +57,7 @@ function aligned(
     },
     style: { "padding-left": 0, "padding-right": 0, head: [], border: [] },
   });
-  // A tab in a name would shift what stands behind it.
+  // A tab in a name would misalign the following columns.
   for (const row of rows) table.push(row.map((cell) => cell.replaceAll("\t", " ")));
   return table
     .toString()
@@ -66,10 +66,10 @@ function aligned(
     .join("\n");
 }
 
-/** Not between a number and its unit. */
+/** Matches whitespace at which a line may break, which excludes the space between a number and its unit. */
 const BREAK = /(?<!\d)\s+|\s+(?!(?:[num]?s|[kMG]?\/s|%|[KMGT]?i?B)(?:\W|$))/;
 
-/** Breaks a paragraph between words to lines of at most 110 columns, each indented. */
+/** Wraps a paragraph into indented lines of at most 110 columns. */
 export function paragraph(text: string, indent = INDENT): string {
   const lines: string[] = [];
   let line = "";
@@ -83,14 +83,14 @@ export function paragraph(text: string, indent = INDENT): string {
   return [...lines, indent + line].join("\n");
 }
 
-/** Shortens a name that would break the columns in its middle: names of one family begin alike, and others end alike. */
+/** Shortens a name by removing its middle, because related names can share either a prefix or a suffix. */
 export function shortened(name: string, lengthMax: number): string {
   if (name.length <= lengthMax) return name;
   const kept = lengthMax - 1;
   return `${name.slice(0, Math.floor(kept / 2))}…${name.slice(name.length - Math.ceil(kept / 2))}`;
 }
 
-/** A name on as many lines as it needs: two that differ anywhere never look alike. */
+/** Wraps a name instead of shortening it, so that different names never look the same. */
 function wrapped(name: string, lengthMax: number): string {
   const lines: string[] = [];
   let line = "";

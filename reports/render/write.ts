@@ -1,4 +1,4 @@
-/** Writes a result to a directory: the data, the page and the pictures. */
+/** Writes the data, page and charts of a run. */
 
 import { open, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -18,8 +18,9 @@ export interface WrittenReport {
 }
 
 /**
- * Writes `result.json`, `operations.csv` and `.parquet`, `report.html` and `charts/*.svg` (and `.png`). With several variants the
- * pictures are those of the comparison. What other commands wrote there of another run is removed.
+ * Writes `result.json`, `operations.csv`, `operations.parquet`, `report.html` and `charts/`. With several
+ * variants, the charts are those of the comparison. Explanations, diagrams and traces of other runs are
+ * removed.
  */
 export async function writeReport(
   result: ScenarioResult,
@@ -46,11 +47,13 @@ export async function writeReport(
   };
 }
 
-/** What is written beside a report to explain its run: data, and mostly a page and a picture. */
+/** The base names of the files that `explain`, `spacetime` and `--trace` write next to a report. */
 const BESIDE = ["explanation", "space-time", "trace.perfetto", "trace.otlp"];
-/** The data begins with the digest of the run, and who made it. */
+/** The run's digest and the name "bokisim" appear within this many bytes from the start of those files. */
 const BEGINNING_BYTES = 16_384;
-/** OTLP has no place for either where there is no span. Nothing is lost with it, whichever run it is of. */
+/**
+ * An OTLP trace without spans has neither the digest nor the name. It holds no data, so it is safe to remove.
+ */
 const EMPTY_OTLP = '{"resourceSpans":[]}\n';
 
 async function removeOthers(directory: string, digests: readonly string[]): Promise<void> {
@@ -64,7 +67,7 @@ async function removeOthers(directory: string, digests: readonly string[]): Prom
   }
 }
 
-/** Empty where there is no such file. */
+/** Returns the start of a file, or an empty string if it cannot be read. */
 async function beginningOf(file: string): Promise<string> {
   try {
     const handle = await open(file);

@@ -1,4 +1,4 @@
-/** The page in a real browser: Debian's chromium, driven over its pipe. */
+/** Tests the report page in Debian's chromium, driven over a pipe. */
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -33,13 +33,13 @@ const BROWSER_FLAGS = [
 ];
 
 const present = existsSync(BROWSER_PATH);
-/** Where the tests decide about a change, a missing browser is a failure and no reason to skip. */
+/** In CI, a missing browser is a failure rather than a reason to skip. */
 const required = process.env.CI_REQUIRE_BROWSER === "1";
 if (!present && !required) {
   console.log(`Browser tests skipped: ${BROWSER_PATH} does not exist (apt-get install chromium).`);
 }
 
-/** Those that a page shows before anything in it is opened. */
+/** The charts that are visible before any section is expanded. */
 const shownCharts = (result: ScenarioResult) =>
   result.variants.length === 1 ? variantCharts(result, result.variants[0]!) : comparisonCharts(result);
 
@@ -56,7 +56,7 @@ describe.skipIf(!present && !required)("the page in a browser", () => {
     rmSync(directory, { recursive: true });
   });
 
-  /** Opens the page of a result from its file, waits until it is drawn, and collects what must not happen. */
+  /** Opens a result's page from a file, waits until it is drawn, and collects errors and network requests. */
   async function open(result: ScenarioResult, colorScheme: "light" | "dark" = "light") {
     const file = join(directory, "report.html");
     writeFileSync(file, renderHtml(result));
@@ -74,7 +74,7 @@ describe.skipIf(!present && !required)("the page in a browser", () => {
     return { page, troubles };
   }
 
-  /** How many of the charts that can be seen are drawn to a size at which something can be seen. */
+  /** Counts the visible charts that are drawn at a usable size. */
   const drawnCharts = (page: Page): Promise<{ drawn: number; all: number }> =>
     page.evaluate(`(() => {
       const figures = [...document.querySelectorAll("figure[data-chart]")]
@@ -97,13 +97,13 @@ describe.skipIf(!present && !required)("the page in a browser", () => {
       const count = shownCharts(result).length;
       expect(await drawnCharts(page)).toEqual({ drawn: count, all: count });
       expect(troubles).toEqual([]);
-      // Nothing sticks out to the right.
+      // Nothing overflows to the right.
       expect(await page.evaluate("document.documentElement.scrollWidth <= innerWidth")).toBe(true);
       await page.close();
     },
   );
 
-  test("shows numbers beside a name of any length", async () => {
+  test("keeps numbers visible next to a name of any length", async () => {
     const result = namedVariantsResult();
     const [first, ...others] = result.variants;
     const { page } = await open({
@@ -126,11 +126,11 @@ describe.skipIf(!present && !required)("the page in a browser", () => {
     await tooltip.waitFor();
     const text = await tooltip.textContent();
     expect(text).toContain("storage-3/io");
-    expect(text).toContain("75.3 % ±1.5");
+    expect(text).toContain("75.3% ±1.5");
     await page.close();
   });
 
-  test("offers charts to save and their data as a table", async () => {
+  test("offers to save each chart and shows its data as a table", async () => {
     const { page } = await open(quickstartResult());
     const figure = page.locator("figure").first();
     expect(await figure.locator(".vega-actions a").allTextContents()).toEqual([
@@ -144,7 +144,7 @@ describe.skipIf(!present && !required)("the page in a browser", () => {
     await page.close();
   });
 
-  test("saves each chart with its font, its data as CSV, and a specification that draws it again", async () => {
+  test("saves a chart as SVG with its font, as CSV, and as a specification that redraws it", async () => {
     const { page, troubles } = await open(quickstartResult(), "dark");
     const saved = async (entry: string): Promise<{ readonly name: string; readonly text: string }> => {
       const menu = page.locator('figure[aria-label^="Messages by kind"] .vega-actions');
@@ -174,7 +174,7 @@ describe.skipIf(!present && !required)("the page in a browser", () => {
     await page.close();
   });
 
-  test("draws the charts of a variant when it is opened", async () => {
+  test("draws a variant's charts when its section is expanded", async () => {
     const result = namedVariantsResult();
     const { page, troubles } = await open(result);
     await page.locator("details.variant > summary").first().click();
@@ -186,7 +186,7 @@ describe.skipIf(!present && !required)("the page in a browser", () => {
     await page.close();
   });
 
-  test("follows a change between light and dark", async () => {
+  test("follows a switch between the light and dark themes", async () => {
     const { page, troubles } = await open(quickstartResult(), "light");
     const titleColour = () =>
       page.evaluate('document.querySelector("svg.marks .role-title-text text").getAttribute("fill")');
@@ -198,16 +198,16 @@ describe.skipIf(!present && !required)("the page in a browser", () => {
     await page.close();
   });
 
-  test("has texts in the font that it brings along, as wide as pictures are laid out for", async () => {
+  test("uses the embedded font, whose text widths match those used for images", async () => {
     const { page } = await open(quickstartResult());
     const texts = [
       "storage-1/io",
-      "1,204.5 us · 13.0 %",
+      "1,204.5 us · 13.0%",
       "virtual time (s)",
       "Utilisation of each station",
       "±3 µs – 4 −5",
     ];
-    // As text: these tests are compiled without the types of a browser.
+    // Passed as a string, because these tests are compiled without DOM types.
     const [known, ...widths] = (await page.evaluate(`(() => {
       const context = document.createElement("canvas").getContext("2d");
       context.font = "40px Inter";

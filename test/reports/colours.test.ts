@@ -5,7 +5,7 @@ import { COLOURS_COUNT } from "../../reports/charts/common/theme.ts";
 
 const KNOWN = ["append", "readPrev", "readNext", "checkTail", "trim", "request"];
 
-test("an operation of the log has the same colour whatever else a report has", () => {
+test("a log operation has the same colour in every report", () => {
   const operations = fc.uniqueArray(fc.constantFrom(...KNOWN, "call a", "call b", "request x"));
   fc.assert(
     fc.property(operations, (names) => {
@@ -18,7 +18,7 @@ test("an operation of the log has the same colour whatever else a report has", (
   );
 });
 
-test("operations have colours of their own as long as there are any", () => {
+test("operations get distinct colours until the palette is used up", () => {
   const names = fc.uniqueArray(fc.stringMatching(/^[a-z]{1,9}$/), { maxLength: 20 });
   fc.assert(
     fc.property(names, (operations) => {

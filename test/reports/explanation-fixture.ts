@@ -1,4 +1,4 @@
-/** An explanation, made up: no run is needed to test what is made of one. */
+/** A synthetic explanation, so that its reports can be tested without a run. */
 
 import type { ExplainedPiece, Explanation } from "../../scenarios/tracing/explanation.ts";
 

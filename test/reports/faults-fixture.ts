@@ -1,4 +1,4 @@
-/** What faults did, built by formula, for the tests of what is shown of it. */
+/** Synthetic fault results for testing reports. */
 
 import type { Impact, Stretch } from "../../experiments/faults/impact.ts";
 import type { FaultPeriodResult, FaultsResult, ScenarioResult } from "../../experiments/run/result.ts";
@@ -52,7 +52,10 @@ const period = (
 
 const storages = ["storage-1", "storage-2", "storage-3"];
 
-/** A crash that took two seconds to get over, a fault of all storage nodes, pauses at random, and an order, in two replications. */
+/**
+ * Two replications with a crash that took two seconds to recover from, a fault of all storage nodes, random
+ * pauses, and a requested reconfiguration.
+ */
 export const faults: FaultsResult = {
   periods: [0, 1].flatMap((replication) => [
     period(replication, "crash primary", ["sequencer-1"], 3 * SECOND, null, {

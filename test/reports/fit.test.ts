@@ -1,4 +1,4 @@
-/** What fits charts to their width, in pages and pictures. */
+/** Tests fitting charts to their width. */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -6,8 +6,8 @@ import { distinctLabels, fitted } from "../../reports/page/fit.js";
 
 const letters = (text: string): number => text.length;
 
-describe("names that are cut", () => {
-  test("lose their middle, or what they have in common", () => {
+describe("truncated names", () => {
+  test("lose their middle or their common part", () => {
     const cut = (names: string[], limit: number) => [...distinctLabels(names, limit, 1, letters).values()];
     expect(cut(["short", "a rather long name"], 9)).toEqual(["short", "a ra…name"]);
     expect(cut(["cut every 100us, no cache", "cut every 200us, no cache"], 14)).toEqual([
@@ -16,7 +16,7 @@ describe("names that are cut", () => {
     ]);
   });
 
-  test("never look alike, whatever they are", () => {
+  test("are always distinct", () => {
     const name = fc.stringMatching(/^[ab ]{1,40}$/).map((text) => text.trim() || "a");
     fc.assert(
       fc.property(
@@ -39,17 +39,17 @@ describe("a chart", () => {
   const spec = { title: "A title of several words", layer: [{ encoding: { color } }] };
   const at = (width: number) => fitted(spec, width, (text, size) => (text.length * size) / 2);
 
-  test("has its title in as many lines as it needs", () => {
+  test("wraps its title", () => {
     expect(at(600).title).toEqual(["A title of several words"]);
     expect(at(100).title).toEqual(["A title of", "several words"]);
   });
 
-  test("has a legend in as many columns as there is room for", () => {
+  test("has as many legend columns as fit", () => {
     expect(at(600).layer[0].encoding.color.legend.columns).toBe(2);
     expect(at(200).layer[0].encoding.color.legend.columns).toBe(1);
   });
 
-  test("is not changed itself", () => {
+  test("is not mutated", () => {
     const before = structuredClone(spec);
     at(100);
     expect(spec).toEqual(before);

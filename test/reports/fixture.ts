@@ -1,4 +1,4 @@
-/** Results as a run leaves them, built by formula: no run is needed to test what is made of one. */
+/** Synthetic results, so that reports can be tested without a run. */
 
 import type {
   AnatomyResult,
@@ -18,7 +18,7 @@ const estimate = (mean: number, relativeWidth = 0.011): Estimate => ({
   high: mean * (1 + relativeWidth),
 });
 
-/** A lognormal-looking distribution by its median and p99, with a heavy last thousandth. */
+/** A roughly lognormal distribution with the given median and p99, and a heavy tail beyond p99.9. */
 function operation(
   name: string,
   count: number,
@@ -123,7 +123,7 @@ const APPEND_PHASES: AnatomyResult = {
   ],
 };
 
-/** A wobble without randomness: fixtures must not differ between runs. */
+/** Deterministic noise, because fixtures must be the same in every test run. */
 const wobble = (index: number, phase: number): number =>
   Math.sin(index * 1.7 + phase) * Math.cos(index * 0.61 + phase * 3);
 
@@ -152,7 +152,7 @@ function variant(name: string, settings: Record<string, unknown>, load: number):
     operations,
     stations: allStations,
     bottleneck:
-      "The I/O threads of the storage nodes are the busiest stations (storage-3/io, 75.3 % busy); nothing is at its limit.",
+      "The I/O threads of the storage nodes are the busiest stations (storage-3/io, 75.3% busy); nothing is at its limit.",
     messages: [
       {
         kind: "replicate",
@@ -267,7 +267,10 @@ function result(variants: readonly VariantResult[]): ScenarioResult {
 /** One variant of a cluster that serves three operations, three replications. */
 export const quickstartResult = (): ScenarioResult => result([variant("base", {}, 1)]);
 
-/** One variant that broke an invariant, missed an expectation and never became steady; one replication. */
+/**
+ * One variant with one replication, which violated an invariant, failed an expectation and never reached
+ * steady state.
+ */
 export function failedResult(): ScenarioResult {
   const base = variant("base", {}, 2);
   const single = <T>(value: T): T =>
@@ -289,12 +292,12 @@ export function failedResult(): ScenarioResult {
         },
       ],
       violationCounts: { A3: 3 },
-      warnings: ["append never reached a steady state: throughput still rose by 12 % in the last quarter"],
+      warnings: ["append never reached a steady state: throughput still rose by 12% in the last quarter"],
     },
   ]);
 }
 
-/** Nothing completed, nothing was sent. */
+/** A run in which nothing completed and nothing was sent. */
 export function emptyResult(): ScenarioResult {
   return result([
     {
@@ -312,7 +315,7 @@ export function emptyResult(): ScenarioResult {
   ]);
 }
 
-/** Variants of which one never completed an operation that the other did. */
+/** Two variants, of which only one completed a certain operation. */
 export function idleResult(): ScenarioResult {
   const idle = (each: OperationResult): OperationResult => {
     const none = { mean: 0, low: null, high: null };
@@ -334,7 +337,7 @@ export function idleResult(): ScenarioResult {
   return result([busy, { ...still, operations: still.operations.map(idle) }]);
 }
 
-/** Variants along one quantity: `300us`, `600us`, ... */
+/** Variants that differ in one quantity: `300us`, `600us`, ... */
 export const quantityVariantsResult = (count: number): ScenarioResult =>
   result(
     Array.from({ length: count }, (_, index) =>
@@ -346,7 +349,7 @@ export const quantityVariantsResult = (count: number): ScenarioResult =>
     ),
   );
 
-/** Variants that are different things and not points on a line. */
+/** Variants that cannot be ordered along one quantity. */
 export const namedVariantsResult = (): ScenarioResult =>
   result([
     variant("local index", { "boki.remoteIndexShare": "0%", "boki.engineCache": false }, 1),

@@ -1,4 +1,6 @@
-/** The pages of everything but runs in a real browser: Debian's chromium, as the report's (browser.test.ts). */
+/**
+ * Tests the pages of commands other than `run` in Debian's chromium. browser.test.ts covers the run report.
+ */
 
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -47,7 +49,7 @@ const DIAGRAM: SpaceTime = {
   faults: [{ fault: "pause engine-1", node: 1, fromNanos: 1_150_000, untilNanos: 1_200_000 }],
 };
 
-/** Opens a page from a file; what must not happen is in the list. */
+/** Opens a page from a file and collects errors and network requests. */
 async function opened(
   html: string,
   colorScheme: "light" | "dark",
@@ -96,7 +98,7 @@ describe.skipIf(!present && !required)("the page of an explanation", () => {
 });
 
 describe.skipIf(!present && !required)("the page of a space-time diagram", () => {
-  test.each(["light", "dark"] as const)("is drawn in %s, offline, and time can be stretched", (colorScheme) =>
+  test.each(["light", "dark"] as const)("is drawn in %s, offline, and can be zoomed", (colorScheme) =>
     opened(spaceTimeHtml(DIAGRAM), colorScheme, async (page) => {
       const svg = page.locator("figure svg.marks");
       expect(await svg.count()).toBe(1);
@@ -118,12 +120,12 @@ describe.skipIf(!present && !required)("the page of a space-time diagram", () =>
 const COMPARISON = comparisonOf({ mean: -0.23, low: -0.27, high: -0.19 });
 const CAPACITY = capacityOf(capacityVariant("A", 2_000, ["request"]), capacityVariant("B", 900, ["request"]));
 
-describe.skipIf(!present && !required)("the pages of questions", () => {
+describe.skipIf(!present && !required)("the pages of experiments", () => {
   test.each([
     ["a comparison", renderComparisonPage(COMPARISON), 3, "append p99 in each", "1.900 ms"],
     ["a sweep", renderSweepPage(SWEEP, QUESTION), 3, "append p99 by", "2.100 ms ±1.271"],
     ["a capacity search", renderCapacityPage(CAPACITY), 2, "Latency over", "500.0 us"],
-  ] as const)("draw %s offline, with the number under the pointer", (_, html, charts, chart, value) =>
+  ] as const)("draw %s offline, with tooltips", (_, html, charts, chart, value) =>
     opened(html, "dark", async (page) => {
       expect(await page.locator("figure svg.marks").count()).toBe(charts);
       expect(await page.evaluate("document.documentElement.scrollWidth <= innerWidth")).toBe(true);
@@ -160,7 +162,7 @@ describe.skipIf(!present && !required)("on a phone", () => {
   );
 });
 
-/** Texts of drawn charts that are cut off at an edge, and titles that reach under the menu in the corner. */
+/** Finds chart text that is clipped at an edge, and titles that extend under the chart's menu. */
 const TEXTS_OUTSIDE = `[...document.querySelectorAll("figure[data-state=drawn]")].flatMap((figure) => {
   const chart = figure.querySelector("svg.marks").getBoundingClientRect();
   const menu = figure.querySelector("summary").getBoundingClientRect();

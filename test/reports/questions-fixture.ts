@@ -1,4 +1,4 @@
-/** What comparisons, sweeps and capacity searches find, built by hand, for the tests of what is shown of it. */
+/** Synthetic results of comparisons, sweeps and capacity searches, for testing reports. */
 
 import type { CapacityResult, CapacityVariant } from "../../experiments/capacity/capacity.ts";
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
@@ -6,7 +6,9 @@ import type { Estimate } from "../../experiments/run/result.ts";
 import type { SweepResult } from "../../experiments/sweep/sweep.ts";
 import type { SweepRun } from "../../experiments/sweep/sweep-types.ts";
 
-/** Two replications of A and of a variant for each difference to it. */
+/**
+ * A comparison with two replications of variant A, and one more variant for each given difference from it.
+ */
 export function comparisonOf(...differences: Estimate[]): ComparisonResult {
   const value = { mean: 2e6, low: 1.9e6, high: 2.1e6 };
   const compared = (difference: Estimate | null) => [
@@ -51,7 +53,7 @@ export function sweptRun(p99Millis: number, digest: string): SweepRun {
   };
 }
 
-/** Of two fields, stopped before its last run. */
+/** A sweep over two fields that was stopped before its last run. */
 export const SWEEP: SweepResult = {
   format: "bokisim-sweep-1",
   bokisimVersion: "0",

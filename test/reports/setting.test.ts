@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { readQuantity, variedQuantity } from "../../reports/charts/common/setting.ts";
 import { namedVariantsResult, quantityVariantsResult, quickstartResult } from "./fixture.ts";
 
-describe("a setting's value is read as scenarios write it", () => {
+describe("a setting's value is parsed in scenario syntax", () => {
   test.each([
     [300, "number", 300],
     ["300us", "nanos", 300_000],
@@ -15,7 +15,7 @@ describe("a setting's value is read as scenarios write it", () => {
   ])("%s", (written, dimension, value) => expect(readQuantity(written)).toEqual({ dimension, value }));
 
   test.each([["fast"], ["3 parsecs"], [""], [true], [null], [{ kind: "constant" }]])(
-    "%j is no quantity",
+    "%j is not a quantity",
     (written) => expect(readQuantity(written)).toBeUndefined(),
   );
 });

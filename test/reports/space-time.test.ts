@@ -6,13 +6,13 @@ const arrow = (label: string, x: number, fromLane = 0, toLane = 1) => ({
   ...({ label, from: [x, fromLane * LANE], to: [x + 20, toLane * LANE] } as const),
 });
 
-describe("the words of arrows", () => {
-  test("stand to the right of them, and to the left at the end of the time", () => {
+describe("arrow labels", () => {
+  test("are to the right of their arrow, or to the left near the end of the axis", () => {
     const placed = placeLabels([arrow("append", 100), arrow("opResult", 510)], 540, LANE);
     expect(placed.map((each) => each?.align)).toEqual(["left", "right"]);
   });
 
-  test("do not lie on each other or on a process, and are left out where there is no room", () => {
+  test("overlap neither each other nor a process line, and are omitted if they do not fit", () => {
     const crowd = Array.from({ length: 40 }, (_, i) => arrow("metalogReplicate", 200 + i, 0, 3));
     const placed = placeLabels(crowd, 540, LANE);
     const heights = placed.flatMap((each, i) => {
@@ -25,7 +25,7 @@ describe("the words of arrows", () => {
     for (const y of heights) expect(Math.abs(y - LANE * Math.round(y / LANE))).toBeGreaterThanOrEqual(8);
   });
 
-  test("are none for an arrow without any", () => {
+  test("are omitted if empty", () => {
     expect(placeLabels([arrow("", 100)], 540, LANE)).toEqual([undefined]);
   });
 });

@@ -1,4 +1,4 @@
-/** Traces of a short run in which things fail, recorded once for all tests of what is made of them. */
+/** Traces of a short run with faults, recorded once for all trace export tests. */
 
 import { runTraced } from "../../experiments/run/replication.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";

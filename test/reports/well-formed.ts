@@ -1,11 +1,13 @@
-/** A small judge of XML: elements nest and close, attributes are quoted, text has no bare special characters. */
+/**
+ * A minimal XML checker: elements nest and close, attributes are quoted, and special characters are escaped.
+ */
 
 import { expect } from "vitest";
 
 const TAG = /<(\/?)([\w:-]+)((?:\s+[\w:-]+="[^"<]*")*)\s*(\/?)>/y;
 const TEXT = /(?:[^<&]|&(?:amp|lt|gt|quot|apos|#\d+|#x[\da-f]+);)+/iy;
 
-/** Fails with the place of the first mistake. */
+/** Fails with the position of the first error. */
 export function expectWellFormed(xml: string): void {
   const open: string[] = [];
   let at = 0;

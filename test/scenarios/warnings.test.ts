@@ -122,5 +122,5 @@ test("an operation whose step was still on its core at a crash is lost with it, 
   expect(warnings.filter((each) => /append.* (unanswered|killed)/.test(each))).toEqual([
     "2 appends were in flight when a fault killed their functions.",
   ]);
-  expect(faultSentences(faults, 50e6).join()).toContain("died with its function 2 times");
+  expect(faultSentences(faults, 50e6).join()).toContain("killed with its function 2 times");
 });

@@ -1,13 +1,13 @@
-/** Where the words of arrows stand in a space-time diagram, so that none lies on another. */
+/** Greedy placement of arrow labels in a space-time diagram, so that they do not overlap. */
 
 import { textWidthPixels } from "../../render/font.ts";
 
 export const LABEL_PIXELS = 10;
 const LINE_PIXELS = 11;
-/** Half of what a step of a process and half a line take. */
+/** Minimum distance from a process line: half the thickness of a step plus half a line of text. */
 const STEP_PIXELS = 8;
 const GAP_PIXELS = 5;
-/** Shares of the way: nearer to the sender fewer arrows meet. */
+/** Candidate positions, as fractions of the arrow's length. Fewer arrows cross near the sender. */
 const PLACES = [0.45, 0.6, 0.3, 0.75, 0.2];
 
 export interface Arrow {
@@ -18,7 +18,7 @@ export interface Arrow {
 }
 
 export interface Placed {
-  /** Share of the way from the beginning of the arrow to its end. */
+  /** The position along the arrow, from 0 at the sender to 1 at the receiver. */
   readonly share: number;
   readonly align: "left" | "right";
 }
@@ -29,7 +29,10 @@ interface Box {
   readonly y: number;
 }
 
-/** Parallel to `arrows`; undefined where there is no room, or nothing to say. Processes are lines at each `lanePixels`. */
+/**
+ * Returns a position for each arrow's label, or undefined if the label is empty or does not fit. Process
+ * lines are `lanePixels` apart.
+ */
 export function placeLabels(
   arrows: readonly Arrow[],
   widthPixels: number,

@@ -1,39 +1,42 @@
-/** What a chart is: a Vega-Lite specification that holds its own data, and what is needed to show it in a page or file. */
+/**
+ * The `Chart` type: a Vega-Lite specification with its data, and the metadata for showing it in a page or
+ * file.
+ */
 
 import type { TopLevelSpec } from "vega-lite";
 import { showable } from "../../../scenarios/format/characters.ts";
 
-/** One row of the data behind a chart. */
+/** One row of a chart's data. */
 export type Row = Readonly<Record<string, string | number | null>>;
 
-/** How a column of the data is shown in the table behind the chart. */
+/** A column of the data table that a page shows below a chart. */
 interface ChartColumn {
   readonly field: string;
-  /** With the unit: `latency (us)`. */
+  /** Includes the unit, as in `latency (us)`. */
   readonly title: string;
 }
 
-/** Prefix of the names of layers that only serve the pointer; a picture in a file does without them. */
+/** Name prefix of layers that exist only for mouse interaction. Image files omit them. */
 export const HOVER_LAYER = "hover";
 
 export interface Chart {
-  /** File name without ending, and identifier in the page: `latency-cdf`. */
+  /** The file name without its extension, and the identifier in the page, such as `latency-cdf`. */
   readonly name: string;
   readonly title: string;
-  /** One or two sentences on how to read it. */
+  /** The caption, which explains how to read the chart. */
   readonly description: string;
   readonly columns: readonly ChartColumn[];
   readonly rows: readonly Row[];
-  /** Has no room for its labels beside another chart. */
+  /** Whether the chart needs the full width of the page. */
   readonly isWide?: boolean;
-  /** Without title, data, width and theme: those depend on where it is shown. */
+  /** The specification without title, data, width and theme, which depend on where the chart is shown. */
   readonly spec: ChartBody;
 }
 
-/** A specification of one view or of layers; the rows are its data. */
+/** A single-view or layered Vega-Lite specification, whose data is the chart's `rows`. */
 type ChartBody = Readonly<Record<string, unknown>>;
 
-/** The complete specification of a chart, `width` in pixels or as wide as the element that holds it. */
+/** Returns the complete specification of a chart. `width` is in pixels, or "container" to fill the parent. */
 export function chartSpec(chart: Chart, width: number | "container"): TopLevelSpec {
   const spec = {
     $schema: "https://vega.github.io/schema/vega-lite/v6.json",
@@ -50,11 +53,14 @@ export function chartSpec(chart: Chart, width: number | "container"): TopLevelSp
   return readable === text ? spec : JSON.parse(readable);
 }
 
-/** Histories and programs of users have any texts, such as binary keys, and an SVG with one of them would not open. */
+/**
+ * Escapes control characters. Histories and user code can contain any text, such as binary keys, which would
+ * make the SVG invalid.
+ */
 const shown = (_: string, value: unknown): unknown => (typeof value === "string" ? showable(value) : value);
 
 /**
- * Texts that Vega takes for names in a program where it lists them, as in a legend, and then fails (`legalKeywords` of vega-expression). A space behind
- * them nobody sees.
+ * Strings that Vega mistakes for JavaScript identifiers when it lists them, as in a legend, and then fails on
+ * (`legalKeywords` in vega-expression). Appending a space avoids that and is invisible.
  */
 const MISREAD = new RegExp(`"(if|${Object.getOwnPropertyNames(Object.prototype).join("|")})"(?!:)`, "g");

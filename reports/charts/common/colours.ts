@@ -1,14 +1,14 @@
 /**
- * One colour for an operation, and one for a variant, in every chart: whoever has learned that appends are blue looks for blue. Colours
- * go by the place of a name in the domain of a scale, so all charts of a report have the same domain, and their legends show what is
- * drawn.
+ * Gives each operation and variant the same colour in every chart. Vega assigns colours by a name's index in
+ * the scale's domain, so all charts of a report share one domain, and each legend lists only the names that
+ * its chart draws.
  */
 
 import type { ScenarioResult } from "../../../experiments/run/result.ts";
 import { distinctOperations } from "../../documents/variant.ts";
 import { COLOURS_COUNT } from "./theme.ts";
 
-/** Places in the list of colours, the same in every report; other operations get those that are left, in their order. */
+/** Fixed palette indexes, the same in every report. Other operations get the free indexes in order. */
 const PLACES: Readonly<Record<string, number>> = {
   append: 0,
   readPrev: 1,
@@ -23,7 +23,7 @@ const PLACES: Readonly<Record<string, number>> = {
   delivery: 3,
 };
 
-/** All operations of a report, each at the place of its colour. What stands at places that nobody has is never drawn. */
+/** Returns a colour domain with each operation at its palette index. Unused indexes hold placeholders. */
 export function operationDomain(operations: readonly string[]): string[] {
   const domain: (string | undefined)[] = [];
   const others = operations.filter((operation) => {
@@ -41,7 +41,7 @@ export function operationDomain(operations: readonly string[]): string[] {
   return Array.from(domain, (operation, place) => operation ?? `(${place})`);
 }
 
-/** The domain of all operations that tables and charts of a result show. */
+/** Returns the colour domain for all operations that a result's tables and charts show. */
 export const operationsOf = ({ variants }: Pick<ScenarioResult, "variants">): string[] =>
   operationDomain([
     ...new Set(variants.flatMap((variant) => distinctOperations(variant).map(({ operation }) => operation))),
@@ -65,13 +65,13 @@ const DASHES = [
 ];
 
 interface Shown {
-  /** What the legend names, in its order. */
+  /** The legend's entries, in order. */
   readonly names: readonly string[];
-  /** Lines are shown as such although points for the pointer lie on them. */
+  /** Forces line symbols in the legend, although the hover layer draws points on the lines. */
   readonly symbol?: "stroke";
 }
 
-/** The colour of a field whose names all have their place in `domain`. */
+/** Returns the colour encoding of a field whose values are all in `domain`. */
 export const colourOf = (field: string, domain: readonly string[], { names, symbol }: Shown) => ({
   field,
   type: "nominal",
@@ -79,7 +79,10 @@ export const colourOf = (field: string, domain: readonly string[], { names, symb
   legend: { values: names, ...(symbol && { symbolType: symbol }) },
 });
 
-/** Lines that cross are told apart by their dashes too, not only by their colours; with the same field as the colour they share its legend. */
+/**
+ * Returns a dash encoding, so that crossing lines differ in more than colour. It shares the colour's legend
+ * if both use the same field.
+ */
 export function dashesOf(field: string, domain: readonly string[], shown: Shown) {
   const range = domain.map(
     (_, place) => DASHES[(place + Math.floor(place / COLOURS_COUNT)) % DASHES.length]!,

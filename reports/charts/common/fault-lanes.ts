@@ -1,6 +1,6 @@
 /**
- * Faults in charts over time: their time is shaded, and above the plot each fault of the scenario has a lane with a bar for each
- * time it struck. So any number of faults can overlap and stay readable. One more lane has the ends of views.
+ * Marks faults in time-series charts. Their periods are shaded, and each fault gets a lane above the plot
+ * with one bar per occurrence, so that overlapping faults stay readable. Another lane shows view changes.
  */
 
 import type { FaultPeriodResult, VariantResult, ViewChangeResult } from "../../../experiments/run/result.ts";
@@ -12,24 +12,24 @@ import { FAULT_COLOUR, FAULT_OPACITY, VIEW_COLOUR } from "./theme.ts";
 const LANES_MAX = 6;
 const NAMES_SHOWN_MAX = 5;
 const LANE_PIXELS = 14;
-/** With its label above its bar. */
+/** The height of a lane whose label is above its bar. */
 const HIGH_LANE_PIXELS = 23;
 const BAR_PIXELS = 6;
 const GAP_PIXELS = 8;
 const LEGEND_OFFSET_PIXELS = 12;
-/** What a plot measures on a laptop, and on a phone. */
+/** Typical plot widths on a laptop and on a phone. */
 const PLOT_PIXELS = 520;
 const NARROW_PLOT_PIXELS = 250;
 const LABEL_PIXELS = 10;
-/** Beside the plot, above the labels of its axis, there is room as well. */
+/** Labels may extend this far to the left of the plot, above the y axis. */
 const AXIS_PIXELS = 45;
-/** A moment would not be seen. */
+/** Keeps instantaneous faults visible. */
 const BAR_PIXELS_MIN = 2;
 
 type Layer = Readonly<Record<string, unknown>>;
 
 export interface FaultLanes {
-  /** Behind the lines. */
+  /** Layers to draw behind the lines. */
   readonly layers: readonly Layer[];
   /** Makes room between the legend and the plot. */
   readonly config: Readonly<Record<string, unknown>>;
@@ -50,13 +50,13 @@ interface Lane {
   readonly bars: readonly Bar[];
 }
 
-/** Of one replication. */
+/** The faults and view changes of one replication. */
 export interface FaultsShown {
   readonly periods: readonly FaultPeriodResult[];
   readonly viewChanges: readonly ViewChangeResult[];
 }
 
-/** What happened in the replication that charts over time show. */
+/** Returns the faults of the first replication, which is the one that time-series charts show. */
 export function faultsOfFirst(faults: FaultsShown | undefined): FaultsShown {
   const isFirst = ({ replication }: { readonly replication: number }) => replication === 0;
   return {
@@ -65,7 +65,10 @@ export function faultsOfFirst(faults: FaultsShown | undefined): FaultsShown {
   };
 }
 
-/** What happened in the first replications of variants: once where it is the same for all, and otherwise with whom it struck. */
+/**
+ * Combines the faults of each variant's first replication. If all variants have the same faults, they are
+ * shown once. Otherwise each fault is labelled with its variant.
+ */
 export function faultsOfVariants(
   variants: readonly Pick<VariantResult, "variant" | "faults">[],
 ): FaultsShown {
@@ -82,7 +85,7 @@ export function faultsOfVariants(
   };
 }
 
-/** Draws the faults of a stretch of virtual time; times on the axis count from `originNanos`. */
+/** Returns the layers for the faults in a time span. Axis values are relative to `originNanos`. */
 export function faultLanes(
   { periods, viewChanges }: FaultsShown,
   { fromNanos, untilNanos }: Span,
@@ -125,7 +128,7 @@ export function faultLanes(
     });
   }
   if (views.length > 0) {
-    const name = views.length === 1 ? views[0]!.text.replace(/ at .*/, "") : "ends of views";
+    const name = views.length === 1 ? views[0]!.text.replace(/ at .*/, "") : "view changes";
     lanes.push({ name, colour: VIEW_COLOUR, bars: views });
   }
   if (lanes.length === 0) return { layers: [], config: {} };
@@ -148,7 +151,7 @@ export function faultLanes(
           x2: { field: "end" },
           y: { value: middle - BAR_PIXELS / 2 },
           y2: { value: middle + BAR_PIXELS / 2 },
-          tooltip: [{ field: "text", type: "nominal", title: "what" }],
+          tooltip: [{ field: "text", type: "nominal", title: "event" }],
         },
       },
       label({ name, colour, bars }, middle),
@@ -169,7 +172,7 @@ export function faultLanes(
     },
   };
 
-  /** Whether the label of a lane has room behind its last bar or before its first on every screen. */
+  /** Whether the lane's label fits after its last bar or before its first, even on a narrow screen. */
   function hasRoomBeside(lane: Lane): boolean {
     const nanosPerPixel = (untilNanos - fromNanos) / NARROW_PLOT_PIXELS;
     const nanos = widthOf(lane) * nanosPerPixel;
@@ -177,7 +180,9 @@ export function faultLanes(
     return last + nanos <= untilNanos || first - nanos >= fromNanos - AXIS_PIXELS * nanosPerPixel;
   }
 
-  /** Behind the last bar where there is room, else before the first, else above the bars. */
+  /**
+   * Places the label after the last bar if it fits, otherwise before the first bar, otherwise above the bars.
+   */
   function label(lane: Lane, middle: number): Layer {
     const width = widthOf(lane);
     const { first, last } = endsOf(lane);
@@ -217,7 +222,7 @@ function lengthText({ fromNanos, untilNanos }: FaultPeriodResult): string {
     : `from ${formatNanos(fromNanos)} for ${formatNanos(length)}`;
 }
 
-/** Spans that overlap as one: shades that lie on each other would look like something else. */
+/** Merges overlapping spans. Stacked translucent shading would be darker and suggest a different meaning. */
 export function merged(spans: readonly Span[]): Span[] {
   const result: { fromNanos: number; untilNanos: number }[] = [];
   for (const { fromNanos, untilNanos } of [...spans].sort((a, b) => a.fromNanos - b.fromNanos)) {

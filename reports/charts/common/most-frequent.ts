@@ -1,12 +1,14 @@
-/** Operations that charts draw: an application may have thousands of kinds of requests, of which a page shows some and lists all. */
+/**
+ * Limits charts to the most frequent operations, because an application can have thousands of request types.
+ */
 
 import type { ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
 import type { Chart } from "./chart.ts";
 
-/** With more, lines hide each other, colours repeat, and a legend leaves some out. */
+/** With more operations, lines hide each other, colours repeat and Vega truncates the legend. */
 const OPERATIONS_MAX = 30;
 
-/** The result with only those operations that were done most, where there are more than charts can show. */
+/** Returns the result restricted to its most frequent operations, if it has too many to draw. */
 export function withMostDone(result: ScenarioResult): ScenarioResult {
   const counts = new Map<string, number>();
   for (const { operations } of result.variants)
@@ -35,11 +37,11 @@ function onlyOf(variant: VariantResult, drawn: ReadonlySet<string>): VariantResu
   };
 }
 
-/** Says under a chart of operations that there are more. */
+/** Adds a note to a chart's caption that some operations were omitted. */
 export function withMore(chart: Chart): Chart {
   if (!chart.columns.some(({ field }) => field === "operation")) return chart;
   return {
     ...chart,
-    description: `${chart.description} Drawn are the ${OPERATIONS_MAX} operations that were done most.`,
+    description: `${chart.description} Only the ${OPERATIONS_MAX} most frequent operations are drawn.`,
   };
 }

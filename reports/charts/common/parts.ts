@@ -1,4 +1,7 @@
-/** Parts that several charts share: axes in human units, the pointer's layer, the shaded warm-up. */
+/**
+ * Building blocks that several charts share: axes with readable units, the hover layer and the warm-up
+ * shading.
+ */
 
 import { showable } from "../../../scenarios/format/characters.ts";
 import { textWidthPixels } from "../../render/font.ts";
@@ -6,11 +9,14 @@ import { nanosUnit, type Unit } from "../../render/format.ts";
 import { HOVER_LAYER, type Row } from "./chart.ts";
 import { PERIOD_COLOUR, PERIOD_OPACITY } from "./theme.ts";
 
-/** A Vega expression that writes the nanoseconds of `value` in the unit that fits; charts stay free of custom functions. */
+/**
+ * Returns a Vega expression that formats the nanoseconds in `value` with a suitable unit. Using an expression
+ * keeps specifications free of custom functions.
+ */
 export function nanosExpression(value: string, digits: number): string {
   const scaled = (size: string, symbol: string): string =>
     `format(${value} / ${size}, '.${digits}~r') + ' ${symbol}'`;
-  // What is rounded up to a thousand of one unit is one of the next.
+  // A value that would round up to 1000 of one unit uses the next unit.
   const reaches = (size: number): string => `${value} >= ${size - size / (2 * 10 ** digits)}`;
   return (
     `${reaches(1e9)} ? ${scaled("1e9", "s")} : ${reaches(1e6)} ? ${scaled("1e6", "ms")} : ` +
@@ -18,12 +24,12 @@ export function nanosExpression(value: string, digits: number): string {
   );
 }
 
-/** A Vega expression for rates: `46.1 k/s`. */
+/** Returns a Vega expression that formats a rate, such as `46.1 k/s`. */
 export const perSecondExpression = (value: string): string =>
   `${value} >= 1e9 ? format(${value} / 1e9, '.3~r') + ' G/s' : ${value} >= 1e6 ? format(${value} / 1e6, '.3~r') + ' M/s' : ` +
   `${value} >= 1e3 ? format(${value} / 1e3, '.3~r') + ' k/s' : format(${value}, '.3~r') + ' /s'`;
 
-/** The least and the greatest of the positive values; [1, 10] when there are none. */
+/** Returns the minimum and maximum of the positive values, or [1, 10] if there are none. */
 export function positiveExtent(values: Iterable<number | null>): readonly [number, number] {
   let least = Number.POSITIVE_INFINITY;
   let greatest = 0;
@@ -37,7 +43,9 @@ export function positiveExtent(values: Iterable<number | null>): readonly [numbe
 
 const TICKS_MAX = 9;
 const TICKS_MIN = 3;
-/** From few to many; in a narrow range a tick or two would not say where a point lies. */
+/**
+ * Tick positions within a decade, from coarse to fine. A narrow range needs fine steps to get enough ticks.
+ */
 const TICK_STEPS = [
   [1],
   [1, 2, 5],
@@ -45,12 +53,15 @@ const TICK_STEPS = [
   [1, 1.2, 1.4, 1.6, 1.8, 2, 2.5, 3, 3.5, 4, 4.5, 5, 6, 7, 8, 9],
 ] as const;
 
-/** Ticks of a logarithmic axis: 1, 2 and 5 times the powers of ten, fewer or more where the range is wide or narrow. */
+/**
+ * Returns the ticks of a logarithmic axis: normally 1, 2 and 5 times the powers of ten, but fewer for a wide
+ * range and more for a narrow one.
+ */
 export function logTicks(least: number, greatest: number): readonly number[] {
   const ticksOf = (steps: readonly number[]): number[] => {
     const ticks: number[] = [];
     for (let power = Math.floor(Math.log10(least)); power <= Math.ceil(Math.log10(greatest)); power += 1) {
-      // Written out as decimal: 2 * 10 ** -7 would not be the double nearest to 2e-7.
+      // Parsed from a string, because 2 * 10 ** -7 is not the double nearest to 2e-7.
       for (const step of steps) ticks.push(Number(`${step}e${power}`));
     }
     return ticks.filter((tick) => tick >= least * 0.999 && tick <= greatest * 1.001);
@@ -60,10 +71,10 @@ export function logTicks(least: number, greatest: number): readonly number[] {
   return [usual!, ...finer].find((ticks) => ticks.length >= TICKS_MIN) ?? finer.at(-1)!;
 }
 
-/** Scale and axis of a latency in nanoseconds, logarithmic. */
+/** Returns a logarithmic scale and axis for latencies in nanoseconds. */
 export function latencyEncoding(values: Iterable<number | null>, title: string, headroom = 1.15) {
   const [least, greatest] = positiveExtent(values);
-  // A little air, so that the extreme points do not sit on the frame.
+  // Pad the domain, so that the extreme points do not sit on the frame.
   const domain = [least / 1.15, greatest * headroom];
   return {
     type: "quantitative",
@@ -76,12 +87,13 @@ export function latencyEncoding(values: Iterable<number | null>, title: string, 
   };
 }
 
-/** Between what a label must say and what it may leave out in a narrow chart. */
+/** Separates the essential part of a label from the part that a narrow chart omits. */
 export const LABEL_DETAIL = " · ";
 
 /**
- * Labels behind horizontal bars, whole at every width: the axis, from nothing, leaves room behind the longest bar, and where that would be
- * most of the chart labels are short. `text` is a mark's, whose rows have their `label`.
+ * Returns the scale and text for labels at the end of horizontal bars. The scale leaves room after the
+ * longest bar, so that no label is clipped. If the labels would take more than half of the width, their short
+ * form is used. `text` is for a mark whose rows have a `label` field.
  */
 export function barLabels(greatest: number, labels: readonly string[], sizePixels = 11) {
   const roomFor = (texts: readonly string[]): number =>
@@ -100,10 +112,10 @@ export function barLabels(greatest: number, labels: readonly string[], sizePixel
   };
 }
 
-/** From nothing to `greatest`, with room above the lines for the word in the shaded warm-up. */
+/** Returns a scale from 0 to `greatest`, with headroom for the "warm-up" label. */
 export const belowWords = (greatest: number) => ({ domain: [0, greatest * 1.15 || 1], nice: false });
 
-/** Scale and axis of a rate, from zero. */
+/** Returns a scale and axis for a rate, starting at zero. */
 export function perSecondEncoding(title: string, scale: object = { zero: true, nice: true }) {
   return {
     type: "quantitative",
@@ -112,7 +124,7 @@ export function perSecondEncoding(title: string, scale: object = { zero: true, n
   };
 }
 
-/** Scale and axis of a share, 0 to 100 %. */
+/** Returns a scale and axis from 0% to 100%. */
 export function shareEncoding(title: string) {
   return {
     type: "quantitative",
@@ -121,20 +133,20 @@ export function shareEncoding(title: string) {
   };
 }
 
-/** The unit for a time axis that reaches to `endNanos`. */
+/** Returns the unit for a time axis that ends at `endNanos`. */
 export const timeUnit = (endNanos: number): Unit => nanosUnit(endNanos);
 
-/** The x axis of virtual time; the field holds it in the unit of `timeUnit`. */
+/** Returns an x axis of simulated time. The field's values must be in the unit from `timeUnit`. */
 export function timeEncoding(field: string, unit: Unit, endNanos: number) {
   return {
     field,
     type: "quantitative",
     scale: { domain: [0, endNanos / unit.size], nice: false },
-    axis: { title: `virtual time (${unit.symbol})`, grid: false, tickCount: 8 },
+    axis: { title: `simulated time (${unit.symbol})`, grid: false, tickCount: 8 },
   };
 }
 
-/** Rows by their numbers, from the top, with their names: histories and diagrams have one for each process. */
+/** Returns a y axis of named lanes, numbered from the top. Histories and diagrams have one per process. */
 export function laneEncoding(field: string, names: readonly string[], labelLimit: number) {
   return {
     field,
@@ -147,13 +159,13 @@ export function laneEncoding(field: string, names: readonly string[], labelLimit
       domain: false,
       labelLimit,
       values: names.map((_, lane) => lane),
-      // In an expression the name is text in a text, which nobody else makes showable.
+      // These names end up as strings within a string, which `chartSpec` does not escape.
       labelExpr: `${JSON.stringify(names.map(showable))}[datum.value]`,
     },
   };
 }
 
-/** Points that show themselves and their tooltip when the pointer is near. */
+/** Returns a layer of points that appear, with their tooltip, when the pointer is near. */
 export function hoverLayer(encoding: Readonly<Record<string, unknown>>) {
   return {
     name: `${HOVER_LAYER}-points`,
@@ -168,7 +180,7 @@ export function hoverLayer(encoding: Readonly<Record<string, unknown>>) {
   };
 }
 
-/** Shades the warm-up, which the tables leave out; nothing without one. */
+/** Returns the layers that shade the warm-up, or none if there is no warm-up. */
 export function warmupLayers(warmupNanos: number, unit: Unit): readonly Readonly<Record<string, unknown>>[] {
   if (warmupNanos <= 0) return [];
   const data = { values: [{ start: 0, end: warmupNanos / unit.size }] };
@@ -187,7 +199,7 @@ export function warmupLayers(warmupNanos: number, unit: Unit): readonly Readonly
   ];
 }
 
-/** Thins to at most `countMax` elements, first and last kept, evenly by index. */
+/** Returns at most `countMax` evenly spaced elements, including the first and the last. */
 export function thinned<T>(values: readonly T[], countMax: number): readonly T[] {
   if (values.length <= countMax) return values;
   return Array.from(
@@ -196,11 +208,13 @@ export function thinned<T>(values: readonly T[], countMax: number): readonly T[]
   );
 }
 
-/** Rounded to a precision that no picture shows, so that pages stay small. */
+/** Rounds to five significant digits, which keeps pages small and is not visible in a chart. */
 export const compact = (value: number): number => Number(value.toPrecision(5));
 
-export const INTERVALS = "; thin lines are 95 % confidence intervals";
+export const INTERVALS = ". Thin lines are 95% confidence intervals";
 
-/** What a caption says of intervals, with those that have some. `low`: the field of a row where one begins. */
+/**
+ * Returns the caption fragment `there` if any row has a confidence interval, whose lower bound is in `low`.
+ */
 export const intervalsText = (rows: readonly Row[], low: string, there: string): string =>
   rows.some((row) => row[low] !== null) ? there : "";

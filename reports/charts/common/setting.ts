@@ -1,4 +1,4 @@
-/** What the variants of a scenario have changed: one quantity along which they can be drawn as a line, or not. */
+/** Detects whether variants differ in a single numeric setting, in which case charts draw them as a line. */
 
 import type { ScenarioResult } from "../../../experiments/run/result.ts";
 import {
@@ -24,7 +24,10 @@ export interface Quantity {
   readonly value: number;
 }
 
-/** Reads a number or a quantity as scenarios write them: `300us`, `1KiB`, `10Gbps`, `95%`, `5k/s`; else undefined. */
+/**
+ * Parses a number or a quantity in scenario syntax, such as `300us`, `1KiB`, `10Gbps`, `95%` or `5k/s`.
+ * Returns undefined for anything else.
+ */
 export function readQuantity(written: unknown): Quantity | undefined {
   if (typeof written === "number") return { dimension: "number", value: written };
   if (typeof written !== "string" || written.trim() === "") return undefined;
@@ -39,19 +42,19 @@ export function readQuantity(written: unknown): Quantity | undefined {
 }
 
 export interface VariedQuantity {
-  /** The path of the setting, `boki.globalCut`; several with `and` between them. */
+  /** The setting's path, such as `boki.globalCut`. Several paths are joined with "and". */
   readonly path: string;
   readonly dimension: Dimension;
-  /** By variant, in the order of the result. */
+  /** The value in each variant, in the order of the result. */
   readonly values: readonly number[];
 }
 
 /**
- * The one quantity that tells the variants apart: all of them set the same fields, each of them all of these to one value,
- * and no two to the same.
+ * Returns the single quantity that distinguishes the variants, if there is one. All variants must set the
+ * same fields, each must set all of them to one value, and no two may use the same value.
  */
 export function variedQuantity(result: ScenarioResult): VariedQuantity | undefined {
-  // A line between two points shows no more than two bars, and hides their names.
+  // A line through two points shows no more than two bars would, and hides the variants' names.
   if (result.variants.length < 3) return undefined;
   const paths = Object.keys(result.variants[0]!.settings);
   if (paths.length === 0) return undefined;
@@ -64,7 +67,7 @@ export function variedQuantity(result: ScenarioResult): VariedQuantity | undefin
       return undefined;
     quantities.push(quantity);
   }
-  // `0` needs no unit beside quantities that have one.
+  // A plain `0` is compatible with any unit.
   const dimension = quantities.find((each) => each.dimension !== "number")?.dimension ?? "number";
   const sameDimension = quantities.every(
     (each) => each.dimension === dimension || (each.dimension === "number" && each.value === 0),

@@ -1,12 +1,13 @@
 /**
- * The one look of all charts, for light and for dark ground. Colours are those of Okabe and Ito, told apart with every
- * kind of colour blindness; the dark set is lightened at equal hue. Four more, darker or lighter than those, are for the many
- * operations of functions on the log. Heat maps use viridis, which is as safe.
+ * The light and dark themes of all charts. The first eight colours are based on Okabe and Ito's palette,
+ * which is safe for colour-blind readers, and the dark theme lightens them at equal hue. Four more colours
+ * cover the many operations of functions that use the log. Heat maps use viridis, which is also colour-blind
+ * safe.
  */
 
 import type { Config } from "vega-lite";
 
-/** Charts are written in one weight of one font, which pages and pictures carry along (font.ts). */
+/** Charts use one weight of one font, which is embedded in pages and images (see font.ts). */
 const FONT = "Inter, sans-serif";
 
 interface Ground {
@@ -59,10 +60,13 @@ const DARK: Ground = {
   ],
 };
 
-/** With more names than that, colours repeat. */
+/** The number of colours in the palette. Colours repeat beyond it. */
 export const COLOURS_COUNT = LIGHT.categories.length;
 
-/** The theme as a Vega-Lite configuration. Charts bring their ground along: what is saved from a page stays readable. */
+/**
+ * Returns the theme as a Vega-Lite configuration. It sets an opaque background, so that a chart saved from a
+ * page stays readable.
+ */
 export function themeConfig(ground: "light" | "dark", paddingPixels: number): Config {
   const colours = ground === "light" ? LIGHT : DARK;
   return {
@@ -85,7 +89,7 @@ export function themeConfig(ground: "light" | "dark", paddingPixels: number): Co
       labelPadding: 4,
       labelSeparation: 6,
     },
-    // The label of a tick near the end of an axis ends with it.
+    // Aligns the labels of the outermost ticks with the ends of the axis.
     axisXQuantitative: { labelFlush: 24 },
     legend: {
       orient: "top",
@@ -109,12 +113,12 @@ export function themeConfig(ground: "light" | "dark", paddingPixels: number): Co
   };
 }
 
-/** Of areas that mark a period, such as the warm-up: visible on both grounds without hiding what is on them. */
+/** Shading for periods such as the warm-up. It is visible in both themes and does not hide the data. */
 export const PERIOD_COLOUR = "#8b949e";
 export const PERIOD_OPACITY = 0.14;
 
-/** Of faults: vermilion, which no warm-up is taken for. */
+/** Faults are vermilion, so that they cannot be confused with the warm-up. */
 export const FAULT_COLOUR = "#d55e00";
 export const FAULT_OPACITY = 0.1;
-/** Of the ends of views. */
+/** The colour of view changes. */
 export const VIEW_COLOUR = "#6b7280";

@@ -55,8 +55,8 @@ variants:
     expect(limit!.lifted).toMatchObject([{ path: "boki.gatewayThreads", from: 1, to: 2, held: true }]);
     expect(limit!.lifted[0]!.perSecond).toBeGreaterThan(1.2 * perSecond!.mean);
     const told = renderCapacity(result, false);
-    expect(told).toMatch(/gateway\/io \(1 thread, \d+ % busy\) +boki\.gatewayThreads=2/);
-    expect(told).toContain("gateway/io is the limit: its thread is busy");
+    expect(told).toMatch(/gateway\/io \(1 thread, \d+% busy\) +boki\.gatewayThreads=2/);
+    expect(told).toContain("gateway/io: its thread is busy");
   });
 
   test("is raised by more function workers if calls queue for one", { timeout: 180_000 }, async () => {

@@ -48,7 +48,7 @@ variants:
     expect(whole).not.toHaveProperty("unsuccessfulShare");
     expect(paused!.unsuccessfulShare).toBeGreaterThan(0.005);
     expect(paused!.unsuccessfulShare).toBeLessThan(0.25);
-    expect(verdicts(result).at(-1)).toMatch(/failed or ended unknown: [\d.]+ % with "paused"\.$/);
+    expect(verdicts(result).at(-1)).toMatch(/unknown outcome: [\d.]+% with "paused"\.$/);
   });
 
   test("pairs replications: identical variants differ by exactly zero, and others get an interval", async () => {
@@ -72,12 +72,12 @@ variants:
 
     const [less, same] = verdicts(result);
     expect(less).toMatch(
-      /^Append p50 is \d+ % lower with "fast cuts" than with "slow cuts" \(95 % interval \d+ % to \d+ %\)\.$/,
+      /^Append p50 is \d+% lower with "fast cuts" than with "slow cuts" \(95% CI \d+% to \d+%\)\.$/,
     );
     expect(same).toMatch(
-      /^No measurable difference in append p50 between "slow cuts again" and "slow cuts" \(3 replications;/,
+      /^No significant difference in append p50 between "slow cuts again" and "slow cuts" \(3 replications;/,
     );
-    expect(renderComparison(result, false)).toMatch(/fast cuts +append p50 +.* −\d+ % +−\d+ % to −\d+ %/);
+    expect(renderComparison(result, false)).toMatch(/fast cuts +append p50 +.* −\d+% +−\d+% to −\d+%/);
     expect(await compare([scenario("cuts", VARIANTS)], { jobs: 1 })).toEqual(result);
   });
 

@@ -84,13 +84,11 @@ const pausing =
 describe("unsuccessful requests", () => {
   test.each([
     ["failed", "failed"],
-    ["unknown", "ended unknown"],
-    ["unanswered", "was left unanswered"],
+    ["unknown", "had an unknown outcome"],
+    ["unanswered", "got no response"],
   ] as const)("are attributed to the fault and delay its recovery: %s", (outcome, words) => {
     const { said, recoveryNanos } = judged([fault("a", 3_000, 3_300)], missing(outcome, 3_000, 3_300));
-    expect(said).toEqual([
-      `a (at 3 s, for 300 ms): request ${words} 15 times and was back to normal after 280.0 ms.`,
-    ]);
+    expect(said).toEqual([`a (at 3 s, for 300 ms): request ${words} 15 times and recovered after 280.0 ms.`]);
     expect(recoveryNanos).toBe(280 * MILLISECOND);
   });
 
@@ -102,9 +100,9 @@ describe("unsuccessful requests", () => {
   test("count only if they exceed the baseline failure rate", () => {
     const usually: Fate = (_, i) => (i % 50 === 1 ? "failed" : 3);
     const faults = [fault("a", 3_000, 4_000)];
-    expect(judged(faults, usually).rows).toEqual([["a", "nobody"]]);
+    expect(judged(faults, usually).rows).toEqual([["a", "none"]]);
     expect(judged(faults, missing("failed", 3_000, 4_000, usually)).said[0]).toContain(
-      "times (5 would be usual) and was back to normal after 1.0",
+      "times (baseline: 5) and recovered after 1.0",
     );
   });
 
@@ -115,7 +113,7 @@ describe("unsuccessful requests", () => {
     );
     expect(rows).toEqual([
       ["a", "request"],
-      ["b", "nobody"],
+      ["b", "none"],
     ]);
   });
 
@@ -131,11 +129,11 @@ describe("unsuccessful requests", () => {
 test("recovery from a fault just before the end of the run is undetermined", () => {
   const late = [fault("a", 9_500)];
   expect(judged(late, missing("unanswered", 9_500, END_MILLIS)).said).toEqual([
-    "a (from 9.5 s on): request was left unanswered 25 times. The time after it is too short to tell when it recovered.",
+    "a (from 9.5 s to the end): request got no response 25 times. The period after the fault is too short to measure the recovery time.",
   ]);
   expect(judged(late, healthy)).toMatchObject({
-    said: ["a (from 9.5 s on): the time after it is too short to tell whether it was felt."],
-    rows: [["a", "not known"]],
+    said: ["a (from 9.5 s to the end): impact unknown, because the period after it is too short."],
+    rows: [["a", "unknown"]],
   });
 });
 
@@ -148,7 +146,7 @@ describe("faults are evaluated together", () => {
   ])("if %s", (_, ...periods) => {
     const { said, rows, recoveryNanos } = judged(periods, pausing([3_000, 4_000]));
     expect(rows).toEqual([["a + b", "request"]]);
-    expect(said[0]).toMatch(/request stopped for 1\.00\d s.*These faults overlap/);
+    expect(said[0]).toMatch(/request was unavailable for 1\.00\d s.*These faults overlap/);
     expect(recoveryNanos).toBeGreaterThan(0.9 * SECOND);
   });
 
@@ -159,7 +157,7 @@ describe("faults are evaluated together", () => {
     );
     expect(rows).toEqual([
       ["a", "request"],
-      ["b", "nobody"],
+      ["b", "none"],
     ]);
   });
 
@@ -177,10 +175,12 @@ test("a fault's impact is unknown if the load changed with it or in the second b
     ]);
   for (const atMillis of [2_500, 3_000])
     expect(stepping(atMillis, 100)).toMatchObject({
-      said: ["a (at 3 s, for 1 s): the load changed with it or just before, so its cost is not known."],
+      said: [
+        "a (at 3 s, for 1 s): impact unknown, because the load changed at the same time or just before.",
+      ],
       recoveryNanos: 0,
     });
-  expect(stepping(1_900, 100).rows).toEqual([["a", "nobody"]]);
+  expect(stepping(1_900, 100).rows).toEqual([["a", "none"]]);
   expect(stepping(3_000, 250).rows).toEqual([["a", "request"]]);
 });
 
@@ -197,5 +197,5 @@ test("latency that stays high to the end is not a recovery, even at full through
   const slowUntil = (untilMillis: number): string =>
     judged([fault("a", 3_000)], (millis) => (millis >= 3_000 && millis < untilMillis ? 9 : 3)).said[0]!;
   expect(slowUntil(END_MILLIS)).toContain("had not recovered");
-  expect(slowUntil(4_000)).toContain("back to normal after 1.005 s");
+  expect(slowUntil(4_000)).toContain("recovered after 1.005 s");
 });

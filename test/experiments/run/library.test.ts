@@ -16,7 +16,7 @@ test.each<[description: string, call: () => Promise<unknown>]>([
   ["slo must be an array", () => capacity(two, any({ slo: "p99<1ms" }))],
   ["journal is missing", () => sweep(two, any({ over: ["seed=1,2"] }))],
   ["atNanos must be a non-negative number", () => states(two, { node: "storage-1", atNanos: Number.NaN })],
-  ["this is nothing that there is a report of", () => report(any({ variants: [] }), "nowhere")],
+  ["report: unsupported value", () => report(any({ variants: [] }), "nowhere")],
 ])("an untyped caller gets the error: %s", async (description, call) => {
   await expect(call()).rejects.toThrow(description);
 });

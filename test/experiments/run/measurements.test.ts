@@ -39,7 +39,7 @@ test("clock error affects only the comparison with measurements, which is labell
   const [tail, mean] = measurements!.map(({ simulatedNanos }) => simulatedNanos.mean);
   expect((tail! - meanNanos.mean) / MILLISECOND).toBeCloseTo(2.326 * Math.SQRT2 * 2, 0);
   expect(mean).toBe(meanNanos.mean);
-  expect(measurementsTable(result).rows[0]).toContain("append p99, by two clocks");
+  expect(measurementsTable(result).rows[0]).toContain("append p99, measured across two clocks");
 });
 
 test("clockError rejects an unknown operation", async () => {

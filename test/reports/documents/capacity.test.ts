@@ -10,8 +10,8 @@ import { writeCapacity } from "../../../reports/documents/capacity-page.ts";
 import { capacityOf, capacityVariant } from "../questions-fixture.ts";
 import { expectWellFormed } from "../well-formed.ts";
 
-describe("what a capacity search found", () => {
-  test("is written as data, a page and pictures", async () => {
+describe("the report of a capacity search", () => {
+  test("is written as JSON, a page and charts", async () => {
     const directory = mkdtempSync(join(tmpdir(), "bokisim-capacity-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const result = capacityOf(
@@ -20,16 +20,15 @@ describe("what a capacity search found", () => {
     );
     const page = readFileSync(await writeCapacity(result, directory), "utf8");
     expect(page).toContain("&lt;two&gt; systems");
-    expect(page).toMatch(/<td[^>]*>0\.75 x/);
+    expect(page).toMatch(/<td[^>]*>0\.75x/);
     expect(JSON.parse(readFileSync(join(directory, "capacity.json"), "utf8"))).toEqual(result);
     expect(readdirSync(join(directory, "charts")).sort()).toEqual(["capacity.svg", "throughput-latency.svg"]);
     const svg = readFileSync(join(directory, "charts", "throughput-latency.svg"), "utf8");
     expectWellFormed(svg);
-    for (const words of ["Latency over throughput", ">A<", ">B<", "p99&lt;20ms"])
-      expect(svg).toContain(words);
+    for (const words of ["Latency vs. throughput", ">A<", ">B<", "p99&lt;20ms"]) expect(svg).toContain(words);
   });
 
-  test("has a curve for each operation where requests are not counted together", () => {
+  test("has one curve per operation if there is no total of requests", () => {
     const charts = throughputLatency(capacityOf(capacityVariant("A", 2_000, ["append", "readPrev"])));
     expect(charts.map(({ name }) => name)).toEqual([
       "throughput-latency-append",
@@ -48,12 +47,8 @@ describe("what a capacity search found", () => {
   };
 
   test.each([
-    [
-      "the load generator, which is no limit of the system",
-      limit,
-      "The load generator is the limit, not the system",
-    ],
-    ["unanswered calls", limit, "At 2.100 k/s, only 90.0 % of the calls are answered."],
+    ["the load generator, which is no limit of the system", limit, "is the load generator"],
+    ["unanswered calls", limit, "At 2.100 k/s, only 90.0% of the calls"],
     [
       "a condition, by its operation",
       { ...limit, broken: [{ expression: "p99<2ms", operation: "append", value: 3e6 }] },
@@ -62,7 +57,7 @@ describe("what a capacity search found", () => {
     [
       "settings that do not help",
       { ...limit, lifted: [{ path: "a.b", from: 1, to: 2, perSecond: 2_500, held: false }] },
-      "Not enough to carry 2.500 k/s: a.b=2.",
+      "a.b=2 is not enough to sustain 2.500 k/s",
     ],
     [
       "a second station that is as busy",
@@ -71,18 +66,18 @@ describe("what a capacity search found", () => {
         full: { ...limit.full!, role: "engine" },
         next: { ...limit.full!, station: "cache/nic-out" },
       },
-      "and cache/nic-out is 99 % busy too.",
+      "and cache/nic-out is 99% busy too.",
     ],
     ["workers where no station is full", { ...limit, full: null }, "Function workers limit the load."],
   ])("names %s", (_, found, words) => {
     expect(limitSentences(found).join(" ")).toContain(words);
   });
 
-  test("says that the load at which it fails is that of one seed, where there are several", () => {
+  test("attributes the failing load to one seed if there are several", () => {
     expect(limitSentences(limit, 3).join(" ")).toContain("With one seed, at 2.100 k/s, only");
   });
 
-  test("says what was measured where even the lowest load fails", () => {
+  test("shows the measured values if even the lowest load fails", () => {
     const probes = [{ perSecond: 10, held: false, measured: [{ expression: "p99<2ms", value: 3e6 }] }];
     const never = {
       ...capacityVariant("A", 1, []),
@@ -90,11 +85,11 @@ describe("what a capacity search found", () => {
       searches: [{ seed: 1, kind: "never", perSecond: null, probes }] as const,
     };
     expect(renderCapacity(capacityOf(never), false)).toContain(
-      "A: fails even at 10.00 /s with seed 1 (p99<2ms: 3.000 ms)",
+      "even at 10.00 /s with seed 1 (p99<2ms: 3.000 ms)",
     );
   });
 
-  test("has neither bar nor curve for a variant without an answer", () => {
+  test("has no bar or curve for a variant without a capacity", () => {
     expect(
       throughputLatency(capacityOf({ ...capacityVariant("A", 1, []), perSecond: null, curve: [] })),
     ).toEqual([]);

@@ -8,26 +8,26 @@ import { writeComparison } from "../../../reports/documents/comparison-page.ts";
 import { comparisonOf } from "../questions-fixture.ts";
 import { expectWellFormed } from "../well-formed.ts";
 
-test("both values stand beside each other, with how sure their difference is", async () => {
+test("the chart shows both values and the confidence interval of their difference", async () => {
   const sure = comparedValues(comparisonOf({ mean: -0.23, low: -0.27, high: -0.19 }));
-  expect(sure.title).toBe('Append p99 is 23 % lower with "B" than with "A"');
+  expect(sure.title).toBe('Append p99 is 23% lower with "B" than with "A"');
   expect(sure.rows.slice(0, 2).map(({ what, variant, label }) => [what, variant, label])).toEqual([
     ["p99", "A", "2.000 ms"],
-    ["p99", "B", "2.000 ms, −23 % · −27 % to −19 %"],
+    ["p99", "B", "2.000 ms, −23% · −27% to −19%"],
   ]);
   const unsure = comparedValues(comparisonOf({ mean: 0.004, low: -0.003, high: 0.011 }));
-  expect(unsure.title).toBe("No measurable difference in append p99 (2 replications)");
-  expect(unsure.rows[1]!.label).toBe("2.000 ms · no measurable difference");
+  expect(unsure.title).toBe("No significant difference in append p99 (2 replications)");
+  expect(unsure.rows[1]!.label).toBe("2.000 ms · no significant difference");
 });
 
 describe("a verdict", () => {
-  test("does not round an end of its interval to no difference", () => {
+  test("does not round a bound of its interval to zero", () => {
     expect(verdicts(comparisonOf({ mean: -0.0012, low: -0.0023, high: -0.00009 }))).toEqual([
-      'Append p99 is 0.1 % lower with "B" than with "A" (95 % interval 0.009 % to 0.2 %).',
+      'Append p99 is 0.1% lower with "B" than with "A" (95% CI 0.009% to 0.2%).',
     ]);
   });
 
-  test("says how much, which way and how sure, or that nothing can be said", () => {
+  test("gives the size, direction and interval of a difference, or says that it is not significant", () => {
     const result = comparisonOf(
       { mean: -0.23, low: -0.27, high: -0.19 },
       { mean: 0.004, low: -0.003, high: 0.011 },
@@ -35,33 +35,33 @@ describe("a verdict", () => {
       { mean: 20.37, low: 19.5, high: 21.2 },
     );
     expect(verdicts(result)).toEqual([
-      'Append p99 is 23 % lower with "B" than with "A" (95 % interval 19 % to 27 %).',
-      'No measurable difference in append p99 between "C" and "A" (2 replications; 95 % interval −0.3 % to +1.1 %).',
-      'Append p99 is 5.2 % higher with "D" than with "A" (95 % interval 4.3 % to 6.1 %).',
-      'Append p99 is 21.4 times as high with "E" as with "A" (95 % interval 20.5 to 22.2).',
+      'Append p99 is 23% lower with "B" than with "A" (95% CI 19% to 27%).',
+      'No significant difference in append p99 between "C" and "A" (2 replications; 95% CI −0.3% to +1.1%).',
+      'Append p99 is 5.2% higher with "D" than with "A" (95% CI 4.3% to 6.1%).',
+      'Append p99 is 21.4 times as high with "E" as with "A" (95% CI 20.5 to 22.2).',
     ]);
-    expect(renderComparison(result, false)).toMatch(/intervals\s+are\s+within\s+±2\s%,\s+as\s+asked\./);
+    expect(renderComparison(result, false)).toMatch(/are\s+within\s+the\s+requested\s+±2%/);
     expect(renderComparison({ ...result, stopped: true }, false)).toMatch(
       /Stopped\s+early\s+after\s+2\s+replications\./,
     );
   });
 });
 
-test("latencies of a variant that does not serve what is offered are not taken for its own", () => {
+test("an overloaded variant's latencies come with a warning", () => {
   const { variants, ...result } = comparisonOf({ mean: 13.7, low: 11.8, high: 15.6 });
   const overloaded = variants.map((each, i) => (i === 1 ? { ...each, overloaded: 2 } : each));
   expect(verdicts({ ...result, variants: overloaded }).slice(1)).toEqual([
-    'With "B" the simulated system does not serve all that is offered, and its latencies depend on the length of the run.',
+    'With "B" the system does not serve all offered requests, so its latencies depend on the length of the run.',
   ]);
 });
 
-test("a comparison is written as data, a page and pictures", async () => {
+test("a comparison is written as JSON, a page and charts", async () => {
   const directory = mkdtempSync(join(tmpdir(), "bokisim-comparison-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const result = comparisonOf({ mean: -0.23, low: -0.27, high: -0.19 }, { mean: 0, low: -0.1, high: 0.1 });
   const page = readFileSync(await writeComparison(result, directory), "utf8");
   expect(page).toContain("&lt;cuts&gt;: append p99");
-  expect(page).toContain("Append p99 is 23 % lower with &quot;B&quot;");
+  expect(page).toContain("Append p99 is 23% lower with &quot;B&quot;");
   expect(JSON.parse(readFileSync(join(directory, "comparison.json"), "utf8"))).toEqual(result);
   expect(readdirSync(join(directory, "charts")).sort()).toEqual([
     "by-replication.svg",

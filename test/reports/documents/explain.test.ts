@@ -1,4 +1,4 @@
-/** Explanations as text, chart and page. */
+/** Tests the text, charts and page of an explanation. */
 
 import { describe, expect, test } from "vitest";
 import { explanationResources, explanationWaterfall } from "../../../reports/charts/explanation.ts";
@@ -8,14 +8,14 @@ import { chartSvg } from "../../../reports/render/svg.ts";
 import { EXPLANATION } from "../explanation-fixture.ts";
 import { expectWellFormed } from "../well-formed.ts";
 
-describe("the sentence", () => {
-  test("names what explains the difference, and where it is", () => {
+describe("the summary sentence", () => {
+  test("names the phases that explain the difference, and their location", () => {
     expect(explanationSentence(EXPLANATION)).toBe(
-      "The p99 append takes 1.800 ms longer than the median one: 71 % of it is “wait for the global cut”, mostly at sequencer-1; 35 % “engine to storage”.",
+      "The p99 append takes 1.800 ms longer than the median one. Main causes: “wait for the global cut” (71% of the difference, mostly at sequencer-1), “engine to storage” (35%).",
     );
   });
 
-  test("is the other way round where the operations are faster", () => {
+  test("is reversed if the operations are faster", () => {
     const { slow, usual } = EXPLANATION;
     expect(explanationSentence({ ...EXPLANATION, slow: usual, usual: slow })).toBe(
       "The median append takes 1.800 ms less than the p99 one.",
@@ -23,7 +23,7 @@ describe("the sentence", () => {
   });
 });
 
-test("rows add up to the difference, whatever they are by", () => {
+test("rows add up to the difference, by phase, resource or location", () => {
   for (const by of ["phase", "resource", "place"] as const) {
     const rows = explainedRows(EXPLANATION, by);
     expect(rows.reduce((sum, { differenceNanos }) => sum + differenceNanos, 0)).toBe(1_800_000);
@@ -33,18 +33,18 @@ test("rows add up to the difference, whatever they are by", () => {
 
 const SHORT = { colour: false, details: false };
 
-test("the text has the sentence, the phases, and how many operations it goes by", () => {
+test("the text has the summary, the phases and the sample sizes", () => {
   const text = renderExplanation(EXPLANATION, SHORT);
   expect(text).toContain("quickstart: p99 append vs. median");
-  expect(text).toContain("Compares 123 operations around p99");
-  expect(text).toMatch(/digest\s+00ff00ff00ff00ff,\s+as\s+in\s+the\s+result\./);
-  expect(text).toMatch(/wait for the local cut +400\.0 us +500\.0 us +−100\.0 us +−5\.6 %/);
+  expect(text).toContain("Compares 123 operations near p99");
+  expect(text).toMatch(/digest\s+00ff00ff00ff00ff\s+\(matches\s+the\s+result\./);
+  expect(text).toMatch(/wait for the local cut +400\.0 us +500\.0 us +−100\.0 us +−5\.6%/);
   expect(text).not.toMatch(/^ +place /m);
   const all = renderExplanation(EXPLANATION, { ...SHORT, details: true });
   expect(all).toMatch(/place +p99 +median +difference +share of difference/);
 });
 
-test("the text has the ten phases that differ most, and all of them with the details", () => {
+test("the text has the ten phases that differ most, or all of them with --details", () => {
   const pieces = Array.from({ length: 30 }, (_, i) => ({
     phase: `phase ${i}`,
     resource: "CPU" as const,
@@ -59,12 +59,12 @@ test("the text has the ten phases that differ most, and all of them with the det
   expect(renderExplanation({ ...EXPLANATION, pieces }, SHORT)).toContain("and 20 smaller differences");
 });
 
-test("the text says where paths could not be followed", () => {
+test("the text warns about incomplete paths", () => {
   const text = renderExplanation({ ...EXPLANATION, completeShare: 0.98 }, SHORT);
-  expect(text).toContain("2.0 % of them could not be traced back to their start");
+  expect(text).toContain("2.0% of these operations could not be traced");
 });
 
-test("the bars of what time goes by with are those of the table, and draw without a warning", async () => {
+test("the resource chart matches the table and renders without a warning", async () => {
   const chart = explanationResources(EXPLANATION);
   expectWellFormed(await chartSvg(chart));
   const bars = chart.rows.map(({ resource, group: of, nanos }) => [resource, of, nanos]);
@@ -88,11 +88,11 @@ describe("the waterfall", () => {
     expect(rows.at(-1)).toMatchObject({ phase: "p99 append", startNanos: 0, endNanos: 2_900_000 });
   });
 
-  test("tells what is slower from what is faster", () => {
+  test("distinguishes slower from faster phases", () => {
     expect(rows.map(({ kind }) => kind)).toEqual(["whole", "slower", "slower", "faster", "whole"]);
   });
 
-  test("draws as a picture without a warning, and in a well-formed page", async () => {
+  test("renders as SVG without a warning, and in a well-formed page", async () => {
     expectWellFormed(await chartSvg(explanationWaterfall(EXPLANATION)));
     const html = explanationHtml(EXPLANATION);
     expect(html).toContain("<h1>p99 append vs. median</h1>");

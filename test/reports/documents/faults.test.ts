@@ -1,4 +1,4 @@
-/** What is shown of faults, in the terminal, on the page and in charts. */
+/** Tests how faults appear in the terminal, on the page and in charts. */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -17,10 +17,10 @@ const tableOf = (result: ReturnType<typeof faultsResult>) =>
   renderTable(result, { colour: false, details: true }).split("\n");
 
 test.each([
-  [105, "append stopped for 100.0 ms"],
-  [200, "trim stopped for 200.0 ms"],
+  [105, "append was unavailable for 100.0 ms"],
+  [200, "trim was unavailable for 200.0 ms"],
 ])(
-  "a rare operation that stopped for %d ms leads only if it felt a fault more than others",
+  "a rare operation with an outage of %d ms is listed first only if it was affected more than others",
   (millis, said) => {
     const [period] = faults.periods;
     const stopped = (operation: string, perSecond: number, nanos: number) => ({
@@ -37,14 +37,14 @@ test.each([
 
 describe("the terminal", () => {
   const lines = tableOf(faultsResult());
-  /** Cells of the first line that begins so, behind one that begins with a title. */
+  /** Returns the cells of the first line with the given prefix after the line that starts with the title. */
   const cells = (title: RegExp, row: string): string[] => {
     const from = lines.findIndex((line) => title.test(line.trim()));
     const line = lines.slice(from).find((each) => each.trim().startsWith(row));
     return line?.trim().split(/ {2,}/) ?? [];
   };
 
-  test("says when each fault struck whom, and what it took to get over it", () => {
+  test("shows each fault's time, target and recovery", () => {
     expect(cells(/^fault .* target/, "crash primary")).toEqual([
       "crash primary",
       "sequencer-1",
@@ -57,7 +57,7 @@ describe("the terminal", () => {
       "3 storages",
       "6 s",
       "500 ms",
-      "not felt",
+      "not affected",
     ]);
     expect(cells(/^fault .* target/, "pause any")).toEqual([
       "pause any storage",
@@ -69,17 +69,17 @@ describe("the terminal", () => {
     expect(cells(/^fault .* target/, "reconfiguration")).toEqual([
       "reconfiguration",
       "8 s",
-      "at once",
-      "not by the end (append)",
+      "instant",
+      "not recovered (append)",
     ]);
   });
 
-  test("says first who felt each fault, how much, and how long", () => {
+  test("starts with the operations that each fault affected, how badly and for how long", () => {
     const html = renderHtml(faultsResult()).replaceAll("&quot;", '"');
     const said = lines.join(" ").replaceAll(/ +/g, " ");
     for (const sentence of [
-      "crash primary (from 3 s on): append was back to normal after 2.030 s.",
-      "loss 1% storages (at 6 s, for 500 ms): append did not feel it; for readNext the time after it is too short to tell.",
+      "crash primary (from 3 s to the end): append recovered after 2.030 s.",
+      "loss 1% storages (at 6 s, for 500 ms): no effect on append. For readNext, the period after the fault is too short to tell.",
       "1 more fault is in the table.",
     ]) {
       expect(said).toContain(sentence);
@@ -94,10 +94,10 @@ describe("the terminal", () => {
       "–",
       "2.030 s",
     ]);
-    expect(cells(/^fault .* affected/, "reconfiguration")[3]).toBe("not by the end");
+    expect(cells(/^fault .* affected/, "reconfiguration")[3]).toBe("not recovered");
   });
 
-  test("says of an outage and of slowness what they were", () => {
+  test("reports both outages and slowdowns", () => {
     const [period] = faults.periods;
     const [impact] = period!.operations;
     const slow = { nanos: 5e8, share: 0.3, p50Nanos: 1e6, p99Nanos: 95e6, maxNanos: 1e8 };
@@ -115,12 +115,12 @@ describe("the terminal", () => {
       .join(" ")
       .replaceAll(/ +/g, " ");
     expect(table).toContain(
-      "slow CPU storage-2 (at 3 s, for 500 ms): append stopped for 58.00 ms and was back to normal after 500.0 ms, " +
-        "with a p99 of 95.00 ms instead of 2.400 ms. Not felt by readNext.",
+      "slow CPU storage-2 (at 3 s, for 500 ms): append was unavailable for 58.00 ms and recovered after 500.0 ms, " +
+        "with a p99 of 95.00 ms instead of 2.400 ms. Not affected: readNext.",
     );
   });
 
-  test("takes for the p99 of a fault also what it held up until after its end", () => {
+  test("includes operations that completed after the fault in its p99", () => {
     const [period] = faults.periods;
     const [impact] = period!.operations;
     const latencies = { during: { p50Nanos: 1e6, p99Nanos: 61e6, maxNanos: 61e6 }, after: null };
@@ -129,7 +129,7 @@ describe("the terminal", () => {
     expect(table.join(" ").replaceAll(/ +/g, " ")).toContain("with a p99 of 61.00 ms instead of 2.400 ms");
   });
 
-  test("says what throughput and tail latency were before, during and after", () => {
+  test("shows throughput and tail latency before, during and after", () => {
     expect(
       lines
         .find((line) => /p99 before .*during/.test(line))
@@ -150,7 +150,7 @@ describe("the terminal", () => {
     ]);
   });
 
-  test("says what the end of a view consisted of, and which phase never came", () => {
+  test("shows the phases of a view change, including one that never finished", () => {
     expect(cells(/^view /, "view 0 to 1").slice(0, 2)).toEqual(["view 0 to 1", "crash primary"]);
     expect(cells(/^view /, "view 0 to 1")[2]).toMatch(/^2\.001 s ±/);
     expect(cells(/^view /, "view 0 to 1")[3]).toMatch(/^6\.000 ms ±/);
@@ -158,7 +158,7 @@ describe("the terminal", () => {
     expect(cells(/^view /, "view 1 to 2").slice(-2)).toEqual(["never", "never"]);
   });
 
-  test("keeps to its width, whatever the names", () => {
+  test("stays within its width with any names", () => {
     const long = faults.periods.map((period) => ({
       ...period,
       fault: `partition ${"storage-1, ".repeat(9)}`,
@@ -168,7 +168,7 @@ describe("the terminal", () => {
     }
   });
 
-  test("says nothing of faults where there were none to come", () => {
+  test("does not mention faults if there were none", () => {
     expect(tableOf(quickstartResult()).join("\n")).not.toMatch(/outage|struck|detection/);
   });
 });
@@ -191,7 +191,7 @@ describe("charts", () => {
   const charts = variantCharts(faultsResult(), faultsResult().variants[0]!);
   const named = (name: string) => charts.find((chart) => chart.name === name)!;
 
-  test("over time have a lane for each fault and one for the ends of views", async () => {
+  test("over time have one lane per fault and one for view changes", async () => {
     for (const name of ["throughput", "latency"]) {
       const svg = await chartSvg(named(name));
       expectWellFormed(svg);
@@ -199,14 +199,14 @@ describe("charts", () => {
         "crash primary",
         "loss 1% storages",
         "pause any storage (12 times)",
-        "ends of views (2 times)",
+        "view changes (2 times)",
       ]) {
         expect(svg).toContain(`>${lane}<`);
       }
     }
   });
 
-  test("put what has no lane of its own into one together", async () => {
+  test("combine the remaining faults in the last lane", async () => {
     const many = Array.from({ length: 9 }, (_, i) => ({ ...faults.periods[0]!, fault: `fault ${i}` }));
     const result = faultsResult({ periods: many });
     const throughput = variantCharts(result, result.variants[0]!).find(({ name }) => name === "throughput")!;
@@ -216,7 +216,7 @@ describe("charts", () => {
     expect(svg).toContain(">4 more faults (4 times)<");
   });
 
-  test("put what an operation was before a fault beside what it was then, in panels", async () => {
+  test("compare each operation with its baseline in a separate panel", async () => {
     const { rows, ...chart } = named("before-after-2");
     expectWellFormed(await chartSvg({ rows, ...chart }));
     expect(chart.title).toBe("Before, during and after crash primary");
@@ -229,11 +229,11 @@ describe("charts", () => {
     }));
     const append = { operation: "append", measure: "throughput" };
     expect(told.filter((row) => row.operation === "append" && row.measure === "throughput")).toEqual([
-      { ...append, stretch: "before", times: "1 x", text: "46.00 k/s" },
-      { ...append, stretch: "during", times: "0 x", text: "0 /s" },
-      { ...append, stretch: "after", times: "0.978 x", text: "45.00 k/s" },
+      { ...append, stretch: "before", times: "1x", text: "46.00 k/s" },
+      { ...append, stretch: "during", times: "0x", text: "0 /s" },
+      { ...append, stretch: "after", times: "0.978x", text: "45.00 k/s" },
     ]);
-    // Nothing completed that would have a latency.
+    // No operation completed, so there is no latency.
     expect(told.filter((row) => row.measure === "p99").map((row) => row.stretch)).toEqual([
       "before",
       "after",
@@ -243,7 +243,7 @@ describe("charts", () => {
     expect(charts.filter(({ name }) => name.startsWith("before-after"))).toHaveLength(4);
   });
 
-  test("show as during a fault the latencies of what it held up, as the table does", async () => {
+  test("count operations delayed by a fault as during it, as the table does", async () => {
     const all = (nanos: number) => ({ p50Nanos: nanos, p99Nanos: nanos, maxNanos: nanos });
     const period = faults.periods[0]!;
     const latencies = { during: all(240_000_000), after: all(1_200_000) };
@@ -251,17 +251,17 @@ describe("charts", () => {
     const result = faultsResult({ periods });
     const chart = variantCharts(result, result.variants[0]!).find(({ name }) => name === "before-after-1")!;
     const tails = chart.rows.filter(({ measure }) => measure === "p99");
-    expect(tails.map(({ times }) => times)).toEqual(["1 x", "100 x", "0.5 x"]);
-    expect(chart.description).toContain("under way");
+    expect(tails.map(({ times }) => times)).toEqual(["1x", "100x", "0.5x"]);
+    expect(chart.description).toContain("in flight");
     expect((await chartSvg(chart)).match(/>\d+ x</g)?.at(-1)).toBe(">100 x<");
     expect(impactTable({ ...faults, periods }).rows[0]!.slice(-3)).toEqual(tails.map(({ text }) => text));
   });
 
-  test("say that a result of an earlier version has latencies by when operations completed", () => {
-    expect(named("before-after-2").description).toContain("counts when it completed");
+  test("note that an earlier version's result groups latencies by completion time", () => {
+    expect(named("before-after-2").description).toContain("by completion time");
   });
 
-  test("leave out what nothing was known of before", () => {
+  test("omit operations without a baseline", () => {
     const periods = faults.periods.map((period) => ({
       ...period,
       operations: period.operations.map((each) => ({ ...each, before: null })),
@@ -271,19 +271,19 @@ describe("charts", () => {
     expect(names.filter((name) => name.startsWith("before-after"))).toEqual([]);
   });
 
-  test("show the time around a fault, and say what the outage consisted of", async () => {
+  test("show a close-up of a fault, with the phases of the outage", async () => {
     for (const name of ["fault-1-latency", "fault-1-throughput"]) {
       expectWellFormed(await chartSvg(named(name)));
       expect(named(name).description).toContain(
-        "View 0 ended: detection 2.000 s, seal 6.000 ms, next view 7.000 ms.",
+        "view 0: detection 2.000 s, seal 6.000 ms, next view 7.000 ms.",
       );
     }
   });
 
-  test("show the phases of a reconfiguration, those that never came by name", async () => {
+  test("show the phases of a reconfiguration, and label those that never finished", async () => {
     const svg = await chartSvg(named("view-changes"));
     expectWellFormed(svg);
-    for (const text of ["view 0 to 1, crash primary", "detection", "2.001 s", "next view never came"]) {
+    for (const text of ["view 0 to 1, crash primary", "detection", "2.001 s", "next view never finished"]) {
       expect(svg).toContain(`>${text}<`);
     }
   });
@@ -296,7 +296,7 @@ describe("charts", () => {
     for (const variant of ["one", "two"]) expect(svg).toContain(`>${variant}: view 0 to 1, crash primary<`);
   });
 
-  test("compare what variants carried out over time", async () => {
+  test("compare the throughput of variants over time", async () => {
     const compared = comparisonCharts(comparedFaultsResult()).find(
       ({ name }) => name === "compare-throughput-over-time",
     )!;
@@ -305,14 +305,14 @@ describe("charts", () => {
     for (const text of ["one", "two", "crash primary"]) expect(svg).toContain(`>${text}<`);
   });
 
-  test("are as they were without faults", () => {
+  test("are unchanged if there are no faults", () => {
     const result = quickstartResult();
     const names = variantCharts(result, result.variants[0]!).map(({ name }) => name);
     expect(names.filter((name) => /fault|view/.test(name))).toEqual([]);
   });
 });
 
-test("shaded spans do not overlap and cover what was given", () => {
+test("merged spans do not overlap and cover the input", () => {
   const span = fc
     .tuple(fc.nat(100), fc.nat(20))
     .map(([fromNanos, length]) => ({ fromNanos, untilNanos: fromNanos + length }));
@@ -331,7 +331,7 @@ test("shaded spans do not overlap and cover what was given", () => {
   );
 });
 
-test("faults that differ between variants are named with theirs", () => {
+test("faults that differ between variants are labelled with their variant", () => {
   const [first] = faultsResult().variants;
   const other = {
     ...first!.faults!,

@@ -34,52 +34,52 @@ const USUAL = { operation: "append", metric: "p99" } as const;
 const told = (result: SweepResult, question = USUAL) =>
   renderSweep(result, question, false).replaceAll(/\s+/g, " ");
 
-describe("a sweep over the load", () => {
-  test("says how close simulated latencies are to measured ones, where that is worst, and where nothing was measured", () => {
+describe("a load sweep", () => {
+  test("reports the agreement with measurements, the largest errors and the unmeasured range", () => {
     expect(told(LOADS)).toContain(
-      "Simulated latencies against measured ones: 2 of 2 medians within 10 %, 1 of 2 99th percentiles within 25 %. " +
-        "The largest differences are +0.0 % (append p50 at 2,000/s) and −50.0 % (append p99 at 3,000/s). " +
-        "Nothing was measured below 2,000/s.",
+      "Simulated vs. measured latency: 2 of 2 medians within 10%, 1 of 2 99th percentiles within 25%. " +
+        "Largest differences: +0.0% (append p50 at 2,000/s) and −50.0% (append p99 at 3,000/s). " +
+        "There are no measurements below 2,000/s.",
     );
   });
 
-  test("has a row for each load, with both and their difference", () => {
+  test("has one row per load with the simulated value, the measured value and their difference", () => {
     const text = renderSweep(LOADS, USUAL, false);
     expect(text).toMatch(/load +append p50 +measured +difference +append p99 +measured +difference\n/);
     expect(text).toMatch(/ 300\/s +1\.000 ms ±0\.000 +2\.000 ms ±0\.000\n/);
-    expect(text).toMatch(/3,000\/s .* 4\.000 ms ±0\.000 +8\.000 ms +−50\.0 %\n/);
-    expect(renderSweepPage(LOADS, USUAL)).toContain("−50.0 %");
+    expect(text).toMatch(/3,000\/s .* 4\.000 ms ±0\.000 +8\.000 ms +−50\.0%\n/);
+    expect(renderSweepPage(LOADS, USUAL)).toContain("−50.0%");
   });
 
-  test("counts nothing as met that has not been simulated yet", () => {
+  test("does not count points that have not been simulated as matches", () => {
     const [first, second, third] = LOADS.points;
     const points = [first!, second!, { ...third!, runs: [undefined, undefined] }];
     const text = told({ ...LOADS, points, stopped: true });
-    expect(text).toContain("1 of 1 medians within 10 %, 1 of 1 99th percentiles within 25 %");
-    expect(text).toContain("2 more that were measured have not been simulated yet.");
+    expect(text).toContain("1 of 1 medians within 10%, 1 of 1 99th percentiles within 25%");
+    expect(text).toContain("2 more measured latencies have not been simulated yet.");
     expect(text).toContain("not run");
   });
 
-  test("says from where on the system does not keep up", () => {
+  test("reports the load at which the system becomes overloaded", () => {
     const short = { offeredPerSecond: 3_000, servedPerSecond: 2_000 };
     const runs = [{ ...sweptRun(4, "a"), shortfall: short }];
     const points = [...LOADS.points.slice(0, 2), { ...LOADS.points[2]!, runs }];
-    expect(told({ ...LOADS, points })).toContain("At 3,000/s the simulated system does not serve all");
+    expect(told({ ...LOADS, points })).toContain("At 3,000/s the system does not serve all");
   });
 
-  test("only tells how latencies rise where nothing was measured, and shows what is asked for", () => {
+  test("reports how latency rises if there are no measurements, and shows the requested metric", () => {
     const points = [point(300, 2), point(3_000, 4)];
     expect(told({ ...LOADS, points })).toContain("append p99: 2.000 ms at 300/s, 4.000 ms at 3,000/s.");
     const asked = shownOperations(LOADS, { operation: "append", metric: "p90", isAsked: true });
     expect(asked).toEqual([{ operation: "append", metrics: ["p90"] }]);
   });
 
-  test("draws measured latencies as diamonds in the axes of the simulated ones", async () => {
+  test("draws measured latencies as diamonds on the same axes as simulated ones", async () => {
     const [shown] = shownOperations(LOADS, USUAL);
     const chart = loadLatency(LOADS, shown!)!;
     expect(chart.rows.filter(({ what }) => what === "measured")).toHaveLength(4);
     const svg = await chartSvg(chart);
-    expect(svg).toContain("Latency of append over the load, simulated and measured");
+    expect(svg).toContain("Latency of append vs. load, simulated and measured");
     expect(svg).toContain(">measured<");
   });
 });

@@ -38,29 +38,29 @@ describe("published measurements", () => {
     expect(await diamonds(latencyCdf(quickstartResult(), quickstartResult().variants[0]!)!)).toBe(0);
     const two = { ...measured(), variants: [here, { ...here, variant: "other" }] };
     const [ofOperation] = latencyCdfByVariant(two);
-    expect(ofOperation!.description).toContain("Diamonds are what was measured");
+    expect(ofOperation!.description).toContain("Diamonds");
     expect(await diamonds(ofOperation!)).toBe(1);
   });
 
-  test("stand beside what was simulated, with the difference", () => {
+  test("appear next to the simulated values, with the difference", () => {
     expect(measurementsTable(measured()).rows).toEqual([
-      ["request p50", "2.000 ms", { text: "2.150 ms", interval: "±0.020" }, { text: "+7.5 %" }],
+      ["request p50", "2.000 ms", { text: "2.150 ms", interval: "±0.020" }, { text: "+7.5%" }],
       [
         "request p99",
         "8.000 ms",
         { text: "5.000 ms", interval: "±0.020" },
-        { text: "−37.5 %", tone: "warning" },
+        { text: "−37.5%", tone: "warning" },
       ],
     ]);
     expect(measurementSummary(measured())).toBe(
-      "1 of 1 medians within 10 %, 0 of 1 99th percentiles within 25 %",
+      "1 of 1 medians within 10%, 0 of 1 99th percentiles within 25%",
     );
   });
 
-  test("are in the table and on the page, and nowhere where there are none", () => {
+  test("appear in the terminal and on the page only if there are any", () => {
     const table = renderTable(measured(), { colour: false, details: false });
     expect(table).toMatch(/published +simulated/);
-    expect(table).toMatch(/request p99 +8\.000 ms +5\.000 ms ±0\.020 +−37\.5 %/);
+    expect(table).toMatch(/request p99 +8\.000 ms +5\.000 ms ±0\.020 +−37\.5%/);
     expect(renderHtml(measured())).toContain("Published and simulated");
     expect(renderHtml(quickstartResult())).not.toContain("Published and simulated");
     expect(renderTable(quickstartResult(), { colour: false, details: false })).not.toMatch(
@@ -68,7 +68,7 @@ describe("published measurements", () => {
     );
   });
 
-  test("are diamonds beside the percentiles of their operation, and of all variants in one chart", async () => {
+  test("are diamonds on the percentile chart, and on one chart for all variants", async () => {
     const [only] = measured().variants;
     const operation = only!.operations[0]!.operation;
     const here = { ...only!, measurements: only!.measurements!.map((each) => ({ ...each, operation })) };

@@ -9,7 +9,7 @@ import { renderTable } from "../../../reports/render/table.ts";
 import { quickstartResult } from "../fixture.ts";
 import { expectWellFormed } from "../well-formed.ts";
 
-/** A look every quarter of a second; the warm-up of the fixture is a second. */
+/** Pools are sampled every 250 ms. The fixture's warm-up is one second. */
 function withPools(functions: PoolSeries["functions"]): ScenarioResult {
   const result = quickstartResult();
   const [base] = result.variants;
@@ -28,8 +28,8 @@ const pools = withPools([
   { name: "Media", workers: [4, 4, 4, 4, 4, 4, 4, 4], running: [], waiting: [] },
 ]);
 
-describe("pools of workers", () => {
-  test("are told at the start, after the warm-up, at the end, and at their largest; calls in the measured part", () => {
+describe("worker pools", () => {
+  test("are reported with their initial, post-warm-up, final and peak sizes, and their calls in the measured period", () => {
     expect(poolsTable(pools, pools.variants[0]!).rows).toEqual([
       ["Text", "4", "8", "11", "12", "5.00", "1.00", "3"],
       ["Media", "4", "4", "4", "4", "0", "0", "0"],
@@ -43,14 +43,14 @@ describe("pools of workers", () => {
     expect(renderHtml(pools)).toMatch(/Workers<\/h3>[\s\S]*peak waiting[\s\S]*Text/);
   });
 
-  test("are drawn over time, with the functions by their names", async () => {
+  test("are drawn over time, labelled by function", async () => {
     const chart = variantCharts(pools, pools.variants[0]!).find(({ name }) => name === "pool-sizes")!;
     const svg = await chartSvg(chart);
     expectWellFormed(svg);
     for (const words of [chart.title, ">Text<", ">Media<", ">workers<"]) expect(svg).toContain(words);
   });
 
-  test("of many functions are drawn for the largest, and that is said", () => {
+  test("are limited to the largest ones, with a note, if there are many functions", () => {
     const many = withPools(
       Array.from({ length: 11 }, (_, i) => ({ ...TEXT, name: `F${i}`, workers: [1, i + 1, i + 1] })),
     );
@@ -61,14 +61,14 @@ describe("pools of workers", () => {
     expect(chart.description).toContain("3 functions with smaller pools are not drawn");
   });
 
-  test("are nowhere where there are none", () => {
+  test("are omitted if there are none", () => {
     const result = quickstartResult();
     expect(poolsTable(result, result.variants[0]!).rows).toEqual([]);
     expect(renderTable(result, { colour: false, details: true })).not.toContain("initial workers");
     expect(variantCharts(result, result.variants[0]!).map(({ name }) => name)).not.toContain("pool-sizes");
   });
 
-  test("are compared at once where there are thousands of functions and many variants", () => {
+  test("can be compared for thousands of functions and many variants", () => {
     const functions = Array.from({ length: 4_000 }, (_, i) => ({ ...TEXT, name: `F${i}`, workers: [1, 1] }));
     const [few] = withPools(functions).variants;
     const [more] = withPools(functions.with(-1, { ...TEXT, name: "F3999", workers: [1, 2] })).variants;
@@ -79,7 +79,7 @@ describe("pools of workers", () => {
     expect(comparePoolSizes({ ...pools, variants })?.title).toContain("F3999");
   });
 
-  test("are drawn with a line for each variant, of the function whose pools end most apart", async () => {
+  test("are drawn with one line per variant for the function whose final pools differ most", async () => {
     const [base] = pools.variants;
     const frozen = withPools([{ ...TEXT, workers: TEXT.workers.map(() => 4) }]).variants[0]!;
     const result: ScenarioResult = {

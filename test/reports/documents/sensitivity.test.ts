@@ -10,7 +10,7 @@ import { SWEEP, sweptRun } from "../questions-fixture.ts";
 
 const QUESTION = { operation: "append", metric: "p99", isAsked: true } as const;
 
-/** Of two seeds, in milliseconds. */
+/** Latencies for two seeds, in milliseconds. */
 const at = (first: number, second: number): SweepPoint => ({
   values: [],
   runs: [sweptRun(first, "a"), sweptRun(second, "b")],
@@ -32,40 +32,40 @@ const CONSTANTS: SweepResult = {
     at(10.5, 10.51),
     at(8, 8.01),
     at(13, 13.01),
-    // Whatever it does is chance.
+    // This constant's effect is only noise.
     at(10, 10.01),
     at(10, 10),
-    // One seed alone shows an effect.
+    // Only one seed shows an effect.
     at(10, 10),
     at(12, 10),
   ],
 };
 
-describe("a sweep over constants", () => {
-  test("ranks them by how far they move the result, and leaves out what may be chance", () => {
+describe("a sensitivity sweep", () => {
+  test("ranks constants by their effect and omits those that are not significant", () => {
     const text = renderSweep(CONSTANTS, QUESTION, false);
     expect(text.replaceAll(/\s+/g, " ")).toContain(
-      "Append p99 hangs most on network.latency (+30.0 % with 20 % more of it) and costs.tcpSend (+5.0 %).",
+      "Append p99 is most sensitive to network.latency (+30.0% when it is raised by 20%) and costs.tcpSend (+5.0%).",
     );
     expect(text).toMatch(
-      /network\.latency +~30us +−19\.9 % +\+30\.0 %\n +costs\.tcpSend +7\.5us +−5\.1 % +\+5\.0 %\n\n/,
+      /network\.latency +~30us +−19\.9% +\+30\.0%\n +costs\.tcpSend +7\.5us +−5\.1% +\+5\.0%\n\n/,
     );
     expect(text).not.toContain("costs.append");
-    expect(text).toContain("3 other constants have no measurable effect here.");
+    expect(text).toContain("3 other constants");
     expect(renderSweepPage(CONSTANTS, QUESTION)).toContain("network.latency");
   });
 
-  test("says nothing of any of them before there are two seeds", () => {
+  test("reports no effects until there are two seeds", () => {
     const points = CONSTANTS.points.map((each) => ({ ...each, runs: [each.runs[0], undefined] }));
     const text = renderSweep({ ...CONSTANTS, points, stopped: true }, QUESTION, false);
-    expect(text).toContain("Each constant needs runs with two seeds");
+    expect(text).toContain("at least two seeds");
     expect(text).not.toContain("network.latency");
   });
 
-  test("draws how far less and more of each go, and what may be chance", async () => {
+  test("draws the effect of lowering and raising each constant, and the noise band", async () => {
     const [only] = sensitivities(CONSTANTS, QUESTION);
     const svg = await chartSvg(sensitivityChart(CONSTANTS, only!)!);
-    for (const text of ["What append p99 hangs on", "20 % less", "20 % more", "costs.tcpSend"])
+    for (const text of ["Sensitivity of append p99", "20% lower", "20% higher", "costs.tcpSend"])
       expect(svg).toContain(`>${text}<`);
   });
 });

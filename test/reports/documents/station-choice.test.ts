@@ -25,7 +25,7 @@ const STATIONS = [
 ];
 
 describe("the choice of stations to show", () => {
-  test("groups by role, the role with the busiest station first, and within it the busiest first", () => {
+  test("groups by role and sorts both roles and stations busiest first", () => {
     const { shown, omittedCount } = chooseStations(STATIONS, 10);
     expect(shown.map((each) => each.station)).toEqual([
       "storage-1",
@@ -43,7 +43,7 @@ describe("the choice of stations to show", () => {
     expect(omittedCount).toBe(2);
   });
 
-  test("shows nothing of nothing", () => {
+  test("is empty if there are no stations", () => {
     expect(chooseStations([], 5)).toEqual({ shown: [], omittedCount: 0 });
   });
 });

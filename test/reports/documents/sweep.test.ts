@@ -15,18 +15,18 @@ import { chartSvg } from "../../../reports/render/svg.ts";
 import { QUESTION, SWEEP, sweptRun } from "../questions-fixture.ts";
 import { expectWellFormed } from "../well-formed.ts";
 
-describe("what a sweep found", () => {
-  test("is a table of points, a ranking, and how far it came", () => {
+describe("the report of a sweep", () => {
+  test("has a table of points, a ranking and the sweep's progress", () => {
     const text = renderSweep(SWEEP, QUESTION, false);
     expect(text).toMatch(/boki\.globalCut +cluster\.storages +append p99\n/);
     expect(text).toMatch(/1ms +3 +2\.100 ms ±1\.271\n/);
     expect(text).toMatch(
-      /boki\.globalCut has the largest effect: from 2\.350 ms at 1ms to 4\.400 ms at 2ms, \d+ % of the mean/,
+      /boki\.globalCut has the largest effect: from 2\.350 ms at 1ms to 4\.400 ms at 2ms, a range of \d+% of the mean/,
     );
-    expect(text).toContain("4 points, 2 seeds each; 2 runs were already there; stopped early");
+    expect(text).toContain("4 points, 2 seeds each; 2 saved runs were reused; stopped early");
   });
 
-  test("ranks fields, says what may be chance, and draws the two strongest of several", async () => {
+  test("ranks fields, marks insignificant effects, and draws the two strongest", async () => {
     const engines = { path: "cluster.engines", values: ["4", "8"] };
     const points = ["1ms", "2ms"].flatMap((cut, i) =>
       ["3", "5"].flatMap((storages, j) =>
@@ -40,34 +40,34 @@ describe("what a sweep found", () => {
     const result = { ...SWEEP, over: [...SWEEP.over, engines], points, stopped: false };
     const text = renderSweep(result, QUESTION, false).replaceAll(/\s+/g, " ");
     expect(text).toMatch(
-      /boki\.globalCut has the largest effect: .*, \d+ % of the mean\. cluster\.storages: /,
+      /boki\.globalCut has the largest effect: .*, a range of \d+% of the mean\. cluster\.storages: /,
     );
-    expect(text).toMatch(/cluster\.engines: [^:]*; this may be chance\./);
+    expect(text).toMatch(/cluster\.engines: [^:]* \(not significant\)\./);
     const svg = await chartSvg(sweepHeatMap(result, QUESTION)!);
     expect(svg).toContain("append p99 over boki.globalCut and cluster.storages");
     expect(svg).toContain(">4.5 ms<");
     expect(await chartSvg(sweepLines(result, QUESTION)!)).toContain(">globalCut 1ms, storages 3<");
   });
 
-  test("says where the system does not serve all that is offered", () => {
+  test("names the points at which the system is overloaded", () => {
     const shortfall = { offeredPerSecond: 900, servedPerSecond: 500 };
     const points = SWEEP.points.map((point, i) =>
       i === 1 ? { ...point, runs: [{ ...sweptRun(9, "a"), shortfall }, undefined] } : point,
     );
     expect(renderSweep({ ...SWEEP, points }, QUESTION, false).replaceAll(/\s+/g, " ")).toContain(
-      `With boki.globalCut=${points[1]!.values[0]} cluster.storages=${points[1]!.values[1]} the simulated system does not serve`,
+      `With boki.globalCut=${points[1]!.values[0]} cluster.storages=${points[1]!.values[1]} the system does not serve`,
     );
   });
 
-  test("draws no interval below zero, which no metric reaches", () => {
-    // Two seeds so far apart that the interval of their mean is wider than that.
+  test("clamps confidence intervals at zero", () => {
+    // The two seeds are so far apart that the interval extends below zero.
     const points = SWEEP.points.map((point) => ({ ...point, runs: [sweptRun(1, "a"), sweptRun(9, "b")] }));
     expect(sweepLines({ ...SWEEP, points }, QUESTION)!.rows.map(({ low }) => low)).toEqual(
       points.map(() => 0),
     );
   });
 
-  test("names the versions that made the runs, and what is known of their agreement", async () => {
+  test("names the versions that produced the runs, and whether they agree", async () => {
     const by = (bokisimVersion: string, run: SweepRun): SweepRun => ({ ...run, bokisimVersion });
     const repeated = {
       settings: ["boki.globalCut=1ms", "cluster.storages=3"],
@@ -83,7 +83,7 @@ describe("what a sweep found", () => {
     const both: SweepResult = { ...SWEEP, bokisimVersion: "0.2.0", points, repeated: [repeated] };
     const told = (result: SweepResult) => renderSweep(result, QUESTION, false).replaceAll(/\s+/g, " ");
     const agreed =
-      "Runs by version of bokisim: 4 by 0.1.0, 3 by 0.2.0. 0.2.0 repeated a run of 0.1.0 (boki.globalCut=1ms, cluster.storages=3, seed 7) and got the same digest.";
+      "Runs by bokisim version: 4 by 0.1.0, 3 by 0.2.0. Version 0.2.0 repeated a run of 0.1.0 (boki.globalCut=1ms, cluster.storages=3, seed 7) and got the same digest.";
     expect(told(both)).toContain(agreed);
     expect(renderSweepPage(both, QUESTION).replaceAll('</p>\n<p class="quiet facts">', " ")).toContain(
       agreed,
@@ -97,15 +97,15 @@ describe("what a sweep found", () => {
     };
     const differs = told({ ...old, repeated: [{ ...repeated, same: false }], notContinued: "model" });
     expect(differs).toContain(
-      "4 of 8 runs are missing. The runs were made by bokisim 0.1.0. 0.2.0 repeated a run of 0.1.0 (boki.globalCut=1ms, cluster.storages=3, seed 7) and got another digest, so it made no others.",
+      "4 of 8 runs are missing. The runs were produced by bokisim 0.1.0. Version 0.2.0 repeated a run of 0.1.0 (boki.globalCut=1ms, cluster.storages=3, seed 7) and got a different digest, so it added no runs.",
     );
     expect(differs).not.toContain("the same command goes on");
     expect(told({ ...old, notContinued: "scenario" })).toContain("The scenario has changed since");
-    // Nothing is said of versions where there is only one.
+    // Versions are not mentioned if there is only one.
     expect(told(SWEEP)).not.toContain("bokisim");
   });
 
-  test("is read back from its file, also that of a version that named none for each run", async () => {
+  test("can be read back from its file, including an old one without a version per run", async () => {
     const read = JSON.parse(JSON.stringify(SWEEP)) as SweepResult;
     const accepts = new Ajv({ allowUnionTypes: true }).compile((await resultSchema("sweep")) as object);
     accepts(read);
@@ -114,7 +114,7 @@ describe("what a sweep found", () => {
     expect(sweepColumns(read)).toEqual(sweepColumns(SWEEP));
   });
 
-  test("is written as Parquet, CSV, JSON, a page and pictures", async () => {
+  test("is written as Parquet, CSV, JSON, a page and charts", async () => {
     const directory = mkdtempSync(join(tmpdir(), "bokisim-sweep-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const page = readFileSync(await writeSweep(SWEEP, QUESTION, directory), "utf8");
@@ -155,7 +155,7 @@ describe("what a sweep found", () => {
     }
   });
 
-  test("has words as they are, and quantities also as numbers with their unit in the name", () => {
+  test("keeps text values, and adds a numeric column with a unit suffix for quantities", () => {
     const over = [
       { path: "boki.engineCache", values: ["on", "off"] },
       { path: "workload.0.recordSize", values: ["1KiB", "512"] },
@@ -171,34 +171,34 @@ describe("what a sweep found", () => {
     });
   });
 
-  test("text that begins like a formula stays text in a spreadsheet", () => {
+  test("escapes text that a spreadsheet would execute as a formula", () => {
     const csv = csvOf([
-      { name: "variant", type: "STRING", values: ['=HYPERLINK("x")', "-10 %", "a=b", "\uff1d1", " =1"] },
+      { name: "variant", type: "STRING", values: ['=HYPERLINK("x")', "-10%", "a=b", "\uff1d1", " =1"] },
       { name: "value", type: "DOUBLE", values: [-1, 2, null, 3, 4] },
     ]);
     expect(csv.split("\r\n").slice(1, 6)).toEqual([
       `"'=HYPERLINK(""x"")",-1`,
-      "'-10 %,2",
+      "'-10%,2",
       "a=b,",
       "'\uff1d1,3",
       "' =1,4",
     ]);
   });
 
-  test("says that it is in UTF-8 where a spreadsheet would garble it", () => {
+  test("has a byte-order mark only if it is not ASCII", () => {
     const csvWith = (name: string) => csvOf([{ name: "variant", type: "STRING", values: [name] }]);
     expect(csvWith("größer")).toBe("\ufeffvariant\r\ngrößer\r\n");
     expect(csvWith("larger")).toBe("variant\r\nlarger\r\n");
   });
 
-  test("is the same table in several blocks", async () => {
+  test("is the same when written in several blocks", async () => {
     const blocks = [[1, 2], [3]].map((values) => () => [{ name: "seed", type: "INT64", values } as const]);
     expect([...csvParts(blocks)].join("")).toBe("seed\r\n1\r\n2\r\n3\r\n");
     const file = new Uint8Array(parquetOf(blocks)).buffer;
     expect(await parquetReadObjects({ file })).toEqual([1n, 2n, 3n].map((seed) => ({ seed })));
   });
 
-  test("is quoted where a comma would part it", () => {
+  test("quotes values that contain a comma", () => {
     const over = [{ path: "faults", values: ['[{at: 1ms, crash: "a"}]'] }];
     const csv = csvOf(
       sweepColumns({ ...SWEEP, over, points: [{ values: over[0]!.values, runs: [sweptRun(2, "a")] }] }),

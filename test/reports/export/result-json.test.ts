@@ -12,7 +12,7 @@ const values = fc.letrec((value) => ({
   ),
 })).value;
 
-test("a result is the same data as with JSON.stringify", () => {
+test("a result has the same data as with JSON.stringify", () => {
   fc.assert(
     fc.property(fc.array(values), (value) => {
       expect(JSON.parse([...jsonPieces(value, "\n")].join(""))).toEqual(JSON.parse(JSON.stringify(value)));
@@ -21,7 +21,7 @@ test("a result is the same data as with JSON.stringify", () => {
   );
 });
 
-test("a mapping has a line for each field, a list of numbers has one", () => {
+test("an object has one line per field, and an array of numbers has a single line", () => {
   const result = { of: { mean: 1, low: null }, series: [1, null, 2.5], names: ["a"], empty: {} };
   expect([...jsonPieces(result, "\n")].join("")).toBe(`{
   "of": {
@@ -36,7 +36,7 @@ test("a mapping has a line for each field, a list of numbers has one", () => {
 }`);
 });
 
-test("a result is made in parts, so that a large one takes no memory", () => {
+test("a large result is serialised in chunks", () => {
   const result = quickstartResult();
   const many = { ...result, variants: Array.from({ length: 100 }, () => result.variants[0]!) };
   const parts = [...resultJson(many)];

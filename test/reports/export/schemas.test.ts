@@ -43,7 +43,7 @@ const swept = () => {
   return [over.swept];
 };
 
-/** What each schema is of, made. */
+/** Produces a real output for each schema. */
 const MADE: Readonly<Record<ResultSchema, readonly (() => Promise<unknown>)[]>> = {
   result: [
     () => runScenario(loadAny(LOG, "log.yaml"), QUIET),
@@ -122,7 +122,7 @@ const MADE: Readonly<Record<ResultSchema, readonly (() => Promise<unknown>)[]>> 
 };
 
 describe.each(RESULT_SCHEMAS)("the schema of %s", (kind) => {
-  test("describes what is written, and nothing else", async () => {
+  test("accepts real output and rejects anything else", async () => {
     const accepts = new Ajv({ allowUnionTypes: true }).compile((await resultSchema(kind)) as object);
     for (const make of MADE[kind]) {
       const made = JSON.parse(JSON.stringify(await make())) as Record<string, unknown>;

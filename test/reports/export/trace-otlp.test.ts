@@ -1,7 +1,8 @@
 /**
- * The OTLP trace against its form: opentelemetry/proto/trace/v1/trace.proto and common/v1/common.proto, in the JSON encoding of
- * "OTLP/HTTP" (https://opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding): ids in hexadecimal, 64-bit integers as decimal strings,
- * enumerations as integers, names in lowerCamelCase, nothing else.
+ * Checks the OTLP trace against opentelemetry/proto/trace/v1/trace.proto and common/v1/common.proto, in the
+ * JSON encoding of "OTLP/HTTP" (https://opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding):
+ * hexadecimal IDs, 64-bit integers as decimal strings, enums as integers, lowerCamelCase names, and no
+ * unknown fields.
  */
 
 import { describe, expect, test } from "vitest";
@@ -13,7 +14,7 @@ import { traced } from "../trace-fixture.ts";
 /** fixed64 and int64 are strings in JSON. */
 const unsigned64 = z.string().regex(/^\d{1,20}$/);
 const signed64 = z.string().regex(/^-?\d{1,19}$/);
-/** A oneof: exactly one of the kinds of values. */
+/** A oneof: exactly one kind of value is set. */
 const anyValue = z.union([
   z.strictObject({ stringValue: z.string() }),
   z.strictObject({ boolValue: z.boolean() }),
@@ -65,7 +66,7 @@ const traces = new Map<string, Span[]>();
 for (const each of spans) traces.set(each.traceId, [...(traces.get(each.traceId) ?? []), each]);
 
 describe("the spans of sampled operations", () => {
-  test("are a trace an operation, with one root that takes as long as it", () => {
+  test("form one trace per operation, with a root span of the operation's duration", () => {
     expect(trace.operations.length).toBeGreaterThan(20);
     expect(traces.size).toBe(trace.operations.length);
     const roots = spans.filter(({ parentSpanId }) => parentSpanId === undefined);
@@ -81,7 +82,7 @@ describe("the spans of sampled operations", () => {
     expect(lengths.sort()).toEqual(operations.sort());
   });
 
-  test("have ids that are unique in their trace, and parents that are there and began before them", () => {
+  test("have IDs that are unique in their trace, and parents that exist and started earlier", () => {
     for (const [, its] of traces) {
       const byId = new Map(its.map((each) => [each.spanId, each]));
       expect(byId.size).toBe(its.length);
@@ -90,17 +91,18 @@ describe("the spans of sampled operations", () => {
         if (parentSpanId === undefined) continue;
         const parent = byId.get(parentSpanId);
         expect(parent).toBeDefined();
-        // What an operation waited for may have begun before it.
+        // A step that an operation waited for may have started before the operation.
         if (parent!.parentSpanId === undefined) continue;
         expect(BigInt(parent!.startTimeUnixNano) <= BigInt(startTimeUnixNano)).toBe(true);
       }
     }
   });
 
-  test("lead through all that the operation caused, not only along its path", () => {
+  test("cover everything that the operation caused, not only its critical path", () => {
     const appends = trace.operations.filter(({ name, outcome }) => name === "append" && outcome === "ok");
     const replicas = appends.map(({ steps }) => steps.filter(({ name }) => name === "replicate").length);
-    // Some appends lead to more: the cut that they set off ends others, after which clients begin anew.
+    // Some appends cause more steps: the cut that they trigger completes other appends, whose clients then
+    // send again.
     expect(Math.min(...replicas)).toBe(3);
     for (const { path, steps, begunBy } of trace.operations) {
       const present = new Set(steps.map(({ id }) => id));
@@ -108,7 +110,7 @@ describe("the spans of sampled operations", () => {
     }
   });
 
-  test("say at their root what the operation waited for, which adds up to its length", () => {
+  test("have phases on their root span that add up to its duration", () => {
     const roots = spans.filter(({ parentSpanId }) => parentSpanId === undefined);
     for (const { attributes: its, startTimeUnixNano, endTimeUnixNano } of roots) {
       const sum = its
@@ -118,7 +120,7 @@ describe("the spans of sampled operations", () => {
     }
   });
 
-  test("are of the processes that ran them", () => {
+  test("belong to the processes that ran them", () => {
     const services = resourceSpans.map(
       ({ resource }) => resource.attributes.find(({ key }) => key === "service.name")!.value,
     );
@@ -127,13 +129,13 @@ describe("the spans of sampled operations", () => {
     }
   });
 
-  test("are the same every time", () => {
+  test("are deterministic", () => {
     const again = traced("operations", { operations: 40 });
     expect(otlpJson(again.trace, again.digest, "0.1.0")).toBe(json);
   });
 });
 
-test("a share of the operations is a sample of them, and a large one has its limit", () => {
+test("a percentage selects a sample of the operations, up to a limit", () => {
   const countsOf = (share: number): Map<string, number> => {
     const counts = new Map<string, number>();
     for (const { name } of traced("operations", { share }).trace.operations) {
@@ -145,6 +147,7 @@ test("a share of the operations is a sample of them, and a large one has its lim
   const sum = [...all.values()].reduce((a, b) => a + b, 0);
   expect(sum).toBeGreaterThan(200);
   expect(sum).toBeLessThanOrEqual(OPERATIONS_MAX);
-  // Of each name by itself: what always completes in turn with something else is in it too.
+  // Each operation name is sampled separately, so operations that always alternate with another are included
+  // too.
   expect(tenth).toEqual(new Map([...all].map(([name, count]) => [name, Math.ceil(count / 10)])));
 });

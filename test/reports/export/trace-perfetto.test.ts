@@ -1,7 +1,8 @@
 /**
- * The trace for Perfetto against its form: "Trace Event Format", sections "JSON Object Format" and "Event Descriptions"
- * (https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU), and what Perfetto's importer asks of it:
- * slices of a track nest, flow events lie within slices.
+ * Checks the Perfetto trace against "Trace Event Format", sections "JSON Object Format" and "Event
+ * Descriptions" (https://docs.google.com/document/d/1CvAClvFfyA5R-PhYUmn5OOQtYMH4h6I0nSsKchNAySU), and
+ * against the requirements of Perfetto's importer: the slices of a track nest, and flow events lie within
+ * slices.
  */
 
 import { describe, expect, test } from "vitest";
@@ -10,7 +11,9 @@ import { perfettoJson } from "../../../reports/export/trace-perfetto.ts";
 import { traced, untracedDigest } from "../trace-fixture.ts";
 
 const whole = z.number().int().nonnegative();
-/** Microseconds: "the tracing clock timestamp of the event ... at microsecond granularity", decimals allowed. */
+/**
+ * Microseconds: "the tracing clock timestamp of the event ... at microsecond granularity", decimals allowed.
+ */
 const micros = z.number().finite();
 const track = { pid: whole, tid: whole };
 const common = { name: z.string().min(1), cat: z.string().min(1), ...track, ts: micros };
@@ -28,7 +31,7 @@ const event = z.discriminatedUnion("ph", [
   z.strictObject({ ph: z.literal("f"), ...common, id: z.string(), bp: z.literal("e") }),
   // Instant events with their scope: global, process or thread.
   z.strictObject({ ph: z.literal("i"), ...common, s: z.enum(["g", "p", "t"]), args }),
-  // Counters: each argument a series.
+  // Counters: each argument is a series.
   z.strictObject({
     ph: z.literal("C"),
     name: z.string(),
@@ -61,15 +64,15 @@ const trackOf = ({ pid, tid }: { pid: number; tid?: number | undefined }) => `${
 const slices = of("X");
 const EPSILON_MICROS = 1e-3;
 
-describe("the trace of a run in which things fail", () => {
-  test("is a file of the form, in which every step that ran is a slice", () => {
+describe("the trace of a run with faults", () => {
+  test("conforms to the format and has a slice for every step that ran", () => {
     const ran = trace.steps.filter(({ nanos }) => nanos.onCore !== undefined);
     expect(slices).toHaveLength(ran.length);
     expect(ran.length).toBeGreaterThan(3_000);
     expect(slices.reduce((sum, { dur }) => sum + dur, 0)).toBeGreaterThan(0);
   });
 
-  test("has a name for every process and thread that does something", () => {
+  test("names every active process and thread", () => {
     const processes = new Set(of("M").flatMap(({ name, pid }) => (name === "process_name" ? [pid] : [])));
     const threads = new Set(of("M").flatMap((each) => (each.name === "thread_name" ? [trackOf(each)] : [])));
     for (const each of slices) {
@@ -81,7 +84,7 @@ describe("the trace of a run in which things fail", () => {
       expect(names).toContain(name);
   });
 
-  test("has slices that do not overlap on their track, through crashes too", () => {
+  test("has no overlapping slices on a track, even across crashes", () => {
     const busyUntil = new Map<string, number>();
     for (const each of [...slices].sort((a, b) => a.ts - b.ts)) {
       const { ts, dur } = each;
@@ -113,7 +116,7 @@ describe("the trace of a run in which things fail", () => {
     }
   });
 
-  test("has a begin and an end of every sampled operation and of every fault", () => {
+  test("has a begin and an end event for every sampled operation and every fault", () => {
     const key = ({ cat, id }: { cat: string; id: string }) => `${cat} ${id}`;
     const begins = new Map(of("b").map((each) => [key(each), each]));
     const ends = new Map(of("e").map((each) => [key(each), each]));
@@ -136,7 +139,7 @@ describe("the trace of a run in which things fail", () => {
     expect(lost.every(({ s, name }) => s === "p" && name.startsWith("lost: "))).toBe(true);
   });
 
-  test("counts waiting jobs, which are never fewer than none and in the end none", () => {
+  test("counts waiting jobs, which never go below zero and end at zero", () => {
     const counters = of("C");
     expect(counters.length).toBeGreaterThan(100);
     const last = new Map<number, number>();
@@ -147,13 +150,13 @@ describe("the trace of a run in which things fail", () => {
     expect(Math.max(...last.values())).toBe(0);
   });
 
-  test("changes nothing in the run, and is the same every time", () => {
+  test("does not affect the run and is deterministic", () => {
     expect(digest).toBe(untracedDigest());
     expect(perfettoJson(traced("steps").trace, "0f", "0.2.0")).toBe(json);
   });
 });
 
-test("a window has what begins in it, and a sample no more operations than were asked for", () => {
+test("a window contains the steps that start in it, and a sample has at most the requested size", () => {
   const window = { fromNanos: 30_000_000, untilNanos: 32_000_000 };
   const { trace: part } = traced("steps", { operations: 7 }, window);
   expect(part.cutShort).toBe(false);

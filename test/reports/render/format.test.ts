@@ -13,7 +13,7 @@ import {
   onOneLine,
 } from "../../../reports/render/format.ts";
 
-describe("numbers are shown in the unit that fits", () => {
+describe("numbers are shown in a suitable unit", () => {
   test.each([
     [0, "0 ns"],
     [7, "7 ns"],
@@ -40,12 +40,12 @@ describe("numbers are shown in the unit that fits", () => {
     [150_400_000, "143 MiB"],
   ])("%d bytes as %s", (bytes, shown) => expect(formatBytes(bytes)).toBe(shown));
 
-  test("a chosen length of time has no zeros that look measured", () => {
+  test("a configured duration has no trailing zeros", () => {
     expect(formatDuration(10e9)).toBe("10 s");
     expect(formatDuration(1_500_000)).toBe("1.5 ms");
   });
 
-  test("a count has separators of thousands", () => expect(formatCount(12_345_678)).toBe("12,345,678"));
+  test("a count has thousands separators", () => expect(formatCount(12_345_678)).toBe("12,345,678"));
 });
 
 describe("an estimate", () => {
@@ -53,11 +53,11 @@ describe("an estimate", () => {
     expect(onOneLine(estimateNanos({ mean: 1_095_000, low: 1_083_000, high: 1_107_000 }))).toBe(
       "1.095 ms ±0.012",
     );
-    expect(onOneLine(estimateShare({ mean: 0.753, low: 0.738, high: 0.768 }))).toBe("75.3 % ±1.5");
+    expect(onOneLine(estimateShare({ mean: 0.753, low: 0.738, high: 0.768 }))).toBe("75.3% ±1.5");
     expect(onOneLine(estimateNumber({ mean: 0.572, low: 0.543, high: 0.601 }))).toBe("0.572 ±0.029");
   });
 
-  test("shows an interval that begins at nothing by its end", () => {
+  test("shows an interval that reaches zero as a range", () => {
     expect(onOneLine(estimateNanos({ mean: 87_210_000, low: 0, high: 408_010_000 }))).toBe(
       "87.21 ms (0 to 408.01)",
     );
@@ -69,14 +69,14 @@ describe("an estimate", () => {
   });
 });
 
-describe("the measured value of an expectation is shown in the unit its bound has", () => {
+describe("the measured value of an expectation uses the unit of its bound", () => {
   test.each([
     ["append.p50 < 1.2ms", 959_000, "959.0 us"],
     ["append.throughput > 40k/s", 46_120, "46.12 k/s"],
-    ["storage.utilisation < 80%", 0.753, "75.3 %"],
+    ["storage.utilisation < 80%", 0.753, "75.3%"],
     ["append.throughput > 40000", 46_120, "46.12 k/s"],
     ["append.count > 10", 412, "412"],
-    ["append.p50 < 1ms", null, "nothing measured"],
+    ["append.p50 < 1ms", null, "no data"],
   ])("%s", (expression, measured, shown) => {
     expect(formatMeasured({ expression, measured, held: true })).toBe(shown);
   });

@@ -8,7 +8,7 @@ import {
   quickstartResult,
 } from "../fixture.ts";
 
-/** The page without the libraries, which mention many addresses that they never fetch. */
+/** Returns the page without its libraries, which contain many URLs that they never fetch. */
 const ownPart = (html: string): string => html.replaceAll(/(<script[^>]*>)[\s\S]*?<\/script>/g, "$1");
 
 const chartData = (html: string): { charts: { name: string }[] } =>
@@ -20,7 +20,7 @@ describe("the page", () => {
     ["a failure", failedResult()],
     ["no operation", emptyResult()],
     ["three variants", namedVariantsResult()],
-  ])("loads nothing from elsewhere with %s", (_, result) => {
+  ])("loads no external resources with %s", (_, result) => {
     const html = renderHtml(result);
     expect(ownPart(html)).not.toMatch(
       /<(?:script|img|link|iframe)[^>]*\s(?:src|href)\s*=\s*["']?(?!data:)[^"' >]/i,
@@ -30,7 +30,7 @@ describe("the page", () => {
     expect(html).toContain("default-src 'none'");
   });
 
-  test("holds the verdict, the bottleneck, the numbers and the digests", () => {
+  test("contains the verdict, the bottleneck, the numbers and the digests", () => {
     const html = ownPart(renderHtml(quickstartResult()));
     expect(html).toContain("✔ held");
     expect(html).toContain("The I/O threads of the storage nodes are the busiest stations");
@@ -39,14 +39,14 @@ describe("the page", () => {
     expect(html).not.toContain("{{");
   });
 
-  test("holds every script whole: none is ended by its own text", () => {
+  test("contains no script that closes its own element", () => {
     const html = renderHtml(quickstartResult());
     expect(html.match(/<script[\s>]/g)!.length).toBeGreaterThanOrEqual(5);
     expect(html.match(/^<script/gm)).toHaveLength(5);
     expect(html.match(/<\/script>/g)).toHaveLength(5);
   });
 
-  test("shows text of the result as text", () => {
+  test("escapes text from the result", () => {
     const result = { ...failedResult(), scenario: "<script>alert(1)</script>", summary: 'a "b" & c' };
     const html = renderHtml(result);
     expect(html).not.toContain("<script>alert(1)");
@@ -58,13 +58,13 @@ describe("the page", () => {
     );
   });
 
-  test("says so when nothing happened", () => {
+  test("reports that no operation completed", () => {
     const html = renderHtml(emptyResult());
     expect(html).toContain("No operation completed");
     expect(chartData(html).charts).toEqual([]);
   });
 
-  test("draws the comparison and each variant while they are few, only the comparison when they are many", () => {
+  test("charts each variant if there are few, and only the comparison if there are many", () => {
     const few = chartData(renderHtml(quantityVariantsResult(3))).charts.map((chart) => chart.name);
     expect(few.filter((name) => name === "latency-cdf")).toHaveLength(3);
     const many = renderHtml(quantityVariantsResult(50));

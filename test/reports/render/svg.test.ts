@@ -23,7 +23,7 @@ async function svgsOf(charts: ReturnType<typeof comparisonCharts>): Promise<Map<
 }
 
 describe("the charts of a variant", () => {
-  test("show the operations that were done most where there are thousands", async () => {
+  test("show only the most frequent operations if there are thousands", async () => {
     const whole = quickstartResult();
     const [only] = whole.variants;
     const many = Array.from({ length: 3_000 }, (_, i) => ({
@@ -36,11 +36,11 @@ describe("the charts of a variant", () => {
     const charts = firstVariantCharts({ ...whole, variants: [variant] });
     const throughput = charts.find(({ name }) => name === "throughput")!;
     expect(new Set(throughput.rows.map(({ operation }) => operation)).size).toBe(30);
-    expect(throughput.description).toMatch(/ Drawn are the 30 operations that were done most\.$/);
+    expect(throughput.description).toMatch(/ 30 most frequent/);
     expectWellFormed(await chartSvg(throughput));
   });
 
-  test("are well-formed SVG with their title and the names of what they show", async () => {
+  test("are well-formed SVG with their title and labels", async () => {
     const charts = firstVariantCharts(quickstartResult());
     const svgs = await svgsOf(charts);
     const names = [
@@ -54,7 +54,7 @@ describe("the charts of a variant", () => {
       "queue-lengths",
       "messages",
     ];
-    // A chart that somebody adds is held by the other tests, and has no need to be named here.
+    // A new chart is covered by the other tests and need not be listed here.
     expect([...svgs.keys()].filter((name) => names.includes(name))).toEqual(names);
     for (const chart of charts) {
       const svg = svgs.get(chart.name)!;
@@ -73,7 +73,7 @@ describe("the charts of a variant", () => {
     expect(svgs.get("messages")).toContain(">replicate<");
   });
 
-  test("are drawn whatever operations are called", async () => {
+  test("are drawn for any operation names", async () => {
     const text = JSON.stringify(quickstartResult());
     const renamed = text
       .replaceAll('"append"', '"constructor"')
@@ -84,11 +84,11 @@ describe("the charts of a variant", () => {
       expect(svgs.get("latency-cdf")).toMatch(new RegExp(`>${name} ?<`));
   });
 
-  test("are drawn without intervals and with failures as well", async () => {
+  test("are drawn without intervals and with failures", async () => {
     for (const svg of (await svgsOf(firstVariantCharts(failedResult()))).values()) expectWellFormed(svg);
   });
 
-  test("are drawn where there is one operation, one station and one kind of message", async () => {
+  test("are drawn for a single operation, station and message kind", async () => {
     const result = quickstartResult();
     const [full] = result.variants;
     const one = <T>(list: readonly T[]): T[] => list.slice(0, 1);
@@ -102,15 +102,15 @@ describe("the charts of a variant", () => {
     };
     const svgs = await svgsOf(variantCharts(result, variant));
     expect(svgs.size).toBe(firstVariantCharts(result).length);
-    // Its name is nowhere else.
+    // Only the legend shows the station's name.
     expect(svgs.get("queue-lengths")).toContain(`>${variant.stations[0]!.station}<`);
   });
 
-  test("are none when nothing happened", () => {
+  test("are omitted for an empty result", () => {
     expect(firstVariantCharts(emptyResult())).toEqual([]);
   });
 
-  test("are the same bytes each time", async () => {
+  test("are deterministic", async () => {
     const [chart] = firstVariantCharts(quickstartResult());
     expect(await chartSvg(chart!)).toBe(await chartSvg(chart!));
   });
@@ -141,7 +141,7 @@ describe("the charts of a comparison", () => {
     for (const svg of svgs.values()) expectWellFormed(svg);
   });
 
-  test("are a row per variant when these are different things", async () => {
+  test("have one row per variant if the variants are not ordered", async () => {
     const svgs = await svgsOf(comparisonCharts(namedVariantsResult()));
     for (const name of ["compare-throughput", "compare-latency"]) {
       expect(svgs.get(name)).toContain(">remote index<");
@@ -164,7 +164,7 @@ describe("the charts of a comparison", () => {
     expect([...svgs.keys()].filter((name) => name.startsWith("compare-cdf-"))).toEqual([]);
   });
 
-  test("have names that files can have, and each its own", () => {
+  test("have valid and distinct file names", () => {
     const result = quantityVariantsResult(2);
     const names = [
       "request GET /users/{id}",
@@ -185,19 +185,19 @@ describe("the charts of a comparison", () => {
     }
   });
 
-  test("are none for a single variant", () => {
+  test("are omitted for a single variant", () => {
     expect(comparisonCharts(quickstartResult())).toEqual([]);
   });
 });
 
-test("every chart has a tooltip, and a table behind it", () => {
+test("every chart has a tooltip and a data table", () => {
   const several = namedVariantsResult();
   const charts = [...firstVariantCharts(faultsResult()), ...comparisonCharts(several)];
   expect(charts.length).toBeGreaterThan(15);
   for (const { name, spec, columns, rows } of charts) {
     expect(JSON.stringify(spec), name).toContain('"tooltip":[');
     expect(columns.length, name).toBeGreaterThan(1);
-    // A column without anything in it would be one that does not exist.
+    // An entirely empty column would mean that its field name is misspelled.
     for (const { field } of columns)
       expect(
         rows.some((row) => row[field] !== undefined),
@@ -222,14 +222,14 @@ describe("a result of one replication", () => {
   });
 });
 
-describe("a picture in pixels", () => {
-  test("is the same bytes for the same chart, twice as large, with its texts", async () => {
+describe("a PNG", () => {
+  test("is deterministic, has twice the chart's size, and includes its text", async () => {
     const [chart] = firstVariantCharts(quickstartResult());
     const svg = await chartSvg(chart!);
     const png = Buffer.from(await pngOf(svg));
     expect(png.subarray(1, 4).toString()).toBe("PNG");
     const [, width, height] = /width="(\d+)" height="(\d+)"/.exec(svg)!.map(Number);
-    // The header: width and height of four bytes each.
+    // The header has the width and height, four bytes each.
     expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([2 * width!, 2 * height!]);
     expect(png.equals(await pngOf(svg))).toBe(true);
     const withoutTexts = svg.replaceAll(/<text[^>]*>[^<]*<\/text>/g, "");

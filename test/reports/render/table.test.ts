@@ -18,11 +18,11 @@ describe("the report on the terminal", () => {
     expect(renderTable(quickstartResult(), PLAIN)).toMatchSnapshot();
   });
 
-  test("shows what failed, and no intervals with one replication", () => {
+  test("shows failures, and no intervals for a single replication", () => {
     expect(renderTable(failedResult(), PLAIN)).toMatchSnapshot();
   });
 
-  test("says that nothing happened when nothing happened", () => {
+  test("reports that no operation completed", () => {
     expect(renderTable(emptyResult(), PLAIN)).toMatchSnapshot();
   });
 
@@ -37,7 +37,7 @@ describe("the report on the terminal", () => {
     expect(all).toMatchSnapshot();
   });
 
-  test("keeps operations that something was expected of, however many variants there are", () => {
+  test("keeps operations that have expectations, however many variants there are", () => {
     const { variants, ...result } = quantityVariantsResult(20);
     const [asked = "", other = ""] = variants[0]!.operations.map(({ operation }) => operation).slice(1);
     const expectations = [{ expression: `${asked}.p99 < 4ms`, measured: 1, held: true }];
@@ -49,7 +49,7 @@ describe("the report on the terminal", () => {
     expect(table).not.toContain(` ${other} `);
   });
 
-  test("shows no latency of an operation that never completed", () => {
+  test("shows no latency for an operation that never completed", () => {
     expect(renderTable(idleResult(), PLAIN)).toMatch(/idle +append +0 \/s +– +– /);
   });
 
@@ -76,7 +76,7 @@ describe("the report on the terminal", () => {
     expect(Math.max(...widths)).toBeLessThanOrEqual(110);
   });
 
-  test("is what a person reads: some 25 lines, the answer first", () => {
+  test("has about 25 lines and starts with the summary", () => {
     for (const result of [quickstartResult(), failedResult(), quantityVariantsResult(12)]) {
       const lines = renderTable(result, PLAIN).trimEnd().split("\n");
       expect(lines.length).toBeLessThanOrEqual(26);
@@ -84,7 +84,7 @@ describe("the report on the terminal", () => {
     }
   });
 
-  test("never shows two variants that differ by the same name", () => {
+  test("never shortens different variants to the same name", () => {
     const [one, other] = ["cold", "warm"].map(
       (middle) => `a long name, ${middle} in its middle, and a long end of it`,
     );
@@ -98,12 +98,14 @@ describe("the report on the terminal", () => {
     for (const word of ["cold", "warm"]) expect(table).toContain(word);
   });
 
-  test("says what the command line changed, but not the warm-up that was found", () => {
+  test("lists command-line overrides, but not a detected warm-up", () => {
     const source = { text: "", set: ["boki.globalCut=100us", "warmup=120ms"] };
     const changed = { ...quickstartResult(), source };
-    expect(renderTable(changed, PLAIN)).toContain("changed: --set boki.globalCut=100us --set warmup=120ms\n");
+    expect(renderTable(changed, PLAIN)).toContain(
+      "overrides: --set boki.globalCut=100us --set warmup=120ms\n",
+    );
     expect(renderTable({ ...changed, settled: [] }, PLAIN)).toContain(
-      "changed: --set boki.globalCut=100us\n",
+      "overrides: --set boki.globalCut=100us\n",
     );
     const html = renderHtml(changed);
     expect(html).toContain("<code>--set boki.globalCut=100us --set warmup=120ms</code>");
@@ -111,12 +113,12 @@ describe("the report on the terminal", () => {
     expect(renderHtml(quickstartResult())).toContain("<code>as in the scenario</code>");
   });
 
-  test("says that nothing was tested where nothing could fail, after what was found", () => {
+  test("ends the summary with a note if nothing could fail", () => {
     const { variants, ...result } = quickstartResult();
     const easy = { ...result, invariantsChecked: false, variants: [{ ...variants[0]!, expectations: [] }] };
     const table = renderTable(easy, PLAIN);
     expect(table).toMatch(
-      /• The I\/O threads .*\n(.*\n)+ +Nothing was tested: the scenario expects nothing\. Invariant checks are off/,
+      /• The I\/O threads .*\n(.*\n)+ +No expectations defined\. Invariant checks are off/,
     );
     expect(renderTable({ ...easy, withoutInvariants: true }, PLAIN)).toContain(
       "The system has no invariants to check.",
@@ -127,13 +129,13 @@ describe("the report on the terminal", () => {
       operations: variants[0]!.operations.map((each) => ({ ...each, count: 0 })),
     };
     const none = renderTable({ ...result, variants: [idle] }, PLAIN);
-    expect(none).toContain("Nothing was tested: no request was answered in the measured time.");
+    expect(none).toContain("no request finished");
     const several = renderTable({ ...result, variants: [variants[0]!, { ...idle, variant: "idle" }] }, PLAIN);
-    expect(several).toContain('No request was answered in "idle": nothing was tested there.');
+    expect(several).toContain('No request finished in "idle"');
     expect(several).toMatch(/idle .* not tested/);
   });
 
-  test("says which variants did not serve what was asked for", () => {
+  test("names the variants that did not serve all offered requests", () => {
     const { variants, ...result } = namedVariantsResult();
     const shortfall = { offeredPerSecond: 5_000, servedPerSecond: 3_000 };
     const [first, ...others] = variants;
@@ -142,13 +144,13 @@ describe("the report on the terminal", () => {
     expect(renderTable(short, PLAIN)).toContain(`${first!.variant}: ${bottleneck}`);
   });
 
-  test("writes escape sequences only when asked for colours", () => {
+  test("writes escape sequences only if colour is enabled", () => {
     expect(renderTable(failedResult(), PLAIN)).not.toContain(ESCAPE);
     expect(renderTable(failedResult(), { ...PLAIN, colour: true })).toContain(ESCAPE);
   });
 });
 
-test("a kind of requests that is all of them is not listed twice", () => {
+test("a sole request type is not listed in addition to the total", () => {
   const result = quickstartResult();
   const [only] = result.variants;
   const [operation] = only!.operations;

@@ -26,7 +26,7 @@ const directory = mkdtempSync(join(tmpdir(), "bokisim-report-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 describe("a written report", () => {
-  test("is a result that reads back equal, a page and pictures", async () => {
+  test("has a result that reads back equal, a page and charts", async () => {
     const result = quickstartResult();
     const written = await writeReport(result, join(directory, "new", "place"));
     expect(JSON.parse(readFileSync(written.resultJson, "utf8"))).toEqual(result);
@@ -35,7 +35,7 @@ describe("a written report", () => {
     for (const path of written.chartSvgs) expect(readFileSync(path, "utf8")).toMatch(/^<svg/);
   });
 
-  test("takes no file of the package, which somebody may have updated since the run began", async () => {
+  test("reads no package file, because the package may have been updated during the run", async () => {
     const { readFileSync: read } = fs;
     const replace = (by: typeof read): void => {
       fs.readFileSync = by;
@@ -83,7 +83,7 @@ describe("a written report", () => {
     );
   });
 
-  test("has nothing where an interval is not known", async () => {
+  test("has empty cells for unknown intervals", async () => {
     const result = quickstartResult();
     const variants = result.variants.map((variant) => ({
       ...variant,
@@ -99,7 +99,7 @@ describe("a written report", () => {
     for (const row of await parquetReadObjects({ file })) expect(row.p50NanosLow).toBe(null);
   });
 
-  test("leaves no picture of an earlier result behind", async () => {
+  test("removes the charts of an earlier result", async () => {
     const place = join(directory, "again");
     const first = await writeReport(quickstartResult(), place);
     const second = await writeReport(namedVariantsResult(), place);
@@ -107,7 +107,7 @@ describe("a written report", () => {
     expect(second.chartSvgs.every(existsSync)).toBe(true);
   });
 
-  test("is all of one result where two are written at the same time", async () => {
+  test("is consistent if two results are written concurrently", async () => {
     const place = join(directory, "both");
     const named = (scenario: string) => ({ ...quickstartResult(), scenario });
     await Promise.all(["one", "two", "three"].map((name) => writeReport(named(name), place)));
@@ -117,7 +117,7 @@ describe("a written report", () => {
     expect(readdirSync(place)).toHaveLength(5);
   });
 
-  test("has what could be made where something else could not", async () => {
+  test("keeps the files that could be written if another one fails", async () => {
     const place = join(directory, "undrawn");
     const fail = () => {
       throw new Error("no memory");
@@ -127,7 +127,7 @@ describe("a written report", () => {
     expect(readdirSync(place).sort()).toEqual(["charts", "report.html", "result.json"]);
   });
 
-  test("has nothing of an earlier result beside it where the rest cannot be made", async () => {
+  test("keeps no file of an earlier result if the remaining writes fail", async () => {
     const place = join(directory, "cut-off");
     await writeReport(quickstartResult(), place, { png: true });
     writeFileSync(
@@ -135,14 +135,14 @@ describe("a written report", () => {
       perfettoJson(traced("steps").trace, "earlier", "0.2.0"),
     );
     const [variant] = quickstartResult().variants;
-    // Stands for a full disk, or a process that is gone by then.
+    // Simulates a full disk or a killed process.
     const undrawable = { ...variant!, digests: ["later"], operations: undefined as never };
     await expect(writeReport({ ...quickstartResult(), variants: [undrawable] }, place)).rejects.toThrow();
     expect(readdirSync(place).sort()).toEqual(["charts", "result.json"]);
     expect(readdirSync(join(place, "charts"))).toEqual([]);
   });
 
-  test("leaves the pictures alone that people keep beside its own", async () => {
+  test("keeps the user's own images", async () => {
     const place = join(directory, "paper");
     const { chartSvgs } = await writeReport(quickstartResult(), place);
     const kept = ["sketch.svg", "latency.png", "latency-before.svg"].map((name) =>
@@ -154,14 +154,14 @@ describe("a written report", () => {
     expect(kept.filter(existsSync)).toEqual(kept);
   });
 
-  test("keeps its pictures where another command writes to the same directory", async () => {
+  test("keeps its charts if another command writes to the same directory", async () => {
     const place = join(directory, "shared");
     const { chartSvgs } = await writeReport(quickstartResult(), place);
     await writeWithPictures(place, { "sweep.json": () => "{}" }, () => [], {});
     expect(chartSvgs.filter(existsSync)).toEqual(chartSvgs);
   });
 
-  test("leaves no PNG of an earlier result where none are asked for now", async () => {
+  test("removes the PNGs of an earlier result if none are requested", async () => {
     const place = join(directory, "pixels");
     await writeExplanation(EXPLANATION, place, { png: true });
     expect(existsSync(join(place, "explanation.png"))).toBe(true);
@@ -169,7 +169,7 @@ describe("a written report", () => {
     expect(existsSync(join(place, "explanation.png"))).toBe(false);
   });
 
-  test("has nothing beside it that explains another run", async () => {
+  test("removes explanations of another run", async () => {
     const place = join(directory, "explained");
     const result = quickstartResult();
     const digest = result.variants[0]!.digests[0]!;
@@ -187,11 +187,11 @@ describe("a written report", () => {
       "space-time.json",
       "trace.perfetto.json",
     ]);
-    // What is not ours stays.
+    // The user's own files are kept.
     expect(await writeBeside("of another run")).toEqual(["space-time.json"]);
   });
 
-  test("has no trace without operations beside it, which names no run", async () => {
+  test("removes an empty trace, which identifies no run", async () => {
     const place = join(directory, "empty-trace");
     const file = join(place, "trace.otlp.json");
     const stays = async (text: string): Promise<boolean> => {
