@@ -2,10 +2,10 @@
 #
 # Scaling out: storage nodes, physical logs, engines and clients doubled together.
 #
-# Each physical log has its own primary sequencer and its own cuts; LogBooks are spread over them by hash. Appends per second
-# nearly double with the first step, from about 120 k/s, and reach some 610 k/s. They fall short of the eightfold because
-# every storage node and engine takes part in every physical log: more logs mean more and smaller reports, entries and index
-# messages per node, and every entry names all shards. The median append grows from 1.6 to 2.5 ms with that.
+# Each physical log has its own primary sequencer and its own cuts, and LogBooks are spread over the logs by hash.
+# Throughput about doubles with the first step and grows less with the later ones, because every storage node and engine
+# takes part in every physical log. More logs mean more and smaller reports, entries and index messages per node, and
+# every entry names all shards.
 name: scaling
 summary: Append throughput from 3 storage nodes and 1 physical log to 24 and 8
 seed: 1

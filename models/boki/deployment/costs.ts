@@ -343,7 +343,12 @@ export const engineCosts = shared((costs) =>
   }),
 );
 
-export const storageCosts = shared((costs) =>
+/**
+ * `storedFraction` is the fraction of a log's shards that one storage node holds. A node skips the other shards of a
+ * cut, so it pays `orderRecord` for that fraction of the records only. This is an average: the cost model does not
+ * know which shards the node holds, or how busy each is.
+ */
+export const storageCosts = (costs: Costs, storedFraction: number): CostModel<BokiMessage> =>
   serverCosts(costs, (message) => {
     const tcp = costs.tcpReceive + costs.perByte * sizeBytes(message);
     switch (message.kind) {
@@ -355,8 +360,12 @@ export const storageCosts = shared((costs) =>
         return costs.zooKeeperEvent;
       case "replicate":
         return tcp + costs.storeRecord;
-      case "metalogs":
-        return tcp + costs.applyPerShard * message.entry.shardCount + costs.orderRecord * message.entry.total;
+      case "metalogs": {
+        const { shardCount, shards, total } = message.entry;
+        // The primary sends a cut only to nodes that hold at least one of its shards.
+        const fraction = Math.max(storedFraction, 1 / Math.max(1, shards.length));
+        return tcp + costs.applyPerShard * shardCount + costs.orderRecord * total * fraction;
+      }
       case "readAt":
         return tcp + costs.readRecord;
       case "storeAux":
@@ -364,8 +373,7 @@ export const storageCosts = shared((costs) =>
       default:
         return tcp;
     }
-  }),
-);
+  });
 
 export const sequencerCosts = shared((costs) =>
   serverCosts(costs, (message) => {

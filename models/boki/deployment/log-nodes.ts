@@ -125,6 +125,7 @@ export function addSequencers(plan: LogPlan, zooKeeperAddress: Address): Address
 
 export function addStorages(plan: LogPlan, zooKeeperAddress: Address): Address[] {
   const { cluster, boki, costs, add, host, drift } = plan;
+  const costModel = storageCosts(costs, Math.min(1, boki.userlogReplicas / cluster.storages));
   return numbered(cluster.storages + cluster.spareStorages).map((id) =>
     add("storage", {
       name: `storage-${id}`,
@@ -145,7 +146,7 @@ export function addStorages(plan: LogPlan, zooKeeperAddress: Address): Address[]
         unflushedRecordsTarget: boki.unflushedRecordsTarget,
       },
       host: host(`storage-${id}`, true),
-      costs: storageCosts(costs),
+      costs: costModel,
       pools: serverThreads(boki.storageThreads, "zookeeper", "flush"),
       handOffNanos: costs.handOff,
     }),

@@ -62,7 +62,7 @@ test("a result wakes a worker of the kernel on its way to the function", () => {
 });
 
 test("an I/O thread pays for asking for the next read, but ZooKeeper's client reads for itself", () => {
-  const [usual, without] = [COSTS, { ...COSTS, kernelWorker: 0 }].map(storageCosts);
+  const [usual, without] = [COSTS, { ...COSTS, kernelWorker: 0 }].map((costs) => storageCosts(costs, 1));
   const more = (kind: string) =>
     usual!.receiveNanos({ kind } as BokiMessage) - without!.receiveNanos({ kind } as BokiMessage);
   expect(["readAt", "zkEvents"].map(more)).toEqual([COSTS.kernelWorker, 0]);
