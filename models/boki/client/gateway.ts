@@ -1,11 +1,12 @@
 /**
- * The gateway: where function calls from outside come in (docs/models/boki.md, "Calls"). It gives each call a number, sends it to
- * the engines in turn, as in the experiments, or to any of them, and returns the output to the client that asked.
- * There is no limit on calls in flight. Calls that come before any engine is known wait.
+ * The gateway: the entry point for external function calls (docs/models/boki.md, "Calls"). It numbers each
+ * call, dispatches it to an engine (round-robin as in the paper's experiments, or at random), and returns the
+ * output to the client. It does not limit the calls in flight. Calls that arrive before any engine is known
+ * are queued.
  *
- * Engines that are not in the view take no appends, so calls go to those of the view while any of them is online. When an engine
- * leaves the directory, or comes back with no memory of its calls, their clients are told that they are lost
- * (docs/models/boki-recovery.md, "Failures").
+ * An engine outside the view accepts no appends, so the gateway uses only the view's engines while at least
+ * one of them is online. If an engine leaves the directory or restarts, the gateway fails that engine's calls
+ * with the error `lost` (docs/models/boki-recovery.md, "Failures").
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
@@ -23,11 +24,11 @@ export interface GatewayConfig extends NodeConfig {
   readonly balancing: BokiConfig["gatewayBalancing"];
 }
 
-/** A call that has no output yet. */
+/** A call that was dispatched and has not completed. */
 interface OpenCall {
   readonly client: Address;
   readonly request: number;
-  /** Which life of which engine carries it out. */
+  /** The engine that runs the call, and that engine's incarnation at dispatch. */
   readonly engine: Address;
   readonly birth: Birth | undefined;
 }
@@ -36,11 +37,14 @@ export interface GatewayState {
   readonly config: GatewayConfig;
   readonly session: ZooKeeperSession;
   view: View | undefined;
-  /** Where calls are sent. */
+  /** The engines that calls are dispatched to. */
   engines: Address[];
   calls: Map<CallId, OpenCall>;
   nextCall: number;
-  /** Whose turn it is, by client: each stands for a function, and the release deals the calls of each function by themselves. */
+  /**
+   * The round-robin position of each client. A client stands for one function, and the released gateway
+   * balances each function separately.
+   */
   turns: Map<Address, number>;
   early: { readonly from: Address; readonly message: Extract<BokiMessage, { kind: "request" }> }[];
 }
@@ -48,7 +52,8 @@ export interface GatewayState {
 export const gateway: Machine<GatewayConfig, GatewayState, BokiMessage> = {
   start(config, out) {
     const session = openSession({ ...config, role: "gateway", topics: ["node", "view"] }, out);
-    // No two lives count from the same: an output for an earlier one belongs to no call of this.
+    // Each incarnation numbers its calls from a different start, so a late output for an earlier incarnation
+    // matches no call.
     const nextCall = firstNumber(out.now);
     return {
       config,
@@ -94,7 +99,7 @@ export const gateway: Machine<GatewayConfig, GatewayState, BokiMessage> = {
         return;
       }
       default:
-        throw new Error(`the gateway does not take ${message.kind}`);
+        throw new Error(`the gateway received an unexpected message: ${message.kind}`);
     }
   },
 
@@ -111,7 +116,7 @@ function followDirectory(state: GatewayState, out: Effects<BokiMessage>): void {
   const { noFailureDetection } = state.config.defects;
   const members = online.filter((id) => {
     if (view === undefined) return false;
-    // The release takes an engine that has booted again for the one that it was.
+    // The released code treats a restarted engine as the same member.
     return noFailureDetection
       ? view.enginePositions.has(id)
       : isMember(view, "engines", id, birthAt(births, engine[id]!));
@@ -123,7 +128,7 @@ function followDirectory(state: GatewayState, out: Effects<BokiMessage>): void {
   state.early = [];
 }
 
-/** Tells the clients of calls whose engine is gone. The release leaves them waiting. */
+/** Fails the calls whose engine has left or restarted. The released code leaves their clients waiting. */
 function reportLost(state: GatewayState, out: Effects<BokiMessage>): void {
   if (state.config.defects.noFailureDetection) return;
   const { engine: engines, births } = state.session.directory!;
@@ -143,7 +148,8 @@ function dispatch(
 ): void {
   const { request, logBook, input } = message;
   const { engines, config } = state;
-  // Functions of few calls would all be on the first engines if each began there.
+  // Clients start at different positions. Otherwise all rarely called functions would run on the first
+  // engines.
   const turn = state.turns.get(client) ?? state.nextCall;
   state.turns.set(client, turn + 1);
   const call = join(out.self, state.nextCall++);

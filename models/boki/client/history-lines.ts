@@ -1,8 +1,10 @@
 /**
- * The history of a run as lines that `bokisim check --model log` reads (docs/guides/histories.md): what function code asked of the log
- * and was given, a line an operation, in the order in which they were begun.
+ * Converts a run's history to the JSON lines that `bokisim check --model log` reads
+ * (docs/guides/histories.md). Each line describes one log operation and its result. Lines are in invocation
+ * order.
  *
- * The object is the LogBook and the process the function worker. Aux data and calls are left out: the model of a log has none.
+ * The key is the LogBook, and the process is the function worker. Auxiliary data and function calls are
+ * omitted because the checker's log model has neither.
  */
 
 import type { OperationId, Outcome } from "../../../sim/machine.ts";
@@ -11,7 +13,7 @@ import type { Nanos } from "../../../sim/units.ts";
 import { type LogBookId, type Seqnum, TAG_ALL, type Tag } from "../protocol/identifiers.ts";
 import type { LogResult } from "./log-api.ts";
 
-/** What a worker puts down of an invocation, as far as it matters here. */
+/** The fields of a recorded invocation that a history line needs. */
 interface Asked {
   readonly logBook: LogBookId;
   readonly tag?: Tag;
@@ -20,7 +22,10 @@ interface Asked {
   readonly data?: number;
 }
 
-/** Names of operations, as the model of a log has them: a read that blocks is one that had to wait for its moment. */
+/**
+ * Maps operation names to those of the checker's log model. A blocking read is a `readNext` that takes effect
+ * late.
+ */
 const NAMES: Readonly<Record<string, string>> = {
   append: "append",
   readNext: "readNext",
@@ -30,7 +35,10 @@ const NAMES: Readonly<Record<string, string>> = {
   trim: "trim",
 };
 
-/** The lines of a history, without their ends. Times count from `startNanos`; `nameOf` names a worker. */
+/**
+ * Yields the history's lines, without newlines. Times are relative to `startNanos`. `nameOf` returns a
+ * worker's name.
+ */
 export function* historyLines(
   events: readonly HistoryEvent[],
   startNanos: Nanos,
@@ -59,7 +67,7 @@ function inputOf(name: string, { tag, tags, seqnum, data }: Asked): object {
   return name === "checkTail" ? ofTag : { seqnum, ...ofTag };
 }
 
-/** An operation that has not ended may still take effect. */
+/** An operation that never completed may still take effect, so its outcome is `unknown`. */
 function endingOf(name: string, ending: HistoryEvent | undefined, startNanos: Nanos): object {
   const outcome = (ending?.type ?? "unknown") as Outcome;
   if (ending === undefined || outcome === "unknown") return { outcome: "unknown" };

@@ -1,8 +1,8 @@
 /**
- * The function-side API of the log, for programs that run on function workers (docs/models/boki.md, "The API").
+ * The LogBook API that function code calls (docs/models/boki.md, "The API").
  *
- * A program is a generator function; each call here is used with `yield*` and gives the result, or throws a `LogError`
- * that the program may catch. For example, append and read back:
+ * A function's program is a generator. It calls each operation with `yield*`, which returns the result or
+ * throws a `LogError` that the program may catch. This example appends a record and reads it back:
  *
  *     function* example() {
  *       const seqnum = yield* append([7], 1024, "paid");
@@ -16,7 +16,7 @@ import type { Bytes, Nanos } from "../../../sim/units.ts";
 import { SEQNUM_MAX, type Seqnum, type Tag } from "../protocol/identifiers.ts";
 import type { AuxData, CallInput, LogRecord, OperationOutcome } from "../protocol/messages.ts";
 
-/** What a program asks its worker for. */
+/** A request that a program yields to its worker. */
 export type LogRequest =
   | {
       readonly op: "append";
@@ -35,19 +35,19 @@ export type LogRequest =
   | { readonly op: "invoke"; readonly input: CallInput }
   | { readonly op: "sleep"; readonly nanos: Nanos }
   | { readonly op: "now" }
-  /** Computes: so much of a kind of work, whose CPU time is the worker's to say. */
+  /** Spends CPU time on `amount` units of a kind of work. The worker's cost model gives the time per unit. */
   | { readonly op: "work"; readonly work: string; readonly amount: number }
-  /** Which engine's host the call runs on: its address. */
+  /** Returns the address of the engine that runs the call. */
   | { readonly op: "place" }
-  /** What the program has done since then ends here, and is an operation of its own among those that are measured. */
+  /** Records the time from `sinceNanos` until now as one measured operation. */
   | { readonly op: "measured"; readonly operation: string; readonly sinceNanos: Nanos }
-  /** An integer in [0, options). */
+  /** Returns a random integer in [0, options). */
   | { readonly op: "choose"; readonly options: number }
   | { readonly op: "sample"; readonly distribution: Distribution }
-  /** Several at once; the result is the list of their results. Requests in the list are log operations. */
+  /** Runs several log operations concurrently and returns the list of their results. */
   | { readonly op: "all"; readonly requests: readonly LogRequest[] };
 
-/** How a log operation ended, as the worker hands it to the program. */
+/** The result of a log operation, as the worker passes it to the program. */
 export interface LogResult {
   readonly outcome: OperationOutcome;
   readonly seqnum: Seqnum;
@@ -55,18 +55,24 @@ export interface LogResult {
   readonly aux: AuxData | undefined;
 }
 
-/** How anything else ended that took place elsewhere. */
+/** The result of any other remote request, such as a nested call. */
 export interface Reply {
   readonly output: unknown;
   readonly failed?: boolean;
 }
 
-/** A log operation, an output, a time or a draw. */
+/**
+ * The result of a request: a log result, a number (such as a time or a random value), a reply, or a list of
+ * results.
+ */
 export type RequestResult = LogResult | number | Reply | readonly RequestResult[];
 
 export type LogProgram<Args = unknown> = (args: Args) => Generator<LogRequest, ProgramEnd, RequestResult>;
 
-/** A program ends with an output, or goes on anew with other arguments and an empty list of results. */
+/**
+ * A program either returns an output or restarts with new arguments (`again`) and an empty list of recorded
+ * results.
+ */
 export type ProgramEnd = { readonly output: unknown } | { readonly again: unknown };
 
 export interface LogEntry {
@@ -75,12 +81,12 @@ export interface LogEntry {
   readonly aux: AuxData | undefined;
 }
 
-/** What a program asked for has failed. If it does not catch this, its call has failed as well. */
+/** Thrown when a program's request fails. If the program does not catch it, the function call fails. */
 export class RequestError extends Error {
   override readonly name: string = "RequestError";
 }
 
-/** An operation that the log refused or could not carry out. */
+/** Thrown when the log rejects an operation or cannot complete it. */
 export class LogError extends RequestError {
   override readonly name = "LogError";
   readonly outcome: OperationOutcome;
@@ -94,8 +100,9 @@ export class LogError extends RequestError {
 type Steps<Result> = Generator<LogRequest, Result, RequestResult>;
 
 /**
- * Appends a record; returns its seqnum. Tags are a set: duplicates count once, 0 and the invalid tag are refused. `value`: what is in the record for who
- * reads it, plain data; its size is `dataBytes` all the same.
+ * Appends a record and returns its seqnum. Duplicate tags count once. Tag 0 and the invalid tag are rejected.
+ * `value` is plain data that readers of the record receive. The record's simulated size is `dataBytes`,
+ * whatever `value` holds.
  */
 export function* append(tags: readonly Tag[], dataBytes: Bytes, value?: unknown): Steps<Seqnum> {
   const result = (yield value === undefined
@@ -105,22 +112,27 @@ export function* append(tags: readonly Tag[], dataBytes: Bytes, value?: unknown)
   return result.seqnum;
 }
 
-/** The record with the smallest seqnum at or after `seqnum` that carries the tag; tag 0: any record of the LogBook. */
+/** Returns the first record with the tag at or after `seqnum`. Tag 0 matches every record of the LogBook. */
 export function* readNext(tag: Tag, seqnum: Seqnum): Steps<LogEntry | undefined> {
   return yield* read("readNext", tag, seqnum);
 }
 
-/** The record with the largest seqnum at or before `seqnum`. */
+/** Returns the last record with the tag at or before `seqnum`. */
 export function* readPrev(tag: Tag, seqnum: Seqnum): Steps<LogEntry | undefined> {
   return yield* read("readPrev", tag, seqnum);
 }
 
-/** The newest record the index knows of. Not linearizable: it may be older than the newest there is. */
+/**
+ * Returns the newest record with the tag that the index has. This is not linearizable: a newer record may
+ * exist.
+ */
 export function* checkTail(tag: Tag): Steps<LogEntry | undefined> {
   return yield* read("checkTail", tag, SEQNUM_MAX);
 }
 
-/** Like readNext, but waits for a match until the limit of a second has passed. */
+/**
+ * Like `readNext`, but waits for a matching record until the blocking read limit (1 s by default) expires.
+ */
 export function* readNextBlock(tag: Tag, seqnum: Seqnum): Steps<LogEntry | undefined> {
   return yield* read("readNextBlock", tag, seqnum);
 }
@@ -136,67 +148,75 @@ function* read(
   return { seqnum: result.seqnum, record: result.record!, aux: result.aux };
 }
 
-/** Attaches a hint to a record: best effort, no order, no durability. */
+/**
+ * Attaches auxiliary data to a record. The data is a best-effort cache entry, neither ordered nor durable.
+ */
 export function* setAuxData(seqnum: Seqnum, aux: AuxData): Steps<void> {
   const result = (yield { op: "setAuxData", seqnum, aux }) as LogResult;
   if (result.outcome !== "ok") throw new LogError("setAuxData", result.outcome);
 }
 
 /**
- * Gives up the LogBook's records below `seqnum`: all of them for tag 0, or as far as the tag goes. Throws when the view is
- * about to end; the trim may have taken place all the same, and doing it again does no harm.
+ * Trims the LogBook below `seqnum`. Tag 0 trims all records; any other tag hides them only from reads of that
+ * tag. Throws during a view change. A trim that throws may still have taken effect, and it is safe to repeat.
  */
 export function* trim(tag: Tag, seqnum: Seqnum): Steps<void> {
   const result = (yield { op: "trim", tag, seqnum }) as LogResult;
   if (result.outcome !== "ok") throw new LogError("trim", result.outcome);
 }
 
-/** Calls a function on the same engine; it starts having seen all that this call has seen, and this call goes on having seen what it has. */
+/**
+ * Calls a function on the same engine and returns its output. The callee sees every record that the caller
+ * has seen, and afterwards the caller sees every record that the callee has seen.
+ */
 export function* invoke(input: CallInput): Steps<unknown> {
-  return outputOf((yield { op: "invoke", input }) as Reply, `the call of ${input.program}`);
+  return outputOf((yield { op: "invoke", input }) as Reply, `the call to ${input.program}`);
 }
 
 export function outputOf({ output, failed = false }: Reply, what: string): unknown {
-  if (failed) throw new RequestError(`${what} has failed`);
+  if (failed) throw new RequestError(`${what} failed`);
   return output;
 }
 
-/** Waits for a time. */
+/** Sleeps for `nanos` of simulated time. */
 export function* sleep(nanos: Nanos): Steps<void> {
   yield { op: "sleep", nanos };
 }
 
-/** The time by the worker's clock. */
+/** Returns the current time on the worker's clock. */
 export function* now(): Steps<Nanos> {
   return (yield { op: "now" }) as number;
 }
 
-/** Which engine's host the program runs on: its address. */
+/** Returns the address of the engine that runs this call. */
 export function* place(): Steps<number> {
   return (yield { op: "place" }) as number;
 }
 
-/** What the program has done since that moment is an operation of its own among those that are measured, under this name. */
+/** Records the time from `sinceNanos` until now as one measured operation named `operation`. */
 export function* measured(operation: string, sinceNanos: Nanos): Steps<void> {
   yield { op: "measured", operation, sinceNanos };
 }
 
-/** Computes: so much of a kind of work, whose CPU time the costs of the function's language give. */
+/**
+ * Spends CPU time on `amount` units of a kind of work. The costs of the function's language give the time per
+ * unit.
+ */
 export function* work(kind: string, amount = 1): Steps<void> {
   yield { op: "work", work: kind, amount };
 }
 
-/** An integer in [0, options). */
+/** Returns a random integer in [0, options). */
 export function* choose(options: number): Steps<number> {
   return (yield { op: "choose", options }) as number;
 }
 
-/** A draw from a distribution. */
+/** Returns a random sample from a distribution. */
 export function* sample(distribution: Distribution): Steps<number> {
   return (yield { op: "sample", distribution }) as number;
 }
 
-/** Carries out several log operations at once; the results are in the order of the requests. */
+/** Runs several log operations concurrently. The results are in the order of the requests. */
 export function* all(requests: readonly LogRequest[]): Steps<readonly LogResult[]> {
   return (yield { op: "all", requests }) as readonly LogResult[];
 }

@@ -1,6 +1,6 @@
 /**
- * What every worker library of the log does with an operation, whatever runs the function: it checks the arguments, makes the
- * message of it, and says how it ended (docs/models/boki.md, "The API").
+ * The parts of the worker library that every function runtime shares: validating an operation's arguments,
+ * building its message to the engine, and classifying its outcome (docs/models/boki.md, "The API").
  */
 
 import type { Address, Effects, Outcome } from "../../../sim/machine.ts";
@@ -9,7 +9,7 @@ import { type LogBookId, SEQNUM_MAX, TAG_ALL, TAG_INVALID, type Tag } from "../p
 import type { CallId, OperationOutcome, WorkerToEngine } from "../protocol/messages.ts";
 import type { LogRequest } from "./log-api.ts";
 
-/** An append that the engine has discarded is tried again after each of these. */
+/** The back-off before each retry of an append that the engine discarded. */
 export const RETRY_SLEEPS: readonly Nanos[] = [
   5 * MILLISECOND,
   10 * MILLISECOND,
@@ -17,23 +17,26 @@ export const RETRY_SLEEPS: readonly Nanos[] = [
   40 * MILLISECOND,
 ];
 
-/** How often operations that take too long are looked for, per time that they may take. */
+/** How many times per timeout period a worker checks for operations that have timed out. */
 export const LOOKS_PER_TIMEOUT = 4;
 
-/** What a function asks the log for. */
+/** A request that goes to the log, unlike a sleep or a nested call. */
 export type LogOperation = Extract<
   LogRequest,
   { op: "append" | "readNext" | "readPrev" | "checkTail" | "readNextBlock" | "setAuxData" | "trim" }
 >;
 
-/** The message of an operation to the engine. */
+/** The message that carries a log operation to the engine. */
 export type LogAsk = Extract<WorkerToEngine, { kind: "append" | "read" | "setAux" | "trim" }>;
 
-/** `client` numbers the operation at its worker, `data` stands for an appended payload. */
+/**
+ * Builds an operation's message. `client` is the worker's number for the operation, and `data` identifies an
+ * append's payload.
+ */
 export function askOf(request: LogOperation, call: CallId, client: number, data: number): LogAsk {
   switch (request.op) {
     case "append": {
-      // Tags are a set; the library drops duplicates before anything is sent.
+      // Tags are a set, so the library removes duplicates before it sends the append.
       const tags = distinct(request.tags);
       const { dataBytes, value } = request;
       const common = { kind: "append", call, client, tags, dataBytes, data } as const;
@@ -46,7 +49,7 @@ export function askOf(request: LogOperation, call: CallId, client: number, data:
     case "readPrev":
       return { kind: "read", call, client, direction: "prev", tag: request.tag, seqnum: request.seqnum };
     case "checkTail":
-      // Reading the tail is reading backwards from above every seqnum.
+      // checkTail is a readPrev from the maximum seqnum.
       return { kind: "read", call, client, direction: "prev", tag: request.tag, seqnum: SEQNUM_MAX };
     case "setAuxData":
       return { kind: "setAux", call, client, seqnum: request.seqnum, aux: request.aux };
@@ -55,20 +58,26 @@ export function askOf(request: LogOperation, call: CallId, client: number, data:
   }
 }
 
-/** Each tag once; the list itself where that is so already. Nearly all have one or two, for which a set costs too much. */
+/**
+ * Removes duplicate tags, returning the same array if there are none. Most records have one or two tags, and
+ * that case avoids allocating a `Set`.
+ */
 function distinct(tags: readonly Tag[]): readonly Tag[] {
   if (tags.length < 2 || (tags.length === 2 && tags[0] !== tags[1])) return tags;
   const each = new Set(tags);
   return each.size === tags.length ? tags : [...each];
 }
 
-/** How an operation ended, for the history: a trim that failed may have taken place all the same. */
+/**
+ * Maps an outcome to the history's outcome. An operation that timed out, or a failed trim, may still have
+ * taken effect.
+ */
 export function outcomeOf(outcome: OperationOutcome): Outcome {
   if (outcome === "ok" || outcome === "empty") return "ok";
   return outcome === "timedOut" || outcome === "trimFailed" ? "unknown" : "failed";
 }
 
-/** What the library refuses before it reaches the engine. */
+/** Whether the library rejects the request's arguments without contacting the engine. */
 export function isRefused(request: LogRequest, appendBytesMax: Bytes, auxBytesMax: Bytes): boolean {
   if (request.op === "append") {
     const tags = distinct(request.tags);
@@ -78,7 +87,7 @@ export function isRefused(request: LogRequest, appendBytesMax: Bytes, auxBytesMa
   return request.op === "setAuxData" && (request.aux.sizeBytes < 1 || request.aux.sizeBytes > auxBytesMax);
 }
 
-/** What the history keeps of an invocation. */
+/** Returns the value that the history records for an invocation. */
 export function describeOperation(
   request: LogRequest,
   call: CallId,
@@ -90,7 +99,10 @@ export function describeOperation(
     : { call, logBook, ...request };
 }
 
-/** What a program is told by its worker itself; undefined: this takes more than that. `place`: see `place` (log-api.ts). */
+/**
+ * Handles a request that the worker can answer locally and immediately. Returns undefined for any other
+ * request. `place` is the address of the worker's engine.
+ */
 export function answerAtOnce(request: LogRequest, place: Address, out: Effects): number | undefined {
   switch (request.op) {
     case "now":

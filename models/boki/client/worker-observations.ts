@@ -1,6 +1,6 @@
 /**
- * What a worker tells observers of the operations of its function: what is asked for, and what comes of it. It is all that
- * function code sees of the log, and what the checks of sessions go by (invariants/session-checks.ts).
+ * Reports the start and the result of each operation of a function to the run's observers. These observations
+ * are all that function code can see of the log, and invariants/session-checks.ts uses nothing else.
  */
 
 import type { Effects } from "../../../sim/machine.ts";
@@ -9,16 +9,19 @@ import type { CallId } from "../protocol/messages.ts";
 import type { Observation } from "../protocol/observations.ts";
 import type { LogRequest, LogResult } from "./log-api.ts";
 
-/** An operation, as far as observers are told of it. */
+/** The fields of an operation that observers receive. */
 export interface ObservedOperation {
   readonly call: CallId;
   readonly logBook: LogBookId;
-  /** The number of the first operation that its function asked for at the same time. */
+  /**
+   * Identifies the batch: the number of the first operation that the function issued concurrently with this
+   * one.
+   */
   readonly number: number;
   readonly request: LogRequest;
-  /** Identity of an appended payload. */
+  /** Identifies an append's payload. */
   readonly data: number;
-  /** The call that an `invoke` makes. */
+  /** The nested call that an `invoke` starts. */
   readonly child: CallId;
 }
 
@@ -41,7 +44,7 @@ export function observeBegun(operation: ObservedOperation, out: Out): void {
   }
 }
 
-/** An append with an unknown outcome has not returned: its record may still come to be in the log. */
+/** Reports a result. An append that timed out is not reported, because its record may still enter the log. */
 export function observeReturned(
   operation: ObservedOperation,
   { outcome, seqnum, record }: LogResult,
@@ -71,7 +74,7 @@ export function observeReturned(
         logBook,
         op: request.op,
         tag: request.tag,
-        // Reading the tail is reading backwards from above every seqnum.
+        // checkTail is a readPrev from the maximum seqnum.
         asked: request.op === "checkTail" ? SEQNUM_MAX : request.seqnum,
         outcome,
         seqnum,

@@ -1,13 +1,14 @@
 /**
- * A function worker: runs one call at a time as a sequential program, and carries its log operations to the engine through
- * a pair of pipes, as the worker library does (docs/models/boki.md, "The API").
+ * A function worker: runs one call at a time as a sequential program and, like Boki's worker library, sends
+ * the call's log operations to the engine over a pair of pipes (docs/models/boki.md, "The API").
  *
- * An operation is matched to its response by a number that this worker counts up. An append that the engine discards,
- * because its view is being replaced, is certainly not in the log, so it is retried: four times, after 5, 10, 20 and 40 ms.
- * Nothing else is retried. An operation that takes too long ends without anybody knowing whether it took place.
+ * The worker numbers its operations and matches responses by that number. An append that the engine discards
+ * during a view change is guaranteed not to be in the log, so the worker retries it up to four times, after
+ * 5, 10, 20 and 40 ms. Nothing else is retried. An operation that times out has an unknown outcome.
  *
- * When the engine does not know the call any more, it and what it has under way are given up: an engine that has booted says so,
- * or answers an operation as cancelled, or gives the worker another call.
+ * The worker abandons its call, and the call's operations in flight, when the engine no longer knows the
+ * call. It learns this when the engine announces a restart, answers an operation with `cancelled`, or
+ * dispatches another call.
  */
 
 import type { Address, Effects, Machine, OperationId } from "../../../sim/machine.ts";
@@ -60,9 +61,9 @@ export interface WorkerConfig {
   readonly defects: Defects;
 }
 
-/** An operation that has no response yet. */
+/** An operation that is waiting for its response. */
 interface OpenOperation extends ObservedOperation {
-  /** Its place in the list of an `all`, or 0. */
+  /** The operation's index in an `all` request, or 0. */
   readonly slot: number;
   readonly measured: OperationId;
   readonly begunNanos: Nanos;
@@ -74,7 +75,7 @@ interface RunningCall {
   readonly logBook: LogBookId;
   readonly program: string;
   readonly run: ProgramRun<unknown, RequestResult>;
-  /** Results of the operations of the current request, as they come in. */
+  /** The results received so far for the operations of the current request. */
   results: (RequestResult | undefined)[];
   missing: number;
   /** Whether the current request is an `all`. */
@@ -88,7 +89,7 @@ export interface WorkerState {
   nextClient: number;
   nextRun: number;
   nextChild: number;
-  /** The timer that looks for operations that take too long is set. */
+  /** Whether the timer that checks for timed-out operations is set. */
   timeoutArmed: boolean;
 }
 
@@ -99,13 +100,16 @@ const TIMEOUT = "timeout";
 /** The mutation `retriesSlowAppend` resends an append after this delay. */
 const SLOW_APPEND_NANOS: Nanos = MILLISECOND;
 
-/** A worker that knows the given programs. They are code, so they are no part of its state. */
+/**
+ * Returns a worker state machine that can run `programs`. Programs are code, so they are kept outside the
+ * state.
+ */
 export function createWorker(
   programs: Readonly<Record<string, LogProgram<never>>>,
 ): Machine<WorkerConfig, WorkerState, BokiMessage> {
   function programOf(name: string): LogProgram {
     const program = programs[name];
-    if (program === undefined) throw new Error(`a worker has no program ${name}`);
+    if (program === undefined) throw new Error(`the worker has no program named ${name}`);
     return program as LogProgram;
   }
 
@@ -121,7 +125,7 @@ export function createWorker(
     follow(state, startProgram(programOf(program), run, out.programs), out);
   }
 
-  /** Carries out what the program asks for, until it has to wait. */
+  /** Executes the program's requests until one has to wait for a response or the program ends. */
   function follow(state: WorkerState, first: Progress<LogRequest, ProgramEnd>, out: WorkerEffects): void {
     let progress = first;
     for (;;) {
@@ -163,7 +167,7 @@ export function createWorker(
     try {
       return resumeProgram(programOf(running.program), running.run, result, out.programs);
     } catch (error) {
-      // A program that does not catch an error of the log fails its call; any other error is a bug of the program.
+      // An uncaught `LogError` fails the call. Any other exception is a bug in the program.
       if (!(error instanceof LogError)) throw error;
       out.programs.delete(running.run.id);
       return { done: true, answer: { output: { error: error.outcome } } };
@@ -179,7 +183,7 @@ export function createWorker(
     follow(state, resume(state, running.several ? [...all] : all[0]!, out), out);
   }
 
-  /** Ends the running call: nobody waits for its output any more, and what it had under way may or may not take place. */
+  /** Abandons the running call without an output. Its operations in flight may or may not take effect. */
   function giveUp(state: WorkerState, out: WorkerEffects): void {
     if (state.call === undefined) return;
     for (const { measured } of removeAll(state.open)) out.complete(measured, "unknown");
@@ -212,7 +216,6 @@ export function createWorker(
     end(state, client, open, { outcome, seqnum, record, aux }, progress, out);
   }
 
-  /** Ends an operation with its result. */
   function end(
     state: WorkerState,
     client: number,
@@ -229,12 +232,12 @@ export function createWorker(
     finish(state, slot, result, out);
   }
 
-  /** Gives up the operations that have taken too long, and looks again as long as there are others. */
+  /** Times out the overdue operations, and sets the timer again if others are still in flight. */
   function endOverdue(state: WorkerState, out: WorkerEffects): void {
     const { operationTimeoutNanos, defects } = state.config;
     state.timeoutArmed = false;
     for (const client of numbersOf(state.open)) {
-      // The program may have ended its call because of the one before.
+      // Timing out an earlier operation may have ended the call.
       const open = find(state.open, client);
       if (open === undefined) continue;
       const { request, begunNanos } = open;
@@ -257,7 +260,8 @@ export function createWorker(
   return {
     start(config, out) {
       out.send(config.engine, { kind: "workerStarted" });
-      // No two lives count from the same: what comes late for an earlier one belongs to nothing here.
+      // Each incarnation numbers from a different start, so a late response for an earlier incarnation
+      // matches nothing.
       const first = firstNumber(out.now);
       return {
         config,
@@ -304,7 +308,7 @@ export function createWorker(
           return;
 
         default:
-          throw new Error(`a worker does not take ${message.kind}`);
+          throw new Error(`a worker received an unexpected message: ${message.kind}`);
       }
     },
 
@@ -323,7 +327,7 @@ export function createWorker(
     },
   };
 
-  /** Carries out one operation of a request; what needs no answer from elsewhere is answered at once. */
+  /** Starts one operation of a request. An operation with invalid arguments fails immediately. */
   function issue(state: WorkerState, request: LogRequest, slot: number, out: WorkerEffects): void {
     const running = state.call!;
     const { call, logBook } = running;
@@ -377,7 +381,7 @@ export function createWorker(
         out.send(engine, { kind: "invoke", call, client, child, input: request.input });
         return;
       default:
-        throw new Error(`${request.op} is no operation that can be one of several`);
+        throw new Error(`${request.op} cannot be used inside all(), which accepts only log operations`);
     }
   }
 

@@ -1,13 +1,14 @@
 /**
- * The controller: decides who plays which part, publishes it as a view, and moves the log from one view to the next
- * (docs/models/boki-recovery.md). Everything it tells the cluster goes through ZooKeeper, so that all nodes see the same
- * freezes, ends and views in the same order.
+ * The controller: assigns nodes to roles, publishes the assignment as a view, and reconfigures the log from
+ * one view to the next (docs/models/boki-recovery.md). It publishes everything through ZooKeeper, so all
+ * nodes see the same `new`, `freeze` and `finalize` events in the same order.
  *
- * What it knows it has read from ZooKeeper's log, its own publications included, so one that restarts knows the same again;
- * and each publication has a name, so that two attempts at it are one.
+ * The controller derives its state from ZooKeeper's log, which includes its own publications, so it recovers
+ * that state after a restart. Each publication has a unique name, which makes publishing idempotent.
  *
- * Why a seal is safe: an entry is committed when floor(R/2)+1 of the R sequencers of a log hold it, and a log is sealed when
- * ceil(R/2) have reported, frozen. That is R+1 together, so at least one of those who hold a committed entry has reported it.
+ * Why sealing is safe: an entry commits when floor(R/2)+1 of a log's R sequencers hold it, and the log is
+ * sealed when ceil(R/2) frozen sequencers have reported. The two quorum sizes sum to R+1, so the quorums
+ * intersect, and every committed entry is held by at least one sequencer that reported.
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
@@ -37,7 +38,7 @@ export interface ControllerConfig {
   readonly indexReplicas: number;
   readonly physicalLogs: number;
   readonly hashTokens: number;
-  /** How many of each role a view takes; nodes beyond that are spares. */
+  /** The number of nodes of each role in a view. Any further nodes are spares. */
   readonly engines: number;
   readonly storages: number;
   readonly sequencers: number;
@@ -45,7 +46,7 @@ export interface ControllerConfig {
   readonly defects: Defects;
 }
 
-/** A log of the view being sealed, and what its sequencers have reported, in the order of arrival. */
+/** A physical log that is being sealed, with the seal reports of its sequencers in arrival order. */
 interface Seal {
   readonly logspace: LogspaceId;
   readonly reports: { readonly sequencer: NodeId; readonly tail: readonly MetalogEntry[] }[];
@@ -54,21 +55,26 @@ interface Seal {
 export interface ControllerState {
   readonly config: ControllerConfig;
   readonly session: ZooKeeperSession;
-  /** `sealing`: a freeze is published; `finalizing`: the end of the view is; then the next view follows. */
+  /**
+   * The phase is `sealing` once `freeze` is published, and `finalizing` from `finalize` until the next view.
+   */
   phase: "created" | "normal" | "sealing" | "finalizing";
   view: View | undefined;
-  /** By log of the current view, in the order of the view's list. */
+  /** One seal for each physical log of the current view, in the view's order. */
   seals: Seal[];
-  /** The name of what this life of the controller has published last. It comes to read it only later. */
+  /**
+   * The name of this incarnation's latest publication. It prevents a repeat until the controller reads the
+   * event back.
+   */
   published: string | undefined;
-  /** What the next view takes, when an operator has said so. */
+  /** The operator's pending command, with the sequencers that it requests for the next view. */
   ordered: { readonly sequencers: readonly NodeId[] | undefined } | undefined;
 }
 
 type ControllerEffects = Effects<BokiMessage>;
 type SealReport = Extract<ZooKeeperEvent, { topic: "seal" }>;
 
-/** The released default seed of the LogBook hash; only that it is fixed matters here. */
+/** The released code's default seed for the LogBook hash. Any fixed value would do. */
 const HASH_SEED = 0x02f9bedc;
 
 export const controller: Machine<ControllerConfig, ControllerState, BokiMessage> = {
@@ -99,7 +105,7 @@ export const controller: Machine<ControllerConfig, ControllerState, BokiMessage>
         decide(state, out);
         return;
       default:
-        throw new Error(`the controller does not take ${message.kind}`);
+        throw new Error(`the controller received an unexpected message: ${message.kind}`);
     }
   },
 
@@ -108,7 +114,10 @@ export const controller: Machine<ControllerConfig, ControllerState, BokiMessage>
   },
 };
 
-/** The next view follows as soon as ZooKeeper confirms the end of this one. */
+/**
+ * Enters `finalizing` as soon as ZooKeeper confirms the `finalize` event, so the next view follows without a
+ * read-back.
+ */
 function takeConfirmation(
   state: ControllerState,
   { boot, request }: Extract<BokiMessage, { kind: "zkCreated" }>,
@@ -119,7 +128,10 @@ function takeConfirmation(
   if (session.open.some((each) => each.request <= request && each.name === name)) state.phase = "finalizing";
 }
 
-/** Takes one event of ZooKeeper's log in. Nothing is decided here: the event may be one of an earlier life's. */
+/**
+ * Applies one event of ZooKeeper's log to the state. It takes no action, because a restarted controller
+ * replays old events.
+ */
 function follow(state: ControllerState, event: ZooKeeperEvent, out: ControllerEffects): void {
   switch (event.topic) {
     case "node":
@@ -154,7 +166,10 @@ function follow(state: ControllerState, event: ZooKeeperEvent, out: ControllerEf
   }
 }
 
-/** Does what is due, from what is known by now. Doing it again is harmless: every publication has a name. */
+/**
+ * Takes the next step that the current state calls for. Repeating a step is harmless because publications are
+ * idempotent.
+ */
 function decide(state: ControllerState, out: ControllerEffects): void {
   switch (state.phase) {
     case "created":
@@ -259,7 +274,7 @@ function viewName(viewId: ViewId): string {
   return `new ${viewId}`;
 }
 
-/** Publishes something, unless this life of the controller has already. */
+/** Publishes an event, unless this incarnation has just published it. */
 function publish(state: ControllerState, event: ZooKeeperEvent, name: string, out: ControllerEffects): void {
   if (state.published === name) return;
   state.published = name;
@@ -300,12 +315,15 @@ function publishEnd(state: ControllerState, out: ControllerEffects): void {
   publish(state, { topic: "view", phase: "finalize", viewId, logs }, name, out);
 }
 
-/** The name of a view's end. */
+/** Returns the name under which a view's `finalize` event is published. */
 function endOf(viewId: ViewId): string {
   return `finalize ${viewId}`;
 }
 
-/** What all reports of a log together say: every entry that anybody reported, up to the highest position. */
+/**
+ * Merges a log's seal reports. The tail is the union of the reported entries, and the final position follows
+ * the last of them.
+ */
 function finalOf({ logspace, reports }: Seal, mutation: number): FinalLog {
   const byPosition = new Map<number, MetalogEntry>();
   if (mutation === Mutation.tailOfFirstReport) reports = reports.slice(0, 1);
@@ -317,7 +335,7 @@ function finalOf({ logspace, reports }: Seal, mutation: number): FinalLog {
   return { logspace, final, tail };
 }
 
-// ---- Choices -------------------------------------------------------------------------------------------------------
+// ---- Random choices ---------------------------------------------------------------------------------------
 
 /** Assigns the hash tokens to the primaries round-robin, then shuffles them. */
 function dealTokens(
@@ -330,7 +348,7 @@ function dealTokens(
   return shuffle(tokens, out);
 }
 
-/** Fisher and Yates. */
+/** Returns a shuffled copy (Fisher-Yates). */
 function shuffle<T>(list: readonly T[], out: ControllerEffects): T[] {
   const shuffled = [...list];
   for (let i = shuffled.length - 1; i > 0; i--) {

@@ -1,6 +1,7 @@
 /**
- * Who may be in a view: those registered with ZooKeeper (docs/models/boki-recovery.md, "Failures"). A view keeps the members
- * that are still there in the same life, and fills the places of those that are not with others that are online.
+ * Chooses a view's members from the nodes that are registered with ZooKeeper (docs/models/boki-recovery.md,
+ * "Failures"). The next view keeps each member that is still online in the same incarnation, and replaces the
+ * others with online nodes.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -10,7 +11,7 @@ import { birthAt } from "../protocol/incarnations.ts";
 import type { Directory } from "../protocol/messages.ts";
 import type { View } from "../protocol/view.ts";
 
-/** A node in one of its lives. */
+/** One incarnation of a node. */
 export interface Member {
   readonly id: NodeId;
   readonly birth: Birth;
@@ -22,14 +23,14 @@ export interface Members {
   readonly storages: readonly Member[];
 }
 
-/** How many of each role a view takes. */
+/** The number of nodes of each role in a view. */
 export interface ViewSizes {
   readonly sequencers: number;
   readonly engines: number;
   readonly storages: number;
 }
 
-/** The nodes that are online, ascending, as many as a view takes. */
+/** Returns the members of the first view: the online nodes with the lowest ids. */
 export function onlineMembers(directory: Directory, sizes: ViewSizes): Members {
   return {
     sequencers: membersOf(directory, directory.sequencer).slice(0, sizes.sequencers),
@@ -39,10 +40,10 @@ export function onlineMembers(directory: Directory, sizes: ViewSizes): Members {
 }
 
 /**
- * The members of the view after `view`, and whether they differ from its own.
+ * Returns the members of the view that follows `view`, and whether the membership changes.
  *
- * @param sequencers Take these instead of the current ones, in this order; ids that are not online are left out.
- * @param asTheyAre Keep all members whether they are online or not, as the release does.
+ * `sequencers`, if given, replaces the current sequencers in that order. Those that are offline are skipped.
+ * `keepsOffline` keeps members that are offline, as the released code does.
  */
 export function nextMembers(
   view: View,
@@ -102,7 +103,7 @@ function membersOf(directory: Directory, addresses: readonly (Address | undefine
   return members;
 }
 
-/** Ids of the nodes that are online, ascending. */
+/** Returns the ids of the online nodes in ascending order. */
 export function onlineOf(addresses: readonly (Address | undefined)[]): NodeId[] {
   const ids: NodeId[] = [];
   addresses.forEach((address, id) => {

@@ -1,6 +1,6 @@
 /**
- * The operator: the person, or the script, who starts the log once every node has come online, by writing the `start`
- * command into ZooKeeper, and who has it reconfigured at set times.
+ * The operator: stands for the person or script that runs the cluster. It writes the `start` command to
+ * ZooKeeper once every node is online, and writes `reconfigure` commands at scheduled times.
  */
 
 import type { Address, Machine } from "../../../sim/machine.ts";
@@ -17,11 +17,11 @@ import {
 } from "../protocol/zookeeper-session.ts";
 import { onlineOf } from "./membership.ts";
 
-/** An order to move on to a new view. */
+/** A scheduled command to change to a new view. */
 export interface Reconfiguration {
-  /** Virtual time, the start-up included. */
+  /** Simulated time since the start of the run, including cluster start-up. */
   readonly atNanos: Nanos;
-  /** The sequencers of the next view, in order; undefined: the current ones, shuffled. */
+  /** The sequencers of the next view, in order. By default the current sequencers are shuffled. */
   readonly sequencers?: readonly NodeId[];
 }
 
@@ -59,7 +59,7 @@ export const operator: Machine<OperatorConfig, OperatorState, BokiMessage> = {
         takeZooKeeper(state.session, message, () => {}, out);
         break;
       default:
-        throw new Error(`the operator does not take ${message.kind}`);
+        throw new Error(`the operator received an unexpected message: ${message.kind}`);
     }
     const { directory } = state.session;
     if (state.started || directory === undefined) return;

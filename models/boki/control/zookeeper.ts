@@ -1,12 +1,14 @@
 /**
- * ZooKeeper, as far as Boki uses it: one totally ordered log of changes that every session reads at its own pace
- * (docs/models/boki.md, "ZooKeeper and the controller"; docs/models/boki-recovery.md, "Sessions").
+ * The subset of ZooKeeper that Boki uses: one totally ordered log of events, which each session reads at its
+ * own pace (docs/models/boki.md, "ZooKeeper and the controller"; docs/models/boki-recovery.md, "Sessions").
  *
- * A session is notified that something has changed on the topics it watches, and of nothing else until it has listed them,
- * which renews its watch; what the list names and it does not know it reads. Changes of the node directory coalesce, because a
- * watcher reads the directory and not its changes; views, reports and commands are sequential nodes and all arrive, in order.
+ * Watches are one-shot. A session is notified once when a topic that it watches changes. It then lists its
+ * topics, which renews the watch, and reads whatever is new. Changes to the node directory coalesce, because
+ * a watcher reads only the latest contents. Views, seal reports and commands are sequential znodes, so a
+ * session receives all of them in order.
  *
- * A process that was not heard of for the session timeout is taken out of the directory at the next tick of ZooKeeper's clock.
+ * A session that is silent for the session timeout expires at ZooKeeper's next tick, and its process is
+ * removed from the directory.
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
@@ -26,26 +28,35 @@ interface Session {
   readonly topics: readonly Topic[];
   readonly boot: Boot;
   readonly birth: Birth;
-  /** It watches; otherwise it has been notified of something and has not listed it yet. */
+  /** Whether the watch is set. It is not set between a notification and the session's next list request. */
   watching: boolean;
   heardNanos: Nanos;
-  /** Requests of this session up to this number have been carried out. */
+  /** The number of the session's last applied create request. */
   request: number;
 }
 
 export interface ZooKeeperState {
   readonly config: ZooKeeperConfig;
-  /** Views, reports and commands; `directory` stands apart because only its latest contents matter. */
+  /**
+   * View events, seal reports and commands. The directory is kept separately because only its latest contents
+   * matter.
+   */
   log: ZooKeeperEvent[];
-  /** Names of the nodes that exist once. */
+  /** The names of the znodes created so far. Creating a name again has no effect. */
   names: Set<string>;
   directory: Directory;
-  /** It was sent as it is: the next change makes another. Thousands of nodes register before anybody reads it. */
+  /**
+   * Whether the current directory has been sent, so that the next change must copy it. Until then it is
+   * updated in place, because thousands of nodes may register before the first read.
+   */
   isDirectorySent: boolean;
-  /** The version at which somebody registered last: a list names those that a session knows, and it must read the others. */
+  /**
+   * The directory version of the latest registration. A list shows which nodes have left, but a session older
+   * than this version must also read the new nodes' addresses.
+   */
   registeredVersion: number;
   sessions: Map<Address, Session>;
-  /** How many sessions watch. */
+  /** The number of sessions whose watch is set. */
   watchers: number;
   births: number;
   checkDueNanos: Nanos;
@@ -54,16 +65,16 @@ export interface ZooKeeperState {
 type ZooKeeperEffects = Effects<BokiMessage>;
 
 const CHECK = "checkSessions";
-/** ZooKeeper's clock: sessions end at its ticks only. */
+/** ZooKeeper's `tickTime`. Sessions expire only on a tick. */
 const TICK_NANOS: Nanos = 2 * SECOND;
-/** It grants no session of fewer ticks, so one for shorter sessions ticks faster. */
+/** A session timeout is at least two ticks, so the model shortens the tick for shorter timeouts. */
 const TICKS_PER_SESSION_MIN = 2;
-/** When a tick is late by more than this share of a session, ZooKeeper stood still. */
+/** If a tick is late by more than this fraction of the session timeout, ZooKeeper itself was paused. */
 const LATE_SHARE = 1 / 8;
 
 export const zooKeeper: Machine<ZooKeeperConfig, ZooKeeperState, BokiMessage> = {
   start(config, out) {
-    // Its clock has been ticking since before the run.
+    // The tick's phase is random because ZooKeeper was running before the simulation began.
     const firstNanos = 1 + out.choose(tickNanos(config));
     out.setTimer(CHECK, firstNanos);
     return {
@@ -93,12 +104,13 @@ export const zooKeeper: Machine<ZooKeeperConfig, ZooKeeperState, BokiMessage> = 
       return;
     }
     const session = state.sessions.get(from);
-    if (!isFromSession(message)) throw new Error(`ZooKeeper does not take ${message.kind}`);
+    if (!isFromSession(message)) throw new Error(`ZooKeeper received an unexpected message: ${message.kind}`);
     if (session === undefined) {
       out.send(from, { kind: "zkExpired", boot: message.boot });
       return;
     }
-    // A late word of an earlier boot; or the connection of this one got lost, and it will try again.
+    // The message is either a late one from an earlier boot, or from a new boot whose connect was lost and
+    // will be retried.
     if (message.boot !== session.boot) return;
     session.heardNanos = out.now;
     switch (message.kind) {
@@ -110,7 +122,8 @@ export const zooKeeper: Machine<ZooKeeperConfig, ZooKeeperState, BokiMessage> = 
         out.send(from, { kind: "zkCreated", boot: session.boot, request: session.request });
         return;
       case "zkPing":
-        // What it has not read got lost, or is on its way to it: another look does no harm.
+        // If the session is behind, a notification or response may have been lost. A redundant notification
+        // is harmless.
         if (lacks(state, session, message)) notify(state, from, session, out);
         return;
       case "zkList": {
@@ -138,7 +151,8 @@ export const zooKeeper: Machine<ZooKeeperConfig, ZooKeeperState, BokiMessage> = 
   timeout(state, _timer, out) {
     const { sessionTimeoutNanos } = state.config;
     const everyNanos = tickNanos(state.config);
-    // When ZooKeeper itself stood still, nobody's session has run out: it did not listen.
+    // ZooKeeper could not receive pings while it was paused, so it renews all sessions instead of expiring
+    // them.
     const stoodStill = out.now > state.checkDueNanos + sessionTimeoutNanos * LATE_SHARE;
     for (const [address, session] of state.sessions) {
       if (stoodStill) session.heardNanos = out.now;
@@ -168,8 +182,8 @@ function connect(
 ): void {
   const { role, id, topics, confirmed, boot } = message;
   const known = state.sessions.get(from);
-  // One that asks again, because the answer is late, keeps its number. One that has booted anew while its old session lives on
-  // takes that session's place, and has another.
+  // A process that repeats its connect request keeps its incarnation number. A process that restarted while
+  // its old session is still alive replaces that session and gets a new number.
   const numbered = known?.boot === boot ? known.birth : undefined;
   const session: Session = {
     role,
@@ -199,7 +213,7 @@ function expire(state: ZooKeeperState, address: Address, session: Session, out: 
   if (session.role !== undefined) changeDirectory(state, session, address, undefined, out);
 }
 
-/** `birth`: undefined of a node that leaves. */
+/** Adds a node to the directory, or removes the node if `incarnation` is undefined. */
 function changeDirectory(
   state: ZooKeeperState,
   { role, id }: Session,
@@ -214,7 +228,7 @@ function changeDirectory(
     : { gateway, engine, sequencer, storage };
   state.isDirectorySent = false;
   const ofRole = addresses[role!] as (Address | undefined)[];
-  // A list with holes is another one once it was copied.
+  // Fill the gaps explicitly, because a copy of a sparse array is not equal to the original.
   while (ofRole.length < id) ofRole.push(undefined);
   ofRole[id] = birth === undefined ? undefined : address;
   const births = withBirth(directory.births, address, birth);
@@ -243,14 +257,14 @@ function notifyWatching(state: ZooKeeperState, topic: Topic, out: ZooKeeperEffec
   }
 }
 
-/** Tells a session that there is something to look at. Its watch is spent thereby. */
+/** Notifies a session of a change, which consumes its watch. */
 function notify(state: ZooKeeperState, address: Address, session: Session, out: ZooKeeperEffects): void {
   if (session.watching) state.watchers--;
   session.watching = false;
   out.send(address, { kind: "zkNotified", boot: session.boot, birth: session.birth });
 }
 
-/** What a session has seen: ZooKeeper's log up to a place, and a version of the directory. */
+/** How far a session has read: a position in ZooKeeper's log and a version of the directory. */
 interface Seen {
   readonly seen: number;
   readonly version: number;
@@ -264,7 +278,7 @@ function lacksDirectory({ directory }: ZooKeeperState, { topics }: Session, vers
   return topics.includes("node") && version < directory.version;
 }
 
-/** Whether ZooKeeper's log has anything for a session from a place on. */
+/** Whether the log has an event on one of the session's topics at or after position `from`. */
 function hasEvents({ log }: ZooKeeperState, { topics }: Session, from: number): boolean {
   for (let at = from; at < log.length; at++) if (topics.includes(log[at]!.topic)) return true;
   return false;

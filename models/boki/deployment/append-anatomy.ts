@@ -1,10 +1,10 @@
 /**
- * Where the time of an append goes: an observer that follows a sample of appends along their critical path
+ * An observer that breaks the latency of sampled appends into phases along their critical path
  * (docs/models/boki.md, "Anatomy of an append").
  *
- * An append waits for the slowest of its replicas to be reported to the primary, so its path leads through that one. The
- * phases follow each other without gaps: their sum is the append's whole time, which a test says. An append that did not go
- * this way, because its view ended meanwhile or something had to be sent again, is left out.
+ * An append waits until its slowest storage replica has reported to the primary, so the critical path goes
+ * through that replica. The phases are contiguous and sum to the append's latency. An append is omitted if it
+ * took another path because of a view change or a retransmission.
  */
 
 import type { Address, Observed } from "../../../sim/machine.ts";
@@ -14,7 +14,7 @@ import { highOf, type LogspaceId, type NodeId, positionOf } from "../protocol/id
 import type { Observation } from "../protocol/observations.ts";
 import type { View } from "../protocol/view.ts";
 
-/** In the order in which an append passes them. */
+/** The phases of an append, in order. */
 export const APPEND_PHASES = [
   "function to engine",
   "engine to storage",
@@ -34,7 +34,7 @@ interface Sample {
   readonly storedNanos: Map<NodeId, Nanos>;
   readonly sentNanos: Map<NodeId, Nanos>;
   takenNanos: Nanos;
-  /** The replica whose report came last. */
+  /** The replica whose progress report arrived last. */
   last: NodeId;
   cutNanos: Nanos;
   propagatedNanos: Nanos;
@@ -46,17 +46,17 @@ const NONE: readonly Sample[] = [];
 
 export interface AppendAnatomy {
   observe(at: Address, observation: Observed, nowNanos: Nanos): void;
-  /** Per sampled append since the warm-up: its phases in nanoseconds, in the order of APPEND_PHASES. */
+  /** For each sampled append, the durations of its phases in nanoseconds, in the order of `APPEND_PHASES`. */
   readonly appends: (readonly number[])[];
 }
 
-/** Follows one append in `every`, of those that begin at or after `fromNanos`. */
+/** Returns an observer that samples one in `every` of the appends that begin at or after `fromNanos`. */
 export function createAppendAnatomy(every: number, fromNanos: Nanos): AppendAnatomy {
   const appends: (readonly number[])[] = [];
   const byData = new Map<number, Sample>();
-  /** Samples under way, by logspace and shard's engine; most shards have none. */
+  /** The samples in flight, by `shardKey`. Most shards have none. */
   const byShard = new Map<number, Sample[]>();
-  /** The view's lists, learned from the first cut; until then no append can have been ordered. */
+  /** The view of the latest cut. No append can be ordered before the first cut sets it. */
   let view: View | undefined;
   let begun = 0;
 
@@ -160,7 +160,7 @@ export function createAppendAnatomy(every: number, fromNanos: Nanos): AppendAnat
   return { observe, appends };
 }
 
-/** One number for both: a node's is below 2^16. */
+/** Packs a logspace and an engine id into one map key. Node ids are below 2^16. */
 function shardKey(logspace: LogspaceId, engine: NodeId): number {
   return logspace * 0x1_0000 + engine;
 }

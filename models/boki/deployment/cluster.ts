@@ -1,8 +1,10 @@
 /**
- * Builds a Boki deployment on the kernel: hosts, processes, links and costs (docs/models/boki.md, "The deployment").
+ * Builds a Boki deployment on the simulation kernel: hosts, processes, links and costs (docs/models/boki.md,
+ * "The deployment").
  *
- * Every engine, storage node and sequencer has a host of its own; the gateway, ZooKeeper and the controller share one, as
- * published; each workload's client has one. The function workers of an engine share its host's cores with it.
+ * Each engine, storage node, sequencer and client has a dedicated host. The gateway, ZooKeeper and the
+ * controller share one host, as in the paper's deployment. Function workers run on their engine's host and
+ * share its cores.
  */
 
 import type { Address, Observed } from "../../../sim/machine.ts";
@@ -41,12 +43,12 @@ import {
 import { createLogRouting, ROLE_WORKER } from "./network.ts";
 
 /**
- * How long a cluster takes to come up: the cut timers first tick a second after their processes start, within one interval.
- * A run's own clock, its warm-up and its workloads begin after that.
+ * The time that a cluster needs to start. Cut timers first fire within one interval after 1 s. The warm-up,
+ * the workloads and all reported times begin when the start-up ends.
  */
 export const START_UP_NANOS: Nanos = SECOND + 200 * MILLISECOND;
 
-/** A client gives a call of one operation up after so many times what the operation itself may take. */
+/** A client's timeout for a call with one operation, as a multiple of the operation timeout. */
 const GIVE_UP_TIMEOUTS = 2;
 
 export interface DeploymentConfig {
@@ -56,24 +58,24 @@ export interface DeploymentConfig {
   readonly boki: BokiConfig;
   readonly network: NetworkConfig;
   readonly disk: DiskConfig;
-  /** Overrides of COSTS by name, in nanoseconds. */
+  /** Overrides of `COSTS` by name, in nanoseconds. */
   readonly costs: Readonly<Partial<Record<string, number>>>;
   readonly workloads: readonly WorkloadConfig[];
-  /** Programs that workers know besides those of the workloads. */
+  /** Programs that the workers can run in addition to the workloads' programs. */
   readonly programs?: Readonly<Record<string, LogProgram<never>>>;
   readonly mutation: number;
-  /** Defects of the released code that are switched on; default: none. */
+  /** The defects of the released code to enable. The default is none. */
   readonly defects?: readonly DefectId[];
-  /** What the operator orders, counted from the end of the start-up. */
+  /** The operator's reconfigurations. Their times count from the end of the start-up. */
   readonly reconfigurations?: readonly Reconfiguration[];
-  /** Without queueing and CPU costs a step takes no time, and clocks are exact; what remains are the delays of links and timers. */
+  /** Disables CPU costs, queueing and clock drift, so that only links and timers cause delay. */
   readonly free?: boolean;
   readonly history?: boolean;
-  /** Simultaneous events take a random order, drawn from the seed. */
+  /** Processes simultaneous events in a random order that depends on the seed. */
   readonly shuffleTies?: boolean;
-  /** A run of more events throws. */
+  /** The run throws an error if it exceeds this many events. */
   readonly eventsMax?: number;
-  /** Keep the moment and the latency of every completed operation. */
+  /** Records the time and latency of every completed operation. */
   readonly completions?: boolean;
   readonly warmupNanos?: Nanos;
   readonly seriesIntervalNanos?: Nanos;
@@ -98,8 +100,9 @@ export function createDeployment(config: DeploymentConfig): Deployment {
 }
 
 /**
- * Deployments that have nothing in common but the simulation that runs them, as a provider has many: all alike, with the workloads of
- * `config` each. The names of a deployment's hosts and processes begin with its prefix, and so do those of its random streams.
+ * Builds one independent deployment for each prefix, all in one simulation. Each has the same configuration
+ * and workloads. The prefix is prepended to the names of the deployment's hosts, processes and random
+ * streams.
  */
 export function createDeployments(config: DeploymentConfig, prefixes: readonly string[]): Deployment[] {
   const { cluster, boki, network, mutation } = config;
@@ -134,7 +137,8 @@ export function createDeployments(config: DeploymentConfig, prefixes: readonly s
       name: `${prefix}${options.name}`,
       role,
       ...(config.free === true || model === undefined ? {} : { costs: model }),
-      // The load generator keeps its timetable; what it measures is the system.
+      // Clients have no wake-up latency, so that the load generator stays on schedule and does not distort
+      // the measurement.
       ...(wakeLatency === undefined || role === ROLE_CLIENT ? {} : { wakeLatency }),
       ...(cpuJitter === undefined ? {} : { cpuJitter }),
     });
@@ -191,7 +195,7 @@ function addDeployment(
   const sharedLists = new SharedLists();
   const engines = numbered(cluster.engines + cluster.spareEngines).map((id) => {
     const engineHost = host(`engine-${id}`);
-    // An engine's workers come right behind it in the order of addresses.
+    // An engine's workers get the addresses immediately after the engine's.
     const own = simulation.processes.length;
     const workerAddresses = numbered(cluster.workersPerEngine).map((number) => own + number);
     const address = add("engine", {

@@ -1,6 +1,6 @@
 /**
- * The CPU time of Boki's work on a c5d.2xlarge, and the sizes of its messages. Protocol files never mention these.
- * A scenario may override any cost by name. docs/reference/costs.md is generated from the table below.
+ * The CPU time of Boki's work on a c5d.2xlarge, and the sizes of its messages. The protocol files contain no
+ * costs. A scenario may override any cost by name. docs/reference/costs.md is generated from the table below.
  */
 
 import type { CostModel, TimerName } from "../../../sim/machine.ts";
@@ -45,7 +45,7 @@ export const COST_SETTINGS = {
   storeRecord: LOG_WORK_SETTINGS.storeRecord,
   orderRecord: cost(
     1_000,
-    "Storage: give a record its place in the order and build its index data.",
+    "Storage: assign a record its seqnum and build its index data.",
     assumed("One or two map operations under a mutex."),
   ),
   storeAux: cost(
@@ -71,7 +71,7 @@ export const COST_SETTINGS = {
   ),
   progressCount: cost(
     200,
-    "Primary: process one count of a progress report.",
+    "Primary: process one element of a progress vector.",
     assumed("Arithmetic and a map access."),
   ),
   cutPerShard: cost(300, "Primary: build a cut, for each shard.", assumed("Arithmetic and map accesses.")),
@@ -127,10 +127,10 @@ export const COSTS: Costs = defaultsOf(COST_SETTINGS);
 
 const HEADER_BYTES: Bytes = 64;
 const GATEWAY_HEADER_BYTES: Bytes = 16;
-/** A pipe message has one size whatever it carries; appends beyond it travel in shared memory. */
+/** Pipe messages have a fixed size. Larger appends go through shared memory. */
 const PIPE_BYTES: Bytes = 2_560;
 
-/** Size of a message on the wire (docs/models/boki.md, "Sizes"). */
+/** Returns the size of a message on the wire (docs/models/boki.md, "Sizes"). */
 function sizeBytes(message: BokiMessage): Bytes {
   switch (message.kind) {
     case "replicate":
@@ -141,7 +141,8 @@ function sizeBytes(message: BokiMessage): Bytes {
     case "metalogs":
       return HEADER_BYTES + entryBytes(message.entry);
     case "indexData":
-      // Varints: about 10 bytes for position, engine, LogBook and tag count, 9 a tag.
+      // Varints: about 10 bytes per record for the position, engine, LogBook and tag count, plus 9 bytes per
+      // tag.
       return HEADER_BYTES + 10 * message.records.length + 9 * message.tagCount;
     case "readResult":
       return (
@@ -224,17 +225,23 @@ function sendNanos(costs: Costs, message: BokiMessage): Nanos {
   }
 }
 
-/** Thread pools of a node: 0 is its I/O threads, 1 its ZooKeeper thread, and of a storage node 2 its flush thread. */
+/**
+ * A node's thread pools: 0 is the I/O threads, 1 is the ZooKeeper thread, and 2 is a storage node's flush
+ * thread.
+ */
 const ZOOKEEPER_POOL = 1;
 const FLUSH_POOL = 2;
 
 /**
- * What of taking a message in is not the I/O thread's. The released servers read asynchronously (io_uring), and the kernel of the experiments
- * leaves each read of a socket or a pipe to a worker of its own: the way through the network stack and the copy out of it. The I/O thread is
- * woken for the rest: it parses and dispatches. That kernel leaves writes to the engine's pipes to a worker too, since they may block.
+ * The fraction of a message's receive cost that runs on a Linux kernel thread instead of the I/O thread.
+ *
+ * Boki's servers read with io_uring. The Linux kernel of the paper's experiments hands each read of a socket
+ * or pipe to a kernel thread, which runs the network stack and copies the data out. The I/O thread then wakes
+ * to parse and dispatch the message. Writes to the engine's pipes also go to a kernel thread, because they
+ * may block.
  */
 const KERNEL_SHARE = 2 / 3;
-/** One copy of three. */
+/** The kernel thread performs one of the three copies of each byte. */
 const KERNEL_SHARE_OF_BYTES = 1 / 3;
 
 function kernelNanos(costs: Costs, message: BokiMessage): Nanos {
@@ -247,7 +254,7 @@ function kernelNanos(costs: Costs, message: BokiMessage): Nanos {
     case "callDone":
     case "workerStarted":
       return KERNEL_SHARE * costs.pipeRead;
-    // Read by ZooKeeper's own client.
+    // The ZooKeeper client library reads these messages without io_uring.
     case "zkEvents":
     case "zkCreated":
     case "zkExpired":
@@ -257,7 +264,11 @@ function kernelNanos(costs: Costs, message: BokiMessage): Nanos {
   }
 }
 
-/** Of a server, whose I/O threads are event loops and whose messages the kernel's workers read; `receive`: what a message takes in all. */
+/**
+ * Returns the cost model of a server whose I/O threads are event loops and whose messages are read by kernel
+ * threads. `receive` returns the total cost of receiving a message, which the model splits between the two
+ * threads.
+ */
 function serverCosts(costs: Costs, receive: (message: BokiMessage) => Nanos): CostModel<BokiMessage> {
   return {
     ...nodeCosts(costs, (message) => {
@@ -298,7 +309,10 @@ function isZooKeepers({ kind }: BokiMessage): boolean {
   }
 }
 
-/** All nodes of a role share one model: in a large deployment an event costs what it touches. */
+/**
+ * Memoizes a cost model so that all nodes of a role share one object. This reduces the simulator's cache
+ * misses in large deployments.
+ */
 function shared(create: (costs: Costs) => CostModel<BokiMessage>): (costs: Costs) => CostModel<BokiMessage> {
   const models = new WeakMap<Costs, CostModel<BokiMessage>>();
   return (costs) => {
@@ -331,7 +345,8 @@ export const engineCosts = shared((costs) =>
       case "metalogs":
         return tcp + costs.applyPerShard * message.entry.shardCount;
       case "indexData":
-        // Every replica's copy is parsed; one in three is inserted.
+        // The index parses the copy from each of the three storage replicas, but inserts the record only
+        // once.
         return tcp + message.records.length * (costs.indexTuple + costs.indexInsert / 3);
       case "remoteRead":
         return tcp + costs.indexSearch + costs.cacheLookup;
@@ -412,14 +427,20 @@ export const gatewayCosts = shared((costs) =>
   }),
 );
 
-/** The workers of an engine are goroutines of one process. */
+/**
+ * The cost model of function workers. An engine's workers are goroutines of one process, so they share its
+ * idle state.
+ */
 export const workerCosts = shared((costs) => ({
   ...nodeCosts(costs, () => costs.pipeRead + costs.workerResult),
   workNanos: (kind, amount) => (kind === "json" ? Math.round(costs.jsonGo * amount) : 0),
   idle: { wakeNanos: costs.wakeRuntime, leaveNanos: costs.leaveRuntime, shared: true },
 }));
 
-/** The load generator's own CPU time is no part of the system; its messages have a size all the same. */
+/**
+ * Returns the cost model of a client. The load generator's CPU time is not modelled, but its messages have a
+ * size.
+ */
 export function clientCosts(): CostModel<BokiMessage> {
   return { receiveNanos: nothing, sendNanos: nothing, timerNanos: nothing, workNanos: nothing, sizeBytes };
 }

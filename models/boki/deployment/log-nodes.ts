@@ -1,6 +1,7 @@
 /**
- * The parts of a deployment that are the log's own, whoever runs the functions: ZooKeeper, the controller and the operator,
- * sequencers and storage nodes, and how an engine is told of them (docs/models/boki.md, "The deployment").
+ * Adds the log's own nodes to a deployment, independent of the function runtime: ZooKeeper, the controller,
+ * the operator, sequencers and storage nodes. Also builds the engines' configuration (docs/models/boki.md,
+ * "The deployment").
  */
 
 import { THREADS_MAX } from "../../../sim/events/events.ts";
@@ -21,7 +22,7 @@ import { storage } from "../storage/storage.ts";
 import { type Costs, sequencerCosts, storageCosts } from "./costs.ts";
 import { ROLE_ZOOKEEPER } from "./network.ts";
 
-/** How many nodes there are. */
+/** The number of nodes of each role. */
 export type LogCluster = Pick<
   ClusterConfig,
   "engines" | "storages" | "sequencers" | "spareEngines" | "spareStorages" | "spareSequencers"
@@ -35,13 +36,16 @@ export interface LogPlan {
   readonly defects: Defects;
   readonly reconfigurations: readonly Reconfiguration[];
   add(role: string, options: Omit<ProcessOptions, "role" | "wakeLatency" | "cpuJitter">): Address;
-  /** A machine of its own. */
+  /** Adds a dedicated host. */
   host(name: string, disk?: boolean): Host;
-  /** How much too slow the clock of a machine is, in millionths (node-clock.ts). */
+  /** Returns how slow a node's clock runs, in parts per million (protocol/node-clock.ts). */
   drift(name: string): number;
 }
 
-/** Adds ZooKeeper and those who decide: all on one machine, as published. ZooKeeper's address. */
+/**
+ * Adds ZooKeeper, the controller and the operator on one host, as in the paper's deployment. Returns
+ * ZooKeeper's address.
+ */
 export function addControl(plan: LogPlan, host: Host): Address {
   const { cluster, boki, mutation, defects, reconfigurations, add } = plan;
   const { metalogReplicas, userlogReplicas, indexReplicas, physicalLogs, hashTokens } = boki;
@@ -87,7 +91,7 @@ export function addControl(plan: LogPlan, host: Host): Address {
   return zooKeeperAddress;
 }
 
-/** What every node of the log is told, by its number within its role. */
+/** Returns the configuration that all nodes have in common. `id` is the node's number within its role. */
 export function nodeConfig(
   { boki, mutation, defects }: Pick<LogPlan, "boki" | "mutation" | "defects">,
   zooKeeperAddress: Address,
@@ -138,7 +142,7 @@ export function addStorages(plan: LogPlan, zooKeeperAddress: Address): Address[]
         auxCacheBytes: boki.storageAuxCacheBytes,
         cacheEntriesMax: boki.cacheEntriesMax,
         databaseCacheBytes: boki.databaseCacheBytes,
-        // A machine has one, which the logs of a view share.
+        // The physical logs of a view share the host's page cache equally.
         pageCacheBytes: boki.pageCacheBytes / boki.physicalLogs,
         resultBytesMax: boki.appendBytesMax,
         journal: boki.journal,
@@ -177,17 +181,23 @@ export function engineConfig(
   };
 }
 
-/** So many that they hardly ever have two messages at a time: the kernel starts as many workers as there are reads. */
+/**
+ * The number of Linux kernel threads that read messages. Linux starts one for each pending read, so this
+ * number is large enough that reads rarely queue.
+ */
 const READERS = 16;
 
-/** I/O threads, a thread each for what else a node does, and the workers of the kernel that read for the first (costs.ts). */
+/**
+ * Returns a server's thread pools: the I/O threads, one thread for each name in `more`, and the kernel
+ * threads that read for the I/O threads (costs.ts).
+ */
 export function serverThreads(threads: number, ...more: string[]): readonly Pool[] {
   const own = [{ name: "io", threads }, ...more.map((name) => ({ name, threads: 1 }))];
   const readers = Math.min(READERS, THREADS_MAX - threads - more.length);
   return readers > 0 ? [...own, { name: "kernel", threads: readers, reads: true }] : own;
 }
 
-/** Node ids count from 1, as deployed. */
+/** Returns the node ids 1 to `count`. Ids start at 1, as in the paper's deployment. */
 export function numbered(count: number): number[] {
   return Array.from({ length: count }, (_, i) => i + 1);
 }

@@ -1,4 +1,4 @@
-/** How the processes of a Boki deployment are connected (docs/models/boki.md, "The deployment"). */
+/** The links between the processes of a Boki deployment (docs/models/boki.md, "The deployment"). */
 
 import type { LinkProfile } from "../../../sim/network/network.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
@@ -9,7 +9,7 @@ export const ROLE_WORKER = "worker";
 
 const NOTHING: Distribution = { kind: "constant", value: 0 };
 
-/** How two processes are connected, by their roles and whether they are on one host. */
+/** Returns the link between two processes, given their roles and whether they share a host. */
 export type LogRouting = (sender: string, receiver: string, sameHost: boolean) => LinkProfile;
 
 export function createLogRouting(
@@ -25,7 +25,7 @@ export function createLogRouting(
     local: true,
   };
   const zooKeeper: LinkProfile = { name: "zookeeper", latency: zookeeperDelay, connections: 1 };
-  // From one process to another of ZooKeeper's own host: no partition comes between them.
+  // Processes on ZooKeeper's host reach it over a local link, which partitions do not affect.
   const zooKeeperLocal: LinkProfile = { ...zooKeeper, local: true };
   const local: LinkProfile = { name: "local", latency: NOTHING, connections: 1, local: true };
   return (sender, receiver, sameHost) => {

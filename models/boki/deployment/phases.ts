@@ -1,6 +1,6 @@
 /**
- * What the pieces of an operation's critical path are called, by message and timer of the log (docs/models/boki.md, "Where the time of an
- * operation goes"), and which steps take up what has come before them.
+ * Names the phases of an operation's critical path for each message and timer of the log, and declares which
+ * earlier messages a step may resume (docs/models/boki.md, "Where the time of an operation goes").
  */
 
 import type { Tagged } from "../../../sim/machine.ts";
@@ -27,7 +27,7 @@ const VIEW = "wait for the view";
 const RECONFIGURATION = "reconfiguration";
 const TO_INDEX = "engine to index engine";
 
-/** Everything that may have come for a view that its receiver had not installed yet. */
+/** The messages that a node may hold until it has installed their view. */
 const HELD = [
   "append",
   "read",
@@ -43,7 +43,7 @@ const HELD = [
   "trimRequest",
 ];
 
-/** A read that an index could not answer yet goes on with the entry or the records that it lacked. */
+/** A read that waits at an index resumes when the missing metalog entry or index data arrives. */
 const READS = {
   waiting: INDEX,
   waitingWith: { metalogs: EARLIER_ENTRY },
@@ -51,9 +51,11 @@ const READS = {
   sends: ["readAt", "readResult"],
   answers: ["opResult"],
 };
-/** A worker that is free takes the next call. */
+/** A worker that becomes idle starts the next queued call. */
 const CALLS = { takesUp: ["invoke", "dispatch"], sends: ["call"] };
-/** Taken up only where the cause of the step leads nowhere. */
+/**
+ * Declares messages that a step resumes only if the step's direct cause does not lead back to the operation.
+ */
 const ifNothingElse = (takesUp: readonly string[]) => ({ takesUp, sends: [] });
 
 type Timer =
@@ -87,7 +89,7 @@ export const LOG_ROWS: Readonly<Record<BokiMessage["kind"] | Timer, PhaseRow | r
   invokeResult: { way: ENGINE_TO_FUNCTION },
   engineStarted: { way: RECONFIGURATION },
 
-  // An append becomes part of the log.
+  // The append path.
   replicate: { way: ENGINE_TO_STORAGE },
   journal: { way: ENGINE_TO_STORAGE, waiting: "storage's journal", takesUp: ["replicate"] },
   localCut: { way: STORAGE_TO_PRIMARY, waiting: LOCAL_CUT, takesUp: ["replicate", "journal"] },
@@ -128,7 +130,7 @@ export const LOG_ROWS: Readonly<Record<BokiMessage["kind"] | Timer, PhaseRow | r
   trimRequest: { way: "engine to primary" },
   trimResult: { way: PRIMARY_TO_ENGINE },
 
-  // What is lost is asked for again.
+  // Retransmission and catch-up.
   repair: {
     way: REPAIR,
     waiting: "wait for the repair",
@@ -143,7 +145,7 @@ export const LOG_ROWS: Readonly<Record<BokiMessage["kind"] | Timer, PhaseRow | r
   },
   indexFetch: { way: REPAIR },
 
-  // Calls from outside.
+  // External calls.
   request: { way: "client to gateway" },
   dispatch: { way: "gateway to engine" },
   complete: { way: "engine to gateway" },
@@ -180,8 +182,10 @@ export const LOG_ROWS: Readonly<Record<BokiMessage["kind"] | Timer, PhaseRow | r
 };
 
 /**
- * A request of a worker and its answer have the worker's number of it in common, a call and who asked for it the call's. On their way
- * through indexes and storage nodes reads have the engine's number, and records that of their append, however often they are sent.
+ * Returns the key that links a step's output to the earlier message that it resumes. A worker's request and
+ * its result share the worker's operation number, and a call and its dispatch share the call id. Between
+ * nodes, a read is keyed by the engine's operation number and a record by its localid, which stay the same on
+ * retransmission.
  */
 function keyOf(tagged: Tagged): number | undefined {
   const message = tagged as BokiMessage;

@@ -1,4 +1,7 @@
-/** Places that calls of the log's functions take: workers, and connections of the published load generator. */
+/**
+ * The limited resources that a function call occupies: function workers, and the connections of the paper's
+ * load generator.
+ */
 
 import { overdueRequests } from "../../system/arrival-scheduler.ts";
 import type { Places } from "../../system/resource-pools.ts";
@@ -6,7 +9,10 @@ import type { ClientState } from "../../workloads/client.ts";
 import type { EngineState } from "../engine/state.ts";
 import type { Deployment } from "./cluster.ts";
 
-/** Workers of all engines that are up, and the connections of clients that have so many. */
+/**
+ * Returns the current usage of the workers on all running engines, and of each client that has a fixed number
+ * of connections.
+ */
 export function placesOf({ simulation, engines, clients }: Deployment): Places[] {
   const workers = { name: "function workers", kind: "workers" as const, count: 0, busy: 0, waiting: 0 };
   for (const address of engines) {
@@ -31,7 +37,7 @@ export function placesOf({ simulation, engines, clients }: Deployment): Places[]
         kind: "connections",
         countMax: late.length,
         count: late.length,
-        // One that is late waits for a timer only to send the next request.
+        // A connection that is behind schedule counts as busy, because it is about to send its next request.
         busy: late.filter((requests, i) => requests > 0 || carrying.has(i)).length,
         waiting: late.reduce((sum, requests) => sum + requests, 0),
       },

@@ -1,9 +1,10 @@
 /**
- * Parts that processes play in a deployment, as fault plans name them: "the primary" is whoever is it at the moment a fault
- * strikes (sim/faults/fault.ts, `Selector.part`).
+ * Resolves the selectors that fault plans use to pick processes, such as `primary` (`Selector.part` in
+ * sim/faults/fault.ts). A selector is resolved when the fault is injected, so `primary` means the primary at
+ * that time.
  *
- * Who plays which part is read from ZooKeeper's log, which has every view that was ever published: unlike the controller it
- * never loses its memory. Reading changes nothing, so a run with a look at it has the digest of one without.
+ * The current view is read from ZooKeeper's log, which holds every published view and, unlike the controller,
+ * never loses its state. Reading it has no side effects and does not change the run's digest.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -12,9 +13,12 @@ import type { ClusterConfig } from "../protocol/config.ts";
 import { backupsOf, type View } from "../protocol/view.ts";
 import type { Deployment } from "./cluster.ts";
 
-/** Physical logs are numbered from 1; the first is meant where no number is given. */
+/** Physical logs are numbered from 1. The default is log 1. */
 const PART = /^(primary|backups)(?: of log ([1-9]\d*))?$/;
-/** Every engine, storage node and sequencer; these and the gateway, the controller and the function workers. */
+/**
+ * `nodes` selects all engines, storage nodes and sequencers. `processes` adds the gateway, the controller and
+ * the function workers.
+ */
 type Group = "nodes" | "processes";
 
 interface Part {
@@ -22,7 +26,10 @@ interface Part {
   readonly log: number;
 }
 
-/** A part by its name: `primary`, `backups`, each also with ` of log 2`, or a group; undefined for any other word. */
+/**
+ * Parses `primary` or `backups` (optionally followed by ` of log N`), `nodes` or `processes`. Returns
+ * undefined for anything else.
+ */
 export function readPart(part: string): Part | undefined {
   if (part === "nodes" || part === "processes") return { part, log: 1 };
   const match = PART.exec(part);
@@ -30,10 +37,16 @@ export function readPart(part: string): Part | undefined {
   return { part: match[1] as Part["part"], log: Number(match[2] ?? 1) };
 }
 
-/** Struck only by name: ZooKeeper stands for an ensemble that does not fail, the others are no part of the system. */
+/**
+ * Roles that a fault can select only by name. ZooKeeper stands for a fault-tolerant ensemble, and the
+ * operator and clients are outside the system.
+ */
 const SPARED: ReadonlySet<string> = new Set(["zookeeper", "operator", "client"]);
 
-/** The processes that play a part now, in the order of the view; none before the first view. */
+/**
+ * Returns the processes that a selector matches now. `primary` and `backups` follow the view's order, and
+ * match nothing before the first view.
+ */
 export function playersOf(
   part: string,
   deployment: Pick<Deployment, "simulation" | "zooKeeper" | "engines" | "storages" | "sequencers">,
@@ -46,7 +59,7 @@ export function playersOf(
     return simulation.processes.filter(({ role }) => !SPARED.has(role)).map(({ address }) => address);
   }
   const view = latestView(deployment);
-  // The primary of the k-th log is the k-th sequencer of the view.
+  // The primary of physical log k is the k-th sequencer of the view.
   const position = wanted.log - 1;
   const primary = view?.sequencers[position];
   if (view === undefined || primary === undefined || wanted.log > view.physicalLogs) return [];
@@ -63,7 +76,10 @@ function latestView({
   return event?.topic === "view" && event.phase === "new" ? event.view : undefined;
 }
 
-/** Names of the processes of a deployment by role, as `createDeployment` gives them; there may be too many workers to list. */
+/**
+ * Returns the process names that `createDeployment` assigns, by role. Workers are omitted because there may
+ * be too many to list.
+ */
 export function processNames(
   cluster: ClusterConfig,
   workloads: readonly string[],
@@ -82,7 +98,7 @@ export function processNames(
   };
 }
 
-/** Whether a deployment has a function worker of this name: `worker-3.17` is the 17th of engine 3. */
+/** Whether the deployment has a function worker with this name. `worker-3.17` is worker 17 of engine 3. */
 export function isWorkerName(name: string, cluster: ClusterConfig): boolean {
   const [, engine, worker] = /^worker-([1-9]\d*)\.([1-9]\d*)$/.exec(name) ?? [];
   return (

@@ -11,7 +11,7 @@ import { placesOf } from "./resource-pools.ts";
 import { playersOf } from "./role-selectors.ts";
 import { createViewChanges } from "./view-changes.ts";
 
-/** One append in so many is followed for the anatomy. */
+/** The latency breakdown samples one in this many appends. */
 const ANATOMY_EVERY = 16;
 
 export function startBoki(scenario: BokiScenario, options: RunOptions): Running {

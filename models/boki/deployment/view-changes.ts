@@ -1,9 +1,9 @@
 /**
- * When each view ended and the next one took over: an observer for the anatomy of an outage (docs/models/boki-recovery.md,
- * "Phases of a view").
+ * An observer that records the timeline of each view change, to break down an outage
+ * (docs/models/boki-recovery.md, "Phases of a view").
  *
- * A change has four moments: the first node learns of the freeze, the controller has what it needs to end the logs, the
- * first node learns of the next view, and the first append of that view completes.
+ * It records four times: the first node sees the freeze, the controller has a seal quorum for every log, the
+ * first node installs the next view, and the first append in that view completes.
  */
 
 import type { Address, Observed } from "../../../sim/machine.ts";
@@ -14,7 +14,7 @@ import type { Observation } from "../protocol/observations.ts";
 
 export interface ViewChanges {
   observe(at: Address, observation: Observed, nowNanos: Nanos): void;
-  /** In the order of views. */
+  /** The view changes so far, in view order. */
   readonly changes: readonly ViewChange[];
 }
 
@@ -48,12 +48,12 @@ export function createViewChanges(): ViewChanges {
           return;
         }
         case "appendDone": {
-          // Nearly every append is of a view whose beginning is known: the last change decides at once.
+          // Fast path: for nearly all appends, the latest view change already has its first append.
           const last = changes.at(-1);
           if (last === undefined || last.firstAppendNanos !== undefined || observation.outcome !== "ok")
             return;
           const viewId = viewOf(observation.logspace);
-          // A view may end without an append of its own; its change goes on to the first one after it.
+          // A view may end without any append. Its outage then lasts until the first append of a later view.
           for (const change of changes) if (change.viewId < viewId) change.firstAppendNanos ??= nowNanos;
           return;
         }

@@ -1,10 +1,11 @@
 /**
- * Appends at an engine (docs/models/boki.md, "The append path"): number the record, send it to every storage node of this
- * engine's set, and answer the worker when the metalog has given the record its place. There is no acknowledgement from
- * storage to engine; the metalog entry is the acknowledgement.
+ * The append path at an engine (docs/models/boki.md, "The append path"). The engine assigns the record a
+ * localid, replicates it to every storage node of its shard, and replies to the worker when a metalog entry
+ * orders the record. Storage nodes send no acknowledgement to the engine: the metalog entry serves as one.
  *
- * At the end of a view the tail of the metalog is applied first. Only then is what has no place certainly not in the log, and
- * discarded: its worker may try again (docs/models/boki-recovery.md, "Phases of a view").
+ * When a view is finalized, the engine first applies the metalog's sealed tail. Only then is an append that
+ * is still unordered guaranteed not to be in the log. The engine discards it, and the worker may safely retry
+ * (docs/models/boki-recovery.md, "Phases of a view").
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -29,7 +30,7 @@ import {
 } from "./producer.ts";
 import { answerPlainly, armRepair, cacheRecord, type EngineEffects, type EngineState } from "./state.ts";
 
-/** Records sent again at a time. */
+/** The maximum number of records retransmitted per log at one repair tick. */
 const RESENT_MAX = 64;
 
 export function startAppend(
@@ -79,13 +80,17 @@ function producerOf(state: EngineState, logspace: LogspaceId): ProducerState {
   return state.producers.get(logspace)!;
 }
 
-/** Completes the appends that an entry orders: the record is cached first, then the worker hears of it. */
+/**
+ * Applies a metalog entry and completes the appends that it orders. Each record is cached before its worker
+ * gets the result.
+ */
 export function doneAppends(state: EngineState, entry: MetalogEntry, out: EngineEffects): void {
   const producer = state.producers.get(entry.logspace);
   if (producer === undefined) return;
   completeAppends(state, producer, orderAppends(producer, entry, out), out);
   const { end, complete, applier } = producer;
-  // An entry that was still missing at the end of the view; what is missing beyond it is asked for once a message, not here.
+  // The entry may be the last one that was missing from a finalized log. If more are missing, the caller
+  // fetches them, once per message.
   if (end !== undefined && !complete && applier.metalogPosition >= end.final)
     endAppends(state, producer, end, out);
 }
@@ -127,9 +132,12 @@ function completeAppends(
   });
 }
 
-// ---- The end of a view ---------------------------------------------------------------------------------------------
+// ---- Finalizing a view ------------------------------------------------------------------------------------
 
-/** Comes to the end of a log: completes what the tail orders and discards the rest, or asks for what is missing. */
+/**
+ * Finalizes a producer: completes the appends that the sealed tail orders and discards the rest. If the tail
+ * does not reach back far enough, it fetches the missing entries first.
+ */
 export function endAppends(
   state: EngineState,
   producer: ProducerState,
@@ -149,7 +157,7 @@ export function endAppends(
     return;
   }
   if (standing !== "there" && standing !== "reached") {
-    abort(state, `producer of log ${logspace} is at ${position}, the end is at ${end.final}`, out);
+    abort(state, `the producer of log ${logspace} is at position ${position}, but the final position is ${end.final}`, out);
     return;
   }
   producer.complete = true;
@@ -178,8 +186,8 @@ function discardAppends(state: EngineState, producer: ProducerState, out: Engine
 // ---- Catching up ---------------------------------------------------------------------------------------------------
 
 /**
- * Looks after the appends to one log that have been open since before the last look: their records may have got lost on the
- * way to storage, or their entries on the way here. Returns whether any append is open.
+ * Retransmits the appends that were already pending at the previous repair tick, and fetches metalog entries,
+ * because either the record or the entry may have been lost. Returns whether the producer needs another tick.
  */
 export function repairAppends(state: EngineState, producer: ProducerState, out: EngineEffects): boolean {
   const { pending, end, complete, lastLook, applier } = producer;
@@ -198,7 +206,9 @@ export function repairAppends(state: EngineState, producer: ProducerState, out: 
   return pending.count > 0 || end !== undefined;
 }
 
-/** Whether appends wait for entries that were asked for. */
+/**
+ * Whether the producer still needs to fetch entries, because its log was finalized or an append is overdue.
+ */
 export function lacksEntries({ pending, end, complete, lastLook }: ProducerState): boolean {
   if (complete) return false;
   if (end !== undefined) return true;

@@ -1,4 +1,7 @@
-/** Aux data at an engine (docs/models/boki.md, "The API"): a hint that goes into caches, without order or durability. */
+/**
+ * Auxiliary data at an engine: a per-record cache entry that is neither ordered nor durable
+ * (docs/models/boki.md, "The API").
+ */
 
 import type { Address } from "../../../sim/machine.ts";
 import { lruPeek, lruPut } from "../../../sim/structures/lru.ts";
@@ -10,7 +13,10 @@ import { directoryOf } from "../protocol/view-gate.ts";
 import { contextOf } from "./dispatch.ts";
 import { cacheKey, type EngineEffects, type EngineState } from "./state.ts";
 
-/** Aux data goes into this engine's cache at once, and to the storage nodes of the record when that is switched on. */
+/**
+ * Stores auxiliary data in the engine's cache and replies immediately. With `propagateAuxData`, also sends it
+ * to the record's storage nodes.
+ */
 export function setAux(
   state: EngineState,
   worker: Address,

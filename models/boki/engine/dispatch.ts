@@ -1,15 +1,18 @@
 /**
- * Function calls at an engine: who runs what, and how far each call has seen the log (docs/models/boki.md, "Calls").
+ * Function calls at an engine: assigns calls to workers and tracks each call's metalog progress, the position
+ * up to which the call has seen the log (docs/models/boki.md, "Calls").
  *
- * A call from outside starts with a progress of 0. A nested call runs on the same engine and starts with a copy of its
- * parent's progress, so that it sees what the parent has seen; when it ends, its caller has seen what it has.
+ * An external call starts with progress 0. A nested call runs on the same engine and inherits its parent's
+ * progress, so it sees every record that the parent has seen. When it returns, its progress is merged into
+ * the parent's.
  *
- * Calls take idle workers in the order they come. The runtime's concurrency control is a matter of the function runtime,
- * not of the log; here an engine has as many workers as the scenario says, and the rest of the calls queue.
+ * Calls get idle workers in FIFO order and queue when all workers are busy. The number of workers is fixed,
+ * because concurrency control belongs to the function runtime and not to the log.
  *
- * An engine that has booted knows of no call. It tells its workers, which give up what they run, and takes all of them to
- * be idle; a worker that is given a call has given up the one before. A worker that boots says so as well, and the call it had
- * is lost (docs/models/boki-recovery.md, "Failures").
+ * A restarted engine has lost its calls. It tells its workers to abandon theirs and treats all workers as
+ * idle. This is safe because a worker that receives a new call abandons the previous one. A restarted worker
+ * also announces itself, and the engine then fails that worker's call as lost (docs/models/boki-recovery.md,
+ * "Failures").
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -63,7 +66,7 @@ export function startNestedCall(
   );
 }
 
-/** A call has seen what its parent has seen by the time that it is made. */
+/** A nested call inherits the progress that its parent has at the time of the call. */
 function progressForChild({ config }: EngineState, parent: CallContext): MetalogProgress {
   let { progress } = parent;
   if (config.mutation === Mutation.childStartsAtZero) progress = 0;
@@ -105,7 +108,7 @@ function run(state: EngineState, worker: Address, { call, input }: QueuedCall, o
   out.send(worker, { kind: "call", call, logBook: context.logBook, input });
 }
 
-/** The call's context ends with it, and its worker takes the next call. */
+/** Completes a call, removes its context, and gives the worker the next queued call. */
 export function endCall(
   state: EngineState,
   worker: Address,
@@ -131,7 +134,7 @@ function finishCall(state: EngineState, context: CallContext, output: unknown, o
   else out.send(replyTo, { kind: "invokeResult", client, output, progress });
 }
 
-/** A caller has seen what the calls that it waited for have seen. */
+/** Removes a call's context and merges its progress into that of the parent that waits for it. */
 function closeContext(state: EngineState, { call, parent, progress }: CallContext, out: EngineEffects): void {
   state.contexts.delete(call);
   out.observe?.({ kind: "callEnded", call } satisfies Observation);
@@ -139,9 +142,9 @@ function closeContext(state: EngineState, { call, parent, progress }: CallContex
   if (parent !== undefined) raiseProgress(state, parent, progress);
 }
 
-// ---- Calls that a function runtime runs (docs/models/nightcore-boki.md) -----------------------------------------------------------
+// ---- Calls run by a function runtime (docs/models/nightcore-boki.md) --------------------------------------
 
-/** A call from outside has come to the runtime of this node. */
+/** Creates the context for an external call that this node's function runtime has received. */
 export function openExternalCall(
   state: EngineState,
   call: CallId,
@@ -152,8 +155,8 @@ export function openExternalCall(
 }
 
 /**
- * A call that the runtime runs makes another. An asynchronous one has seen what its parent has, and the parent is not shown
- * what it sees. False: the parent is not known.
+ * Creates the context for a nested call of the function runtime. The call inherits its parent's progress, but
+ * an asynchronous call's progress is not merged back. Returns false if the parent is unknown.
  */
 export function openNestedCall(
   state: EngineState,
@@ -171,13 +174,16 @@ export function openNestedCall(
   return true;
 }
 
-/** The runtime's call has come to its end, whatever end that was. */
+/** Removes the context of a call that the function runtime has finished, whether it succeeded or failed. */
 export function closeCall(state: EngineState, call: CallId, out: EngineEffects): void {
   const context = state.contexts.get(call);
   if (context !== undefined) closeContext(state, context, out);
 }
 
-/** A worker has booted: the call it ran has come to nothing, and nobody knows what became of what it had asked for. */
+/**
+ * Handles a worker's restart: fails the call that it was running. The outcome of that call's operations is
+ * unknown.
+ */
 export function takeWorkerStarted(state: EngineState, worker: Address, out: EngineEffects): void {
   for (const context of state.contexts.values()) {
     if (context.worker !== worker) continue;
@@ -192,13 +198,13 @@ export function takeWorkerStarted(state: EngineState, worker: Address, out: Engi
 }
 
 /**
- * ZooKeeper has taken this engine for dead, and whoever waits for its calls has been told so, or will be: they end here. What
- * their workers go on to ask for is answered as that of unknown calls.
+ * Drops all calls after the engine's ZooKeeper session has expired, because the gateway reports them to their
+ * clients as lost. Later operations of these calls are answered with `cancelled`.
  */
 export function loseCalls(state: EngineState, out: EngineEffects): void {
   if (state.config.defects.noFailureDetection) return;
   for (const { call, client, replyTo } of [...state.contexts.values()]) {
-    // The runtime does not take them for lost.
+    // Calls that a function runtime runs survive the expiry.
     if (replyTo === undefined) continue;
     state.contexts.delete(call);
     out.count("engine.callLost");
@@ -210,20 +216,20 @@ export function loseCalls(state: EngineState, out: EngineEffects): void {
   greetWorkers(state.config, out);
 }
 
-/** Tells the workers that no call is known: those that run one give it up. */
+/** Tells the workers that the engine has no calls, so that they abandon any that they are running. */
 export function greetWorkers({ workers }: EngineConfig, out: EngineEffects): void {
   for (const worker of workers) out.send(worker, { kind: "engineStarted" });
 }
 
-/** What the engine knows of a call that the runtime runs besides its log and what it has seen. */
+/** The context fields that do not apply to a call run by a function runtime. */
 const OF_RUNTIME = { replyTo: undefined, client: undefined, worker: undefined };
 
-/** The output of a call of which nobody knows what it did. */
+/** The output of a call whose outcome is unknown. */
 const LOST = { error: "lost" };
 
 /**
- * The context of a call that an operation names. An operation of an unknown call is answered as cancelled; the release drops
- * it without an answer.
+ * Returns the context of an operation's call. If the call is unknown, answers the operation with `cancelled`
+ * and returns undefined. The released code drops such an operation without a response.
  */
 export function contextOf(
   state: EngineState,
@@ -244,7 +250,10 @@ function unknownCall(out: EngineEffects): void {
   out.count("engine.unknownCall");
 }
 
-/** A result shows the log up to `progress`: its call has seen that much from now on. */
+/**
+ * Raises a call's metalog progress to that of an operation's result. This gives read-your-writes and
+ * monotonic reads.
+ */
 export function raiseProgress(state: EngineState, call: CallId, progress: MetalogProgress): void {
   const context = state.contexts.get(call);
   if (context === undefined) return;
@@ -255,5 +264,5 @@ export function raiseProgress(state: EngineState, call: CallId, progress: Metalo
 // ---- Injected bugs ----------------------------------------------------------------------------------------
 
 function abortOnWorkerExit(state: EngineState, { worker, call }: CallContext, out: EngineEffects): void {
-  abort(state, `worker ${worker} exited while it ran call ${call}`, out);
+  abort(state, `worker ${worker} exited while running call ${call}`, out);
 }

@@ -1,11 +1,11 @@
 /**
- * An engine node: runs function calls on its host's workers and carries out their log operations
- * (docs/models/boki.md, "The engine"). Appends are in engine-appends.ts, reads in engine-reads.ts and, where an index is
- * asked, in engine-index.ts, trims in engine-trims.ts, calls in engine-calls.ts, the state in engine-state.ts; here are the
- * node's views and who gets which message.
+ * A LogBook engine: runs function calls on its host's workers and serves their log operations
+ * (docs/models/boki.md, "The engine"). This file routes messages and handles view changes. Appends are in
+ * appends.ts, reads in reads.ts and index-service.ts, trims in trims.ts, and function calls in dispatch.ts.
  *
- * From the freeze of a view on it takes no appends. At its end it comes to the end of each log, and at the next view it
- * takes part again, if the view counts on this life of it (docs/models/boki-recovery.md, "Phases of a view").
+ * The engine stops accepting appends when its view is frozen. When the view is finalized, it applies each log
+ * up to the final position. It accepts appends again in the next view, if this incarnation is a member
+ * (docs/models/boki-recovery.md, "Phases of a view").
  */
 
 import type { Machine } from "../../../sim/machine.ts";
@@ -57,7 +57,8 @@ export const engine: Machine<EngineConfig, EngineState, BokiMessage> = {
       queuedCalls: [],
       reads: createInFlight(),
       trims: new Map(),
-      // No two lives count from the same: what comes late for an earlier one belongs to nothing here.
+      // Each incarnation numbers from a different start, so a late response for an earlier incarnation
+      // matches nothing.
       nextOp: out.now,
       cache: config.cache ? lru(config.cacheBytes, config.cacheEntriesMax) : undefined,
       turns: new Map(),
@@ -119,7 +120,7 @@ export const engine: Machine<EngineConfig, EngineState, BokiMessage> = {
         const { logspace } = message;
         const before = entriesApplied(state, logspace);
         for (const entry of message.entries) takeEntry(state, entry, out);
-        // Who got nothing new out of it asks again at the next look, not at once.
+        // If the response brought no new entry, the next fetch waits for the repair timer.
         if (entriesApplied(state, logspace) > before) fetchOn(state, logspace, out);
         return;
       }
@@ -131,7 +132,8 @@ export const engine: Machine<EngineConfig, EngineState, BokiMessage> = {
         return updateIndex(state, logspace, (index) => takeIndexData(index, positions, records, out), out);
       }
       case "remoteRead": {
-        // One that comes from a newer view carries what was found there, and may have to go back.
+        // A query that continues from a newer view may have to return to that view, so both views must be
+        // installed.
         const { logspace, progress } = message.query;
         const newest = Math.max(viewOf(logspace), viewOfJoined(progress));
         if (holdsFor(state, newest, from, message, mutation)) return;
@@ -143,7 +145,7 @@ export const engine: Machine<EngineConfig, EngineState, BokiMessage> = {
         return takeTrimResult(state, message, out);
 
       default:
-        throw new Error(`an engine does not take ${message.kind}`);
+        throw new Error(`an engine received an unexpected message: ${message.kind}`);
     }
   },
 
@@ -155,13 +157,19 @@ export const engine: Machine<EngineConfig, EngineState, BokiMessage> = {
   },
 };
 
-/** The appender hears of its append before the index shows it. */
+/**
+ * Applies a committed entry to the producer and then to the index, so an append is acknowledged before it is
+ * readable.
+ */
 function takeEntry(state: EngineState, entry: MetalogEntry, out: EngineEffects): void {
   doneAppends(state, entry, out);
   updateIndex(state, entry.logspace, (index) => takeCut(index, entry, out), out);
 }
 
-/** Entries that were asked for have come; asks for those behind them at once as long as there is need of them. */
+/**
+ * After a fetch response, immediately fetches the next batch if the index or the producer still lacks
+ * entries.
+ */
 function fetchOn(state: EngineState, logspace: LogspaceId, out: EngineEffects): void {
   const producer = state.producers.get(logspace);
   const index = state.indexes.get(logspace);
@@ -174,7 +182,7 @@ function fetchOn(state: EngineState, logspace: LogspaceId, out: EngineEffects): 
   }
 }
 
-/** Grows with every entry of a log that is applied here. */
+/** Returns a number that grows whenever the log's producer or index applies an entry. */
 function entriesApplied(state: EngineState, logspace: LogspaceId): number {
   const producer = state.producers.get(logspace)?.applier.metalogPosition ?? 0;
   return producer + (state.indexes.get(logspace)?.applier.metalogPosition ?? 0);
@@ -196,7 +204,7 @@ function installView(state: EngineState, view: View, out: EngineEffects): void {
   }
 }
 
-/** Comes to the end of each log of the view, in the order of the view's list. */
+/** Finalizes each physical log of the view, in the view's order. */
 function finalizeView(state: EngineState, view: View, logs: readonly FinalLog[], out: EngineEffects): void {
   state.active = false;
   if (state.config.mutation === Mutation.activeAtFinalize) state.active = true;
@@ -222,7 +230,7 @@ function endIndexOf(state: EngineState, log: FinalLog, out: EngineEffects): void
       if (state.config.defects.noFetchAtFinalize) canCatchUp = false;
       if (canCatchUp) fetchEntries(state, logspace, metalogPosition, out);
       else if (standing !== "there" && standing !== "reached")
-        abort(state, `index of log ${logspace} is at ${metalogPosition}, the end is at ${log.final}`, out);
+        abort(state, `the index of log ${logspace} is at position ${metalogPosition}, but the final position is ${log.final}`, out);
       return answers;
     },
     out,

@@ -1,5 +1,5 @@
 /**
- * What an engine asks for when something is overdue: committed entries of a metalog, and records that its index lacks
+ * An engine's catch-up requests: for committed metalog entries, and for index data that its index lacks
  * (docs/models/boki-recovery.md, "Catching up").
  */
 
@@ -10,12 +10,12 @@ import { backupsOf } from "../protocol/view.ts";
 import { directoryOf } from "../protocol/view-gate.ts";
 import { armRepair, type EngineEffects, type EngineState, takeTurn } from "./state.ts";
 
-/** Entries whose records are asked for at a time. */
+/** The maximum number of metalog entries whose index data is requested at one repair tick. */
 const ENTRIES_MAX = 64;
 
 /**
- * Asks for the entries of a log from a position on: the primary, which knows what is committed; of a log that has ended, its
- * sequencers in turn.
+ * Requests a log's entries from position `from` on. While the log is open, only the primary knows what is
+ * committed, so the request goes there. For a finalized log, requests go round-robin to all its sequencers.
  */
 export function fetchEntries(
   state: EngineState,
@@ -37,7 +37,10 @@ export function fetchEntries(
   out.send(address, { kind: "metalogFetch", logspace, from });
 }
 
-/** Asks storage nodes for the records that the oldest entries of an index wait for: of each shard one of its nodes in turn. */
+/**
+ * Requests the index data that the oldest unindexed entries lack. Each shard's storage nodes are used
+ * round-robin.
+ */
 export function fetchRecords(state: EngineState, index: IndexState, out: EngineEffects): void {
   const { logspace } = index.applier;
   const view = state.views.get(viewOf(logspace))!;

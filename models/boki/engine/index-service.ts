@@ -1,10 +1,11 @@
 /**
- * The side of an engine that holds indexes: takes in what they are told, puts reads to them, its own and those of other
- * engines, and carries their answers on (docs/models/boki.md, "The read path"; docs/models/boki-recovery.md, "Reads across
+ * An engine's role as an index replica: updates its indexes, runs local and remote queries against them, and
+ * routes the results (docs/models/boki.md, "The read path"; docs/models/boki-recovery.md, "Reads across
  * views").
  *
- * A record that was found is looked up in the cache; otherwise a storage node of the record's shard, in the view the record
- * is of, sends it to the engine that asked. A read that is not through with the views goes on to the index of another.
+ * When a query finds a seqnum, the engine looks for the record in its cache. On a miss it asks a storage node
+ * of the record's shard, in the record's view, to send the record to the origin engine. A query that must
+ * also search another view continues at that view's index.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -28,14 +29,14 @@ import {
   takeTurn,
 } from "./state.ts";
 
-/** An address that is not known uses up one of this many tries. */
+/** The number of attempts to pick a node. A node whose address is unknown uses up one attempt. */
 const TRIES = 3;
 
-/** Puts a read to a local index. */
+/** Runs a query against a local index and routes the result. */
 export function askIndex(state: EngineState, index: IndexState, query: ReadQuery, out: EngineEffects): void {
   const { logspace } = index.applier;
   if (query.initial && viewOfJoined(query.progress) > viewOf(logspace)) {
-    const reason = `a read that begins in view ${viewOf(logspace)} has seen view ${viewOfJoined(query.progress)}`;
+    const reason = `a read that starts in view ${viewOf(logspace)} has progress from the later view ${viewOfJoined(query.progress)}`;
     abort(state, reason, out);
     return;
   }
@@ -46,7 +47,7 @@ export function askIndex(state: EngineState, index: IndexState, query: ReadQuery
   else armExpiry(state, index, out);
 }
 
-/** Another engine puts a read to an index here, or passes one on that it could not answer. */
+/** Handles a query that another engine has sent or forwarded. */
 export function takeRemoteRead(state: EngineState, query: ReadQuery, out: EngineEffects): void {
   const index = indexOf(state, query.logspace);
   if (index === undefined) {
@@ -58,14 +59,15 @@ export function takeRemoteRead(state: EngineState, query: ReadQuery, out: Engine
 }
 
 /**
- * This life of the engine was not there to index that view: another engine of the index may know. Were the read to begin anew
- * instead, one that has to go back over many views would hardly ever meet, in each of them, an engine that was there.
+ * Forwards a query to the next index replica, because this incarnation of the engine has no index for that
+ * view. Restarting the read instead would rarely succeed across many views, since it would have to pick a
+ * surviving replica in every one of them.
  */
 function passOn(state: EngineState, query: ReadQuery, out: EngineEffects): void {
   const { logspace, origin, op, passedOn } = query;
   const indexSet = indexSetOf(state.views.get(viewOf(logspace))!, logspace);
   const self = indexSet.indexOf(state.config.id);
-  // In a ring, so that all of them are asked before anybody gives up.
+  // The query travels around the ring of index replicas, so all of them are tried before it fails.
   for (let i = 1; i < indexSet.length - passedOn; i++) {
     const address = directoryOf(state)?.engine[indexSet[(self + i) % indexSet.length]!];
     if (address === undefined) continue;
@@ -76,7 +78,10 @@ function passOn(state: EngineState, query: ReadQuery, out: EngineEffects): void 
   deliver(state, origin, withoutRecord(op, "notHere"), out);
 }
 
-/** Lets the local index of a log take something in, if there is one, and serves the reads that it answers thereby. */
+/**
+ * Applies `update` to the local index of a log, if there is one, and serves the reads that the update
+ * releases.
+ */
 export function updateIndex(
   state: EngineState,
   logspace: LogspaceId,
@@ -88,12 +93,12 @@ export function updateIndex(
   const timed = index.blocked.length > 0;
   serve(state, update(index), out);
   if (isBehind(index)) armRepair(state, out);
-  // A blocking read that had to wait for the index first may begin to block only now.
+  // A blocking read that was waiting for the index to catch up may have started to block only now.
   if (!timed && index.blocked.length > 0) armExpiry(state, index, out);
   if (expiresOnAdvance(state) && timed) expire(state, index, out);
 }
 
-/** Whether an index lacks something that it knows of. */
+/** Whether the index is waiting for a metalog entry or for index data that it knows exists. */
 export function isBehind({ complete, end, applier, cuts, received, waiting }: IndexState): boolean {
   if (complete) return false;
   return (
@@ -105,9 +110,12 @@ export function isBehind({ complete, end, applier, cuts, received, waiting }: In
   );
 }
 
-// ---- Carrying answers on -------------------------------------------------------------------------------------------
+// ---- Routing results --------------------------------------------------------------------------------------
 
-/** Carries answers of an index to who asked: from the cache, by way of a storage node, or as "no such record". */
+/**
+ * Routes each result of an index: continues the query in another view, or replies with the record or with
+ * `empty`.
+ */
 export function serve(state: EngineState, answers: readonly Answer[], out: EngineEffects): void {
   for (const answer of answers) {
     if (answer.goesOn === undefined) respond(state, answer, out);
@@ -141,7 +149,7 @@ function fetchRecord(
   else deliver(state, origin, withoutRecord(op, "notHere", seqnum, progress), out);
 }
 
-/** A storage node that holds a record, by turns. */
+/** Picks a storage node that holds the record, round-robin. */
 function storageOf(state: EngineState, { seqnum, engine }: FoundRecord): Address | undefined {
   let view = state.views.get(viewOfJoined(seqnum))!;
   if (state.config.mutation === Mutation.readsFromCurrentView) view = state.view!;
@@ -156,7 +164,7 @@ function storageOf(state: EngineState, { seqnum, engine }: FoundRecord): Address
   return undefined;
 }
 
-/** An index engine of a log other than this one, by turns. */
+/** Picks another index replica of the log, round-robin. */
 export function remoteIndex(state: EngineState, logspace: LogspaceId): Address | undefined {
   const view = state.views.get(viewOf(logspace))!;
   const indexSet = indexSetOf(view, logspace);
@@ -176,7 +184,7 @@ function auxThatFits(state: EngineState, seqnum: Seqnum, record: LogRecord): Aux
   return aux;
 }
 
-// ---- From view to view ---------------------------------------------------------------------------------------------
+// ---- Reads across views -----------------------------------------------------------------------------------
 
 function goOn(
   state: EngineState,
@@ -185,7 +193,8 @@ function goOn(
 ): void {
   const { config } = state;
   if (goesOn === "newest") {
-    // Nothing in all older views, and nothing will appear there: what is waited for can only come in the first view asked.
+    // The older views have no match and cannot change, so the blocking read returns to the view where it
+    // started.
     const logspace = highOf(progress);
     const seqnum = Math.max(query.seqnum, join(logspace, 0));
     put(
@@ -203,7 +212,7 @@ function goOn(
   put(state, next, out);
 }
 
-/** Puts a query to the index of its log, here or elsewhere. */
+/** Sends a query to the local index of its log, or to a remote one if there is none. */
 function put(state: EngineState, query: ReadQuery, out: EngineEffects): void {
   const index = indexOf(state, query.logspace);
   if (index !== undefined) {
@@ -217,7 +226,10 @@ function put(state: EngineState, query: ReadQuery, out: EngineEffects): void {
   else deliver(state, query.origin, withoutRecord(query.op, "notHere"), out);
 }
 
-/** Blocking reads of an older view can be matched in the current one only; they are put to that from its beginning. */
+/**
+ * Moves the blocked reads of an older view's index to the current view, the only one in which a match can
+ * still appear.
+ */
 export function putBlockedToCurrentView(state: EngineState, index: IndexState, out: EngineEffects): void {
   if (state.config.defects.blockedReadForgotten) return;
   const view = state.view!;
@@ -228,9 +240,9 @@ export function putBlockedToCurrentView(state: EngineState, index: IndexState, o
   }
 }
 
-// ---- The limit of blocking reads -----------------------------------------------------------------------------------
+// ---- Expiry of blocking reads -----------------------------------------------------------------------------
 
-/** Sets the timer for the first blocking read that will reach its limit. */
+/** Sets the timer for the next blocking read to expire. */
 function armExpiry(state: EngineState, index: IndexState, out: EngineEffects): void {
   const at = nextExpiryNanos(index, state.config.blockingReadLimitNanos);
   if (at === undefined) return;

@@ -1,7 +1,8 @@
 /**
- * An engine's producer for one physical log: numbers the appends of this engine and learns their seqnums from the metalog
- * (docs/models/boki.md, "The append path"). At the end of its view it learns of the last ones; what is left then is
- * certainly not in the log (docs/models/boki-recovery.md, "Phases of a view").
+ * An engine's producer for one physical log: assigns localids to the engine's appends and derives their
+ * seqnums from the metalog (docs/models/boki.md, "The append path"). Once it has applied the sealed tail, any
+ * append that is still pending is guaranteed not to be in the log (docs/models/boki-recovery.md, "Phases of a
+ * view").
  */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
@@ -27,7 +28,7 @@ import type { BokiMessage, CallId, FinalLog, LogRecord } from "../protocol/messa
 import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 
-/** An append on its way. */
+/** An append that has not been ordered yet. */
 export interface PendingAppend {
   readonly worker: Address;
   readonly client: number;
@@ -38,24 +39,27 @@ export interface PendingAppend {
 export interface ProducerState {
   readonly applier: ApplierState;
   readonly engine: NodeId;
-  /** Position of this engine in the view's list: its shard. */
+  /** The engine's shard, which is its position in the view's engine list. */
   readonly shard: number;
   nextCounter: number;
-  /** By the counter in the localid, in that order. */
+  /** Keyed and sorted by the counter in the localid. */
   pending: InFlight<PendingAppend>;
-  /** Appends below this counter had been issued when the repair tick last looked. */
+  /** The value of `nextCounter` at the previous repair tick. Pending appends below it are overdue. */
   lastLook: number;
-  /** The view's end, once it is known. */
+  /** The log's final position and tail, once the view is finalized. */
   end: FinalLog | undefined;
-  /** Everything before the end is applied, and no append is open any more. */
+  /** Whether all entries up to the final position are applied and no append is pending. */
   complete: boolean;
 }
 
-/** An append that now has its place in the log. */
+/** An append that has been assigned its seqnum. */
 export interface OrderedAppend {
   readonly append: PendingAppend;
   readonly seqnum: Seqnum;
-  /** What the caller's session has seen once it knows of this append: everything up to and including its entry. */
+  /**
+   * The metalog progress that the result gives the caller: the position after the entry that ordered the
+   * append.
+   */
   readonly progress: MetalogProgress;
 }
 
@@ -78,14 +82,16 @@ export function createProducer(
   };
 }
 
-/** The localid of this engine's next append to the log. */
+/** Allocates the localid for the engine's next append to this log. */
 export function nextLocalid(state: ProducerState): number {
   let counter = state.nextCounter++;
   if (state.applier.mutation === Mutation.localidsSwapped) counter += counter % 2 === 0 ? 1 : -1;
   return join(state.engine, counter);
 }
 
-/** Applies an entry; returns the appends of this engine that it, and entries it released, put in their place. */
+/**
+ * Applies an entry and any buffered entries that it unblocks. Returns the engine's appends that they order.
+ */
 export function orderAppends(
   state: ProducerState,
   entry: MetalogEntry,
@@ -96,7 +102,10 @@ export function orderAppends(
   return ordered;
 }
 
-/** Applies the tail of the log. Says whether it sufficed, and which appends it put in their place. */
+/**
+ * Applies the sealed tail. Returns whether the producer reached the final position, and the appends that the
+ * tail orders.
+ */
 export function orderTail(
   state: ProducerState,
   end: FinalLog,
@@ -139,7 +148,7 @@ function placeAppends(
   }
 }
 
-/** Takes out the appends that have no place in the log. */
+/** Removes and returns the appends that were not ordered. */
 export function takePending(state: ProducerState): PendingAppend[] {
   return removeAll(state.pending);
 }

@@ -1,4 +1,4 @@
-/** Results of reads, on their way from an index or a storage node to the worker that asked. */
+/** Delivers the result of a read from an index or a storage node to the worker that issued the read. */
 
 import { find, remove } from "../../../sim/structures/in-flight.ts";
 import { lruPut } from "../../../sim/structures/lru.ts";
@@ -11,7 +11,7 @@ import { cacheKey, cacheRecord, type EngineEffects, type EngineState } from "./s
 
 export type ReadResult = Omit<Extract<BokiMessage, { kind: "readResult" }>, "kind">;
 
-/** A read's result that has no record. */
+/** Returns a read result without a record. */
 export function withoutRecord(
   op: number,
   outcome: Exclude<ReadResult["outcome"], "ok">,
@@ -21,7 +21,7 @@ export function withoutRecord(
   return { op, outcome, seqnum, record: undefined, aux: undefined, progress };
 }
 
-/** Hands a read's result to the engine whose worker asked. */
+/** Delivers a read result to the origin engine, whose worker issued the read. */
 export function deliver(state: EngineState, origin: NodeId, result: ReadResult, out: EngineEffects): void {
   if (origin === state.config.id) {
     finishRead(state, result, out);
@@ -32,8 +32,9 @@ export function deliver(state: EngineState, origin: NodeId, result: ReadResult, 
 }
 
 /**
- * Completes a read of a worker of this engine. A result for an operation that is not known any more is counted. Where the
- * answer is that nobody can know now, the read stays open and is asked again later; the release ends it as lost.
+ * Completes a read of one of this engine's workers. A result for an unknown operation is only counted. If the
+ * result is `notHere`, the read stays open and is retried later; the released code fails it with `dataLost`
+ * instead.
  */
 export function finishRead(
   state: EngineState,

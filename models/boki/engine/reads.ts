@@ -1,10 +1,10 @@
 /**
- * Reads of an engine's workers (docs/models/boki.md, "The read path").
+ * The read path at the engine whose worker issued the read (docs/models/boki.md, "The read path").
  *
- * A read asks an index which record it wants: the local one, or one elsewhere when this engine has none. The engine that
- * holds the index then looks into its cache, and otherwise sends a storage node of the record's shard to answer the engine
- * whose worker asked. So the result arrives here from one of three places, and completes the operation whatever its path.
- * A read without a result for too long is asked again from the start, of the next nodes in turn.
+ * The engine queries an index for the record's seqnum: its own index, or a remote one if it is not an index
+ * replica. The index replica returns the record from its cache, or asks a storage node of the record's shard
+ * to send it. The result can therefore come from the local cache, a remote engine or a storage node. A read
+ * that has no result within the retry timeout starts again, using the next nodes in round-robin order.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -18,9 +18,9 @@ import { askIndex, remoteIndex } from "./index-service.ts";
 import { finishRead, type ReadResult, withoutRecord } from "./read-results.ts";
 import { armRepair, type EngineEffects, type EngineState, indexOf, type ReadOperation } from "./state.ts";
 
-/** Share of reads as an integer out of this many, to be drawn with `choose`. */
+/** The resolution of the random choice for `remoteIndexShare`, since `choose` returns integers. */
 const SHARE_STEPS = 1_000_000;
-/** So often a read is asked again at once when a node cannot know; after that it waits for its time. */
+/** The number of immediate retries after a `notHere` result. Further retries wait for the retry timeout. */
 const TURNED_AWAY_MAX = 3;
 
 export function startRead(
@@ -63,7 +63,10 @@ export function startRead(
   if (!state.repairArmed && has(state.reads, op)) armRepair(state, out);
 }
 
-/** Puts a registered read to an index; it is held as long as its caller has seen a later view than this node. */
+/**
+ * Sends a registered read to an index. If the caller has seen a view that this engine has not installed, the
+ * read is held until then.
+ */
 export function putRead(state: EngineState, op: number, out: EngineEffects): void {
   const read = find(state.reads, op)!;
   const { direction, logBook, tag, seqnum, progress } = read;
@@ -105,7 +108,7 @@ function isForcedRemote(state: EngineState, out: EngineEffects): boolean {
   return remoteIndexShare > 0 && out.choose(SHARE_STEPS) < remoteIndexShare * SHARE_STEPS;
 }
 
-/** Reads that waited for a view that is installed now. */
+/** Sends the held reads whose view is now installed. */
 export function releaseHeldReads(state: EngineState, out: EngineEffects): void {
   const { viewId } = state.view!;
   const held = state.heldReads;
@@ -122,7 +125,7 @@ export function releaseHeldReads(state: EngineState, out: EngineEffects): void {
   }
 }
 
-/** A result from another node. One that cannot know sends the read to the next. */
+/** Handles a read result from another node. After `notHere`, the read is retried on the next node. */
 export function takeReadResult(state: EngineState, result: ReadResult, out: EngineEffects): void {
   const read = find(state.reads, result.op);
   const asksOn =
@@ -140,7 +143,7 @@ export function takeReadResult(state: EngineState, result: ReadResult, out: Engi
   putRead(state, result.op, out);
 }
 
-/** Looks after the reads that have been open for long. Returns whether any is open. */
+/** Retries or times out the overdue reads. Returns whether any read is still open. */
 export function repairReads(state: EngineState, out: EngineEffects): boolean {
   const { config, heldReads } = state;
   for (const op of numbersOf(state.reads)) {
@@ -149,7 +152,7 @@ export function repairReads(state: EngineState, out: EngineEffects): boolean {
     let timedOut = out.now - read.begunNanos >= config.operationTimeoutNanos;
     if (config.defects.noTimeouts) timedOut = false;
     if (timedOut) {
-      // Its worker has ceased to wait.
+      // The worker has already timed out.
       finishRead(state, { ...withoutRecord(op, "empty"), outcome: "timedOut" }, out);
     } else if (out.now - read.askedNanos >= patienceNanos(state, read) && !heldReads.includes(op)) {
       out.count("engine.readAskedAgain");
@@ -160,7 +163,7 @@ export function repairReads(state: EngineState, out: EngineEffects): boolean {
   return state.reads.count > 0;
 }
 
-/** How long an answer may take: a blocking read's its limit in addition. */
+/** Returns the time after which a read is retried. For a blocking read, this includes the blocking limit. */
 function patienceNanos({ config }: EngineState, { direction }: ReadOperation): number {
   const { readRetryNanos, blockingReadLimitNanos } = config;
   return direction === "nextBlock" ? readRetryNanos + blockingReadLimitNanos : readRetryNanos;

@@ -1,7 +1,7 @@
 /**
- * What an engine does about what is overdue, at its repair tick (docs/models/boki-recovery.md, "Catching up"). The tick is
- * set while something is open, and looks only after what has been so since the look before: in a run without faults that is
- * next to nothing.
+ * Runs an engine's repair tick, which retransmits or fetches whatever is overdue
+ * (docs/models/boki-recovery.md, "Catching up"). The timer is set while any work is pending. It acts only on
+ * work that was already pending at the previous tick, so it rarely sends anything in a fault-free run.
  */
 
 import type { IndexState } from "../index/state.ts";
@@ -28,7 +28,10 @@ export function repair(state: EngineState, out: EngineEffects): void {
   if (isOpen) armRepair(state, out);
 }
 
-/** An index that has not moved since the last look asks for the entries or the records that it waits for. */
+/**
+ * If an index has not advanced since the previous tick, fetches the metalog entries or index data that it is
+ * waiting for.
+ */
 function repairIndex(state: EngineState, index: IndexState, out: EngineEffects): void {
   const { lastLook, applier, indexedMetalog, cuts } = index;
   const { metalogPosition, logspace } = applier;

@@ -1,4 +1,4 @@
-/** The state of an engine node, and what its parts share (docs/models/boki.md, "The engine"). */
+/** The state of an engine, and the helpers that its files share (docs/models/boki.md, "The engine"). */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
 import type { InFlight } from "../../../sim/structures/in-flight.ts";
@@ -43,24 +43,24 @@ export interface EngineConfig extends NodeConfig {
   readonly cacheEntriesMax: number;
   readonly propagateAuxData: boolean;
   readonly blockingReadLimitNanos: Nanos;
-  /** Share of reads sent to a remote index in spite of a local one, 0 to 1. */
+  /** The fraction of reads (0 to 1) that use a remote index even if there is a local one. */
   readonly remoteIndexShare: number;
   readonly resultBytesMax: Bytes;
-  /** A read without a result for this long is asked again. */
+  /** A read is retried if it has no result after this long. */
   readonly readRetryNanos: Nanos;
-  /** Workers do not wait longer for an operation. */
+  /** The time after which a worker stops waiting for an operation. */
   readonly operationTimeoutNanos: Nanos;
-  /** Memory that the indexes of one log share between engines. */
+  /** Lets the index replicas of a log share their lists, which saves the simulator memory. */
   readonly sharedLists: SharedLists;
 }
 
 export interface EngineState extends ViewGate {
   readonly config: EngineConfig;
-  /** Whether appends are taken: in a view, and that view not frozen. */
+  /** Whether the engine accepts appends: it is a member of the current view, and the view is not frozen. */
   active: boolean;
-  /** Made at the first append of this engine to a log. */
+  /** A producer is created at the engine's first append to a log. */
   producers: Map<LogspaceId, ProducerState>;
-  /** For the logs whose index set has this engine. */
+  /** The indexes of the logs for which this engine is an index replica. */
   indexes: Map<LogspaceId, IndexState>;
   contexts: Map<CallId, CallContext>;
   idleWorkers: Address[];
@@ -68,13 +68,22 @@ export interface EngineState extends ViewGate {
   reads: InFlight<ReadOperation>;
   trims: Map<number, TrimOperation>;
   nextOp: number;
-  /** Records by seqnum and aux data by its negative; undefined when the cache is off. */
+  /**
+   * Holds each record under its `cacheKey` and its auxiliary data under the negated key. Undefined if the
+   * cache is disabled.
+   */
   cache: Lru<number, LogRecord | AuxData> | undefined;
-  /** Where the round-robin over storage sets and index sets stands: by a name, or for reads of a shard's records by `join` of view and shard. */
+  /**
+   * Round-robin positions for choosing among replicas. The key is a name, or `join(view, shard)` for reads
+   * from storage.
+   */
   turns: Map<string | number, number>;
-  /** Reads that came before the first view, or from a view ahead of this node's. */
+  /**
+   * Reads that arrived before the first view, or whose caller has seen a view that this engine has not
+   * installed.
+   */
   heldReads: number[];
-  /** The repair tick is set; see engine-repair.ts. */
+  /** Whether the repair timer is set (repair.ts). */
   repairArmed: boolean;
 }
 
@@ -85,14 +94,14 @@ export interface CallContext {
   readonly logBook: LogBookId;
   readonly parent: CallId | undefined;
   /**
-   * Where the output goes: the gateway, or the worker whose call this is nested in and its number for it. Undefined: a function
-   * runtime runs the call, and this engine has nothing to do with its output.
+   * The recipient of the output: the gateway, or the parent call's worker (`client` is then that worker's
+   * operation number). Undefined if a function runtime runs the call and delivers the output itself.
    */
   readonly replyTo: Address | undefined;
   readonly client: number | undefined;
-  /** Who carries it out; undefined while it waits for a worker. */
+  /** The worker that runs the call. Undefined while the call is queued. */
   worker: Address | undefined;
-  /** How far this call has seen the log. Only ever raised. */
+  /** The metalog position up to which the call has seen the log. It never decreases. */
   progress: MetalogProgress;
 }
 
@@ -101,7 +110,7 @@ export interface QueuedCall {
   readonly input: CallInput;
 }
 
-/** A read of a worker of this engine that has no result yet. */
+/** A pending read of one of this engine's workers. */
 export interface ReadOperation {
   readonly worker: Address;
   readonly client: number;
@@ -110,29 +119,29 @@ export interface ReadOperation {
   readonly direction: ReadDirection;
   readonly tag: Tag;
   readonly seqnum: Seqnum;
-  /** What its call had seen when it began. */
+  /** The call's metalog progress when the read began. */
   readonly progress: MetalogProgress;
   readonly begunNanos: Nanos;
-  /** When it was put to an index last, */
+  /** When the query was last sent to an index. */
   askedNanos: Nanos;
-  /** and how often since then a node has answered that it cannot know. */
+  /** The number of `notHere` results since the read began or last reached its retry timeout. */
   turnedAway: number;
 }
 
-/** A trim that the metalog does not have yet, as far as this engine knows. */
+/** A trim that is waiting for the primary's response. */
 export interface TrimOperation {
   readonly worker: Address;
   readonly client: number;
   readonly call: CallId;
   readonly logspace: LogspaceId;
   readonly trim: Trim;
-  /** Whether the repair tick has seen it before. */
+  /** Whether the trim was already pending at the previous repair tick. */
   seen: boolean;
 }
 
 /**
- * The local index of a log, if this engine is in its index set and has not lost its memory of it. It is made at the first
- * need: until then it is empty.
+ * Returns the local index of a log, creating it on first use. Returns undefined if this engine is not an
+ * index replica of the log or has restarted since the log's view was created.
  */
 export function indexOf(state: EngineState, logspace: LogspaceId): IndexState | undefined {
   const known = state.indexes.get(logspace);
@@ -153,13 +162,13 @@ export function takesPart(state: EngineState, view: View): boolean {
   return isMember;
 }
 
-/** The engines that hold the index of a log. */
+/** Returns the index replicas of a log. */
 export function indexSetOf(view: View, logspace: LogspaceId): readonly NodeId[] {
   const position = view.sequencerPositions.get(sequencerOf(logspace));
   return position === undefined ? [] : view.indexSets[position]!;
 }
 
-/** The next of `count` in a round-robin of this process. */
+/** Returns the next value in [0, count) of the round-robin sequence `name`. */
 export function takeTurn(state: EngineState, name: string | number, count: number): number {
   const turn = state.turns.get(name) ?? 0;
   state.turns.set(name, (turn + 1) % count);
@@ -171,20 +180,20 @@ export function cacheRecord(state: EngineState, seqnum: number, record: LogRecor
   lruPut(state.cache, cacheKey(state, seqnum), record, RECORD_HEADER_BYTES + recordBytes(record));
 }
 
-/** What the cache stores of a record besides tags and payload: the fields of a result's header. */
+/** The size of the header that the cache stores with a record's tags and payload. */
 const RECORD_HEADER_BYTES: Bytes = 64;
 
-/** The key of a record in the cache; aux data has its negative. Keys count from 1, as 0 has no negative. */
+/** Returns a record's cache key. Keys start at 1, because auxiliary data is stored under the negated key. */
 export function cacheKey(state: EngineState, seqnum: Seqnum): number {
   let key = keyOf(seqnum);
   if (state.config.mutation === Mutation.cacheKeyedByPosition) key = positionOf(seqnum);
   return key + 1;
 }
 
-/** The engine's timer for what is overdue. */
+/** The name of the engine's repair timer. */
 export const REPAIR = "repair";
 
-/** Something is open, so a look after it will be due. */
+/** Sets the repair timer unless it is already set. */
 export function armRepair(state: EngineState, out: EngineEffects): void {
   if (state.repairArmed) return;
   if (state.config.defects.noRetransmission) return;
@@ -192,7 +201,7 @@ export function armRepair(state: EngineState, out: EngineEffects): void {
   out.setTimer(REPAIR, state.config.repairIntervalNanos);
 }
 
-/** Answers an operation that has no record to show. */
+/** Sends a worker a result without a record. */
 export function answerPlainly(
   worker: Address,
   client: number,

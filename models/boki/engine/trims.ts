@@ -1,6 +1,7 @@
 /**
- * Trims at an engine (docs/models/boki-recovery.md, "Trim"): a trim goes to the primary of the LogBook's log and comes back
- * once the metalog has it. One that is still under way when the view ends fails; whether it took place is not known then.
+ * Trims at an engine (docs/models/boki-recovery.md, "Trim"). The engine sends a trim to the primary of the
+ * LogBook's physical log, which replies once the trim's metalog entry is committed. A trim that is still
+ * pending when the view is finalized fails, and may or may not have taken effect.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -66,7 +67,7 @@ export function takeTrimResult(
   if (done) raiseProgress(state, call, progress);
 }
 
-/** The view has ended, and no answer of its primaries will come any more. */
+/** Fails the pending trims of a finalized view, whose primaries will not respond. */
 export function failTrims(state: EngineState, view: ViewId, out: EngineEffects): void {
   for (const [op, { logspace, worker, client }] of [...state.trims]) {
     if (viewOf(logspace) > view) continue;
@@ -75,7 +76,10 @@ export function failTrims(state: EngineState, view: ViewId, out: EngineEffects):
   }
 }
 
-/** Sends the trims again that have been open since before the last look. Returns whether any is open. */
+/**
+ * Retransmits the trims that were already pending at the previous repair tick. Returns whether any trim is
+ * pending.
+ */
 export function repairTrims(state: EngineState, out: EngineEffects): boolean {
   for (const operation of state.trims.values()) {
     if (operation.seen) request(state, operation, out);
@@ -87,5 +91,5 @@ export function repairTrims(state: EngineState, out: EngineEffects): boolean {
 // ---- Injected bugs ----------------------------------------------------------------------------------------
 
 function abortOnTrim(state: EngineState, call: MessageOf<"trim">["call"], out: EngineEffects): void {
-  abort(state, `call ${call} trims`, out);
+  abort(state, `call ${call} requested a trim, which the released code does not implement`, out);
 }

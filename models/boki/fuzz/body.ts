@@ -1,4 +1,7 @@
-/** The body of a case's calls: a program that carries out a list of operations and remembers the records it has met. */
+/**
+ * The program that a fuzz case's calls run: executes a list of operations and remembers the seqnums that it
+ * sees.
+ */
 
 import type { LogProgram, LogRequest, LogResult, ProgramEnd, RequestResult } from "../client/log-api.ts";
 import { SEQNUM_MAX, type Seqnum } from "../protocol/identifiers.ts";
@@ -6,7 +9,7 @@ import type { LogOperation, Operation, Place } from "./case.ts";
 
 export interface BodyArgs {
   readonly operations: readonly Operation[];
-  /** Records this call has met, oldest first. */
+  /** The seqnums that the call has seen so far, in ascending order. */
   readonly known: readonly Seqnum[];
 }
 
@@ -14,12 +17,12 @@ export const BODY = "case";
 
 const DATA_BYTES = 100;
 const AUX_BYTES = 50;
-/** How many records a call remembers. */
+/** The maximum number of seqnums that a call remembers. */
 const KNOWN_MAX = 32;
 
 type Steps<Result> = Generator<LogRequest, Result, RequestResult>;
 
-/** Operations that fail are passed over: what a call was refused is no reason to stop asking. */
+/** Runs the operations in order. A failed operation does not stop the call. */
 export const body: LogProgram<BodyArgs> = function* ({ operations, known }): Steps<ProgramEnd> {
   const met = [...known];
   for (const operation of operations) yield* carryOut(operation, met);
@@ -51,12 +54,12 @@ function* carryOut(operation: Operation, met: Seqnum[]): Steps<void> {
   }
 }
 
-/** What gave a record is worth remembering; a trim gives none. */
+/** Remembers the seqnum of a successful append or read. */
 function learn(met: Seqnum[], { outcome, seqnum, record }: LogResult, request: LogRequest): void {
   if (outcome === "ok" && (record !== undefined || request.op === "append")) meet(met, seqnum);
 }
 
-/** Keeps `met` ascending and without duplicates. */
+/** Inserts a seqnum into the sorted list, unless it is already there. */
 function meet(met: Seqnum[], seqnum: Seqnum): void {
   let at = met.length;
   while (at > 0 && met[at - 1]! > seqnum) at--;
@@ -65,7 +68,9 @@ function meet(met: Seqnum[], seqnum: Seqnum): void {
   if (met.length > KNOWN_MAX) met.shift();
 }
 
-/** Undefined: there is nothing to do it to. */
+/**
+ * Returns the request for an operation, or undefined if the operation needs a record and the call knows none.
+ */
 function requestOf(operation: LogOperation, met: readonly Seqnum[]): LogRequest | undefined {
   switch (operation.op) {
     case "append":
@@ -75,7 +80,7 @@ function requestOf(operation: LogOperation, met: readonly Seqnum[]): LogRequest 
     case "setAuxData": {
       const seqnum = recordAt(operation.at, met);
       if (seqnum === undefined) return undefined;
-      // The data says which record it was set for and by whom it was known, which is all that a reader can check.
+      // The data is the record's seqnum, so the checker can tell which record it was set for.
       return { op: "setAuxData", seqnum, aux: { data: seqnum, sizeBytes: AUX_BYTES } };
     }
     default:

@@ -1,4 +1,6 @@
-/** The client of a case: makes each call at its time, and knows which of them have been answered. */
+/**
+ * The client of a fuzz case: sends each call at its scheduled time and tracks which calls have been answered.
+ */
 
 import type { Address, Machine } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
@@ -12,7 +14,7 @@ export interface CallerConfig {
 
 export interface CallerState {
   readonly config: CallerConfig;
-  /** Calls without an answer, by their place in the list; those not made yet are among them. */
+  /** The indexes of the unanswered calls, including those not yet sent. */
   readonly open: Set<number>;
 }
 
@@ -25,7 +27,7 @@ export const caller: Machine<CallerConfig, CallerState, BokiMessage> = {
   },
 
   receive(state, _from, message) {
-    if (message.kind !== "reply") throw new Error(`a caller does not take ${message.kind}`);
+    if (message.kind !== "reply") throw new Error(`the fuzz client received an unexpected message: ${message.kind}`);
     state.open.delete(message.request);
   },
 

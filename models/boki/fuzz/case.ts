@@ -1,6 +1,7 @@
 /**
- * What cases of the log add to those of all systems: calls of functions, each with its operations, and orders of the operator. Operations name records
- * relative to what their call knows ("the newest"), so that they keep their sense when others are left out.
+ * The Boki-specific parts of a fuzz case: function calls with their operations, and the operator's
+ * reconfigurations. An operation refers to records relative to what its call has seen ("the newest"), so it
+ * stays meaningful when shrinking removes other operations.
  */
 
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
@@ -18,12 +19,13 @@ import {
 import type { DefectId } from "../protocol/defects.ts";
 
 /**
- * A place in the log, as a call knows it: the record `back` places before the newest it has appended or read, moved by
- * `plus` seqnums. A call that knows nothing, or too little, means the beginning of the log.
+ * A position in the log, relative to a call. `back` counts backwards from the newest record that the call has
+ * appended or read, and `plus` is added to that record's seqnum. If the call has seen too few records, the
+ * position is the start of the log.
  */
 export type Place = "start" | "end" | { readonly back: number; readonly plus?: number };
 
-/** An operation that can be one of several at once. */
+/** An operation that can run concurrently with others in an `all`. */
 export type LogOperation =
   | { readonly op: "append"; readonly tags: readonly number[]; readonly dataBytes?: number }
   | {
@@ -32,43 +34,54 @@ export type LogOperation =
       readonly at: Place;
     }
   | { readonly op: "checkTail"; readonly tag: number }
-  /** Attaches aux data to a record; without one that the call knows nothing is done. */
+  /** Attaches auxiliary data to a record. It does nothing if the call has not seen such a record. */
   | { readonly op: "setAuxData"; readonly at: Place }
-  /** Gives up the records below a place: all of the LogBook's (tag 0), or as far as the tag goes. */
+  /**
+   * Trims the LogBook below a position. Tag 0 trims all records; any other tag hides them only from reads of
+   * that tag.
+   */
   | { readonly op: "trim"; readonly tag: number; readonly at: Place };
 
-/** What a call does next. */
+/** One step of a call. */
 export type Operation =
   | LogOperation
   | { readonly op: "sleep"; readonly nanos: Nanos }
   | { readonly op: "all"; readonly operations: readonly LogOperation[] }
-  /** A nested call on the same engine; it begins with what this one knows, and this one learns what it has seen. */
+  /**
+   * A nested call on the same engine. It inherits the seqnums that the caller has seen, and returns those
+   * that it sees.
+   */
   | { readonly op: "invoke"; readonly operations: readonly Operation[] };
 
-/** A function call from outside. */
+/** An external function call. */
 export interface CaseCall {
-  /** From the moment the cluster is up. */
+  /** The time of the call, counted from the end of the cluster's start-up. */
   readonly atNanos: Nanos;
   readonly logBook: number;
   readonly operations: readonly Operation[];
 }
 
-/** A case of the log. */
+/** A fuzz case for Boki's log. */
 export interface LogCase extends Case {
   readonly system: "boki";
   readonly population: Partial<CaseCluster>;
   readonly settings: Partial<BokiConfig>;
   readonly network: Partial<NetworkConfig>;
   readonly requests: readonly CaseCall[];
-  /** Defects of the released code that are switched on: unlike mutations there may be several. */
+  /** The enabled defects of the released code. A case may have several defects, but only one mutation. */
   readonly defects: readonly DefectId[];
-  /** What the operator orders. */
+  /** The operator's reconfigurations. */
   readonly reconfigurations: readonly Reconfiguration[];
-  /** When faults are over and the last call was made, everything must finish within this. */
+  /**
+   * All operations must finish within this time after the last fault has ended and the last call was sent.
+   */
   readonly settleNanos: Nanos;
 }
 
-/** Processors are those of any deployment; there are as many function workers as calls can need. */
+/**
+ * The cluster settings that a case can vary. CPUs have the default settings, and the number of workers is
+ * derived from the calls.
+ */
 export type CaseCluster = Omit<ClusterConfig, "coresPerHost" | keyof Processors | "workersPerEngine">;
 
 /** @internal */
@@ -81,7 +94,10 @@ export const CASE_CLUSTER: CaseCluster = {
   spareSequencers: 0,
 };
 
-/** Small caches and short timers: what a deployment sees in hours happens within milliseconds. @internal */
+/**
+ * The default settings of a case. Timers are short, so that timeouts and recovery happen within milliseconds.
+ * @internal
+ */
 export const CASE_BOKI: BokiConfig = {
   ...BOKI_DEFAULTS,
   localCutNanos: 100 * MICROSECOND,
@@ -114,7 +130,7 @@ export const EMPTY_LOG_CASE: LogCase = {
   settleNanos: 2_000 * MILLISECOND,
 };
 
-/** Log operations, nested ones included. @internal */
+/** Counts the log operations, including nested ones. @internal */
 export function countOf(operations: readonly Operation[]): number {
   return operations.reduce((sum, each) => {
     if (each.op === "sleep") return sum;
@@ -122,7 +138,7 @@ export function countOf(operations: readonly Operation[]): number {
   }, 0);
 }
 
-/** Processes that a fault may be aimed at by name. */
+/** Returns the names of the processes that a fault can target. */
 export function namesIn({ population }: Pick<LogCase, "population">): string[] {
   const cluster = { ...CLUSTER_DEFAULTS, ...CASE_CLUSTER, ...population, workersPerEngine: 0 };
   return Object.values(processNames(cluster, [])).flat();

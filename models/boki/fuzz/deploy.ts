@@ -1,4 +1,7 @@
-/** Builds the deployment of a case of the log, with a client that makes its calls, and all that watches it. */
+/**
+ * Builds the deployment for a fuzz case, with the client that sends its calls and the observers that check
+ * it.
+ */
 
 import type { Simulation } from "../../../sim/simulation.ts";
 import { oldestFirst } from "../../../sim/structures/in-flight.ts";
@@ -18,15 +21,20 @@ import { type CallerState, caller } from "./caller.ts";
 import { CASE_BOKI, CASE_CLUSTER, CASE_NETWORK, type CaseCluster, type LogCase } from "./case.ts";
 import { createMarks } from "./marks.ts";
 
-/** A slip may keep a deployment busy with itself for ever; a run takes some five thousand events. */
+/**
+ * An injected bug can cause a livelock, so the number of events is limited. A typical run has about 5,000.
+ */
 const EVENTS_MAX = 200_000;
-/** Threads read, wake and write in events of their own: 200 appends that are sent again for a second have taken 230,000. */
+/**
+ * With CPU costs, each read, wake-up and write is a separate event. Retransmitting 200 appends for 1 s takes
+ * about 230,000.
+ */
 const EVENTS_WITH_COSTS_MAX = 600_000;
-/** How often is looked whether everything has finished. */
+/** The interval between checks of whether all operations have finished. */
 const LOOK_NANOS: Nanos = 2 * MILLISECOND;
-/** What has been answered still has to reach everybody. */
+/** The run continues for this long after the last reply, so that messages in flight reach every node. */
 const QUIET_NANOS: Nanos = 10 * MILLISECOND;
-/** How soon a blocking read with a match returns when nothing is wrong with nodes, links and views. */
+/** In a run without faults or view changes, a blocking read must return within this time after a match. */
 const PROMPT_NANOS: Nanos = 20 * MILLISECOND;
 
 export function deploy(subject: LogCase, { wholeNanos, history, fail }: RunOfCase): Deployed {
@@ -62,7 +70,7 @@ export function deploy(subject: LogCase, { wholeNanos, history, fail }: RunOfCas
     observer: (at, observed, nowNanos) => {
       const observation = observed as unknown as Observation;
       if (observation.kind === "aborted") {
-        fail("abort", nowNanos, `${observation.role} ${observation.node} gives up: ${observation.reason}`);
+        fail("abort", nowNanos, `${observation.role} ${observation.node} aborted: ${observation.reason}`);
       }
       marks.observe(observation, nowNanos);
       invariants.observe(at, observed, nowNanos);
@@ -95,7 +103,10 @@ export function deploy(subject: LogCase, { wholeNanos, history, fail }: RunOfCas
   };
 }
 
-/** Whether some worker waits for an operation, in a call whose client may long have given it up for lost. */
+/**
+ * Whether any worker is waiting for an operation. This includes calls that the gateway has already reported
+ * as lost.
+ */
 function isAwaited(simulation: Simulation): boolean {
   return simulation.recorder.pending().some(({ process, operation }) => {
     const worker = simulation.stateOf(process) as Partial<WorkerState> | undefined;
@@ -106,8 +117,10 @@ function isAwaited(simulation: Simulation): boolean {
 }
 
 /**
- * The gateway deals calls out in turn, so that each engine gets its share of them, and more if others fail; these may wait. But
- * a call occupies its worker while its nested call needs another: then the calls of an engine must take all of them but one.
+ * Returns the number of workers per engine. The gateway dispatches round-robin, so an engine needs workers
+ * for its share of the calls, and any excess after a failure can queue. With nested calls, a parent holds its
+ * worker while the child needs another, so each engine gets one worker more than there are calls, which
+ * prevents deadlock.
  */
 function workersFor({ requests }: LogCase, { engines }: CaseCluster): number {
   const invokes = requests.some(({ operations }) => operations.some(({ op }) => op === "invoke"));

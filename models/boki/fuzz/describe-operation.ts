@@ -1,10 +1,10 @@
-/** Operations of the log as a person follows them. */
+/** Describes log operations for the timeline of a fuzz case. */
 
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { LogResult } from "../client/log-api.ts";
 import { formatSeqnum, SEQNUM_MAX, type Seqnum, TAG_ALL, type Tag } from "../protocol/identifiers.ts";
 
-/** What a worker puts down of an operation. */
+/** The fields that a worker records for an invocation. */
 interface Asked {
   readonly logBook?: number;
   readonly tag?: Tag;
@@ -12,7 +12,10 @@ interface Asked {
   readonly seqnum?: Seqnum;
 }
 
-/** Undefined: a call from outside, which is begun and ended by the operations in it. */
+/**
+ * Describes an operation and its result. Returns undefined for an external call, since the timeline shows its
+ * operations instead.
+ */
 export function told({ name, value }: HistoryEvent, ended: HistoryEvent | undefined) {
   const asked = value as Asked | undefined;
   return asked?.logBook === undefined
@@ -33,9 +36,9 @@ function describePlace(seqnum: Seqnum): string {
 }
 
 function describeEnding(name: string, ending: HistoryEvent | undefined): string {
-  if (ending === undefined) return "has not ended";
+  if (ending === undefined) return "did not finish";
   if (ending.type === "unknown") return "outcome unknown";
-  // What a nested call returns is not an answer of the log.
+  // The output of a nested call has no `outcome`.
   const { outcome = "ok", seqnum, record } = ending.value as Partial<LogResult>;
   if (outcome === "empty") return "nothing";
   if (outcome !== "ok") return outcome;

@@ -1,4 +1,4 @@
-/** Draws deployments of the log, what is asked of them, and orders to move on to a new view. */
+/** Generates the random parts of a fuzz case: the deployment, the calls and the reconfigurations. */
 
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
@@ -16,9 +16,9 @@ import {
   type Place,
 } from "./case.ts";
 
-/** What campaigns of the log may be given. */
+/** The parts of a case that a campaign can fix instead of generating them. */
 export interface LogGiven extends Partial<Pick<LogCase, "defects" | "population" | "settings" | "network">> {
-  /** Log operations of a case, about. */
+  /** The approximate number of log operations in a case. */
   readonly operations?: number;
 }
 
@@ -59,7 +59,7 @@ const WILD: readonly Distribution[] = [
 ];
 
 function drawCluster(draw: Draw): Partial<CaseCluster> {
-  // A third of the runs have the shape that people deploy.
+  // 30% of the cases use the typical deployment of three nodes per role.
   const typical = draw.chance(0.3);
   const nodes = (): number => (typical ? 3 : draw.between(1, 5));
   const spares = (): number => (draw.chance(0.6) ? 0 : draw.between(1, 2));
@@ -94,17 +94,19 @@ function drawBoki(draw: Draw, { engines, storages, sequencers }: CaseCluster): P
     blockingReadLimitNanos: draw.spread(300 * MICROSECOND, 60 * MILLISECOND),
     sequencerThreads: draw.pick([1, 2]),
     connectionsPerPeer: draw.pick([0, 1, 8]),
-    // A read that is sent away needs another index to go to.
+    // A forced remote read needs a second index replica.
     remoteIndexShare: indexReplicas > 1 ? draw.pick([0, 0, 0.3, 1]) : 0,
   };
 }
 
-/** Longer than any run: what waits for it waits for ever. */
+/** Longer than any run, so a timer with this delay never fires. */
 const NEVER_NANOS: Nanos = 60 * SECOND;
 
 /**
- * Where nothing fails, nothing needs to be sent or asked again, and every operation ends by itself: so in most of those runs nobody
- * repairs or gives up, and a seal tells everything. In half of the others operations do not give up: what got lost has to be found.
+ * Chooses the timeouts. Retries and timeouts can mask a protocol bug by recovering from it. Most fault-free
+ * cases therefore disable them, and use seal reports long enough that no node has to fetch entries. Half of
+ * the cases with faults disable the operation timeout, so that retransmission alone must recover every lost
+ * message.
  */
 function drawPatience(draw: Draw, isFaulty: boolean): Partial<BokiConfig> {
   if (isFaulty) return draw.chance(0.5) ? { operationTimeoutNanos: NEVER_NANOS } : {};
@@ -145,10 +147,10 @@ const WEIGHTS = {
 type Kind = keyof typeof WEIGHTS;
 type LogKind = Exclude<Kind, "sleep" | "all" | "invoke">;
 
-/** Share of the kinds of operations that a run keeps. */
+/** The probability that a case uses each kind of operation (swarm testing). Appends are always used. */
 const KEPT = 0.65;
 
-/** Share of the runs in which several calls follow the log like consumers of a queue. */
+/** The fraction of cases in which several calls tail the log, like the consumers of a queue. */
 const FOLLOWED = 0.25;
 
 interface Swarm {
@@ -183,7 +185,7 @@ function drawCalls(draw: Draw, spanNanos: Nanos, operations: number | undefined)
       operations: list,
     });
   }
-  // Some follow the log, all of them the same records.
+  // Add calls that tail the same LogBook and tag, so that they block on the same records.
   if (draw.chance(FOLLOWED)) {
     const logBook = draw.between(1, swarm.logBooks);
     const tag = draw.between(0, swarm.tags);
@@ -243,7 +245,7 @@ function logOperation(draw: Draw, swarm: Swarm, wanted?: LogKind): LogOperation 
     case "setAuxData":
       return { op: "setAuxData", at: { back: draw.chance(0.7) ? 0 : draw.between(1, 8) } };
     case "trim":
-      // Everything or a tag, up to somewhere that leaves something.
+      // Trim either the whole LogBook or one tag.
       return { op: "trim", tag: draw.chance(0.5) ? 0 : draw.between(1, swarm.tags), at: drawPlace(draw) };
     default:
       return { op: kind, tag: draw.between(0, swarm.tags), at: drawPlace(draw) };
@@ -266,7 +268,10 @@ function drawPlace(draw: Draw): Place {
 
 // ---- Views ---------------------------------------------------------------------------------------------------------
 
-/** None in half of the runs; else one, or several at distances of one order: back to back, or one view after the other. */
+/**
+ * Half of the cases have no reconfiguration. The rest have up to six, at similar intervals of roughly 0.3 to
+ * 15 ms.
+ */
 function drawReconfigurations(draw: Draw, spanNanos: Nanos): Reconfiguration[] {
   if (draw.chance(0.5)) return [];
   const count = draw.pick([1, 1, 1, 2, 2, 3, 6]);

@@ -1,18 +1,22 @@
 /**
- * How much may go wrong in a case before the protocol's promises end (docs/models/boki-recovery.md, "Failures").
+ * The fault budget: the failures that Boki is designed to survive (docs/models/boki-recovery.md, "Failures").
  *
- * What counts is memory that is lost for good, over the whole run: which processes crash, whose disks are damaged. Pauses,
- * partitions, losses on links, wrong clocks, slow processors and lines take nothing away, so there may be any number of them as long
- * as they end.
+ * The budget counts the nodes that permanently lose state at any time in the run, through a crash or a
+ * damaged disk. Pauses, partitions, message loss, clock skew, and slow CPUs or links destroy no state, so any
+ * number of them is allowed as long as they end.
  *
- * - Sequencers: a view is sealed by ceil(R/2) of the R that hold a metalog, so floor(R/2) may lose theirs.
- * - Storage nodes: a record is on Ru of them, so Ru - 1 may lose theirs. With a journal a crash costs them nothing.
- * - Disks: a write that is corrupted for good, or lost although it was reported as synced, is one that its node has lost, journal or
- *   not: these nodes are among the Ru - 1. What a disk refuses is still in memory, or is sent again; what it fails to read it reads
- *   later; and a write is torn only where the power fails before a sync, when nobody counts on it. Writes that land under another
- *   key are noticed by nobody: no budget covers them, and campaigns do not draw them.
- * - Engines: an index is on Ri of them and is never made anew, so Ri - 1 may lose theirs, and one must be left.
- * - The controller remembers nothing that ZooKeeper does not have. ZooKeeper's own log stands for a quorum that survives.
+ * - Sequencers: a seal needs ceil(R/2) of a metalog's R replicas, so floor(R/2) may lose their state.
+ * - Storage nodes: a record has Ru replicas, so Ru - 1 may lose their state. With the journal, a crash loses
+ *   nothing.
+ * - Disks: a node counts toward the Ru - 1, even with the journal, if a write is permanently corrupted or is
+ *   lost after a successful sync. A failed write is harmless because the record is still in memory or is
+ *   retransmitted. A failed read is retried. A torn write happens only on power loss before a sync, when
+ *   nothing depends on it. Misdirected writes go undetected, so no budget covers them and campaigns do not
+ *   generate them.
+ * - Engines: an index has Ri replicas and is never rebuilt, so Ri - 1 may lose their state, and one engine
+ *   must survive.
+ * - The controller recovers all its state from ZooKeeper. ZooKeeper's log stands for a quorum that always
+ *   survives.
  */
 
 import type { Fault, Selector, TimedFault } from "../../../sim/faults/fault.ts";
@@ -36,16 +40,16 @@ export function budgetOf({ population, settings }: Deployment): FaultBudget {
   };
 }
 
-/** Processes of each role that a plan takes memory from. */
+/** The processes of each role that lose state under a fault plan. */
 interface Victims {
   readonly sequencers: ReadonlySet<string>;
   readonly storages: ReadonlySet<string>;
   readonly engines: ReadonlySet<string>;
-  /** A process that is not named, or one or a fault that no budget covers. */
+  /** Whether the plan has a target that is not given by name, or a target or fault that no budget covers. */
   readonly others: boolean;
 }
 
-/** Whether no more goes wrong in a case than the protocol promises to survive. */
+/** Whether a case's faults are within the budget that Boki is designed to survive. */
 export function isWithinBudget(subject: LogCase): boolean {
   const budget = budgetOf(subject);
   const victims = victimsOf(subject);
@@ -58,7 +62,7 @@ export function isWithinBudget(subject: LogCase): boolean {
   );
 }
 
-/** Whether there are nodes enough for a view without those that stay down. */
+/** Whether enough nodes remain to form a view without those that stay down. */
 export function leavesEnough({
   population,
   settings,
@@ -88,7 +92,7 @@ function victimsOf({ faults, settings, staysDown }: LogCase): Victims {
   >[]) {
     if (fault.kind === "disk" && (fault.rule.misdirectedShare ?? 0) > 0) others = true;
     for (const name of namesOf(fault.of) ?? [""]) {
-      // Only storage nodes have one, and it helps only those who come back to it.
+      // Only storage nodes have a journal, and it helps only if the node restarts.
       const remembers = journal && name.startsWith("storage-") && !staysDown.includes(name);
       if (!losesMemory(fault, remembers)) continue;
       if (name.startsWith("sequencer-")) sequencers.add(name);
@@ -100,7 +104,9 @@ function victimsOf({ faults, settings, staysDown }: LogCase): Victims {
   return { sequencers, storages, engines, others };
 }
 
-/** Undefined: who it is shows only when the fault strikes. */
+/**
+ * Returns the names of a fault's targets, or undefined if they are resolved only when the fault is injected.
+ */
 function namesOf({ names, role, part }: Selector): readonly string[] | undefined {
   return names !== undefined && role === undefined && part === undefined ? names : undefined;
 }

@@ -21,7 +21,7 @@ import { fromScenario } from "./given.ts";
 import { MARKS } from "./marks.ts";
 import { drawLost, risksOf } from "./risks.ts";
 
-/** Replicas of a kind are on different nodes. */
+/** Pairs of a node count and a setting that must not exceed it, because replicas need distinct nodes. */
 const REPLICAS_OF = [
   ["sequencers", "metalogReplicas"],
   ["sequencers", "physicalLogs"],
@@ -33,7 +33,7 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
   empty: EMPTY_LOG_CASE,
   startUpOf: () => START_UP_NANOS,
   published: { defects: PUBLISHED_DEFECTS },
-  failures: { abort: "no role gives up" },
+  failures: { abort: "no node aborts" },
   endless: { name: "L1", alone: true },
   marks: MARKS,
   sizeOf: ({ requests, population }) => ({
@@ -47,7 +47,7 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
       ? undefined
       : {
           path: ["population"],
-          message: "there must be at least as many nodes of a kind as replicas on them",
+          message: "each role needs at least as many nodes as it has replicas; add nodes or lower the replica count",
         };
   },
 
@@ -57,7 +57,8 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
   risks: risksOf,
   lose: drawLost,
   survives: isWithinBudget,
-  // What stays forbidden is to go on as if nothing were.
+  // Beyond the fault budget, the log may stall, abort or lose records. It must still never return a wrong
+  // result.
   clearLoss: new Set(["L1", "L2", "D1", "S2", "abort"]),
   deploy,
   describe: told,
@@ -66,7 +67,7 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
       fromNanos: atNanos,
       untilNanos: undefined,
       who: "operator",
-      what: "orders the next view",
+      what: "requests a view change",
       result: "",
     })),
 
@@ -81,7 +82,7 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
     tags: (tags: readonly number[]) => [[], tags.slice(1)],
     op: (op: Operation["op"]) => (op === "readNextBlock" ? ["readNext"] : []),
     at: (at: Place) => (at === "start" ? [] : ["start", { back: 0 }]),
-    // What is done in a nested call, or at once, is done one after the other in the call itself.
+    // Inlines a nested call or a concurrent batch as sequential operations.
     operations: (operations: readonly Operation[]) =>
       operations.flatMap((each, i) =>
         "operations" in each ? [operations.toSpliced(i, 1, ...each.operations)] : [],
@@ -89,7 +90,10 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
   },
 };
 
-/** With no more replicas than there are nodes, and another index for reads that are sent away. */
+/**
+ * Makes a case valid: caps replica counts at the node counts, and disables forced remote reads if there is
+ * only one index replica.
+ */
 function mended(subject: LogCase): LogCase {
   const cluster = { ...CASE_CLUSTER, ...subject.population };
   const boki = { ...CASE_BOKI, ...subject.settings };

@@ -1,11 +1,14 @@
-/** What a campaign takes from a scenario: its deployment. Timetables, loads and costs have no meaning where steps take no time. */
+/** Derives a campaign's deployment from a scenario. The scenario's workloads and costs are ignored. */
 
 import { BOKI_DEFAULTS } from "../protocol/config.ts";
 import type { BokiScenario } from "../scenario.ts";
 import { CASE_BOKI } from "./case.ts";
 import type { LogGiven } from "./draw.ts";
 
-/** Flags of the deployment's timing that a scenario leaves at their defaults are those of a campaign: seconds become milliseconds. */
+/**
+ * Returns the scenario's deployment. Settings that the scenario leaves at their defaults get the fuzzer's
+ * shorter defaults.
+ */
 export function fromScenario({ cluster, boki, network }: BokiScenario): LogGiven {
   const changed = <T extends object>(values: T, defaults: T, ours: T): Partial<T> =>
     Object.fromEntries(

@@ -1,6 +1,6 @@
 /**
- * Coverage marks: situations of the protocol that a campaign has to reach, or it has shown little. Each is noticed in what roles
- * observe and count anyway; nothing in a run depends on them.
+ * Coverage marks: protocol situations that a campaign should reach for a clean result to be meaningful. They
+ * are derived from existing observations and counters, and do not affect the run.
  */
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
@@ -9,48 +9,48 @@ import { type LogspaceId, sequencerOf, type ViewId, viewOf, viewOfJoined } from 
 import type { Observation } from "../protocol/observations.ts";
 import type { CaseCluster } from "./case.ts";
 
-/** By name, what it means. */
+/** The description of each mark. */
 export const MARKS = {
-  cutSkipped: "a tick of the primary made no cut because the one before was not committed",
-  readWaited: "a read waited for an index that was behind what its call had seen",
+  cutSkipped: "the primary skipped a cut because the previous cut was not committed",
+  readWaited: "a read waited for an index that was behind the call's metalog progress",
   readRemote: "a read was answered by the index of another engine",
   readParked: "a read reached a storage node before the entry that orders its record",
-  readFromDatabase: "a read was answered from the database, not from memory",
+  readFromDatabase: "a read was served from the database instead of memory",
   readBlocked: "a blocking read found nothing and waited",
   blockedReadWoken: "a blocking read was woken by a record",
-  evicted: "a record left a storage node's memory",
+  evicted: "a storage node evicted a record from memory",
   sealedUncommitted: "a view was sealed with an entry that had not been committed",
-  sealDroppedEntry: "a seal left out an entry that its primary had made",
-  tailAtProducer: "an engine learned at the end of a view that an open append had been ordered",
-  tailAtStorage: "a storage node ordered records only at the end of their view",
-  tailAtIndex: "an index took in entries only at the end of their view",
+  sealDroppedEntry: "a seal dropped an entry that the primary had created",
+  tailAtProducer: "an engine learned from the sealed tail that a pending append had been ordered",
+  tailAtStorage: "a storage node ordered records after their view was sealed",
+  tailAtIndex: "an index applied entries after their view was sealed",
   appendDiscarded: "an append was discarded because its view had ended",
-  appendRetried: "an append was made again in a later view",
-  appendLateInView: "an append that was discarded at first succeeded in a later view",
-  blockedOverView: "a blocking read waited while its view ended",
+  appendRetried: "a discarded append was retried",
+  appendLateInView: "a discarded append succeeded in a later view",
+  blockedOverView: "a blocking read was waiting when its view was sealed",
   readOlderView: "a read returned a record of an earlier view",
-  viewsThree: "a log lived through three views or more",
+  viewsThree: "the log went through three or more views",
   logBookMoved: "a LogBook moved to another physical log",
-  trimMade: "a trim became an entry of the metalog",
+  trimMade: "a trim was added to the metalog",
   trimBeforeSeal: "the last entry before a seal was a trim",
-  sessionExpired: "a process was taken for gone",
-  memberReplaced: "a node that had not been in the view before took part",
-  entrySentAgain: "a primary sent an entry again to a backup that lacked it",
-  heldReleased: "a message that came before its view waited for the node to install the view",
-  caughtUp: "a node that the end of a view found behind got the entries it lacked from a sequencer",
-  writeRefused: "a disk refused a record",
-  damageFound: "a storage node found a record in its database damaged",
-  damageSurvived: "a record that one storage node found damaged was read from another",
-  recordRecovered: "a storage node that had lost its memory put a record back from its journal",
-  crashedSequencer: "a sequencer lost its memory",
-  crashedStorage: "a storage node lost its memory",
-  crashedEngine: "an engine lost its memory",
-  partitioned: "some nodes could not reach others",
+  sessionExpired: "a ZooKeeper session expired",
+  memberReplaced: "a spare node joined the view",
+  entrySentAgain: "a primary retransmitted an entry to a backup",
+  heldReleased: "a message was held until the node installed its view",
+  caughtUp: "a node that was behind at finalization fetched the missing entries from a sequencer",
+  writeRefused: "a disk write failed",
+  damageFound: "a storage node found a damaged record in its database",
+  damageSurvived: "a record that was damaged on one storage node was read from another",
+  recordRecovered: "a restarted storage node recovered a record from its journal",
+  crashedSequencer: "a sequencer crashed",
+  crashedStorage: "a storage node crashed",
+  crashedEngine: "an engine crashed",
+  partitioned: "the network was partitioned",
 } as const;
 
 export type MarkName = keyof typeof MARKS;
 
-/** Counters of the model that are marks. */
+/** Maps the model's counters to the marks that they imply. */
 const COUNTERS: Readonly<Record<string, MarkName>> = {
   "sequencer.cutSkipped": "cutSkipped",
   "index.readWaited": "readWaited",
@@ -68,7 +68,7 @@ const COUNTERS: Readonly<Record<string, MarkName>> = {
   "storage.recordRecovered": "recordRecovered",
 };
 
-/** On which kind of node a part of the protocol runs. */
+/** The kind of node on which each component runs. */
 const NODE_OF = {
   producer: "engine",
   storage: "storage",
@@ -79,18 +79,21 @@ const NODE_OF = {
 /** @internal */
 export interface Marks {
   observe(observation: Observation, nowNanos: Nanos): void;
-  /** To be called once, with the counters of the run and the faults that happened. */
+  /** Adds the marks derived from the run's counters and faults. Call it once, at the end of the run. */
   finish(counters: ReadonlyMap<string, number>, faults: readonly FaultPeriod[]): void;
   readonly counts: Partial<Record<MarkName, number>>;
 }
 
-/** What the marks remember of one log. */
+/** The state that the marks track for one physical log. */
 interface LogMarks {
-  /** Entries its primary made, and how many of them it has sent out as committed. */
+  /**
+   * The number of entries that the primary has created. `propagated` counts those that it has sent out as
+   * committed.
+   */
   made: number;
   endsInTrim: boolean;
   propagated: number;
-  /** Set when it is sealed. */
+  /** The final position, once the log is sealed. */
   final: number | undefined;
 }
 
@@ -101,13 +104,13 @@ export function createMarks(cluster: CaseCluster): Marks {
     counts[name] = (counts[name] ?? 0) + times;
   };
   const logs = new Map<LogspaceId, LogMarks>();
-  /** Appends that were discarded, by the number of their data. */
+  /** The payload ids of the discarded appends. */
   const discarded = new Set<number>();
-  /** Blocking reads that wait, by engine of origin and operation. */
+  /** The blocked reads, by origin engine and operation number. */
   const blocked = new Set<string>();
-  /** Reads that met a damaged record, the same way. */
+  /** The reads that found a damaged record, by origin engine and operation number. */
   const damaged = new Set<string>();
-  /** When each node heard of the end of a view. */
+  /** The time at which each node saw each view's `finalize` event. */
   const finalizedNanos = new Map<string, Nanos>();
   const books = new Map<number, { readonly view: ViewId; readonly logspace: LogspaceId }>();
   let latest: ViewId = 0;
@@ -124,7 +127,7 @@ export function createMarks(cluster: CaseCluster): Marks {
   function appendIssued({ logspace, record }: Extract<Observation, { kind: "appendIssued" }>): void {
     const view = viewOf(logspace);
     const before = books.get(record.logBook);
-    // A LogBook stays where it is when the same sequencer is the primary of its log.
+    // A LogBook has moved if its physical log has a different primary.
     if (
       before !== undefined &&
       view > before.view &&
@@ -150,7 +153,7 @@ export function createMarks(cluster: CaseCluster): Marks {
           return;
         }
         case "ended": {
-          // An index may be through late for other reasons: it waits for records as well.
+          // An index can also finish late because it waits for index data, so it does not count.
           const { role, node, log } = observation;
           if (role === "index") return;
           const heard = finalizedNanos.get(`${NODE_OF[role]} ${node} ${viewOf(log.logspace)}`);

@@ -1,4 +1,7 @@
-/** What may go wrong in a case of the log: victims within the fault budget, and now and then one more. */
+/**
+ * The faults that the fuzzer injects into Boki's log. They usually stay within the fault budget, and
+ * occasionally exceed it by one node.
+ */
 
 import type { DiskRule, Fault, FaultPlan, Selector } from "../../../sim/faults/fault.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
@@ -7,14 +10,14 @@ import { linkRisks, one, type Risk, several } from "../../system/fuzz/draw-fault
 import { CASE_BOKI, CASE_CLUSTER, type LogCase } from "./case.ts";
 import { budgetOf, leavesEnough } from "./fault-budget.ts";
 
-/** Share of the runs in which one node more of each role may lose its memory than the budget has. */
+/** The fraction of cases in which one node more per role than the budget allows may lose its state. */
 const BEYOND = 0.1;
-/** Share of the nodes that crash and never come back. */
+/** The probability that a crashed node never restarts. */
 const LOST = 0.3;
 
 /**
- * Every engine, storage node and sequencer. The gateway is not among them: a call that is lost on its way to an engine is lost, as
- * nobody promises anything of calls, and what is asked here is whether the log keeps its promises.
+ * All engines, storage nodes and sequencers. The gateway is excluded because the fuzzer tests the log, and
+ * Boki does not guarantee that function calls are delivered.
  */
 const EVERYONE: Selector = { part: "nodes" };
 const ZOOKEEPER: Selector = { names: ["zookeeper"] };
@@ -30,13 +33,14 @@ export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, R
   const nodes = [...sequencers, ...storages, ...engines];
   const watched = [...nodes, "controller"];
 
-  // Now and then more is lost than the protocol promises to survive: then it must say so.
+  // Some cases exceed the budget, to check that the log then fails visibly instead of returning wrong
+  // results.
   const beyond = draw.chance(BEYOND) ? 1 : 0;
   const budget = budgetOf(subject);
-  /** Storage nodes whose disks may spoil what was written to them. */
+  /** The storage nodes whose disks may corrupt or lose writes. */
   const spoilt = draw.some(storages, budget.storages + beyond);
   const mortalSequencers = draw.some(sequencers, budget.sequencers + beyond);
-  // With a journal a storage node forgets nothing that counts.
+  // With the journal, a crash loses no reported record, so any storage node may crash.
   const mortalStorages = journal ? storages : spoilt;
   const mortalEngines = draw.some(engines, budget.engines + beyond);
 
@@ -53,7 +57,7 @@ export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, R
     const to = others();
     return { of: several(draw, nodes), to };
   });
-  /** Nobody notices these where steps take no time and messages have no size. */
+  /** Slow CPUs and links have no effect in a case without costs, so their weight is then 0. */
   const costed = (weight: number): number => (subject.costs ? weight : 0);
 
   return {
@@ -67,7 +71,7 @@ export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, R
           return { wholeHost: draw.chance(0.7), disk };
         }),
     },
-    // The workers of an engine go with it, or are left with calls that nobody knows of.
+    // The engine's workers either crash with the host, or keep running calls that the engine has forgotten.
     crashEngine: { weight: 2, fault: () => crash(mortalEngines, () => ({ wholeHost: draw.chance(0.7) })) },
     crashController: { weight: 1, fault: () => ({ kind: "crash", of: { names: ["controller"] } }) },
     pauseNode: { weight: 2, fault: () => ({ kind: "pause", of: several(draw, watched) }) },
@@ -105,7 +109,7 @@ export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, R
       }),
     },
     reordering: { weight: 1, fault: reordering },
-    // Altered messages: the checksum of the connection finds them, and they are lost.
+    // The connection's checksum detects a corrupted message, so corruption acts as message loss.
     corruption: { weight: 1, fault: corruption },
     slowDisk: {
       weight: 1,
@@ -148,8 +152,8 @@ export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, R
 }
 
 /**
- * Of those that crash, some that never come back, as long as nodes enough are left. What comes again and again is ended by a
- * healing of the whole plan, which brings everybody back.
+ * Chooses crashed nodes that never restart, leaving enough nodes to form a view. A plan with recurring faults
+ * has none, because it ends with a heal that restarts every node.
  */
 export function drawLost(draw: Draw, subject: LogCase, { timed, repeated }: FaultPlan): string[] {
   if (repeated !== undefined) return [];
@@ -158,7 +162,7 @@ export function drawLost(draw: Draw, subject: LogCase, { timed, repeated }: Faul
     const name = fault.kind === "crash" ? fault.of.names?.[0] : undefined;
     if (name === undefined || name === "controller" || staysDown.includes(name) || !draw.chance(LOST))
       continue;
-    // A storage node with a journal may crash beyond the budget because it comes back.
+    // A journalled storage node is exempt from the crash budget only because it restarts.
     if (subject.settings.journal === true && name.startsWith("storage-")) continue;
     if (leavesEnough({ ...subject, staysDown: [...staysDown, name] })) staysDown.push(name);
   }

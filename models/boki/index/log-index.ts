@@ -1,12 +1,14 @@
 /**
- * The index of one physical log, on the engines of its index set: which records a LogBook has, and which carry a tag
- * (docs/models/boki.md, "The index"). Its state is in state.ts, its reads are in reads.ts.
+ * The index of one physical log, kept on each index replica: lists the records of each LogBook and of each
+ * tag (docs/models/boki.md, "The index"). Its state is in state.ts and its queries are in reads.ts.
  *
- * The index needs two things to know of a record: the metalog entry that ordered it, and its LogBook and tags, which every
- * storage replica of it sends. It advances by whole cuts, when all records of the next cut are known, so that what it
- * shows is always the log up to a metalog position and nothing else. A read that has seen more than the index waits.
+ * To index a record, the index needs the metalog entry that ordered it and the record's index data (LogBook
+ * and tags), which every storage replica sends. The index advances one whole cut at a time, once it has the
+ * data of all records in that cut. It therefore always shows exactly the log up to some metalog position. A
+ * read whose progress is ahead of that position waits.
  *
- * At the end of its view it comes to the final position; from then on it never changes (docs/models/boki-recovery.md).
+ * When the view is finalized, the index advances to the final position and never changes again
+ * (docs/models/boki-recovery.md).
  */
 
 import type { Effects } from "../../../sim/machine.ts";
@@ -29,7 +31,10 @@ import {
 import type { BookIndex, IndexState } from "./state.ts";
 import { applyTrim } from "./trims.ts";
 
-/** Takes in what a storage node says of records; the other replicas' copies change nothing. Returns reads now answered. */
+/**
+ * Adds index data from a storage node, ignoring duplicates from the other replicas. Returns the reads that
+ * can now be answered.
+ */
 export function takeIndexData(
   state: IndexState,
   positions: readonly number[],
@@ -49,13 +54,16 @@ export function takeIndexData(
   return advance(state, out);
 }
 
-/** Applies a metalog entry. Returns reads now answered. */
+/** Applies a metalog entry. Returns the reads that can now be answered. */
 export function takeCut(state: IndexState, entry: MetalogEntry, out: Effects<BokiMessage>): Answer[] {
   provide(state.applier, entry, (applied) => queueEntry(state, applied, out));
   return advance(state, out);
 }
 
-/** Takes in how the log ends. Says whether the tail sufficed, and which reads are answered now. */
+/**
+ * Applies the sealed tail. Returns whether the index reached the final position, and the reads that can now
+ * be answered.
+ */
 export function endIndex(
   state: IndexState,
   end: FinalLog,
@@ -82,7 +90,8 @@ function advance(state: IndexState, out: Effects<BokiMessage>): Answer[] {
   if (applier.mutation === Mutation.indexPerRecord) indexPartialCuts(state);
   while (state.cuts.length > 0 && endOf(state.cuts[0]!) <= state.dataPosition)
     indexCut(state, endOf(state.cuts[0]!));
-  // Also where nothing has changed: the real index does not ask.
+  // The released code re-evaluates blocked reads even if the index did not advance, so the cost is always
+  // charged.
   if (state.blocked.length > 0) out.work("blockedReadCheck", state.blocked.length);
   const isUnchanged = state.indexedMetalog === before;
   if (applier.mutation === Mutation.admitsByApplied && isUnchanged) return releaseWaiting(state, out);
@@ -99,7 +108,10 @@ function advance(state: IndexState, out: Effects<BokiMessage>): Answer[] {
   return answers;
 }
 
-/** Once everything before the end is indexed, reads from newer views may look here. */
+/**
+ * Marks the index complete once it has reached the final position, and releases the queries that continue
+ * from newer views.
+ */
 function settleEnd(state: IndexState, out: Effects<BokiMessage>): Answer[] {
   const { end, engine, indexedMetalog } = state;
   if (end === undefined || state.complete || indexedMetalog !== end.final) return [];
@@ -114,12 +126,15 @@ function settleEnd(state: IndexState, out: Effects<BokiMessage>): Answer[] {
   return releaseContinuations(state, out);
 }
 
-/** Seqnum position behind the last record that an entry orders. */
+/** Returns the seqnum position after the last record that an entry orders. */
 export function endOf(entry: MetalogEntry): number {
   return entry.startSeqnum + entry.total;
 }
 
-/** Indexes the records before `endSeqnum`, and takes the head entry as shown when that reaches its end. */
+/**
+ * Indexes the oldest queued entry's records before `endSeqnum`, and dequeues the entry if that covers all of
+ * them.
+ */
 function indexCut(state: IndexState, endSeqnum: number): void {
   const cut = state.cuts[0]!;
   const end = Math.min(endSeqnum, endOf(cut));
@@ -153,7 +168,7 @@ function indexRecord(state: IndexState, position: number, record: LogRecord): vo
   }
 }
 
-/** First part of a list's name among the shared ones; the second is the tag. */
+/** Returns the first part of a list's key in `SharedLists`. The second part is the tag. */
 function listName(state: IndexState, logBook: LogBookId): number {
   return join(state.applier.logspace, logBook);
 }

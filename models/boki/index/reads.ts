@@ -1,9 +1,10 @@
 /**
- * Reads at the index of one physical log: what they find, what they wait for, and when they have to go on into another view
- * (docs/models/boki.md, "The read path"; docs/models/boki-recovery.md, "Reads across views").
+ * Queries against the index of one physical log: what they return, when they wait, and when they continue in
+ * another view (docs/models/boki.md, "The read path"; docs/models/boki-recovery.md, "Reads across views").
  *
- * A read that begins here waits until the index shows what the reader has seen. One that comes from a newer view waits until
- * this one is complete: nothing will be added to it any more then, so what it shows is all there is of it.
+ * An initial query waits until the index has reached the reader's metalog progress. A continuation, which is
+ * a query that comes from a newer view, waits until the index is complete, so that it cannot miss a record of
+ * this view.
  */
 
 import type { Effects } from "../../../sim/machine.ts";
@@ -27,23 +28,27 @@ import type { Observation } from "../protocol/observations.ts";
 import { type IndexState, isEnded } from "./state.ts";
 import { boundOf } from "./trims.ts";
 
-/** What an index says to a read. */
+/** The result of a query at one index. */
 export interface Answer {
   readonly query: ReadQuery;
-  /** The best match in this view and those asked before. */
+  /** The best match in this view and in the views searched before it. */
   readonly found: FoundRecord | undefined;
-  /** The metalog position the result reflects. */
+  /** The metalog position that the result reflects. */
   readonly progress: MetalogProgress;
   /**
-   * Where the read has to go on: in the view before this one, or, when a blocking read has found nothing in all older views,
-   * in the one it was put to first. Undefined: the answer is final.
+   * The view in which the query continues. `older` is the previous view. `newest` is the view where the query
+   * started, for a blocking read that found nothing in the older views. Undefined means that the result is
+   * final.
    */
   readonly goesOn: "older" | "newest" | undefined;
-  /** Below which seqnum nothing is shown any more, as far as the views asked know. */
+  /** The highest trim bound in the views searched so far. Records below it are not returned. */
   readonly bound: Seqnum;
 }
 
-/** Takes a read in: answered now, or kept until the index shows enough, or until a match. */
+/**
+ * Submits a query. Returns its result, or an empty list if it must wait for the index to advance or for a
+ * match.
+ */
 export function ask(state: IndexState, query: ReadQuery, out: Effects<BokiMessage>): Answer[] {
   if (!query.initial) {
     if (isEnded(state)) return evaluate(state, query, out);
@@ -73,7 +78,7 @@ function admittedPosition(state: IndexState): number {
 
 function evaluate(state: IndexState, query: ReadQuery, out: Effects<BokiMessage>): Answer[] {
   const answer = lookUp(state, query);
-  // Behind this view nothing can appear in it, so there is nothing to wait for.
+  // A query for a seqnum in a later view can never match in this view, so it does not block.
   const mayAppear = viewOfJoined(query.seqnum) <= viewOf(state.applier.logspace);
   const isFinal = answer.found === undefined && answer.goesOn === undefined;
   if (isFinal && query.direction === "nextBlock" && mayAppear) {
@@ -85,7 +90,7 @@ function evaluate(state: IndexState, query: ReadQuery, out: Effects<BokiMessage>
   return [answer];
 }
 
-/** The answer as of now, whatever the reader has seen. */
+/** Evaluates a query against the current index, without checking the reader's progress. */
 export function lookUp(state: IndexState, query: ReadQuery): Answer {
   const { logspace, mutation } = state.applier;
   const { direction, initial, logBook, tag } = query;
@@ -104,7 +109,7 @@ export function lookUp(state: IndexState, query: ReadQuery): Answer {
       const found = hit.seqnum >= bound ? hit : undefined;
       return { query, found, progress, goesOn: undefined, bound };
     }
-    // Nothing is left of the views before the one the bound is in.
+    // Views older than the trim bound's view are fully trimmed and need not be searched.
     const goesOn = view > 0 && viewOfJoined(bound) < view ? "older" : undefined;
     return { query, found: undefined, progress, goesOn, bound };
   }
@@ -146,9 +151,9 @@ function find(
   return after > 0 ? at(positions, after - 1) : undefined;
 }
 
-// ---- When the index has advanced -----------------------------------------------------------------------------------
+// ---- Releasing waiting reads ------------------------------------------------------------------------------
 
-/** Blocking reads that have a match by now. */
+/** Releases the blocking reads that now have a match. */
 export function releaseBlocked(state: IndexState, out: Effects<BokiMessage>): Answer[] {
   if (state.blocked.length === 0) return [];
   if (state.applier.mutation === Mutation.blockingOnlyOnArrival) return [];
@@ -166,13 +171,13 @@ export function releaseBlocked(state: IndexState, out: Effects<BokiMessage>): An
   return answers;
 }
 
-/** Reads whose position the index shows by now. */
+/** Releases the reads whose metalog progress the index has now reached. */
 export function releaseWaiting(state: IndexState, out: Effects<BokiMessage>): Answer[] {
   if (state.waiting.size === 0) return [];
   return releaseUpTo(state, admittedPosition(state), out);
 }
 
-/** All reads that wait, for whatever. */
+/** Releases all waiting reads and continuations, whether or not the index is ready for them (defect P3). */
 export function releaseEverything(state: IndexState, out: Effects<BokiMessage>): Answer[] {
   return [...releaseUpTo(state, Number.POSITIVE_INFINITY, out), ...releaseContinuations(state, out)];
 }
@@ -187,14 +192,14 @@ function releaseUpTo(state: IndexState, limit: number, out: Effects<BokiMessage>
   return answers;
 }
 
-/** Reads that came from a newer view. */
+/** Releases the queries that continue from a newer view. */
 export function releaseContinuations(state: IndexState, out: Effects<BokiMessage>): Answer[] {
   const { continuations } = state;
   state.continuations = [];
   return continuations.flatMap((query) => evaluate(state, query, out));
 }
 
-/** Ends the blocking reads whose limit has passed, with nothing found. */
+/** Completes the blocking reads whose limit has expired, with an empty result. */
 export function expireBlocked(state: IndexState, limitNanos: Nanos, nowNanos: Nanos): Answer[] {
   const expired = state.blocked.filter(({ since }) => nowNanos - since >= limitNanos);
   if (expired.length === 0) return [];
@@ -202,12 +207,12 @@ export function expireBlocked(state: IndexState, limitNanos: Nanos, nowNanos: Na
   return expired.map(({ query }) => lookUp(state, query));
 }
 
-/** When the first blocking read reaches its limit. */
+/** Returns the time at which the oldest blocking read expires. */
 export function nextExpiryNanos(state: IndexState, limitNanos: Nanos): Nanos | undefined {
   return state.blocked.length === 0 ? undefined : state.blocked[0]!.since + limitNanos;
 }
 
-/** Takes the blocking reads out, to be put to another view. */
+/** Removes and returns the blocking reads, so that they can move to another view. */
 export function takeBlocked(state: IndexState): ReadQuery[] {
   const queries = state.blocked.map(({ query }) => query);
   state.blocked = [];

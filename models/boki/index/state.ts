@@ -1,4 +1,4 @@
-/** The state of the index of one physical log, and what its parts share (docs/models/boki.md, "The index"). */
+/** The state of the index of one physical log (docs/models/boki.md, "The index"). */
 
 import { type GrowMap, growMap } from "../../../sim/structures/grow-map.ts";
 import { createInFlight, type InFlight } from "../../../sim/structures/in-flight.ts";
@@ -11,7 +11,7 @@ import { join, type LogBookId, type LogspaceId, type NodeId, type Tag } from "..
 import type { FinalLog, LogRecord, ReadQuery } from "../protocol/messages.ts";
 import type { Trims } from "./trims.ts";
 
-/** The records of one LogBook, as ascending positions. */
+/** The positions of one LogBook's records, in ascending order. */
 export interface BookIndex {
   readonly all: IntList;
   readonly byTag: GrowMap<Tag, IntList>;
@@ -26,34 +26,34 @@ export interface IndexState {
   readonly applier: ApplierState;
   readonly engine: NodeId;
   readonly defects: Defects;
-  /** Every index of a log holds the same lists; their elements are in memory once. */
+  /** All replicas of an index hold the same lists, so the simulator stores their elements only once. */
   readonly shared: SharedLists;
   books: GrowMap<LogBookId, BookIndex>;
-  /** By position, dense: the engine whose shard holds the record. */
+  /** For each position, the engine whose shard holds the record. */
   engineOf: IntList;
-  /** Records known of and not yet indexed, by position. */
+  /** Index data that has been received but not yet indexed, by position. */
   received: InFlight<LogRecord>;
-  /** Every record before this position is known. */
+  /** Index data has been received for every record before this position. */
   dataPosition: number;
-  /** Every record before this position is indexed, */
+  /** Every record before this position is indexed. */
   indexedSeqnum: number;
-  /** which is the log up to this metalog position. */
+  /** Every metalog entry before this position is indexed. */
   indexedMetalog: number;
-  /** Entries applied and not yet indexed, in order. */
+  /** Metalog entries that are applied but not yet indexed, in order. */
   cuts: MetalogEntry[];
-  /** What has been given up. */
+  /** The trim bounds of each LogBook. */
   trims: Trims;
-  /** Reads that have seen more than the index, by the metalog position they wait for. */
+  /** Reads whose progress is ahead of the index, by the metalog position that they wait for. */
   waiting: Map<number, ReadQuery[]>;
-  /** Reads from newer views, which wait for the end of this one. */
+  /** Queries from newer views, which wait until this index is complete. */
   continuations: ReadQuery[];
   /** Blocking reads without a match, in order of arrival. */
   blocked: BlockedRead[];
-  /** The view's end, once it is known. */
+  /** The log's final position and tail, once the view is finalized. */
   end: FinalLog | undefined;
-  /** Everything before the end is indexed. */
+  /** Whether all entries up to the final position are indexed. */
   complete: boolean;
-  /** Where applier and index stood when the repair tick last looked. */
+  /** The applied and indexed positions at the previous repair tick. */
   lastLook: { readonly metalogPosition: number; readonly indexedMetalog: number };
 }
 
@@ -86,10 +86,10 @@ export function createIndex(
   };
 }
 
-/** Second part of the name of the list of engines among the shared ones, where others have their tag. */
+/** The pseudo-tag under which `engineOf` is stored in `SharedLists`. */
 const ENGINE_OF = -1;
 
-/** Whether a read from a newer view may look here: nothing will be added any more. */
+/** Whether the index can no longer change, so that queries from newer views may search it. */
 export function isEnded({ complete, end, defects }: IndexState): boolean {
   let ended = complete;
   if (defects.releasesUnfinishedAtFinalize && end !== undefined) ended = true;

@@ -1,12 +1,12 @@
 /**
- * What an index has given up: below which seqnum it shows nothing of a LogBook, or of one tag of it
+ * An index's trim bounds: the seqnums below which a LogBook, or one of its tags, is hidden from reads
  * (docs/models/boki-recovery.md, "Trim").
  */
 
 import type { Trim } from "../metalog/entry.ts";
 import { type LogBookId, type Seqnum, TAG_ALL, type Tag } from "../protocol/identifiers.ts";
 
-/** Bounds of one LogBook. */
+/** The trim bounds of one LogBook. */
 export interface TrimBounds {
   all: Seqnum;
   byTag: Map<Tag, Seqnum>;
@@ -14,7 +14,10 @@ export interface TrimBounds {
 
 export type Trims = Map<LogBookId, TrimBounds>;
 
-/** Takes a trim in. `shown`: what the index shows by now; nothing behind that is given up, whatever was asked for. */
+/**
+ * Applies a trim. The bound is capped at `indexedEnd`, so a trim never hides records that are ordered after
+ * it.
+ */
 export function applyTrim(trims: Trims, { logBook, tag, seqnum }: Trim, shown: Seqnum): void {
   if (!trims.has(logBook)) trims.set(logBook, { all: 0, byTag: new Map() });
   const bounds = trims.get(logBook)!;
@@ -23,7 +26,7 @@ export function applyTrim(trims: Trims, { logBook, tag, seqnum }: Trim, shown: S
   else bounds.byTag.set(tag, Math.max(bounds.byTag.get(tag) ?? 0, bound));
 }
 
-/** Below which seqnum a read of a tag of a LogBook finds nothing. */
+/** Returns the seqnum below which reads of this LogBook and tag find nothing. */
 export function boundOf(trims: Trims, logBook: LogBookId, tag: Tag): Seqnum {
   const bounds = trims.get(logBook);
   if (bounds === undefined) return 0;

@@ -1,13 +1,13 @@
-/** What the families of checks share. */
+/** The types that all groups of checks share. */
 
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { Deployment } from "../deployment/cluster.ts";
 import type { Reference } from "./reference.ts";
 import type { Violations } from "./violations.ts";
 
-/** What a check may look at beyond the observations: live states and disks, to be read only. */
+/** Read-only access to process states and disks, for checks that need more than observations. */
 export interface Inspected extends Pick<Deployment, "engines" | "storages"> {
-  /** States of engines and workers as far as they are the log's. */
+  /** For engines and workers, `stateOf` returns only the part of the state that belongs to the log. */
   readonly simulation: Pick<Simulation, "stateOf" | "processes" | "recorder">;
 }
 

@@ -1,13 +1,13 @@
 /**
- * Durability: D1 to D3.
+ * Checks durability (D1 to D3).
  *
- * An acknowledged record stays where it was replicated, unchanged, in memory or in the database, until it is given up (D1),
- * and may leave memory only once it is in the database (D3). An append that a program asks for is in the log once at most,
- * however often it was sent, and not at all when it was discarded (D2).
+ * An acknowledged record stays unchanged on all its storage replicas, in memory or in the database, until it
+ * is trimmed (D1). It may be evicted from memory only once it is in the database (D3). An append enters the
+ * log at most once, however often it is sent, and never if it was discarded (D2).
  *
- * D1 is checked at every read that returns a record, and at the end of the run for all records at all their storage nodes. A
- * node that has booted since, or is down, may have lost what it held in memory; but what it still has must be right, and
- * somebody must have the record.
+ * D1 is checked at every read that returns a record, and for all records on all their replicas at the end of
+ * the run. A node that is down or has restarted may have lost the records in its memory. The records that it
+ * still has must be correct, and at least one replica must have each record.
  */
 
 import { damageOf } from "../../../sim/faults/damage.ts";
@@ -25,7 +25,7 @@ import { describeRecord, isGivenUp, type LogReference, sameRecord, viewOfLog } f
 
 type Of<Kind> = Extract<Observation, { kind: Kind }>;
 
-/** An append that a program waits for. */
+/** An append whose result a program is waiting for. */
 interface OpenAppend {
   records: number;
   done: boolean;
@@ -33,9 +33,9 @@ interface OpenAppend {
 
 export interface DurabilityChecks {
   appendBegun(observation: Of<"appendBegun">): void;
-  /** A cut gave a record its place. */
+  /** Called when a cut assigns a record its position. */
   placed(nowNanos: Nanos, log: LogReference, position: number, record: LogRecord): void;
-  /** The end of its log took a record's place away again. */
+  /** Called when a seal drops the cut that had ordered a record. */
   takenBack(record: LogRecord): void;
   appendDone(observation: Of<"appendDone">, nowNanos: Nanos): void;
   appendReturned(observation: Of<"appendReturned">): void;
@@ -45,10 +45,13 @@ export interface DurabilityChecks {
 }
 
 export function createDurabilityChecks({ reference, violations, inspected }: CheckContext): DurabilityChecks {
-  /** By the identity of the payload. */
+  /** By payload id. */
   const open = new Map<number, OpenAppend>();
 
-  /** What a storage node has on its disk. What a fault has damaged is told from what is right by its checksum: it is not there. */
+  /**
+   * Returns a record from a storage node's database. A damaged record fails its checksum and counts as
+   * missing.
+   */
   function databaseRecord(storage: number, logspace: number, position: number): LogRecord | undefined {
     const { simulation, storages } = inspected();
     const disk = simulation.processes[storages[storage - 1]!]!.host.disk;
@@ -62,7 +65,7 @@ export function createDurabilityChecks({ reference, violations, inspected }: Che
     return damageOf(disk?.peek(`log ${logspace}`, position)) !== undefined;
   }
 
-  /** What a storage node has in its journal. */
+  /** Returns a record from a storage node's journal. */
   function journalled(storage: number, logspace: number, localid: number): LogRecord | undefined {
     const { simulation, storages } = inspected();
     const disk = simulation.processes[storages[storage - 1]!]!.host.disk;
@@ -70,7 +73,7 @@ export function createDurabilityChecks({ reference, violations, inspected }: Che
     return damageOf(found) === undefined ? (found as LogRecord | undefined) : undefined;
   }
 
-  /** What a storage node would answer to a read, once it has applied the entry that ordered the record. */
+  /** Returns the record that a storage node would serve once it has applied the entry that orders it. */
   function readable(
     log: LogReference,
     state: LogStorageState | undefined,
@@ -113,14 +116,14 @@ export function createDurabilityChecks({ reference, violations, inspected }: Che
         violations.report(
           "D1",
           nowNanos,
-          `storage node ${storage} has ${describeRecord(found)} at ${formatSeqnum(seqnum)}, where ${describeRecord(record)} was acknowledged`,
+          `storage node ${storage} has ${describeRecord(found)} at seqnum ${formatSeqnum(seqnum)}, but ${describeRecord(record)} was acknowledged with that seqnum`,
         );
       }
       if (copies > 0) return;
       violations.report(
         "D1",
         nowNanos,
-        `no storage node has ${formatSeqnum(seqnum)}, where ${describeRecord(record)} was acknowledged`,
+        `no storage node has seqnum ${formatSeqnum(seqnum)}, which was acknowledged for ${describeRecord(record)}`,
       );
     });
   }
@@ -139,7 +142,7 @@ export function createDurabilityChecks({ reference, violations, inspected }: Che
       violations.report(
         "D2",
         nowNanos,
-        `append ${record.data} has a further record, ${formatSeqnum(join(log.logspace, position))}: ${describeRecord(record)}`,
+        `append ${record.data} was ordered a second time, at seqnum ${formatSeqnum(join(log.logspace, position))}: ${describeRecord(record)}`,
       );
     },
 
@@ -156,7 +159,7 @@ export function createDurabilityChecks({ reference, violations, inspected }: Che
         violations.report(
           "D2",
           nowNanos,
-          `engine ${engine} discards append ${record.data}, which is in the log as ${formatSeqnum(join(logspace, position))}`,
+          `engine ${engine} discarded append ${record.data}, which is in the log at seqnum ${formatSeqnum(join(logspace, position))}`,
         );
         return;
       }
@@ -169,7 +172,7 @@ export function createDurabilityChecks({ reference, violations, inspected }: Che
       violations.report(
         "D2",
         nowNanos,
-        `engine ${engine} acknowledges append ${record.data} again, with ${formatSeqnum(seqnum)}`,
+        `engine ${engine} acknowledged append ${record.data} a second time, with seqnum ${formatSeqnum(seqnum)}`,
       );
     },
 
@@ -186,7 +189,7 @@ export function createDurabilityChecks({ reference, violations, inspected }: Che
       violations.report(
         "D3",
         nowNanos,
-        `storage node ${storage} drops ${formatSeqnum(seqnum)} from memory; its database has ${describeRecord(found)}, not ${describeRecord(record)}`,
+        `storage node ${storage} evicted seqnum ${formatSeqnum(seqnum)} from memory, but its database has ${describeRecord(found)} instead of ${describeRecord(record)}`,
       );
     },
 
@@ -195,13 +198,13 @@ export function createDurabilityChecks({ reference, violations, inspected }: Che
         violations.report(
           "D1",
           nowNanos,
-          `a read of engine ${engine} finds ${formatSeqnum(seqnum)} lost, where ${describeRecord(reference.recordAt(seqnum))} is`,
+          `a read on engine ${engine} reported seqnum ${formatSeqnum(seqnum)} as lost; expected ${describeRecord(reference.recordAt(seqnum))}`,
         );
       } else if (outcome === "ok" && !sameRecord(record, reference.recordAt(seqnum))) {
         violations.report(
           "D1",
           nowNanos,
-          `a read of engine ${engine} returns ${describeRecord(record)} for ${formatSeqnum(seqnum)}, where ${describeRecord(reference.recordAt(seqnum))} is`,
+          `a read on engine ${engine} returned ${describeRecord(record)} for seqnum ${formatSeqnum(seqnum)}; expected ${describeRecord(reference.recordAt(seqnum))}`,
         );
       }
     },
@@ -212,7 +215,7 @@ export function createDurabilityChecks({ reference, violations, inspected }: Che
   };
 }
 
-/** Whether a node that has booted anew, or is still to boot, has yet to put a log together again from its journal. */
+/** Whether a node that is down or has restarted can still recover a log from its journal. */
 function mayRecover(state: StorageState | undefined, logspace: LogspaceId): boolean {
   if (state?.view === undefined || state.recoveries.has(logspace)) return true;
   const { viewId } = state.view;

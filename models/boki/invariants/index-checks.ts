@@ -1,12 +1,13 @@
 /**
- * The index: I1 and I2.
+ * Checks the indexes (I1 and I2).
  *
- * An index that says it is complete up to a metalog position holds exactly the records of the entries before it: each
- * under its LogBook and under each of its tags, once, with the engine whose shard holds it (I1); so all its vectors ascend
- * (I2).
+ * An index that has reached a metalog position holds exactly the records of the entries before that position.
+ * Each record appears once under its LogBook and once under each of its tags, with the engine of its shard
+ * (I1). Every vector of the index is strictly increasing (I2).
  *
- * Each advance is checked for the records it added, and everything again at the end of the run. In checked mode the state
- * an advance leads to is not there before its step is over, so an advance is looked at when the next process speaks.
+ * Each advance is checked for the records that it added, and every index is checked in full at the end of the
+ * run. In checked mode, a step's new state is visible only after the step ends, so an advance is checked at
+ * the next observation from another process.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -30,21 +31,21 @@ import { endBefore, type LogReference, viewOfLog } from "./reference.ts";
 
 type Of<Kind> = Extract<Observation, { kind: Kind }>;
 
-/** How far the index of one log on one engine has been checked. */
+/** Tracks how far one engine's index of one log has been checked. */
 interface Checked {
   readonly engine: NodeId;
   readonly address: Address;
   readonly logspace: LogspaceId;
-  /** Records before this position have been found. */
+  /** The records before this position have been checked. */
   position: number;
-  /** What the last advance said. */
+  /** The positions that the latest advance reported. */
   metalogPosition: number;
   seqnumPosition: number;
 }
 
 export interface IndexChecks {
   indexAdvanced(at: Address, observation: Of<"indexAdvanced">): void;
-  /** Checks the advances of a step that is over, if `at` shows that it is. */
+  /** Checks the pending advances if their step has ended, which is the case when `at` is another process. */
   settle(at: Address, nowNanos: Nanos): void;
   finish(nowNanos: Nanos): void;
 }
@@ -53,7 +54,7 @@ const NOBODY = -1;
 
 export function createIndexChecks({ reference, violations, inspected }: CheckContext): IndexChecks {
   const indexes = new Map<Address, Map<LogspaceId, Checked>>();
-  /** The process whose advances are to be checked, and they. */
+  /** The process whose advances are pending, and those advances. */
   let advancing: Address = NOBODY;
   let advances: Checked[] = [];
 
@@ -89,13 +90,13 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
     const index = stateOf(checked);
     const end = endBefore(log, checked.metalogPosition);
     const who = whoIs(checked);
-    // The engine has died since, and its index with it.
+    // The engine has crashed since the advance, and lost its index.
     if (index === undefined && !isMemberStill(checked)) return;
     if (index === undefined || checked.seqnumPosition !== end || index.indexedSeqnum !== end) {
       violations.report(
         "I1",
         nowNanos,
-        `${who} is at metalog position ${checked.metalogPosition}, before which ${end} records are ordered; it has indexed ${checked.seqnumPosition}`,
+        `${who} is at metalog position ${checked.metalogPosition} and has indexed ${checked.seqnumPosition} records; expected ${end}`,
       );
     }
     if (index === undefined) return;
@@ -127,12 +128,12 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
       violations.report(
         "I1",
         nowNanos,
-        `${who} has engine ${foundEngine} for position ${position}, a record of engine ${engine}`,
+        `${who} maps position ${position} to engine ${foundEngine}; expected engine ${engine}`,
       );
     }
   }
 
-  /** A record stands in a vector where it stands in the reference's. */
+  /** Checks that a record has the same offset in an index vector as in the reference's vector. */
   function checkPlace(
     vector: IntList | undefined,
     expected: IntList,
@@ -149,13 +150,13 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
     violations.report(
       "I1",
       nowNanos,
-      `${who} has ${found ?? "nothing"} at place ${place} of ${name}, where position ${position} belongs`,
+      `${who} has ${found ?? "nothing"} at offset ${place} of ${name}; expected position ${position}`,
     );
     if (found !== undefined && place > 0 && found <= at(vector!, place - 1)) {
       violations.report(
         "I2",
         nowNanos,
-        `${who} has ${found} behind ${at(vector!, place - 1)} in ${name}, at place ${place}`,
+        `${who} has ${found} after ${at(vector!, place - 1)} at offset ${place} of ${name}`,
       );
     }
   }
@@ -180,7 +181,10 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
 
     finish(nowNanos) {
       settle(NOBODY, nowNanos);
-      /** Vectors of several engines share their elements; how many of a store have been compared already. */
+      /**
+       * Index replicas share their vectors' storage. This counts the elements of each store that were already
+       * compared.
+       */
       const compared = new Map<IntStore, number>();
       for (const ofEngine of indexes.values()) {
         for (const checked of ofEngine.values()) checkWhole(checked, compared, nowNanos);
@@ -202,7 +206,7 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
         violations.report(
           "I1",
           nowNanos,
-          `${who} has ${vector?.length ?? 0} records in ${name()} at metalog position ${index.indexedMetalog}; there are ${length}`,
+          `${who} has ${vector?.length ?? 0} records in ${name()} at metalog position ${index.indexedMetalog}; expected ${length}`,
         );
       }
       if (vector === undefined) return;
@@ -212,14 +216,14 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
           violations.report(
             "I2",
             nowNanos,
-            `${who} has ${found} behind ${at(vector, place - 1)} in ${name()}`,
+            `${who} has ${found} after ${at(vector, place - 1)} in ${name()}`,
           );
         }
         if (place < length && found !== at(expected!, place)) {
           violations.report(
             "I1",
             nowNanos,
-            `${who} has ${found} at place ${place} of ${name()}, where ${at(expected!, place)} belongs`,
+            `${who} has ${found} at offset ${place} of ${name()}; expected ${at(expected!, place)}`,
           );
         }
       }

@@ -1,24 +1,24 @@
 /**
- * The invariants of the log, checked while a run goes on (docs/models/boki.md, "Invariants").
+ * Checks the log's invariants during a run (docs/models/boki.md, "Invariants").
  *
- * An observer: it hears what roles report, in the order of the virtual clock, and compares it with a reference that is
- * worked out from the paper's rules (reference.ts). One file per family:
+ * The checker is an observer. It receives the roles' observations in simulated-time order and compares them
+ * with a reference model built from the paper's rules (reference.ts). Each group of invariants has one file:
  *
- * - metalog-checks.ts: A1 to A5, M1: what primary and backups decide
- * - view-checks.ts: S1 to S3: how views end
- * - order-checks.ts: O1 to O3: the order that follows from it
- * - durability-checks.ts: D1 to D3: what storage nodes keep
- * - index-checks.ts: I1, I2: what indexes show
- * - read-checks.ts: R1 to R6, T1, X1: what engines answer to functions
- * - session-checks.ts: H1 to H3, and O3 and T1 once more: what functions are given, by their own words alone
- * - liveness-checks.ts: L1, L2: that they are given it
+ * - metalog-checks.ts: cuts and their replication (A1 to A5, M1)
+ * - view-checks.ts: sealing and view changes (S1 to S3)
+ * - order-checks.ts: the order of records (O1 to O3)
+ * - durability-checks.ts: the contents of storage nodes (D1 to D3)
+ * - index-checks.ts: the contents of indexes (I1, I2)
+ * - read-checks.ts: the engines' read results (R1 to R6, T1, X1)
+ * - session-checks.ts: black-box checks of the results that functions receive (H1 to H3, O3, T1)
+ * - liveness-checks.ts: completion of operations (L1, L2)
  *
- * Observing changes nothing: a run has the same digest with and without. Where the observations do not suffice, a check
- * reads the state of a process or a disk. All families are on, in runs with faults as well; liveness counts from when the
- * last fault has ended.
+ * Checking has no side effects, so it does not change a run's digest. Some checks also read the state of a
+ * process or a disk. All groups apply to runs with faults too, but liveness is required only after the last
+ * fault has ended.
  *
- * Use: `const invariants = createInvariants({ inspected: () => deployment, ... })`, hand `invariants.observe` to the
- * deployment, run, `invariants.finish(nowNanos)`, look at `invariants.violations`.
+ * To use it, pass the `observe` of `createInvariants(...)` to the deployment, run the simulation, call
+ * `finish(nowNanos)`, and read `violations`.
  */
 
 import type { Address, Observed } from "../../../sim/machine.ts";
@@ -41,7 +41,7 @@ import { INVARIANTS, type InvariantName, type Violations } from "./violations.ts
 
 export interface InvariantOptions extends Partial<LivenessLimits> {
   readonly blockingReadLimitNanos: Nanos;
-  /** The deployment that is checked; asked for only once it runs. */
+  /** Returns the deployment to check. It is called only after the run has started. */
   readonly inspected: () => Inspected;
 }
 
@@ -72,7 +72,7 @@ export function createLogChecker(violations: Violations, options: InvariantOptio
     if (issued !== undefined) durability.placed(placedNanos, log, position, issued.record);
   };
 
-  /** What the first node to hear of it says of a view holds for all. */
+  /** Applies a view event to the reference model, when the first node reports it. */
   function followView(event: ViewEvent, nowNanos: Nanos): void {
     if (event.phase === "new") reference.learnView(event.view);
     if (event.phase !== "finalize") return;
@@ -113,7 +113,7 @@ export function createLogChecker(violations: Violations, options: InvariantOptio
         metalog.acknowledgementTaken(observation, nowNanos);
         return;
       case "cutMade":
-        // A primary that has not heard of the end yet: nobody will take its entry any more.
+        // The log is already finalized, but this primary does not know yet. No node will apply the entry.
         if (reference.log(observation.entry.logspace).final !== undefined) return;
         metalog.cutMade(observation, nowNanos);
         placedNanos = nowNanos;

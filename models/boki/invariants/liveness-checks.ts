@@ -1,11 +1,12 @@
 /**
- * Liveness: L1 and L2. Both hold while nothing fails and the network delivers everything: from `calmFromNanos` on, which is
- * when the last fault has ended, and 0 in a run without faults.
+ * Checks liveness (L1 and L2). Both invariants apply only from `calmFromNanos` on, which is the end of the
+ * last fault, or 0 in a fault-free run.
  *
- * Every log operation completes (L1): at the end of the run none may be under way that began long before, unless its worker
- * has died; and nobody gives up. A blocking read
- * returns when its limit has passed, and soon after the index it waits in shows a match (L2); "soon" is what the cluster
- * takes for two hops and a read from a storage node under load.
+ * L1: every log operation completes, and no node aborts. At the end of the run, no operation may be long
+ * overdue unless its worker has crashed.
+ *
+ * L2: a blocking read returns when its limit expires, and promptly once its index has a match. "Promptly"
+ * allows for two network hops and a storage read under load.
  */
 
 import type { Address, OperationId } from "../../../sim/machine.ts";
@@ -33,11 +34,14 @@ type Of<Kind> = Extract<Observation, { kind: Kind }>;
 
 export interface LivenessLimits {
   readonly blockingReadLimitNanos: Nanos;
-  /** An operation that takes longer is taken to be stuck. Blocking reads may take their limit in addition. */
+  /**
+   * An operation that takes longer than this is considered stuck. Blocking reads may additionally take their
+   * limit.
+   */
   readonly stuckNanos: Nanos;
-  /** How long a blocking read may take to return once it has a match or its limit has passed. */
+  /** The time that a blocking read may take to return after it has a match or its limit has expired. */
   readonly promptNanos: Nanos;
-  /** When the last fault ends; what is promised counts from there. Infinity: nothing is promised. */
+  /** The end of the last fault, from which liveness is required. Infinity disables the liveness deadlines. */
   readonly calmFromNanos: Nanos;
 }
 
@@ -49,7 +53,10 @@ export interface LivenessChecks {
   finish(nowNanos: Nanos): void;
 }
 
-/** What L1 watches. Function calls are left out: they wait for a free worker, which the log does not promise. */
+/**
+ * The operations that L1 covers. Function calls are excluded because the log does not guarantee them a free
+ * worker.
+ */
 const OPERATIONS = new Set([
   "append",
   "readNext",
@@ -66,10 +73,13 @@ export function createLivenessChecks(
   limits: LivenessLimits,
 ): LivenessChecks {
   const { blockingReadLimitNanos, stuckNanos, promptNanos, calmFromNanos } = limits;
-  /** By log and engine: when its index went past each metalog position. */
+  /** For each log and engine, the time at which the index passed each metalog position. */
   const advances = new Map<LogspaceId, (Nanos[] | undefined)[]>();
 
-  /** When the index that a blocked read waits in came to show a record. */
+  /**
+   * Returns when a record became visible to a blocked read: when its index reached the record, or when the
+   * read blocked, if later.
+   */
   function shownNanos(read: OpenRead, seqnum: Seqnum): Nanos {
     const log = reference.log(highOf(seqnum));
     const times = advances.get(log.logspace)?.[read.blockedAt!];
@@ -83,18 +93,21 @@ export function createLivenessChecks(
     violations.report(
       "L2",
       nowNanos,
-      `${describeQuestion(started, started.engine)} ${done ? "returns after it was" : "is still"} blocked for ${seconds(waitedNanos)}; the limit is ${seconds(blockingReadLimitNanos)}`,
+      `${describeQuestion(started, started.engine)} ${done ? "was" : "has been"} blocked for ${seconds(waitedNanos)}; the limit is ${seconds(blockingReadLimitNanos)}`,
     );
   }
 
-  /** A blocking read without a match has to wait for one. None can come behind the newest view. */
+  /**
+   * Reports a blocking read that returned empty without blocking. That is allowed only if it starts beyond
+   * the newest view.
+   */
   function checkWaited({ started }: OpenRead, nowNanos: Nanos): void {
     const newest = reference.view()?.viewId ?? 0;
     if (started.direction !== "nextBlock" || viewOf(highOf(started.seqnum)) > newest) return;
     violations.report(
       "L2",
       nowNanos,
-      `${describeQuestion(started, started.engine)} is answered that there is none, and has not waited for one`,
+      `${describeQuestion(started, started.engine)} returned no record without waiting for one`,
     );
   }
 
@@ -105,18 +118,18 @@ export function createLivenessChecks(
     violations.report(
       "L2",
       nowNanos,
-      `${describeQuestion(started, started.engine)} ${done ? "returns" : "has not returned"} ${seconds(sinceNanos)} after the index of engine ${read.blockedAt} shows a match`,
+      `${describeQuestion(started, started.engine)} ${done ? "returned" : "has not returned"} ${seconds(sinceNanos)} after the index of engine ${read.blockedAt} had a match`,
     );
   }
 
-  /** Whether the worker that began an operation still waits for it. One that died does not. */
+  /** Whether the worker that began an operation is still waiting for it. A crashed worker is not. */
   function isAwaited(process: Address, operation: OperationId): boolean {
     const worker = inspected().simulation.stateOf(process) as WorkerState | undefined;
     if (worker === undefined) return false;
     return oldestFirst(worker.open).some(({ measured }) => measured === operation);
   }
 
-  /** Whether the engine that was asked for a read still knows of it. One that has booted since does not. */
+  /** Whether the read's engine still tracks it. An engine that has restarted does not. */
   function isKnown({ started }: OpenRead): boolean {
     const { simulation, engines } = inspected();
     const engine = simulation.stateOf(engines[started.engine - 1]!) as EngineState | undefined;
@@ -125,7 +138,7 @@ export function createLivenessChecks(
 
   return {
     aborted({ role, node, reason }, nowNanos) {
-      violations.report("L1", nowNanos, `${role} ${node} gives up: ${reason}`);
+      violations.report("L1", nowNanos, `${role} ${node} aborted: ${reason}`);
     },
 
     readBlocked({ engine, origin, op }, nowNanos) {
@@ -164,7 +177,7 @@ export function createLivenessChecks(
         violations.report(
           "L1",
           nowNanos,
-          `${name} of ${who}, begun at ${seconds(startNanos)}, has no result`,
+          `${name} on ${who} started at ${seconds(startNanos)} and never completed`,
         );
       }
       for (const read of open.all()) {
@@ -176,7 +189,7 @@ export function createLivenessChecks(
     },
   };
 
-  /** What the index that a read waits in has to offer by now. */
+  /** Returns the record that now matches a blocked read in the index where it waits, if any. */
   function matchIn({ started, blockedAt }: OpenRead): Seqnum | undefined {
     const newest = reference.view();
     if (newest === undefined) return undefined;
@@ -186,6 +199,6 @@ export function createLivenessChecks(
   }
 }
 
-/** Generous bounds for a cluster under load; a test of a quiet one sets its own. */
+/** Default limits, generous enough for a loaded cluster. Tests of an idle cluster set tighter ones. */
 export const STUCK_NANOS: Nanos = SECOND;
 export const PROMPT_NANOS: Nanos = SECOND / 10;

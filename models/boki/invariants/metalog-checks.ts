@@ -1,13 +1,13 @@
 /**
- * The metalog: A1 to A5 and M1.
+ * Checks the metalog (A1 to A5 and M1).
  *
- * Everything rests on one decision per cut that everybody shares. A cut must continue the cuts before it (A2), order only
- * what is safe on all storage nodes (A3), be alone on its way to the backups (A5), reach a quorum of them before it has any
- * effect (A4), and be the same wherever it is applied (A1). What the primary decides by, progress reports and
- * acknowledgements, may only grow (M1).
+ * All nodes must agree on every cut. A cut must be the same wherever it is applied (A1), continue from the
+ * previous cuts (A2), order only records that all their storage replicas hold (A3), reach a quorum before it
+ * takes effect (A4), and be the only uncommitted cut (A5). The progress and acknowledgements that the primary
+ * has recorded never decrease (M1).
  *
- * A3 looks into the storage nodes, as their reports may be what is wrong. A4 and A5 count what backups have really applied,
- * as acknowledgements may be.
+ * A3 inspects the storage nodes directly, because their reports may be wrong. For the same reason, A4 and A5
+ * count the entries that backups have applied, not their acknowledgements.
  */
 
 import { has } from "../../../sim/structures/in-flight.ts";
@@ -23,20 +23,26 @@ import { viewOfLog } from "./reference.ts";
 
 type Of<Kind> = Extract<Observation, { kind: Kind }>;
 
-/** The newest entries are kept whole; of older ones a hash, for the node that is that far behind. */
+/**
+ * The checker keeps this many of the newest entries in full. For older ones it keeps a hash, to check nodes
+ * that lag further.
+ */
 const WHOLE_ENTRIES = 512;
 
 interface MetalogRecord {
   readonly made: Map<number, CutEntry>;
   readonly hashes: number[];
   madeCount: number;
-  /** By backup: the position before which it has applied every entry. */
+  /** For each backup, the position before which it has applied every entry. */
   readonly held: Map<NodeId, number>;
-  /** Before this position every entry is held by a quorum, or by everybody as the end of the view says. */
+  /** Every entry before this position is held by a quorum or is part of the sealed log. */
   committed: number;
-  /** The position behind the newest entry that orders records. */
+  /** The position after the newest cut. */
   madeCuts: number;
-  /** By shard and storage node, and by backup: what the primary has taken in. */
+  /**
+   * The progress (by shard and storage node) and the acknowledgements (by backup) that the primary has
+   * recorded.
+   */
   readonly progress: Map<number, number>;
   readonly acknowledged: Map<NodeId, number>;
 }
@@ -44,10 +50,10 @@ interface MetalogRecord {
 export interface MetalogChecks {
   progressTaken(observation: Of<"progressTaken">, nowNanos: Nanos): void;
   acknowledgementTaken(observation: Of<"acknowledgementTaken">, nowNanos: Nanos): void;
-  /** To be called before the reference orders the entry. */
+  /** Must be called before the reference model applies the entry. */
   cutMade(observation: Of<"cutMade">, nowNanos: Nanos): void;
   applied(observation: Of<"applied">, nowNanos: Nanos): void;
-  /** The end of a log is published. */
+  /** Called when a log's final position is published. */
   ended(final: FinalLog): void;
 }
 
@@ -77,17 +83,17 @@ export function createMetalogChecks({ reference, violations, inspected }: CheckC
     const name = nameOf(entry);
     const fail = (message: string) => violations.report("A2", nowNanos, `${name} ${message}`);
     if (entry.position !== metalog.madeCount)
-      fail(`has position ${entry.position}; ${metalog.madeCount} is next`);
+      fail(`has position ${entry.position}; expected ${metalog.madeCount}`);
     if (entry.startSeqnum !== log.records.length)
       fail(
-        `starts at seqnum position ${entry.startSeqnum}; earlier entries order ${log.records.length} records`,
+        `starts at seqnum position ${entry.startSeqnum}, but earlier entries order ${log.records.length} records`,
       );
     view.engines.forEach((engine, shard) => {
       const ordered = log.shards.get(engine)?.ordered ?? 0;
       const start = vectorAt(entry.starts, shard);
       if (start !== ordered)
         fail(
-          `starts the shard of engine ${engine} at ${start}; earlier entries order ${ordered} of its records`,
+          `starts the shard of engine ${engine} at ${start}, but earlier entries order ${ordered} of its records`,
         );
     });
     let running = entry.startSeqnum;
@@ -95,12 +101,12 @@ export function createMetalogChecks({ reference, violations, inspected }: CheckC
       const delta = entry.deltas[i]!;
       if (!(delta > 0)) fail(`orders ${delta} records of the shard of engine ${view.engines[shard]!}`);
       if (entry.firsts[i] !== running)
-        fail(`puts engine ${view.engines[shard]!} first at ${entry.firsts[i]}, not at ${running}`);
+        fail(`starts the records of engine ${view.engines[shard]!} at position ${entry.firsts[i]}; expected ${running}`);
       running += delta;
     });
     const isEmpty = entry.total <= 0 && entry.trim === undefined;
     if (running - entry.startSeqnum !== entry.total || isEmpty)
-      fail(`counts ${entry.total} records; its shards have ${running - entry.startSeqnum}`);
+      fail(`has a total of ${entry.total} records, and its shards add up to ${running - entry.startSeqnum}; the two must be equal and positive`);
   }
 
   function checkStored(entry: CutEntry, view: View, nowNanos: Nanos): void {
@@ -112,7 +118,8 @@ export function createMetalogChecks({ reference, violations, inspected }: CheckC
       const ordered = log.shards.get(engine)?.positions;
       for (const storage of view.storageSets[shard]!) {
         const state = simulation.stateOf(storages[storage - 1]!) as StorageState | undefined;
-        // One that has failed since it said what it holds has done its part: the others hold the records.
+        // A node that crashed after it reported is not at fault, and the other replicas still hold the
+        // records.
         if (state === undefined || !isMember(view, "storages", storage, state.session.birth)) continue;
         const held = state.logs.get(entry.logspace)?.unordered;
         for (let counter = start; counter < start + entry.deltas[i]!; counter++) {
@@ -132,7 +139,7 @@ export function createMetalogChecks({ reference, violations, inspected }: CheckC
   return {
     ended({ logspace, final }) {
       const metalog = metalogOf(logspace);
-      // What the seal dropped never was; a sequencer that holds it may have applied it all the same.
+      // Entries that the seal dropped are not part of the log, even if a sequencer has applied them.
       for (let position = final; position < metalog.madeCount; position++) metalog.made.delete(position);
       metalog.madeCount = Math.min(metalog.madeCount, final);
       metalog.madeCuts = Math.min(metalog.madeCuts, final);
@@ -147,7 +154,7 @@ export function createMetalogChecks({ reference, violations, inspected }: CheckC
         violations.report(
           "M1",
           nowNanos,
-          `the primary of log ${logspace} sets what storage node ${storage} holds of engine ${engine} from ${before} back to ${count} records`,
+          `the primary of log ${logspace} lowered the progress of storage node ${storage} for engine ${engine} from ${before} to ${count} records`,
         );
       }
       progress.set(key, count);
@@ -160,7 +167,7 @@ export function createMetalogChecks({ reference, violations, inspected }: CheckC
         violations.report(
           "M1",
           nowNanos,
-          `the primary of log ${logspace} sets what sequencer ${backup} has acknowledged from ${before} back to ${position}`,
+          `the primary of log ${logspace} lowered the acknowledged position of sequencer ${backup} from ${before} to ${position}`,
         );
       }
       acknowledged.set(backup, position);
@@ -176,7 +183,7 @@ export function createMetalogChecks({ reference, violations, inspected }: CheckC
         violations.report(
           "A5",
           nowNanos,
-          `${nameOf(entry)} is made while a quorum holds only the entries before ${known} of ${metalog.madeCuts}`,
+          `${nameOf(entry)} was created while only ${known} of the first ${metalog.madeCuts} entries were committed`,
         );
       }
       const position = metalog.madeCount++;
@@ -194,9 +201,9 @@ export function createMetalogChecks({ reference, violations, inspected }: CheckC
       const made = metalog.made.get(entry.position);
       const who = role === "backup" ? `backup ${node}` : `the ${role} of node ${node}`;
       if (entry.position >= metalog.madeCount) {
-        // Of an entry behind the end of its log S1 speaks.
+        // S1 covers entries at or after the final position.
         if (reference.log(entry.logspace).final !== undefined) return;
-        violations.report("A1", nowNanos, `${who} applies ${nameOf(entry)}, which the primary never made`);
+        violations.report("A1", nowNanos, `${who} applied ${nameOf(entry)}, which the primary never created`);
         return;
       }
       const same =
@@ -206,7 +213,7 @@ export function createMetalogChecks({ reference, violations, inspected }: CheckC
         violations.report(
           "A1",
           nowNanos,
-          `${who} applies ${nameOf(entry)} as ${describe(entry)}, while the primary made it as ${others}`,
+          `${who} applied ${nameOf(entry)} as ${describe(entry)}, but the primary created it as ${others}`,
         );
       }
       if (role === "backup") {
@@ -219,18 +226,21 @@ export function createMetalogChecks({ reference, violations, inspected }: CheckC
       violations.report(
         "A4",
         nowNanos,
-        `${who} applies ${nameOf(entry)}, while ${holders(metalog, entry.position)} of ${view.metalogReplicas} sequencers hold it`,
+        `${who} applied ${nameOf(entry)} while only ${holders(metalog, entry.position)} of ${view.metalogReplicas} sequencers held it`,
       );
     },
   };
 }
 
-/** A backup has applied an entry. Committed is what the primary and as many backups as make a majority hold. */
+/**
+ * Records that a backup has applied an entry. An entry is committed once a majority, including the primary,
+ * holds it.
+ */
 function hold(metalog: MetalogRecord, backup: NodeId, position: number, view: View): void {
   if (position !== (metalog.held.get(backup) ?? 0)) return;
   metalog.held.set(backup, position + 1);
   const descending = [...metalog.held.values()].sort((a, b) => b - a);
-  // A seal may have committed more than that already.
+  // A seal may already have committed further entries.
   const counted = descending[Math.floor(view.metalogReplicas / 2) - 1] ?? 0;
   metalog.committed = Math.max(metalog.committed, counted);
 }
@@ -255,7 +265,10 @@ function sameEntry(a: CutEntry, b: CutEntry): boolean {
   return hashOf(a) === hashOf(b) && JSON.stringify(a) === JSON.stringify(b);
 }
 
-/** Over all that orders records; the starts of shards without any are left out. */
+/**
+ * Hashes the fields that determine the order of records. The starts of shards without new records are
+ * omitted.
+ */
 function hashOf(entry: CutEntry): number {
   let hash = mixed(entry.position, entry.startSeqnum);
   for (let i = 0; i < entry.shards.length; i++) {

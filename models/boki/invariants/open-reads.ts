@@ -1,10 +1,13 @@
-/** Reads under way, as the checks of reads and of liveness follow them. */
+/** Tracks the reads in flight, for the read and liveness checks. */
 
 import type { Nanos } from "../../../sim/units.ts";
 import type { MetalogProgress, NodeId } from "../protocol/identifiers.ts";
 import type { Observation } from "../protocol/observations.ts";
 
-/** How far a call has seen the log: by its own appends, and by reads, its parent's included. */
+/**
+ * The metalog progress that a call must have: from its appends (`own`) and its reads (`read`), including
+ * those of its parent.
+ */
 export interface Session {
   own: MetalogProgress;
   read: MetalogProgress;
@@ -14,9 +17,9 @@ type Of<Kind> = Extract<Observation, { kind: Kind }>;
 
 export interface OpenRead {
   readonly started: Of<"readStarted">;
-  /** What the call had seen when the read started. */
+  /** The call's progress when the read started. */
   readonly session: Session;
-  /** For a blocking read without a match: the engine whose index it waits in, and since when. */
+  /** For a blocked read, the engine at whose index it waits, and the time at which it blocked. */
   blockedAt: NodeId | undefined;
   blockedNanos: Nanos;
 }
@@ -24,13 +27,13 @@ export interface OpenRead {
 export interface OpenReads {
   add(started: Of<"readStarted">, session: Readonly<Session>): void;
   get(engine: NodeId, op: number): OpenRead | undefined;
-  /** Takes a read out; undefined if it is not under way. */
+  /** Removes and returns a read, or returns undefined if it is not in flight. */
   take(engine: NodeId, op: number): OpenRead | undefined;
   all(): Iterable<OpenRead>;
 }
 
 export function createOpenReads(): OpenReads {
-  /** By engine, then by the engine's number of the operation. */
+  /** By engine, then by the engine's operation number. */
   const byEngine: (Map<number, OpenRead> | undefined)[] = [];
   return {
     add(started, { own, read }) {

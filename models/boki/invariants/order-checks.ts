@@ -1,9 +1,9 @@
 /**
- * The order: O1 to O3.
+ * Checks the order of records (O1 to O3).
  *
- * From the same entries every node works out the same seqnums on its own (O1). The order they give is the one in which each
- * engine issued its appends (O2), and agrees with real time within a LogBook: what was acknowledged before an append was
- * issued is in front of it (O3).
+ * Every node derives the same seqnums from the same entries (O1). Each engine's appends are ordered as they
+ * were issued (O2). Within a LogBook the order agrees with real time: an append is ordered after every append
+ * that was acknowledged before it was issued (O3).
  */
 
 import type { Nanos } from "../../../sim/units.ts";
@@ -16,14 +16,16 @@ type Of<Kind> = Extract<Observation, { kind: Kind }>;
 
 export interface OrderChecks {
   appendIssued(observation: Of<"appendIssued">, nowNanos: Nanos): void;
-  /** A cut gave a record its place. */
+  /** Called when a cut assigns a record its position. */
   placed(nowNanos: Nanos, ...of: Parameters<EachOrdered>): void;
   ordered(observation: Of<"ordered">, nowNanos: Nanos): void;
   appendDone(observation: Of<"appendDone">, nowNanos: Nanos): void;
 }
 
 export function createOrderChecks({ reference, violations }: CheckContext): OrderChecks {
-  /** By role, by logspace and node, by engine: the counter of the record that comes next there. */
+  /**
+   * The counter of the next record that each node should order, by role, then logspace and node, then engine.
+   */
   const next = new Map<string, Map<number, Map<number, number>>>();
 
   function nextOf(role: string, node: number, logspace: number): Map<number, number> {
@@ -52,7 +54,7 @@ export function createOrderChecks({ reference, violations }: CheckContext): Orde
         violations.report(
           "O3",
           nowNanos,
-          `${describeRecord(record)} is issued after ${formatSeqnum(floor)} was acknowledged, but was given ${formatSeqnum(seqnum)} in front of it`,
+          `${describeRecord(record)} was issued after ${formatSeqnum(floor)} was acknowledged, but has the earlier seqnum ${formatSeqnum(seqnum)}`,
         );
       }
     },
@@ -63,7 +65,7 @@ export function createOrderChecks({ reference, violations }: CheckContext): Orde
         violations.report(
           "O1",
           nowNanos,
-          `record ${counter} of engine ${shard.engine} is ordered as ${seqnum}, and was before as ${formatSeqnum(join(log.logspace, before))}`,
+          `record ${counter} of engine ${shard.engine} was ordered twice, as ${formatSeqnum(join(log.logspace, before))} and as ${seqnum}`,
         );
       }
       if (issued === undefined) return;
@@ -72,14 +74,14 @@ export function createOrderChecks({ reference, violations }: CheckContext): Orde
         violations.report(
           "O2",
           nowNanos,
-          `${describeRecord(record)} was issued as number ${number} of its engine, but is ordered as ${seqnum} behind number ${shard.lastNumber}`,
+          `${describeRecord(record)} was its engine's append number ${number}, but was ordered as ${seqnum}, after number ${shard.lastNumber}`,
         );
       }
       if (floor > join(log.logspace, position)) {
         violations.report(
           "O3",
           nowNanos,
-          `${describeRecord(record)} was issued after ${formatSeqnum(floor)} was acknowledged, but is ordered as ${seqnum} in front of it`,
+          `${describeRecord(record)} was issued after ${formatSeqnum(floor)} was acknowledged, but has the earlier seqnum ${seqnum}`,
         );
       }
     },
@@ -90,11 +92,11 @@ export function createOrderChecks({ reference, violations }: CheckContext): Orde
       const counter = positionOf(localid);
       const position = reference.shard(log, engine).positions[counter];
       if (position !== positionOf(seqnum)) {
-        const expected = position === undefined ? "no place yet" : formatSeqnum(join(log.logspace, position));
+        const expected = position === undefined ? "none, because it is not ordered yet" : formatSeqnum(join(log.logspace, position));
         violations.report(
           "O1",
           nowNanos,
-          `the ${role} of node ${node} gives record ${counter} of engine ${engine} ${formatSeqnum(seqnum)}; it has ${expected}`,
+          `the ${role} of node ${node} assigned seqnum ${formatSeqnum(seqnum)} to record ${counter} of engine ${engine}; expected ${expected}`,
         );
       }
       const counters = nextOf(role, node, log.logspace);
@@ -103,7 +105,7 @@ export function createOrderChecks({ reference, violations }: CheckContext): Orde
         violations.report(
           "O1",
           nowNanos,
-          `the ${role} of node ${node} orders record ${counter} of engine ${engine}; ${due} is next`,
+          `the ${role} of node ${node} ordered record ${counter} of engine ${engine}; expected record ${due} next`,
         );
       }
       counters.set(engine, counter + 1);
@@ -118,7 +120,7 @@ export function createOrderChecks({ reference, violations }: CheckContext): Orde
         violations.report(
           "O1",
           nowNanos,
-          `${describeRecord(record)} is acknowledged with ${formatSeqnum(seqnum)}, where ${describeRecord(placed)} is`,
+          `${describeRecord(record)} was acknowledged with seqnum ${formatSeqnum(seqnum)}, where the log has ${describeRecord(placed)}`,
         );
         return;
       }

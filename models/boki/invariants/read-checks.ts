@@ -1,15 +1,17 @@
 /**
- * Reads and sessions: R1 to R6, T1 and X1.
+ * Checks read results and session guarantees (R1 to R6, T1 and X1).
  *
- * A read names the metalog position it reflects, and its answer must be the reference's as of that position (R1; R5 where
- * several views have a part in it) and of its own LogBook (R6). What has been given up by then is not shown (T1). A call is a session: it sees its own appends (R2), never less than it has seen (R3), and its
- * children begin there (R4). Aux data is a hint, but a hint for the record it comes with (X1).
+ * A read returns the metalog position that it reflects. Its result must equal the reference model's at that
+ * position (R1, or R5 across views), belong to its LogBook (R6), and exclude records trimmed by then (T1).
+ * Each call is a session with read-your-writes (R2) and monotonic reads (R3), and a nested call inherits its
+ * parent's progress (R4). Auxiliary data must have been set for the record that it is returned with (X1).
  *
- * What a call has seen is taken from what it was given, not from the progress that came with it, as that may be what is
- * wrong: a record it appended or read shows it the log up to the entry that ordered the record.
+ * The checker derives a call's progress from the records that the call received, because the progress that
+ * the engine reports may be wrong. A call that has appended or read a record has seen the log up to the entry
+ * that ordered it.
  *
- * The order of operations is the engine's: an operation that starts there after another is done follows it, also when the
- * function issued both at once.
+ * Operations are ordered as the engine sees them. An operation that starts there after another has completed
+ * follows it, even if the function issued both concurrently.
  */
 
 import type { Nanos } from "../../../sim/units.ts";
@@ -35,7 +37,7 @@ type Of<Kind> = Extract<Observation, { kind: Kind }>;
 const NOTHING_SEEN: Readonly<Session> = { own: 0, read: 0 };
 
 export interface ReadChecks {
-  /** The session of a call, as it is now. */
+  /** Returns a call's current session. */
   session(call: CallId): Readonly<Session>;
   callStarted(observation: Of<"callStarted">, nowNanos: Nanos): void;
   callEnded(observation: Of<"callEnded">): void;
@@ -51,13 +53,16 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
 
   const sessionOf = (call: CallId): Readonly<Session> => sessions.get(call) ?? NOTHING_SEEN;
 
-  /** The progress of who has been shown a record. */
+  /** Returns the minimum progress of a call that has seen this record. */
   function shownBy(seqnum: Seqnum): MetalogProgress {
     const log = reference.log(highOf(seqnum));
     return join(log.logspace, entryOf(log, positionOf(seqnum)) + 1);
   }
 
-  /** Whether the returned answer is the reference's; if not, which rule it breaks and what is wrong with it. */
+  /**
+   * Compares a read's result with the reference model. Returns the violated invariant and a description, or
+   * undefined if they agree.
+   */
   function checkAnswer(
     question: Question,
     found: Seqnum | undefined,
@@ -66,19 +71,19 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
     const view = viewOfJoined(progress);
     const logspace = logspaceIn(reference, view, question.logBook);
     if (logspace === undefined || highOf(progress) !== logspace) {
-      return { rule: "R1", wrong: `progress of log ${highOf(progress)}, not ${logspace}` };
+      return { rule: "R1", wrong: `progress in log ${highOf(progress)}; expected log ${logspace}` };
     }
     const position = positionOf(progress);
     const made = reference.log(logspace).ends.length;
     if (position > made) {
-      return { rule: "R1", wrong: `progress ${position}, while only ${made} entries have been made` };
+      return { rule: "R1", wrong: `progress ${position}, but only ${made} entries exist` };
     }
     const expected = answerOf(reference, question, progress);
     if (expected === found) return undefined;
-    const wrong = `${name(found)}; as of metalog position ${position} it is ${name(expected)}`;
+    const wrong = `${name(found)}; at metalog position ${position} the correct result is ${name(expected)}`;
     const bound = boundAt(reference, question, progress);
     if (found !== undefined && found < bound) {
-      return { rule: "T1", wrong: `${wrong}: everything below ${name(bound)} has been given up` };
+      return { rule: "T1", wrong: `${wrong}, because records below ${name(bound)} are trimmed` };
     }
     const crosses = [found, expected].some((seqnum) => seqnum !== undefined && viewOfJoined(seqnum) < view);
     return {
@@ -87,7 +92,10 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
     };
   }
 
-  /** A read that reflects less than `seen` is wrong only if its answer shows it. */
+  /**
+   * Returns the result at progress `seen` if `found` contradicts it. A read from an earlier position is a
+   * violation only if its result is visibly stale.
+   */
   function showsLess(
     question: Question,
     found: Seqnum | undefined,
@@ -112,7 +120,7 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
       violations.report(
         "R4",
         nowNanos,
-        `call ${call} begins on engine ${engine} with progress ${describeProgress(progress)}; its parent has seen ${describeProgress(expected)}`,
+        `call ${call} started on engine ${engine} with progress ${describeProgress(progress)}, but its parent had seen ${describeProgress(expected)}`,
       );
     },
 
@@ -134,13 +142,13 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
 
     readStarted({ call, progress, engine }, nowNanos) {
       const { own, read } = sessionOf(call);
-      const start = `a read of call ${call} on engine ${engine} starts with progress ${describeProgress(progress)}`;
+      const start = `a read of call ${call} on engine ${engine} started with progress ${describeProgress(progress)}`;
       if (progress < own) {
-        const message = `${start}; the call's own appends reach ${describeProgress(own)}`;
+        const message = `${start}, but the call's own appends reach ${describeProgress(own)}`;
         violations.report("R2", nowNanos, message);
       }
       if (progress < read) {
-        violations.report("R3", nowNanos, `${start}; the call has seen ${describeProgress(read)}`);
+        violations.report("R3", nowNanos, `${start}, but the call had already seen ${describeProgress(read)}`);
       }
     },
 
@@ -154,27 +162,27 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
         violations.report(
           "R1",
           nowNanos,
-          `${what()} came with progress ${describeProgress(started.progress)} and returns ${describeProgress(progress)}`,
+          `${what()} started with progress ${describeProgress(started.progress)} but returned the earlier progress ${describeProgress(progress)}`,
         );
       }
       const wrong = checkAnswer(started, found, progress);
-      if (wrong !== undefined) violations.report(wrong.rule, nowNanos, `${what()} returns ${wrong.wrong}`);
+      if (wrong !== undefined) violations.report(wrong.rule, nowNanos, `${what()} returned ${wrong.wrong}`);
 
       if (record !== undefined && record.logBook !== logBook) {
-        violations.report("R6", nowNanos, `${what()} returns ${describeRecord(record)}`);
+        violations.report("R6", nowNanos, `${what()} returned ${describeRecord(record)}, which belongs to another LogBook`);
       }
       if (record !== undefined && tag !== TAG_ALL && !record.tags.includes(tag)) {
-        violations.report("R1", nowNanos, `${what()} returns ${describeRecord(record)}, without the tag`);
+        violations.report("R1", nowNanos, `${what()} returned ${describeRecord(record)}, which lacks the tag`);
       }
 
-      // A right answer as of a position that includes what the call has seen shows all of it.
+      // A correct result at or beyond the call's progress cannot violate R2 or R3.
       if (wrong !== undefined || progress < session.own || progress < session.read) {
         const appended = showsLess(started, found, session.own);
         if (appended !== undefined) {
           violations.report(
             "R2",
             nowNanos,
-            `${what()} returns ${name(found)}; with the call's own appends it is ${name(appended)}`,
+            `${what()} returned ${name(found)}; given the call's own appends, expected ${name(appended)}`,
           );
         }
         const before = showsLess(started, found, session.read);
@@ -182,7 +190,7 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
           violations.report(
             "R3",
             nowNanos,
-            `${what()} returns ${name(found)}; by what the call has seen it is ${name(before)}`,
+            `${what()} returned ${name(found)}; given the call's earlier reads, expected ${name(before)}`,
           );
         }
       }
@@ -191,7 +199,7 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
         violations.report(
           "X1",
           nowNanos,
-          `${what()} returns aux data ${aux.data} with ${formatSeqnum(seqnum)}, for which it was not set`,
+          `${what()} returned auxiliary data ${aux.data}, which was never set for ${formatSeqnum(seqnum)}`,
         );
       }
 

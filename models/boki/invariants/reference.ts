@@ -1,14 +1,15 @@
 /**
- * The reference: what the log ought to be, worked out from what engines issued, what primaries decided and how the controller
- * ended views, by the rules on paper and not by the code of the roles. The checkers hold every node's view of the log
- * against it.
+ * The reference model: the correct contents of the log, against which the checkers compare every node. It is
+ * derived from the appends that engines issue, the cuts that primaries make and the final positions that the
+ * controller publishes. It implements the paper's rules independently of the roles' code.
  *
- * It learns of a record when an engine issues it, of its place when the primary makes the cut that orders it (shards in
- * the engine-list order, then by localid), and of the end of a log when the end of its view is published: what lies behind
- * the final position never was. Of each log it keeps the records by position, where each metalog entry ends, and the positions
- * per LogBook and tag. A LogBook is the logs that hold it, view after view; so any read can be answered as of any progress.
+ * A record is added when an engine issues it, and gets its position when the primary makes the cut that
+ * orders it (by shard in engine-list order, then by localid). When a view is finalized, everything at or
+ * after a log's final position is rolled back. For each physical log, the model keeps the records by
+ * position, the end of each metalog entry, and the positions of each LogBook and tag. A LogBook is the
+ * concatenation of its physical logs across views, so the model can answer any read at any metalog progress.
  *
- * A run has a record for each append, so what is kept per record is a reference and a few numbers.
+ * The model keeps every record of the run, so it stores only a pointer and a few numbers for each.
  */
 
 import { append, at, type IntList, intList, lowerBound } from "../../../sim/structures/int-list.ts";
@@ -31,22 +32,22 @@ import {
 import type { FinalLog, LogRecord, ReadDirection } from "../protocol/messages.ts";
 import { logspaceOfLogBook, type View } from "../protocol/view.ts";
 
-/** A record that has been issued and has no place yet. */
+/** A record that has been issued but not yet ordered. */
 export interface Issued {
   readonly record: LogRecord;
-  /** Numbers the records of a shard in the order they were issued. */
+  /** The record's index in the order in which its shard's records were issued. */
   readonly number: number;
-  /** The highest seqnum acknowledged in its LogBook by then; -1: none. */
+  /** The highest seqnum acknowledged in the record's LogBook when it was issued, or -1. */
   readonly floor: Seqnum;
 }
 
 export interface ShardReference {
   readonly engine: NodeId;
   readonly unordered: Map<number, Issued>;
-  /** By the counter in the localid: the position in the log. */
+  /** Each record's position in the log, by the counter in its localid. */
   readonly positions: (number | undefined)[];
   issued: number;
-  /** How many records cuts have ordered, and the number of the last one. */
+  /** The number of records that cuts have ordered. `lastNumber` is the issue number of the latest one. */
   ordered: number;
   lastNumber: number;
 }
@@ -60,19 +61,19 @@ export interface LogReference {
   readonly logspace: LogspaceId;
   readonly shards: Map<NodeId, ShardReference>;
   readonly books: Map<LogBookId, BookReference>;
-  /** By position. Undefined where a cut ordered what was never issued. */
+  /** The records by position. An element is undefined if a cut ordered a record that was never issued. */
   readonly records: (LogRecord | undefined)[];
-  /** By position: 1 when its append has been acknowledged. */
+  /** By position: 1 if the record's append has been acknowledged. */
   readonly acknowledged: number[];
-  /** By metalog position: the position behind the last record of the entry. */
+  /** For each metalog entry, the position after its last record. */
   readonly ends: number[];
-  /** The metalog position behind the last entry, once the view has ended. */
+  /** The final metalog position, once the view is finalized. */
   final: number | undefined;
 }
 
-/** From when on, and below which seqnum, a LogBook or one of its tags is given up. */
+/** A trim of a LogBook or of one of its tags. */
 export interface TrimReference {
-  /** Behind the trim's entry: an answer that shows as much shows nothing below the bound. */
+  /** The progress after the trim's entry. A read at or beyond it returns nothing below `bound`. */
   readonly progress: MetalogProgress;
   readonly tag: Tag;
   readonly bound: Seqnum;
@@ -81,24 +82,30 @@ export interface TrimReference {
 export interface Reference {
   readonly logs: Map<LogspaceId, LogReference>;
   readonly views: ReadonlyMap<ViewId, View>;
-  /** The newest view that any node has heard of. */
+  /** Returns the newest view that any node has installed. */
   view(): View | undefined;
   learnView(view: View): void;
   log(logspace: LogspaceId): LogReference;
   shard(log: LogReference, engine: NodeId): ShardReference;
   recordAt(seqnum: Seqnum): LogRecord | undefined;
   issue(logspace: LogspaceId, record: LogRecord): Issued;
-  /** Orders what an entry orders, and tells of each record in order. */
+  /** Applies an entry, and calls `each` for every record that it orders, in order. */
   order(entry: CutEntry, view: View, each: EachOrdered): void;
-  /** Ends a log: takes back what lies behind the final position, and tells of each such record. */
+  /**
+   * Finalizes a log: rolls back the entries from the final position on, and calls `each` for every record
+   * that they ordered.
+   */
   end(final: FinalLog, each: (record: LogRecord) => void): void;
-  /** The highest seqnum acknowledged in a LogBook; -1: none. */
+  /** Returns the highest seqnum acknowledged in a LogBook, or -1. */
   acknowledgedIn(logBook: LogBookId): Seqnum;
   acknowledge(seqnum: Seqnum): void;
   trims(logBook: LogBookId): readonly TrimReference[];
 }
 
-/** `issued` is undefined for a record that nobody issued; `before` is an earlier position of the same record. */
+/**
+ * A callback for an ordered record. `issued` is undefined if no engine issued it. `before` is its earlier
+ * position, if it was already ordered.
+ */
 export type EachOrdered = (
   log: LogReference,
   shard: ShardReference,
@@ -165,7 +172,7 @@ export function createReference(): Reference {
     }
   }
 
-  /** Takes the newest record of a log out again. */
+  /** Rolls back the newest record of a log. */
   function takeBack(of: LogReference, each: (record: LogRecord) => void): void {
     const position = of.records.length - 1;
     const record = of.records.pop();
@@ -182,7 +189,7 @@ export function createReference(): Reference {
   }
 
   function addTrim(of: LogReference, entry: CutEntry, trim: Trim): void {
-    // What the index shows when it comes to the entry: nothing behind it is given up, whatever was asked for.
+    // A trim never removes records that are ordered after it, whatever bound it requests.
     const shown = join(of.logspace, of.records.length);
     const trimmed = trims.get(trim.logBook) ?? [];
     trims.set(trim.logBook, trimmed);
@@ -266,13 +273,13 @@ export function createReference(): Reference {
   };
 }
 
-/** How many records the entries before a metalog position order. */
+/** Returns the number of records that the entries before a metalog position order. */
 export function endBefore(log: LogReference, metalogPosition: number): number {
   if (metalogPosition <= 0) return 0;
   return log.ends[Math.min(metalogPosition, log.ends.length) - 1] ?? 0;
 }
 
-/** The metalog position of the entry that ordered the record at a position. */
+/** Returns the metalog position of the entry that ordered the record at `position` (binary search). */
 export function entryOf(log: LogReference, position: number): number {
   const { ends } = log;
   let [low, high] = [0, ends.length];
@@ -284,7 +291,7 @@ export function entryOf(log: LogReference, position: number): number {
   return low;
 }
 
-/** What a read asks for, as the checkers need it. */
+/** The parameters of a read that determine its result. */
 export interface Question {
   readonly direction: ReadDirection;
   readonly logBook: LogBookId;
@@ -292,7 +299,9 @@ export interface Question {
   readonly seqnum: Seqnum;
 }
 
-/** The seqnum that answers a question on the first `end` records of one log; undefined: there is none. */
+/**
+ * Evaluates a read on the first `end` records of one physical log. Returns the matching seqnum, or undefined.
+ */
 function answerIn(log: LogReference, question: Question, end: number): Seqnum | undefined {
   const { direction, logBook, tag, seqnum } = question;
   const book = log.books.get(logBook);
@@ -311,8 +320,9 @@ function answerIn(log: LogReference, question: Question, end: number): Seqnum | 
 }
 
 /**
- * The seqnum that answers a question as of a progress: on the LogBook's logs of earlier views, which are complete, and on what
- * the log of the progress's view had shown by then; without what had been given up. undefined: there is none.
+ * Returns the correct result of a read at a metalog progress, or undefined if no record matches. It searches
+ * the LogBook's complete logs of earlier views and the current view's log up to `progress`, excluding trimmed
+ * records.
  */
 export function answerOf(
   reference: Reference,
@@ -352,7 +362,7 @@ function answerInView(
   return answerIn(log, question, end);
 }
 
-/** Below which seqnum the records that a question asks for are given up, as of a progress. */
+/** Returns the trim bound that applies to a read at a metalog progress. */
 export function boundAt(reference: Reference, { logBook, tag }: Question, progress: MetalogProgress): Seqnum {
   let bound = 0;
   for (const trim of reference.trims(logBook)) {
@@ -363,23 +373,23 @@ export function boundAt(reference: Reference, { logBook, tag }: Question, progre
   return bound;
 }
 
-/** Whether a record may have been collected: some trim of the whole LogBook reaches beyond it. */
+/** Whether a trim of the whole LogBook covers the record, so that storage nodes may have deleted it. */
 export function isGivenUp(reference: Reference, logBook: LogBookId, seqnum: Seqnum): boolean {
   return reference.trims(logBook).some(({ tag, bound }) => tag === TAG_ALL && seqnum < bound);
 }
 
-/** The log that holds a LogBook in a view; undefined as long as the view is not known. */
+/** Returns the physical log of a LogBook in a view, or undefined if the view is not known yet. */
 export function logspaceIn(reference: Reference, viewId: ViewId, logBook: LogBookId): LogspaceId | undefined {
   const view = reference.views.get(viewId);
   return view && logspaceOfLogBook(view, logBook);
 }
 
-/** The view of a log; known before anything is appended to it. */
+/** Returns a log's view, which is always known before the first append to the log. */
 export function viewOfLog(reference: Reference, logspace: LogspaceId): View | undefined {
   return reference.views.get(viewOf(logspace));
 }
 
-/** Whether two records are the same in everything an application can see, and in their localid. */
+/** Whether two records have the same localid and the same application-visible fields. */
 export function sameRecord(a: LogRecord | undefined, b: LogRecord | undefined): boolean {
   if (a === b) return true;
   if (a === undefined || b === undefined) return false;
@@ -399,7 +409,7 @@ export function describeRecord(record: LogRecord | undefined): string {
   return `record ${positionOf(localid)} of engine ${highOf(localid)} (LogBook ${logBook}, tags [${tags.join(", ")}], data ${data})`;
 }
 
-/** "1.2003 s": for messages. */
+/** Formats a time for messages, as in "1.200300 s". */
 export function seconds(timeNanos: number): string {
   return `${(timeNanos / 1e9).toFixed(6)} s`;
 }

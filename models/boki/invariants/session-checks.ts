@@ -1,17 +1,19 @@
 /**
- * What function code sees: H1 to H3, and what O3 and T1 promise it.
+ * Black-box checks of the results that function code receives (H1 to H3, O3 and T1).
  *
- * The only witness is the worker: which operations functions began, and what they were given, by LogBook, seqnum, tags, data
- * and time. Nothing is taken from an engine, a progress or the reference, so these checks stand beside the others and hold
- * whatever the roles say of themselves.
+ * These checks use only the workers' observations: the operations that functions begin and the results that
+ * they get. They use no engine state, metalog progress or reference model, so they hold even if the roles
+ * misreport their own state.
  *
- * What holds follows from two facts. Seqnums put the records of a LogBook into one order, which agrees with real time. And a
- * read reflects a prefix of that order, no shorter than any that its call, its callers and its finished nested calls have been
- * shown: the newest record that any of them has met is enough to know how much they have been shown. So a record that anybody
- * has met must not be missing from an answer that reaches beyond it, nor from one of a call that was shown as much.
+ * They follow from two facts. First, seqnums give each LogBook a total order that agrees with real time.
+ * Second, a read reflects a prefix of that order, at least as long as any that its call, its callers or its
+ * completed nested calls have seen. The newest record that any of those calls has seen identifies that
+ * prefix. A read must therefore not skip a known record that precedes its result, or one that lies within the
+ * prefix that its call has seen.
  *
- * Operations that a function asked for at once follow only what it had been given before it asked. Of those whose outcome
- * nobody knows, an append may be met by somebody and a trim excuses what it may have given up.
+ * Operations that a function issues concurrently are ordered only after the results that it had before it
+ * issued them. If an operation's outcome is unknown, an append may still appear in the log, and a trim may
+ * explain missing records.
  */
 
 import type { Nanos } from "../../../sim/units.ts";
@@ -30,40 +32,46 @@ import type { CheckContext } from "./context.ts";
 type Of<Kind> = Extract<Observation, { kind: Kind }>;
 
 export interface SessionChecks {
-  /** Takes what workers report (../worker-observations.ts), and which calls have ended; everything else is passed over. */
+  /**
+   * Processes the workers' observations (client/worker-observations.ts) and the ends of calls. Other
+   * observations are ignored.
+   */
   observe(observation: Observation, nowNanos: Nanos): void;
 }
 
-/** An append that some function began. */
+/** An append that a function has begun. */
 interface Append {
   readonly logBook: LogBookId;
   readonly tags: readonly Tag[];
-  /** The newest record of the LogBook that anybody had met by then. */
+  /** The newest record of the LogBook that any call had seen when the append began. */
   readonly floor: Seqnum;
-  /** Where its record is, once anybody has met it. */
+  /** The record's seqnum, once any call has seen it. */
   seqnum: Seqnum;
   discarded: boolean;
-  /** The program gave its data to several appends, so a record does not tell of which it is. */
+  /** Whether several appends have this payload id, so that a record cannot be attributed to one of them. */
   ambiguous: boolean;
 }
 
-/** What is known of a LogBook: by anybody, as records were met. */
+/** Everything that any call has observed of one LogBook. */
 interface Book {
   newest: Seqnum;
-  /** Ascending seqnums of the records met, by tag; tag 0 has them all. */
+  /** The seqnums of the observed records by tag, in ascending order. Tag 0 lists all of them. */
   readonly met: Map<Tag, Seqnum[]>;
-  /** Below which seqnum trims, begun by anybody, may have given up records. */
+  /** By tag, the highest bound of any trim that has begun. Records below it may be missing. */
   readonly mayBeGone: Map<Tag, Seqnum>;
 }
 
-/** What a function has been shown; replaced and never changed, so that it can be shared. */
+/** The part of the log that a call has seen. It is immutable, so that sessions can share it. */
 interface Shown {
   readonly newest: Seqnum;
-  /** Below which seqnum the records that it knew of are given up, by the tag of its trim. */
+  /** By tag, the bound below which the call knows that records are trimmed. */
   readonly gone: ReadonlyMap<Tag, Seqnum>;
 }
 
-/** A call that runs. What it was shown before its current request bounds all operations of that. */
+/**
+ * A running call. All operations of its current request are checked against `before`, which is what it had
+ * seen before that request.
+ */
 interface Session {
   readonly call: CallId;
   request: number;
@@ -78,9 +86,9 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
   const appends = new Map<number, Append>();
   const dataAt = new Map<Seqnum, number>();
   const books = new Map<LogBookId, Book>();
-  /** Of the calls that run. */
+  /** The sessions of the running calls. */
   const sessions = new Map<CallId, Session>();
-  /** What nested calls begin with, and after that have been shown, until their callers go on. */
+  /** What each nested call has inherited and seen so far. An entry is kept until the caller resumes. */
   const nested = new Map<CallId, Shown>();
 
   function bookOf(logBook: LogBookId): Book {
@@ -92,7 +100,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     return book;
   }
 
-  /** The session of a call as of a request: with a new one, all that has returned has become what it follows. */
+  /** Returns a call's session. When a new request begins, all results received so far become its `before`. */
   function sessionOf({ call, request }: { call: CallId; request: number }): Session {
     let session = sessions.get(call);
     if (session === undefined) {
@@ -113,7 +121,10 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     if (nested.has(session.call)) nested.set(session.call, merged);
   }
 
-  /** Somebody meets the record of an append. */
+  /**
+   * Records that a call has seen an append's record at `seqnum`, and checks that against earlier
+   * observations.
+   */
   function meet(append: Append, data: number, seqnum: Seqnum, nowNanos: Nanos, who: () => string): void {
     const { logBook, tags, floor, ambiguous } = append;
     const other = dataAt.get(seqnum);
@@ -122,7 +133,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
       violations.report(
         "H1",
         nowNanos,
-        `${who()} the record of append ${data} at ${formatSeqnum(seqnum)}, where that of append ${other} was met before`,
+        `${who()} the record of append ${data} at ${formatSeqnum(seqnum)}, where the record of append ${other} was seen earlier`,
       );
       return;
     }
@@ -130,7 +141,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
       violations.report(
         "H1",
         nowNanos,
-        `${who()} the record of append ${data} at ${formatSeqnum(seqnum)}; it was met at ${formatSeqnum(append.seqnum)} before`,
+        `${who()} the record of append ${data} at ${formatSeqnum(seqnum)}, but it was seen earlier at ${formatSeqnum(append.seqnum)}`,
       );
       return;
     }
@@ -138,7 +149,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
       violations.report(
         "O3",
         nowNanos,
-        `${who()} the record of append ${data} at ${formatSeqnum(seqnum)}, which was begun when ${formatSeqnum(floor)} of LogBook ${logBook} had been met`,
+        `${who()} the record of append ${data} at ${formatSeqnum(seqnum)}, but ${formatSeqnum(floor)} of LogBook ${logBook} was seen before that append began`,
       );
     }
     append.seqnum = seqnum;
@@ -153,7 +164,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     }
   }
 
-  /** The record that an answer passes over: in front of it, not given up by anybody, and met by somebody. */
+  /** Returns a record that the read skipped although some call has seen it and no trim covers it. */
   function passedOver(
     { logBook, op, tag, asked }: Of<"readReturned">,
     found: Seqnum | undefined,
@@ -165,14 +176,15 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     const gone = boundOf(book.mayBeGone, tag);
     if (isForwards(op)) {
       const first = met[lowerBound(met, Math.max(asked, gone))];
-      // An answer reflects all records in front of it, so what it passes over need not have been shown to its call.
+      // A result reflects all records before it, so a skipped record counts even if this call has not seen
+      // it.
       return first !== undefined && first < (found ?? newest + 1) ? first : undefined;
     }
     const last = met[lowerBound(met, Math.min(asked, newest) + 1) - 1];
     return last !== undefined && last >= gone && (found === undefined || last > found) ? last : undefined;
   }
 
-  /** A record that a read returned, held against what was appended and what was asked. */
+  /** Checks a returned record against its append and against the read's parameters. */
   function checkRecord(observation: Of<"readReturned">, before: Shown, nowNanos: Nanos): void {
     const { logBook, op, tag, asked, seqnum, record } = observation;
     const who = () => describe(observation);
@@ -182,7 +194,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     }
     const append = appends.get(record.data);
     if (append === undefined || append.logBook !== logBook) {
-      const where = append === undefined ? "no function has begun" : `was begun in LogBook ${append.logBook}`;
+      const where = append === undefined ? "no function has begun" : `was made in LogBook ${append.logBook}`;
       violations.report(
         "H1",
         nowNanos,
@@ -192,7 +204,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
       violations.report(
         "H1",
         nowNanos,
-        `${who()} the record of append ${record.data} with tags [${record.tags.join(", ")}]; it was begun with [${append.tags.join(", ")}]`,
+        `${who()} the record of append ${record.data} with tags [${record.tags.join(", ")}], but it was appended with [${append.tags.join(", ")}]`,
       );
     } else if (append.discarded && !append.ambiguous) {
       violations.report("H1", nowNanos, `${who()} the record of append ${record.data}, which was discarded`);
@@ -203,18 +215,18 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
       violations.report(
         "H3",
         nowNanos,
-        `${who()} ${formatSeqnum(seqnum)}, on the wrong side of what was asked`,
+        `${who()} ${formatSeqnum(seqnum)}, which is on the wrong side of the requested seqnum`,
       );
     }
     if (tag !== TAG_ALL && !record.tags.includes(tag)) {
-      violations.report("H3", nowNanos, `${who()} ${formatSeqnum(seqnum)}, without the tag`);
+      violations.report("H3", nowNanos, `${who()} ${formatSeqnum(seqnum)}, which lacks the tag`);
     }
     const gone = boundOf(before.gone, tag);
     if (seqnum < gone) {
       violations.report(
         "T1",
         nowNanos,
-        `${who()} ${formatSeqnum(seqnum)}; the call had given up everything below ${formatSeqnum(gone)}`,
+        `${who()} ${formatSeqnum(seqnum)}, but the call had trimmed everything below ${formatSeqnum(gone)}`,
       );
     }
   }
@@ -236,7 +248,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     const session = sessionOf(observation);
     if (outcome === "ok") {
       const { newest } = session.before;
-      meet(append, data, seqnum, nowNanos, () => `an append of call ${observation.call} returns, with`);
+      meet(append, data, seqnum, nowNanos, () => `an append of call ${observation.call} placed`);
       show(session, { newest: Math.max(newest, seqnum), gone: NOTHING_SHOWN.gone });
       return;
     }
@@ -246,7 +258,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     violations.report(
       "H1",
       nowNanos,
-      `append ${data} of call ${observation.call} is discarded, and its record was met at ${formatSeqnum(append.seqnum)}`,
+      `append ${data} of call ${observation.call} was discarded, but its record was seen at ${formatSeqnum(append.seqnum)}`,
     );
   }
 
@@ -258,7 +270,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
       violations.report(
         "T1",
         nowNanos,
-        `${describe(observation)} that its record is given up; nobody trimmed`,
+        `${describe(observation)} "trimmed", but no call has trimmed the LogBook`,
       );
     }
     if (outcome !== "ok" && outcome !== "empty") return;
@@ -267,11 +279,11 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     const missing = passedOver(observation, found, before.newest);
     if (missing !== undefined) {
       const wasShown = missing <= before.newest;
-      const why = wasShown ? `the call had been shown ${formatSeqnum(before.newest)}` : "it had been met";
+      const why = wasShown ? `this call had already seen ${formatSeqnum(before.newest)}` : "a call had already seen that record";
       violations.report(
         wasShown ? "H2" : "H3",
         nowNanos,
-        `${describe(observation)} ${found === undefined ? "nothing" : formatSeqnum(found)} and passes over ${formatSeqnum(missing)}; ${why}`,
+        `${describe(observation)} ${found === undefined ? "nothing" : formatSeqnum(found)} and skipped ${formatSeqnum(missing)}; ${why}`,
       );
     }
     if (found !== undefined && found > session.shown.newest) {
@@ -288,7 +300,8 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     const { outcome, tag, seqnum } = observation;
     const session = sessionOf(observation);
     if (outcome !== "ok") return;
-    // What came to the log meanwhile may be spared: only of what the call had been shown it knows that it is gone.
+    // Records appended concurrently may be ordered after the trim, so only those that the call had seen are
+    // certainly trimmed.
     const { newest } = session.before;
     show(session, { newest, gone: new Map([[tag, Math.min(seqnum, newest + 1)]]) });
   }
@@ -337,12 +350,12 @@ function mergedOf(one: Shown, other: Shown): Shown {
   return { newest, gone };
 }
 
-/** Below which seqnum readers of a tag find nothing, by trims of all tags and of theirs. */
+/** Returns the trim bound for reads of a tag: the higher of the LogBook's bound and the tag's bound. */
 function boundOf(bounds: ReadonlyMap<Tag, Seqnum>, tag: Tag): Seqnum {
   return Math.max(bounds.get(TAG_ALL) ?? 0, bounds.get(tag) ?? 0);
 }
 
-/** Keeps a list ascending; most records are met in their order. */
+/** Inserts into a sorted list. It searches from the end, because most records are seen in order. */
 function insert(list: Seqnum[], seqnum: Seqnum): void {
   let at = list.length;
   while (at > 0 && list[at - 1]! > seqnum) at--;
@@ -350,7 +363,7 @@ function insert(list: Seqnum[], seqnum: Seqnum): void {
   else if (list[at - 1] !== seqnum) list.splice(at, 0, seqnum);
 }
 
-/** The index of the first element that is not below the bound. */
+/** Returns the index of the first element that is at least `bound` (binary search). */
 function lowerBound(list: readonly Seqnum[], bound: Seqnum): number {
   let [low, high] = [0, list.length];
   while (low < high) {
@@ -361,7 +374,7 @@ function lowerBound(list: readonly Seqnum[], bound: Seqnum): number {
   return low;
 }
 
-/** Tags are a set: the function may name one twice. */
+/** Compares tags as sets, because a function may repeat a tag. */
 function sameTags(asked: readonly Tag[], found: readonly Tag[]): boolean {
   return asked.every((tag) => found.includes(tag)) && found.every((tag) => asked.includes(tag));
 }
@@ -373,5 +386,5 @@ function isForwards(op: Of<"readReturned">["op"]): boolean {
 function describe({ call, logBook, op, tag, asked }: Of<"readReturned">): string {
   const from = asked === SEQNUM_MAX ? "the end" : formatSeqnum(asked);
   const which = tag === TAG_ALL ? "" : ` with tag ${tag}`;
-  return `${op} of call ${call} from ${from} in LogBook ${logBook}${which} returns`;
+  return `${op} of call ${call} from ${from} in LogBook ${logBook}${which} returned`;
 }

@@ -1,12 +1,12 @@
 /**
- * The ends of views: S1 to S3.
+ * Checks sealing and view changes (S1 to S3).
  *
- * A view has one end, and everybody comes to it: no engine, storage node or index has applied or will apply anything behind
- * the final position (S1), and each stands exactly there when it is through (S2; a sequencer may hold one entry more that
- * the seal dropped). Nodes hear of beginnings, freezes and ends in the order in which they were published, and none takes an
- * append or orders a record in a view that is over for it (S3).
+ * No engine, storage node or index ever applies an entry at or after a log's final position (S1). Every node
+ * finishes a log exactly at that position, except that a sequencer may hold one further entry that the seal
+ * dropped (S2). Nodes see the `new`, `freeze` and `finalize` events in publication order, and no node accepts
+ * an append or orders a record in a view that it has finalized (S3).
  *
- * A process that boots anew reads everything from the start, so each of its lives is followed for itself.
+ * A restarted process reads all events again from the start, so each incarnation is tracked separately.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -19,23 +19,23 @@ import type { CheckContext } from "./context.ts";
 type Of<Kind> = Extract<Observation, { kind: Kind }>;
 type Phase = Of<"viewEvent">["event"]["phase"];
 
-/** What a life of a process has heard last. */
+/** The latest view event that an incarnation of a process has seen. */
 interface Followed {
   readonly boots: number;
   viewId: ViewId;
   phase: Phase;
 }
 
-/** The furthest entry that had an effect in a log: where, and who applied it. */
+/** The highest entry that has taken effect in a log, and the node that applied it. */
 interface Furthest {
   position: number;
   who: string;
 }
 
 export interface ViewChecks {
-  /** Returns whether it is the first anybody hears of the event. */
+  /** Checks the order of a node's view events. Returns true if no node has seen this event before. */
   viewEvent(at: Address, observation: Of<"viewEvent">, nowNanos: Nanos): boolean;
-  /** The end of a log is published. */
+  /** Called when a log's final position is published. */
   logEnded(final: FinalLog, nowNanos: Nanos): void;
   applied(observation: Of<"applied">, nowNanos: Nanos): void;
   ended(at: Address, observation: Of<"ended">, nowNanos: Nanos): void;
@@ -65,7 +65,7 @@ export function createViewChecks({ reference, violations, inspected }: CheckCont
         violations.report(
           "S3",
           nowNanos,
-          `${role} ${node} hears of ${event.phase} of view ${viewId}; the last it heard of is ${last}`,
+          `${role} ${node} saw event ${event.phase} of view ${viewId} out of order; its previous event was ${last}`,
         );
       }
       followed.set(at, { boots, viewId, phase: event.phase });
@@ -81,7 +81,7 @@ export function createViewChecks({ reference, violations, inspected }: CheckCont
       violations.report(
         "S1",
         nowNanos,
-        `log ${logspace} ends before position ${final}, but ${reached.who} has applied entry ${reached.position}`,
+        `log ${logspace} has final position ${final}, but ${reached.who} has applied entry ${reached.position}`,
       );
     },
 
@@ -94,7 +94,7 @@ export function createViewChecks({ reference, violations, inspected }: CheckCont
         violations.report(
           "S1",
           nowNanos,
-          `${who} applies entry ${position} of log ${logspace}, which has ended before position ${final}`,
+          `${who} applied entry ${position} of log ${logspace}, whose final position is ${final}`,
         );
       }
       const reached = furthest.get(logspace);
@@ -112,7 +112,7 @@ export function createViewChecks({ reference, violations, inspected }: CheckCont
       violations.report(
         "S2",
         nowNanos,
-        `the ${role} of node ${node} ends log ${logspace} at position ${position}; the final position is ${final}`,
+        `the ${role} of node ${node} finished log ${logspace} at position ${position}, but the final position is ${final}`,
       );
     },
 
@@ -123,7 +123,7 @@ export function createViewChecks({ reference, violations, inspected }: CheckCont
       violations.report(
         "S3",
         nowNanos,
-        `engine ${engine} takes record ${positionOf(record.localid)} into view ${viewId}, after ${last.phase} of view ${last.viewId}`,
+        `engine ${engine} appended record ${positionOf(record.localid)} in view ${viewId} after event ${last.phase} of view ${last.viewId}`,
       );
     },
   };

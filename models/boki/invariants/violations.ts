@@ -1,43 +1,45 @@
-/** The invariants of docs/models/boki.md, "Invariants", and what each says in a line. */
+/** The one-line description of each invariant (docs/models/boki.md, "Invariants"). */
 
 import type { Reporter } from "../../system/invariants.ts";
 
 export const INVARIANTS = {
   A1: "any two applied metalog entries with the same position are equal",
-  A2: "each cut begins where the cuts before it end, and orders at least one record",
-  A3: "a cut orders only records that every storage node of their shard holds without a gap",
-  A4: "an entry has an effect only once a quorum of sequencers holds it",
-  A5: "a cut is made only when the one before it is held by a quorum",
+  A2: "each cut starts where the previous cut ended, and orders at least one record",
+  A3: "a cut orders only records that are in the gap-free prefix of every storage replica of their shard",
+  A4: "a metalog entry takes effect only after a quorum of sequencers holds it",
+  A5: "the primary makes a cut only after a quorum holds the previous cut",
   M1: "progress and acknowledgements at the primary never regress",
-  S1: "nothing behind the end of a log ever takes effect",
-  S2: "every node of a view ends at the final position",
-  S3: "nodes follow the views in order, and nothing is appended or ordered in a view that has ended",
-  O1: "every node gives every record the same seqnum, each record and each seqnum once",
-  O2: "appends of one engine are ordered as they were issued",
-  O3: "an append issued after another of its LogBook was acknowledged is ordered behind it",
-  D1: "an acknowledged record is readable, unchanged, from every storage node that was to keep it and has not failed",
-  D2: "an append has one outcome, and one record at most: none when it was discarded",
-  D3: "an ordered record that left memory is in the database",
-  I1: "an index at a metalog position holds the records of all entries before it and no others",
-  I2: "the positions in every vector of an index ascend",
-  R1: "a read shows the log as of the position it returns, which is not before the one it came with",
-  R2: "a call sees its own appends",
-  R3: "a call never sees less than it has seen",
-  R4: "a child call begins with what its parent has seen",
-  R5: "a read over several views finds what one log of all of them would",
-  R6: "a read shows only records of its LogBook",
-  H1: "a function is shown only what was appended to its LogBook, unchanged, each record at one seqnum",
-  H2: "a call is shown no less than it, its callers and its nested calls have been shown",
-  H3: "a read is answered with a record on its side and with its tag, and passes over none that has been met",
-  L1: "every operation completes, and no process gives up",
+  S1: "no entry at or after a log's final position ever takes effect",
+  S2: "every node of a view finishes each log at its final position",
+  S3: "nodes see view events in order, and nothing is appended or ordered in a finalized view",
+  O1: "all nodes assign a record the same seqnum, and records and seqnums correspond one to one",
+  O2: "the appends of one engine are ordered as they were issued",
+  O3: "an append is ordered after every append to its LogBook that was acknowledged before it was issued",
+  D1: "an acknowledged record is readable, unchanged, from every storage replica that has not failed",
+  D2: "an append has one outcome and at most one record, and a discarded append has no record",
+  D3: "an ordered record that was evicted from memory is in the database",
+  I1: "an index at a metalog position holds exactly the records of the entries before that position",
+  I2: "the positions in every vector of an index are strictly increasing",
+  R1: "a read reflects the log at the metalog position that it returns, which is at least the caller's progress",
+  R2: "a call sees its own appends (read-your-writes)",
+  R3: "a call never sees an older state of the log than it has already seen (monotonic reads)",
+  R4: "a nested call sees everything that its parent has seen",
+  R5: "a read across views returns the same result as a read of their concatenated logs",
+  R6: "a read returns only records of its own LogBook",
+  H1: "a function sees only records that were appended to its LogBook, unchanged and each at one seqnum",
+  H2: "a call sees at least what it, its callers and its completed nested calls have seen",
+  H3: "a read returns a record with the requested tag and direction, and skips no record that any call has seen",
+  L1: "every operation completes, and no process aborts",
   L2: "a blocking read returns within its limit, and promptly when there is a match",
-  T1: "what has been given up is not shown, and nothing else is missing",
-  X1: "aux data read with a record was set for that record",
+  T1: "reads return no trimmed record, and a trim removes no other record",
+  X1: "auxiliary data returned with a record was set for that record",
 } as const;
 
 export type InvariantName = keyof typeof INVARIANTS;
 
-/** What a run is faulted for: a broken invariant, a state that the author of a role held to be impossible, or a role that gives up. */
+/**
+ * The reasons for which a run can fail: a violated invariant, an uncaught exception, or a node that aborts.
+ */
 export type LogFailure = InvariantName | "exception" | "abort";
 
 export type Violations = Reporter<InvariantName>;

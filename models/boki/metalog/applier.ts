@@ -1,11 +1,12 @@
 /**
- * The applier: the part that primary, backups, producers, storages and indexes have in common. It takes the entries of one
- * metalog in any order and applies them in the only right one (docs/models/boki.md, "Applying the metalog").
+ * The metalog applier, shared by backups, producers, storage nodes and indexes. It accepts the entries of one
+ * metalog in any order and applies them in metalog order (docs/models/boki.md, "Applying the metalog").
  *
- * A full applier applies entry n after entry n-1 and no other. A lite applier is sent only the entries that order records
- * of the shards it cares for, so it cannot count entries; it applies one when each of its shards stands where the entry
- * says the shard starts. That works because every entry names the starts of all shards. Over an entry that orders nothing, a
- * trim, it moves like over one that orders nothing of its shards.
+ * A full applier applies entry n only after entry n-1. A lite applier receives only the entries that order
+ * records of the shards that it follows, so it cannot rely on consecutive positions. It applies an entry when
+ * its progress in each of its shards equals the entry's start for that shard. This works because every entry
+ * lists the starts of all shards. A trim orders no records, so a lite applier treats it like a cut of other
+ * shards.
  */
 
 import type { LogspaceId } from "../protocol/identifiers.ts";
@@ -16,18 +17,18 @@ import { indexInEntry, type MetalogEntry, vectorAt } from "./entry.ts";
 export interface ApplierState {
   readonly logspace: LogspaceId;
   readonly mode: "full" | "lite";
-  /** Lite: positions in the engine list of the shards it cares for, ascending. */
+  /** The shards that a lite applier follows, as ascending positions in the engine list. */
   readonly interested: readonly number[];
   readonly mutation: number;
   /** Set only by the mutation and the defect `liteIgnoresTrim`: the applier drops trims without advancing. */
   readonly ignoresTrims: boolean;
-  /** The next metalog position to apply; a lite applier has passed over what it was not sent. */
+  /** The next metalog position to apply. A lite applier skips the positions that it was not sent. */
   metalogPosition: number;
-  /** Records ordered so far, as far as this applier knows. */
+  /** The number of records ordered by all entries before `metalogPosition`. */
   seqnumPosition: number;
-  /** Lite, parallel to `interested`: records of the shard ordered so far. */
+  /** The number of ordered records in each shard of `interested`. */
   readonly progress: number[];
-  /** Entries that arrived ahead of one they need, by position. */
+  /** Entries that arrived out of order and cannot be applied yet, by position. */
   readonly early: Map<number, MetalogEntry>;
 }
 
@@ -54,7 +55,8 @@ export function createApplier(
 }
 
 /**
- * Takes an entry in, and calls `apply` for each entry whose turn has come, in order. A duplicate changes nothing.
+ * Accepts an entry and calls `apply`, in order, for every entry that can now be applied. Duplicates are
+ * ignored.
  */
 export function provide(
   state: ApplierState,
@@ -76,20 +78,23 @@ export function provide(
   }
 }
 
-/** How an applier stands to the end of its log after the end has been taken in. */
+/** An applier's position relative to the log's final position, after it has applied the sealed tail. */
 export type FinalStanding =
-  /** It was there already. */
+  /** It was already at the final position. */
   | "there"
-  /** The tail brought it there. */
+  /** The tail brought it to the final position. */
   | "reached"
-  /** It holds one entry that the seal dropped; only a sequencer may. */
+  /** It holds one entry that the seal dropped. Only a sequencer may be in this state. */
   | "oneAhead"
-  /** It lacks entries that the tail does not have. */
+  /** It lacks entries that are older than the tail. */
   | "behind"
-  /** It applied what never became part of the log. */
+  /** It has applied further entries that are not part of the sealed log. */
   | "tooFarAhead";
 
-/** Takes in how the log ends: applies what is missing from the tail, and says whether that sufficed. */
+/**
+ * Applies the missing entries from the sealed tail, and returns the applier's position relative to the final
+ * position.
+ */
 export function finish(
   state: ApplierState,
   log: FinalLog,
@@ -101,7 +106,7 @@ export function finish(
   if (state.metalogPosition > final) {
     return state.metalogPosition === final + 1 ? "oneAhead" : "tooFarAhead";
   }
-  // What came early and was not sealed never became part of the log.
+  // Buffered entries at or after the final position are not part of the log.
   for (const position of [...state.early.keys()]) if (position >= final) state.early.delete(position);
   for (const entry of tail) if (entry.position < final) provide(state, entry, apply);
   if (state.metalogPosition < final) return "behind";
@@ -136,7 +141,7 @@ function earliest(state: ApplierState): MetalogEntry {
   return first!;
 }
 
-/** Seqnum position of the first record that an entry orders for the shard at index `at` of its shards. */
+/** Returns the seqnum position of the first record that an entry orders for the shard `entry.shards[at]`. */
 export function firstPosition(state: ApplierState, entry: MetalogEntry, at: number): number {
   let first = entry.firsts[at]!;
   if (state.mutation === Mutation.runningOnlyInterested) first = firstAmongOwnShards(state, entry, at);

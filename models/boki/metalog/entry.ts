@@ -1,40 +1,52 @@
 /**
- * The metalog's entries: what the primary sequencer decides and everybody applies (docs/models/boki.md, "The metalog").
+ * Metalog entries, which the primary sequencer creates and all other roles apply (docs/models/boki.md, "The
+ * metalog").
  *
- * A cut says, for each shard, which run of its records is ordered next. The order inside a cut is fixed by rule: shards in
- * the engine-list order of the view, then by localid. So an entry of a few numbers orders any number of records, and every
- * node computes the same seqnums from it without asking.
+ * A cut states how many further records of each shard are ordered. Within a cut, records are ordered by their
+ * shard's position in the view's engine list, and then by localid. A few numbers therefore order any number
+ * of records, and every node derives the same seqnums without coordination.
  */
 
 import type { LogBookId, LogspaceId, NodeId, Seqnum, Tag } from "../protocol/identifiers.ts";
 
-/** One value per shard, by position in the engine list; see `vectorAt`. A new version shares the chunks that did not change. */
+/**
+ * A progress vector: one value per shard, by position in the engine list. It is stored in chunks, so that an
+ * updated copy shares the unchanged ones. Read it with `vectorAt`.
+ */
 export type ShardVector = readonly (readonly number[])[];
 
 export interface CutEntry {
   readonly kind: "newLogs";
   readonly logspace: LogspaceId;
-  /** Position in the metalog, from 0. */
+  /** The entry's position in the metalog, starting at 0. */
   readonly position: number;
-  /** Seqnum position of the first record it orders. */
+  /** The seqnum position of the first record that the entry orders. */
   readonly startSeqnum: number;
-  /** Records of each shard ordered by earlier entries: makes an entry self-contained for who skips entries. */
+  /**
+   * The number of each shard's records that earlier entries ordered. This lets lite appliers skip entries.
+   */
   readonly starts: ShardVector;
-  /** Shards with new records, ascending; the others have a delta of 0. */
+  /** The shards that have new records, in ascending order. */
   readonly shards: readonly number[];
-  /** Parallel to `shards`: how many records. */
+  /** The number of new records of each shard in `shards`. */
   readonly deltas: readonly number[];
-  /** Parallel to `shards`: seqnum position of the shard's first record in this cut. */
+  /** The seqnum position of the first new record of each shard in `shards`. */
   readonly firsts: readonly number[];
-  /** Sum of the deltas; above 0 unless the entry is a trim. */
+  /** The sum of the deltas. It is positive unless the entry is a trim. */
   readonly total: number;
-  /** Shards in the view, for the size on the wire: the real entry carries all starts and deltas. */
+  /**
+   * The number of shards in the view. It determines the size on the wire, because the real entry carries
+   * every start and delta.
+   */
   readonly shardCount: number;
-  /** An entry that orders no record but says from where on a LogBook, or one tag of it, is still wanted. */
+  /** Set if the entry is a trim, which orders no records. */
   readonly trim: Trim | undefined;
 }
 
-/** Records of the LogBook below `seqnum` are no longer wanted: all of them (tag 0), or as far as the tag goes. */
+/**
+ * Trims a LogBook below `seqnum`. Tag 0 trims all records; any other tag hides them only from reads of that
+ * tag.
+ */
 export interface Trim {
   readonly engine: NodeId;
   readonly op: number;
@@ -57,7 +69,7 @@ export function vectorAt(vector: ShardVector, shard: number): number {
   return vector[shard >> CHUNK_BITS]![shard & (CHUNK - 1)]!;
 }
 
-/** The vector with `deltas` added at `shards`; copies the chunks it touches. */
+/** Returns the vector with `deltas` added at `shards`. Only the affected chunks are copied. */
 export function vectorPlus(
   vector: ShardVector,
   shards: readonly number[],
@@ -76,7 +88,7 @@ export function vectorPlus(
   return next;
 }
 
-/** Where a shard stands among an entry's shards with new records, or -1. */
+/** Returns the index of a shard in `entry.shards`, or -1 (binary search). */
 export function indexInEntry(entry: CutEntry, shard: number): number {
   const { shards } = entry;
   let [low, high] = [0, shards.length];
@@ -88,7 +100,9 @@ export function indexInEntry(entry: CutEntry, shard: number): number {
   return shards[low] === shard ? low : -1;
 }
 
-/** Builds the entry that orders `deltas` records of `shards` (ascending) next. */
+/**
+ * Builds the entry that orders the next `deltas[i]` records of each `shards[i]`. `shards` must be ascending.
+ */
 export function cutEntry(
   logspace: LogspaceId,
   position: number,
@@ -121,8 +135,8 @@ export function cutEntry(
 }
 
 /**
- * Size of an entry on the wire: a fixed part and, per shard, a start and a delta as varints of 4 and 1 bytes.
- * Source: the serialised entry of the release, "tens of bytes, two varints an engine" (docs/models/boki.md, "Sizes").
+ * Returns an entry's size on the wire: a fixed part, plus a 4-byte start and a 1-byte delta (varints) per
+ * shard. This follows the released code's serialization (docs/models/boki.md, "Sizes").
  */
 export function entryBytes(entry: MetalogEntry): number {
   return 20 + 5 * entry.shardCount;

@@ -1,26 +1,30 @@
 /**
- * The newest entries of a metalog, as a sequencer keeps them: for seal reports, for backups that lost one, and for nodes that
- * lack some (docs/models/boki-recovery.md, "Catching up"). Older ones are dropped a chunk at a time.
+ * A sequencer's sliding window of the newest metalog entries. It serves seal reports, retransmission to
+ * backups and catch-up requests (docs/models/boki-recovery.md, "Catching up"). Old entries are dropped one
+ * chunk at a time.
  */
 
 import type { MetalogEntry } from "./entry.ts";
 
 export interface MetalogWindow {
-  /** By position divided by the length of a chunk: entries in order. Small chunks, so that a draft copies little. */
+  /**
+   * Entries in order, keyed by floor(position / CHUNK). Chunks are small so that a copy-on-write update
+   * copies little.
+   */
   chunks: Map<number, MetalogEntry[]>;
-  /** Position behind the newest entry. */
+  /** The position after the newest entry. */
   end: number;
 }
 
 const CHUNK = 64;
-/** Some 5 s of cuts every 300 us: longer than it takes to notice that a node is gone. */
+/** Holds about 5 s of cuts at one per 300 us, which is longer than failure detection takes. */
 const CHUNKS_KEPT = 256;
 
 export function metalogWindow(): MetalogWindow {
   return { chunks: new Map(), end: 0 };
 }
 
-/** Adds the entry at the end. */
+/** Appends an entry to the window. */
 export function extend(window: MetalogWindow, entry: MetalogEntry): void {
   const key = Math.floor(entry.position / CHUNK);
   const chunk = window.chunks.get(key);
@@ -38,7 +42,7 @@ export function entryAt(window: MetalogWindow, position: number): MetalogEntry |
   return window.chunks.get(Math.floor(position / CHUNK))?.[position % CHUNK];
 }
 
-/** The entries from one position to before another, as far as they are still here and without a gap. */
+/** Returns the entries in [from, end), stopping at the first one that the window does not hold. */
 export function slice(window: MetalogWindow, from: number, end: number): MetalogEntry[] {
   const entries: MetalogEntry[] = [];
   for (let position = Math.max(0, from); position < end; position++) {
@@ -49,20 +53,17 @@ export function slice(window: MetalogWindow, from: number, end: number): Metalog
   return entries;
 }
 
-/** The newest entries, at most so many, oldest first. */
+/** Returns up to `count` of the newest entries, oldest first. */
 export function newest(window: MetalogWindow, count: number): MetalogEntry[] {
   return slice(window, window.end - count, window.end);
 }
 
-/** How many entries from a position on are cuts, and not trims. */
+/** Counts the cuts at or after `position`. Trims are not counted. */
 export function cutsFrom(window: MetalogWindow, position: number): number {
   return slice(window, position, window.end).filter(({ trim }) => trim === undefined).length;
 }
 
-/**
- * Takes the entries away that the end of the view has dropped: nobody else will ever apply them, so it is as if they had never
- * been made.
- */
+/** Removes the entries at or after `final`. The seal dropped them, so no other node will ever apply them. */
 export function dropBehind(window: MetalogWindow, final: number): void {
   while (window.end > final) {
     window.end--;
@@ -70,7 +71,7 @@ export function dropBehind(window: MetalogWindow, final: number): void {
   }
 }
 
-/** The position of the oldest entry that is still here. */
+/** Returns the position of the oldest entry in the window. */
 export function oldest(window: MetalogWindow): number {
   const first = window.chunks.keys().next();
   return first.done === true ? window.end : first.value * CHUNK;

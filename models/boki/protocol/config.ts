@@ -1,6 +1,6 @@
 /**
- * The configuration of a Boki deployment, as plain numbers. Every flag of the released system is declared here; the
- * defaults are the released flags, and scenarios set the values of the published experiments.
+ * The settings of a Boki deployment. Every flag of the released code is declared here with its released
+ * default. The shipped scenarios set the values that the paper's experiments used.
  */
 
 import { type Bytes, MEBIBYTE, MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
@@ -19,42 +19,42 @@ import {
   type ValuesOf,
 } from "../../system/settings.ts";
 
-/** Numbers of sequencers are part of a log space of 10 bits, those of other nodes have 16. */
+/** A sequencer id takes 10 bits of a logspace id. Other node ids have 16 bits. */
 const SEQUENCERS_MAX = 1_023;
 const NODES_MAX = 65_535;
 
-/** A worker's number has 14 bits. */
+/** A worker id has 14 bits. */
 const WORKERS_MAX = 16_383;
-const PUBLISHED = "the published deployment";
+const PUBLISHED = "the paper's deployment";
 
-/** How many processes of each role there are; each runs on a host of its own. */
+/** The number of processes of each role. Each node runs on a dedicated host. */
 export const CLUSTER_SETTINGS = {
-  engines: count(8, "LogBook engines, each with function workers on its host.", {
+  engines: count(8, "Number of LogBook engines. Each has function workers on its host.", {
     source: PUBLISHED,
     min: 1,
     max: NODES_MAX,
   }),
-  storages: count(3, "Storage nodes.", { source: PUBLISHED, min: 1, max: NODES_MAX }),
+  storages: count(3, "Number of storage nodes.", { source: PUBLISHED, min: 1, max: NODES_MAX }),
   sequencers: count(
     3,
-    "Sequencers: one is the primary of each physical log, others hold copies of its metalog.",
+    "Number of sequencers. Each physical log has one as its primary, and others replicate its metalog.",
     { source: PUBLISHED, min: 1, max: SEQUENCERS_MAX },
   ),
-  spareEngines: count(0, "Engines beyond those of a view; one takes the place of an engine that fails.", {
+  spareEngines: count(0, "Number of spare engines outside the view. A spare replaces an engine that fails.", {
     max: 1_024,
   }),
-  spareStorages: count(0, "Storage nodes beyond those of a view.", { max: 1_024 }),
-  spareSequencers: count(0, "Sequencers beyond those of a view.", { max: 1_024 }),
+  spareStorages: count(0, "Number of spare storage nodes outside the view.", { max: 1_024 }),
+  spareSequencers: count(0, "Number of spare sequencers outside the view.", { max: 1_024 }),
   workersPerEngine: count(
     64,
-    "Function workers on the host of each engine: as many calls run there at a time.",
+    "Function workers per engine, which is the number of calls that an engine can run concurrently.",
     {
-      source: "32 of each of the two functions of the queue experiment",
+      source: "32 for each of the two functions in the paper's queue experiment",
       min: 1,
       max: WORKERS_MAX,
     },
   ),
-  coresPerHost: count(CORES_PER_HOST, "Processor cores of each host.", {
+  coresPerHost: count(CORES_PER_HOST, "CPU cores per host.", {
     source: "c5d.2xlarge",
     min: 1,
     max: 1_024,
@@ -66,7 +66,10 @@ export type ClusterConfig = ValuesOf<typeof CLUSTER_SETTINGS>;
 
 export const CLUSTER_DEFAULTS: ClusterConfig = defaultsOf(CLUSTER_SETTINGS);
 
-/** The settings of Boki. Names are those that the models have for them; a scenario says `localCut: 1ms`. */
+/**
+ * Boki's settings. In a scenario, the unit moves from the name to the value: `localCutNanos` is written
+ * `localCut: 1ms`.
+ */
 export const BOKI_SETTINGS = {
   localCutNanos: time(MILLISECOND, "Interval at which a storage node reports its progress.", {
     source: flag("slog_local_cut_interval_us"),
@@ -78,30 +81,30 @@ export const BOKI_SETTINGS = {
   }),
   metalogReplicas: count(
     3,
-    "Copies of a metalog, the primary's counted. With 1 a cut commits at once, and is lost with its primary.",
-    { source: "flag of the controller", min: 1, max: SEQUENCERS_MAX },
+    "Replicas of each metalog, including the primary. With 1, a cut commits immediately, and the metalog is lost if the primary crashes.",
+    { source: "controller flag", min: 1, max: SEQUENCERS_MAX },
   ),
-  userlogReplicas: count(3, "Storage nodes that hold the records of a shard.", {
-    source: "flag of the controller",
+  userlogReplicas: count(3, "Number of storage nodes that store each shard.", {
+    source: "controller flag",
     min: 1,
     max: NODES_MAX,
   }),
-  indexReplicas: count(3, "Engines that index the records of a physical log.", {
-    source: "flag of the controller",
+  indexReplicas: count(3, "Number of engines that index each physical log.", {
+    source: "controller flag",
     min: 1,
     max: NODES_MAX,
   }),
-  physicalLogs: count(1, "Physical logs that the LogBooks are spread over.", {
+  physicalLogs: count(1, "Number of physical logs that the LogBooks are spread over.", {
     source: flag("num_phylogs"),
     min: 1,
     max: SEQUENCERS_MAX,
   }),
-  hashTokens: count(128, "Tokens of the hash ring that maps LogBooks to physical logs.", {
-    source: "default of the release",
+  hashTokens: count(128, "Number of tokens in the hash ring that maps LogBooks to physical logs.", {
+    source: "default of the released code",
     min: 1,
     max: 1_000_000,
   }),
-  sealTailEntries: count(32, "Metalog entries in a seal report.", {
+  sealTailEntries: count(32, "Maximum number of metalog entries in a seal report.", {
     source: flag("slog_num_tail_metalog_entries"),
     min: 1,
   }),
@@ -111,94 +114,95 @@ export const BOKI_SETTINGS = {
   }),
   maxLiveRecords: count(
     65_536,
-    "Records that a storage node keeps in memory for each log before it evicts written ones.",
+    "Records per log that a storage node keeps in memory before it evicts flushed ones.",
     { source: flag("slog_storage_max_live_entries"), min: 1 },
   ),
-  engineCache: onOff(false, "Cache of records on the engines.", { source: "flag of the engine" }),
-  engineCacheBytes: size(1_024 * MEBIBYTE, "Capacity of that cache.", { source: "flag of the engine" }),
+  engineCache: onOff(false, "Enable the record cache on each engine.", { source: "engine flag" }),
+  engineCacheBytes: size(1_024 * MEBIBYTE, "Capacity of each engine's record cache.", { source: "engine flag" }),
   cacheEntriesMax: count(
     1_048_576,
-    "Entries that a cache of an engine or a storage node holds at most, however small; a record and its auxiliary data are two.",
-    { source: "default of the library that the release takes for its caches", min: 1 },
+    "Maximum number of entries in the cache of an engine or storage node, regardless of their size. A record and its auxiliary data count separately.",
+    { source: "default of the cache library that the released code uses", min: 1 },
   ),
-  propagateAuxData: onOff(false, "Send auxiliary data on to the storage nodes of its record.", {
-    source: "flag of the engine",
+  propagateAuxData: onOff(false, "Also send auxiliary data to the storage nodes that hold its record.", {
+    source: "engine flag",
   }),
-  storageAuxCacheBytes: size(1_024 * MEBIBYTE, "Cache of auxiliary data on a storage node.", {
-    source: "flag of the storage node",
+  storageAuxCacheBytes: size(1_024 * MEBIBYTE, "Capacity of each storage node's cache of auxiliary data.", {
+    source: "storage node flag",
   }),
-  databaseCacheBytes: size(1_024 * MEBIBYTE, "Block cache of a storage node's database for each log.", {
-    source: "the release's set-up of RocksDB",
+  databaseCacheBytes: size(1_024 * MEBIBYTE, "Capacity of the database's block cache, per log and storage node.", {
+    source: "RocksDB configuration of the released code",
   }),
-  // Of 16 GiB: those of the aux cache, the block cache and one for everything else are taken.
+  // 16 GiB of memory, minus 4 GiB for auxiliary data, 1 GiB for the block cache and 1 GiB for everything
+  // else.
   pageCacheBytes: size(
     10_240 * MEBIBYTE,
-    "Memory in which the system of a storage node keeps files of the database; reads beyond it go to the disk.",
-    { source: "what the processes of a c5d.2xlarge leave free" },
+    "Operating system page cache for the database files of a storage node. Reads that miss it go to the disk.",
+    { source: "memory that the processes leave free on a c5d.2xlarge" },
   ),
   blockingReadLimitNanos: time(SECOND, "How long a blocking read waits for a record.", {
-    source: "constant of the release",
+    source: "constant in the released code",
     min: 1,
   }),
   engineThreads: ioThreads("an engine"),
   storageThreads: ioThreads("a storage node"),
   sequencerThreads: ioThreads("a sequencer"),
   gatewayThreads: ioThreads("the gateway"),
-  gatewayBalancing: oneOf(["roundRobin", "random"], "Which engine gets a call from outside.", {
-    source: "the experiments; the default of the release is `random`",
+  gatewayBalancing: oneOf(["roundRobin", "random"], "How the gateway chooses the engine for an external call.", {
+    source: "the paper's experiments; the released default is `random`",
   }),
   connectionsPerPeer: count(8, "TCP connections per I/O thread and peer.", {
-    source: "default of the release",
+    source: "default of the released code",
     min: 1,
     max: 1_024,
   }),
-  remoteIndexShare: fraction(0, "Share of reads that ask a remote index even where there is a local one.", {
-    source: "test flag of the release",
+  remoteIndexShare: fraction(0, "Fraction of reads that use a remote index even if the engine has a local one.", {
+    source: "test flag of the released code",
   }),
   zookeeperSessionTimeoutNanos: time(
     4 * SECOND,
-    "Silence after which ZooKeeper gives up a session, at the next tick of its clock: every 2 s, or half of this if that is less.",
+    "ZooKeeper session timeout. A silent session expires at ZooKeeper's next tick. Ticks are 2 s apart, or half the timeout if that is shorter.",
     {
-      source: "the release asks for 2 s, and ZooKeeper grants no less than two ticks of 2 s",
-      // Below this there would be nothing but signs of life, and none in time.
+      source: "the released code requests 2 s, but ZooKeeper's minimum is two ticks of 2 s",
+      // With a shorter timeout, pings would dominate the run and still arrive too late.
       min: MILLISECOND,
     },
   ),
-  // Metalog entries are in memory either way.
+  // The journal covers only records. Metalog entries are always kept in memory.
   journal: onOff(
     false,
-    "Records count only once they are on a disk of each of their storage nodes; off: once those have them in memory.",
-    { source: "later design of the authors" },
+    "Order a record only once it is durable on all its storage nodes. When off, it only has to be in their memory.",
+    { source: "the authors' later design" },
   ),
   repairIntervalNanos: time(
     20 * MILLISECOND,
-    "How often a node looks after what is overdue, and sends or asks again.",
-    { source: "ours: the release sends nothing twice", min: 1 },
+    "Interval at which a node retransmits overdue messages and fetches missing data.",
+    { source: "our choice; the released code never retransmits", min: 1 },
   ),
   readRetryNanos: time(
     50 * MILLISECOND,
-    "A read without a result for this long is asked again, of another node.",
-    { source: "ours: the release waits for ever", min: 1 },
+    "Time after which a read without a result is retried on another node.",
+    { source: "our choice; the released code waits forever", min: 1 },
   ),
   operationTimeoutNanos: time(
     10 * SECOND,
-    "A function stops waiting for an operation of the log after this long, and does not know what became of it.",
-    { source: "ours, longer than it takes to replace a node: the release waits for ever", min: 1 },
+    "Time after which a function stops waiting for a log operation. The operation's outcome is then unknown.",
+    { source: "our choice, longer than replacing a node takes; the released code waits forever", min: 1 },
   ),
   unflushedRecordsMax: count(
     10_000,
-    "A storage node withholds its progress from this many records that the database lacks.",
-    { source: "later design of the authors", min: 1, max: 1e9 },
+    "Back-pressure threshold: a storage node withholds progress reports when more than this many records are unflushed.",
+    { source: "the authors' later design", min: 1, max: 1e9 },
   ),
-  unflushedRecordsTarget: count(1_000, "It reports again when only this many are left.", {
-    source: "later design of the authors",
+  unflushedRecordsTarget: count(1_000, "A storage node under back-pressure resumes progress reports when at most this many records are unflushed.", {
+    source: "the authors' later design",
     max: 1e9,
   }),
   appendBytesMax: size(
     2_496,
-    "The largest append, 8 bytes for each tag counted. Beyond the default a record no longer fits a pipe message and goes by shared memory.",
-    // What the simulated pipes and links still take as one message.
-    { source: "the worker library of the release", min: 1, max: MEBIBYTE },
+    "Maximum size of an append, including 8 bytes per tag. A record larger than the default does not fit in a pipe message and goes through shared memory.",
+    // The maximum is the largest message that the simulated pipes and links carry in one piece.
+    { source: "the released worker library", min: 1, max: MEBIBYTE },
   ),
 };
 
@@ -207,20 +211,20 @@ export type BokiConfig = ValuesOf<typeof BOKI_SETTINGS>;
 /** The defaults of the released flags. */
 export const BOKI_DEFAULTS: BokiConfig = defaultsOf(BOKI_SETTINGS);
 
-/** Delays between hosts, inside an engine's host and of ZooKeeper, and the scheduling of the machines. */
+/** The latencies of the network, the pipes and ZooKeeper, and the hosts' scheduling delays. */
 export const NETWORK_SETTINGS = {
   latency: MACHINES.latency,
   bitsPerSecond: HOST_NETWORK_SETTINGS.bitsPerSecond,
   pipeLatency: times(
     { kind: "constant", value: MICROSECOND },
-    "A crossing of the pipe between a function worker and its engine.",
+    "One-way latency of the pipe between a function worker and its engine.",
     assumed("With the CPU time of both ends, this is near the 3.4 us reported for 1 KiB through a pipe."),
   ),
   zookeeperDelay: times(
     { kind: "lognormal", median: 900 * MICROSECOND, sigma: 0.6 },
-    "A message to or from ZooKeeper. A node is notified of a change, lists what there is and reads what is new: five messages.",
+    "One-way latency of a message to or from ZooKeeper. A change reaches a node after five messages: a notification, then round trips to list and to read.",
     fitted(
-      "In the authors' logs, a view takes 6.6 ms at the median from its publication to its installation.",
+      "In the authors' logs, the median time from publishing a view to installing it is 6.6 ms.",
     ),
   ),
   wakeLatency: MACHINES.wakeLatency,

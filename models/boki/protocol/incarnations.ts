@@ -1,13 +1,15 @@
 /**
- * Which life of each process is registered, by address. Engines, storage nodes and sequencers are few among many function workers, and each change
- * of the directory is a list of its own to whoever has been sent it: in rows, of which it copies one.
+ * A table of each registered process's incarnation, by address. Every change to the directory needs a new
+ * immutable copy, and most addresses belong to function workers, which never register. The table is therefore
+ * split into rows, and an update copies only one row.
  */
 
 import type { Address } from "../../../sim/machine.ts";
 
 /**
- * Names one life of a process: ZooKeeper's number for its first connection after a boot. A view names the lives it counts on,
- * so a node that lost its memory knows that it is not the member it seems to be.
+ * Identifies one run of a process between restarts. ZooKeeper assigns the number at the first connection
+ * after a boot. A view lists its members' incarnations, so a restarted node knows that it is no longer a
+ * member.
  */
 export type Birth = number;
 

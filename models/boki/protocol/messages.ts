@@ -1,6 +1,7 @@
 /**
- * Every message of the simulated stack, by the connection it travels on (docs/models/boki.md, "Messages"). Payloads are sizes and an
- * identity, never bytes. What is immutable once made (records, entries, views) travels by reference.
+ * All messages of the Boki model, grouped by connection (docs/models/boki.md, "Messages"). A payload is a
+ * size and an id, never actual bytes. Immutable values (records, metalog entries and views) are passed by
+ * reference.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -20,31 +21,34 @@ import type {
 import type { Birth, Births } from "./incarnations.ts";
 import type { View } from "./view.ts";
 
-/** A record as it is appended. */
+/** A log record. */
 export interface LogRecord {
   readonly localid: Localid;
   readonly logBook: LogBookId;
   /** A set of non-zero tags. */
   readonly tags: readonly Tag[];
   readonly dataBytes: Bytes;
-  /** Stands for the payload: no two appended payloads have the same. */
+  /** Identifies the payload. Every append has a different value. */
   readonly data: number;
-  /** What a program has written; absent: nothing that anybody reads. */
+  /** The plain data that a program wrote, if readers need it. */
   readonly value?: unknown;
 }
 
-/** Aux data: a cached hint attached to a record. `data` stands for the bytes: what is different has another number, or belongs to another record. */
+/**
+ * Auxiliary data: a best-effort cache entry attached to a record. `data` identifies the contents among the
+ * values set for that record.
+ */
 export interface AuxData {
   readonly data: number;
   readonly sizeBytes: Bytes;
-  /** What a program has put there, plain data, where a number does not hold it. */
+  /** The plain data that a program stored, if `data` is not enough. */
   readonly value?: unknown;
 }
 
-/** Names a function call: address of who issued it * 2^32 + its counter. */
+/** Identifies a function call: the address of the process that issued it * 2^32 + that process's counter. */
 export type CallId = number;
 
-/** What a function is called with: the program a worker runs, and its arguments. */
+/** The input of a function call: the program to run and its arguments. */
 export interface CallInput {
   readonly program: string;
   readonly args: unknown;
@@ -52,7 +56,7 @@ export interface CallInput {
 
 export type ReadDirection = "next" | "prev" | "nextBlock";
 
-/** Function worker to its engine, over a pipe. `client` numbers the worker's operations. */
+/** Function worker to engine, over a pipe. `client` is the worker's number for the operation. */
 export type WorkerToEngine =
   | {
       readonly kind: "append";
@@ -78,7 +82,10 @@ export type WorkerToEngine =
       readonly seqnum: Seqnum;
       readonly aux: AuxData;
     }
-  /** Records of the call's LogBook below `seqnum` are no longer wanted: all of them (tag 0), or as far as the tag goes. */
+  /**
+   * Trims the call's LogBook below `seqnum`. Tag 0 trims all records; any other tag hides them only from
+   * reads of that tag.
+   */
   | {
       readonly kind: "trim";
       readonly call: CallId;
@@ -94,12 +101,12 @@ export type WorkerToEngine =
       readonly input: CallInput;
     }
   | { readonly kind: "callDone"; readonly call: CallId; readonly output: unknown }
-  /** The worker has booted: whatever call the engine gave it before is not being carried out. */
+  /** The worker has started or restarted, and is not running any call. */
   | { readonly kind: "workerStarted" };
 
 /**
- * `trimmed`: the record was given up by a trim. `timedOut`: nobody knows; it may still be carried out. `cancelled`: the call
- * that asked is not known any more.
+ * The outcome of a log operation. `trimmed` means that a trim deleted the record. `timedOut` means that the
+ * operation may still take effect. `cancelled` means that the engine no longer knows the operation's call.
  */
 export type OperationOutcome =
   | "ok"
@@ -122,23 +129,25 @@ export type EngineToWorker =
       readonly seqnum: Seqnum;
       readonly record: LogRecord | undefined;
       readonly aux: AuxData | undefined;
-      /** The position of the log the result reflects; checkers read it, the library does not. */
+      /** The metalog position that the result reflects. Only the checkers read it. */
       readonly progress: MetalogProgress;
     }
-  /** `progress`: how far the call has seen the log; its caller has seen as much from now on. */
+  /**
+   * The output of a nested call. `progress` is the call's final metalog progress, which the caller inherits.
+   */
   | {
       readonly kind: "invokeResult";
       readonly client: number;
       readonly output: unknown;
       readonly progress: MetalogProgress;
     }
-  /** The engine has booted: it knows of no call, and whatever the worker runs is in vain. */
+  /** The engine has started or restarted and knows no calls, so the worker must abandon its call. */
   | { readonly kind: "engineStarted" };
 
-/** A read on its way through the index. */
+/** A read, as it is sent to an index. */
 export interface ReadQuery {
   readonly direction: ReadDirection;
-  /** The engine whose worker asked; results go there. */
+  /** The engine whose worker issued the read, and which receives the result. */
   readonly origin: NodeId;
   readonly op: number;
   readonly logspace: LogspaceId;
@@ -146,85 +155,93 @@ export interface ReadQuery {
   readonly tag: Tag;
   readonly seqnum: Seqnum;
   /**
-   * What the caller has seen; the index waits until it shows as much. In a query that goes on into an older view: what the
-   * index that was asked first showed, which becomes the result's.
+   * In an initial query, the caller's metalog progress, which the index must reach before it answers. In a
+   * continuation into an older view, the position of the first index, which the result will report.
    */
   readonly progress: MetalogProgress;
-  /** The view the query is put to is the first it is put to. */
+  /** True in the first view that the query searches, and false in a continuation into an older view. */
   readonly initial: boolean;
-  /** The best match in the views asked so far. */
+  /** The best match in the views searched so far. */
   readonly foundBefore: FoundRecord | undefined;
-  /** Below which seqnum the views asked so far have given everything up that the query is about. */
+  /** The highest trim bound for the query's LogBook and tag in the views searched so far. */
   readonly bound: Seqnum;
-  /** How many engines have passed it on because they have lost the index that it is put to. */
+  /** The number of index replicas that the query has skipped because they restarted or are offline. */
   readonly passedOn: number;
 }
 
-/** A record as an index knows it. Its view is that of its seqnum. */
+/** The location of a record, as an index returns it. The seqnum includes the record's view. */
 export interface FoundRecord {
   readonly seqnum: Seqnum;
-  /** The engine whose shard holds it. */
+  /** The engine whose shard holds the record. */
   readonly engine: NodeId;
 }
 
-/** The log's own messages, over TCP. */
+/** Messages between engines, storage nodes and sequencers, over TCP. */
 export type LogMessage =
-  /** Engine to each storage node of its set: hold this record. */
+  /** Engine to each storage node of its shard: stores a record. */
   | { readonly kind: "replicate"; readonly logspace: LogspaceId; readonly record: LogRecord }
-  /** Storage to primary: how many records of each source engine it holds without a gap, in source-engine order. */
+  /**
+   * Storage node to primary: the progress vector, which gives the gap-free prefix length of each of the
+   * node's shards.
+   */
   | {
       readonly kind: "shardProgress";
       readonly logspace: LogspaceId;
       readonly storage: NodeId;
       readonly counts: readonly number[];
     }
-  /** Primary to backup: hold this entry. */
+  /** Primary to backup: replicates a metalog entry. */
   | { readonly kind: "metalogReplicate"; readonly entry: MetalogEntry }
-  /** Backup to primary: it holds every entry before this position. */
+  /** Backup to primary: acknowledges every entry before `position`. */
   | {
       readonly kind: "metalogProgress";
       readonly logspace: LogspaceId;
       readonly backup: NodeId;
       readonly position: number;
     }
-  /** Primary to engines and storage nodes: this entry is committed. */
+  /** Primary to engines and storage nodes: a committed entry. */
   | { readonly kind: "metalogs"; readonly entry: MetalogEntry }
-  /** Any node to a sequencer: what is committed from this position on? Asked when something is overdue. */
+  /** Any lagging node to a sequencer: requests the committed entries from position `from` on. */
   | { readonly kind: "metalogFetch"; readonly logspace: LogspaceId; readonly from: number }
-  /** Its answer: committed entries in order, a limited number of them. */
+  /** The response to `metalogFetch`: a limited number of committed entries, in order. */
   | {
       readonly kind: "metalogFetched";
       readonly logspace: LogspaceId;
       readonly entries: readonly MetalogEntry[];
     }
-  /** Engine to the primary of a LogBook's log: put this trim into the metalog. */
+  /** Engine to the primary of the LogBook's physical log: adds a trim to the metalog. */
   | { readonly kind: "trimRequest"; readonly logspace: LogspaceId; readonly trim: Trim }
-  /** Its answer, once the entry is committed. `progress`: behind the entry. */
+  /**
+   * The response to `trimRequest`. If `done`, the entry is committed and `progress` is the position after it.
+   */
   | {
       readonly kind: "trimResult";
       readonly op: number;
       readonly done: boolean;
       readonly progress: MetalogProgress;
     }
-  /** Index engine to a storage node: announce the records of these positions again, `end` excluded. */
+  /** Index replica to storage node: requests the index data of positions [from, end) again. */
   | {
       readonly kind: "indexFetch";
       readonly logspace: LogspaceId;
       readonly from: number;
       readonly end: number;
     }
-  /** Storage to index engines: what they need of newly ordered records; `positions` and `records` are parallel. */
+  /**
+   * Storage node to index replicas: the index data of newly ordered records. `positions` and `records` are
+   * parallel.
+   */
   | {
       readonly kind: "indexData";
       readonly logspace: LogspaceId;
       readonly positions: readonly number[];
       readonly records: readonly LogRecord[];
-      /** Tags of all records together, for the size. */
+      /** The total number of tags, used to compute the message size. */
       readonly tagCount: number;
     }
-  /** Engine to an index engine. */
+  /** Engine to a remote index replica: runs a query. */
   | { readonly kind: "remoteRead"; readonly query: ReadQuery }
-  /** Engine to storage: send the record to the engine that asked. */
+  /** Index replica to storage node: requests that a record be sent to the origin engine. */
   | {
       readonly kind: "readAt";
       readonly seqnum: Seqnum;
@@ -232,23 +249,26 @@ export type LogMessage =
       readonly op: number;
       readonly progress: MetalogProgress;
     }
-  /** Storage or index engine to the engine that asked. */
+  /** Storage node or index replica to the origin engine: the result of a read. */
   | {
       readonly kind: "readResult";
       readonly op: number;
-      /** `notHere`: this node cannot know, because it lost its memory of that view; another one may. */
+      /**
+       * `notHere` means that this node has lost its state for that view or record. Another replica may have
+       * it.
+       */
       readonly outcome: "ok" | "empty" | "dataLost" | "trimmed" | "notHere";
       readonly seqnum: Seqnum;
       readonly record: LogRecord | undefined;
       readonly aux: AuxData | undefined;
       readonly progress: MetalogProgress;
     }
-  /** Engine to the storage nodes of a record. */
+  /** Engine to the storage nodes of a record: caches auxiliary data. */
   | { readonly kind: "storeAux"; readonly seqnum: Seqnum; readonly aux: AuxData };
 
 export type Role = "gateway" | "engine" | "sequencer" | "storage";
 
-/** Who is where: the contents of ZooKeeper's node directory, addresses by node id. */
+/** ZooKeeper's node directory: the addresses of the online nodes, by role and node id. */
 export interface Directory {
   readonly version: number;
   readonly gateway: readonly (Address | undefined)[];
@@ -260,20 +280,23 @@ export interface Directory {
 
 export type Topic = "node" | "view" | "command" | "seal";
 
-/** How one log of a view ends: entries before `final` are what was ordered, `tail` are the newest of them. */
+/**
+ * A sealed physical log. It consists of the entries before position `final`, and `tail` holds the newest of
+ * them.
+ */
 export interface FinalLog {
   readonly logspace: LogspaceId;
   readonly final: number;
   readonly tail: readonly MetalogEntry[];
 }
 
-/** What a sequencer holds of one log when it is frozen: the newest entries it has applied. */
+/** One log's part of a seal report: the newest entries that the frozen sequencer has applied. */
 export interface SealedLog {
   readonly logspace: LogspaceId;
   readonly tail: readonly MetalogEntry[];
 }
 
-/** What ZooKeeper's ordered log holds. */
+/** An event in ZooKeeper's ordered log. */
 export type ZooKeeperEvent =
   | { readonly topic: "node"; readonly directory: Directory }
   | { readonly topic: "view"; readonly phase: "new"; readonly view: View }
@@ -291,23 +314,23 @@ export type ZooKeeperEvent =
       readonly logs: readonly SealedLog[];
     }
   | { readonly topic: "command"; readonly command: "start" }
-  /** `sequencers`: take these instead of the current ones. */
+  /** `sequencers`, if given, replaces the current sequencers. */
   | {
       readonly topic: "command";
       readonly command: "reconfigure";
       readonly sequencers: readonly NodeId[] | undefined;
     };
 
-/** What happens to views, as every node hears of it. */
+/** A view's `new`, `freeze` or `finalize` event. */
 export type ViewEvent = Extract<ZooKeeperEvent, { topic: "view" }>;
 
-/** Tells the boots of a process apart on the way to ZooKeeper and back: when it booted, by its own clock. */
+/** The local time at which a process booted. It distinguishes ZooKeeper messages of different boots. */
 export type Boot = number;
 
 export type ZooKeeperMessage =
   /**
-   * A process opens its session: registers itself if it has a role, and says what it watches. `birth` undefined: it has just
-   * booted.
+   * Opens a session, registers the process if it has a role, and declares the topics to watch. `incarnation`
+   * is undefined after a boot.
    */
   | {
       readonly kind: "zkConnect";
@@ -316,16 +339,16 @@ export type ZooKeeperMessage =
       readonly id: NodeId;
       readonly topics: readonly Topic[];
       readonly birth: Birth | undefined;
-      /** Requests up to this number are known to have been carried out. */
+      /** The number of the last create request that ZooKeeper has confirmed. */
       readonly confirmed: number;
     }
-  /** Keeps the session alive, and says how far it has read: it is told again of what it lacks. */
+  /** Keeps the session alive and reports how far it has read. ZooKeeper notifies it again if it is behind. */
   | { readonly kind: "zkPing"; readonly boot: Boot; readonly seen: number; readonly version: number }
-  /** The session has expired; the process must connect anew. */
+  /** The session has expired, and the process must reconnect. */
   | { readonly kind: "zkExpired"; readonly boot: Boot }
   /**
-   * Creates a node: a published view, a report or a command. Requests of a session are numbered from 1 and carried out in that
-   * order. A node with a name exists once: creating it again does nothing.
+   * Creates a znode for a view event, a seal report or a command. A session's requests are numbered from 1
+   * and applied in order. Creating a named znode a second time has no effect.
    */
   | {
       readonly kind: "zkCreate";
@@ -334,13 +357,16 @@ export type ZooKeeperMessage =
       readonly name: string | undefined;
       readonly event: ZooKeeperEvent;
     }
-  /** Every request of the session up to this one has been carried out. */
+  /** Confirms all of the session's create requests up to `request`. */
   | { readonly kind: "zkCreated"; readonly boot: Boot; readonly request: number }
-  /** ZooKeeper to a session: something that it watches has changed, and it watches no more. */
+  /** ZooKeeper to a session: a watched topic has changed. The notification consumes the watch. */
   | { readonly kind: "zkNotified"; readonly boot: Boot; readonly birth: Birth }
-  /** A session lists what it watches, from where it has read or asked to read, and watches again. */
+  /** Lists the changes to the session's topics from position `seen` on, and renews the watch. */
   | { readonly kind: "zkList"; readonly boot: Boot; readonly seen: number; readonly version: number }
-  /** How far ZooKeeper's log goes, and whether the session has to read what is new. Who has left needs no reading: a list shows it. */
+  /**
+   * The response to `zkList`: the length of ZooKeeper's log, and whether there is anything new to read. If
+   * nodes have only left, the list itself carries the new directory.
+   */
   | {
       readonly kind: "zkListed";
       readonly boot: Boot;
@@ -355,7 +381,7 @@ export type ZooKeeperMessage =
       readonly upTo: number;
       readonly version: number;
     }
-  /** What a session has read: everything new on its topics between two places of ZooKeeper's log, in order. */
+  /** The response to `zkRead`: the events on the session's topics in positions [from, upTo), in order. */
   | {
       readonly kind: "zkEvents";
       readonly boot: Boot;
@@ -365,13 +391,13 @@ export type ZooKeeperMessage =
       readonly events: readonly ZooKeeperEvent[];
     };
 
-/** What ZooKeeper sends to a session. */
+/** The messages that ZooKeeper sends to a session. */
 export type FromZooKeeper = Extract<
   ZooKeeperMessage,
   { kind: "zkNotified" | "zkListed" | "zkEvents" | "zkCreated" | "zkExpired" }
 >;
 
-/** Client, gateway and engine: function calls. */
+/** Messages for external function calls, between client, gateway and engine. */
 export type CallMessage =
   | {
       readonly kind: "request";
@@ -386,19 +412,22 @@ export type CallMessage =
       readonly input: CallInput;
     }
   | { readonly kind: "complete"; readonly call: CallId; readonly output: unknown }
-  /** `output` has a field `error` when the call failed; `lost` when its engine is gone and nobody knows what it did. */
+  /**
+   * If the call failed, `output` has an `error` field. The error `lost` means that the engine failed and the
+   * outcome is unknown.
+   */
   | { readonly kind: "reply"; readonly request: number; readonly output: unknown };
 
 export type BokiMessage = WorkerToEngine | EngineToWorker | LogMessage | ZooKeeperMessage | CallMessage;
 
-/** Messages of a view a node has not installed yet, in order of arrival. */
+/** A message that is held until the node installs its view. */
 export interface Held {
   readonly view: ViewId;
   readonly from: Address;
   readonly message: BokiMessage;
 }
 
-/** Fields every role's configuration starts with. */
+/** The configuration fields that all roles share. */
 export interface NodeConfig {
   readonly id: NodeId;
   readonly zooKeeper: Address;

@@ -1,6 +1,7 @@
 /**
- * What roles report of their inner life to whoever observes a run: the invariant checkers and the anatomy of an append.
- * Nothing in the protocol depends on it, and a run that nobody observes does not even build these objects.
+ * The internal events that roles report to a run's observers, such as the invariant checkers and the append
+ * latency breakdown. The protocol does not depend on them, and a run without observers does not allocate
+ * them.
  */
 
 import type { Bytes } from "../../../sim/units.ts";
@@ -30,14 +31,17 @@ import type { View } from "./view.ts";
 
 export type ApplierRole = "backup" | "producer" | "storage" | "index";
 
-/** By whom an operation was asked for. Those that a function asks for at once have one number as their request. */
+/**
+ * Identifies an operation's call and request. Operations that a function issues concurrently share one
+ * request number.
+ */
 interface AskedFor {
   readonly call: CallId;
   readonly request: number;
 }
 
 export type Observation =
-  /** A function asks the worker library for an append, and gets its result. `data` names the append. */
+  /** A function begins an append, or receives its result. `data` identifies the append. */
   | {
       readonly kind: "appendBegun";
       readonly logBook: LogBookId;
@@ -50,7 +54,7 @@ export type Observation =
       readonly outcome: OperationOutcome;
       readonly seqnum: Seqnum;
     })
-  /** A function gets the result of a read; `asked` is the seqnum of the query. */
+  /** A function receives the result of a read. `asked` is the seqnum that the read started from. */
   | (AskedFor & {
       readonly kind: "readReturned";
       readonly logBook: LogBookId;
@@ -61,7 +65,7 @@ export type Observation =
       readonly seqnum: Seqnum;
       readonly record: LogRecord | undefined;
     })
-  /** A function asks for a trim, and gets its result. */
+  /** A function begins a trim, or receives its result. */
   | {
       readonly kind: "trimBegun";
       readonly logBook: LogBookId;
@@ -74,10 +78,10 @@ export type Observation =
       readonly seqnum: Seqnum;
       readonly outcome: OperationOutcome;
     })
-  /** A function calls another, and has its output. */
+  /** A function starts a nested call, or receives its output. */
   | (AskedFor & { readonly kind: "invokeBegun"; readonly child: CallId })
   | (AskedFor & { readonly kind: "invokeReturned"; readonly child: CallId })
-  /** An engine numbered an append and sent it to its storage nodes. */
+  /** An engine has assigned an append its localid and is sending it to the storage nodes. */
   | {
       readonly kind: "appendIssued";
       readonly engine: NodeId;
@@ -85,7 +89,7 @@ export type Observation =
       readonly record: LogRecord;
       readonly call: CallId;
     }
-  /** A storage node holds this many records of the shard without a gap. */
+  /** A storage node's gap-free prefix of a shard has grown to `count` records. */
   | {
       readonly kind: "stored";
       readonly storage: NodeId;
@@ -117,7 +121,7 @@ export type Observation =
       readonly view: View;
     }
   | { readonly kind: "propagated"; readonly entry: CutEntry }
-  /** The primary takes in that a backup holds every entry before `position`. */
+  /** The primary has recorded a backup's acknowledgement of every entry before `position`. */
   | {
       readonly kind: "acknowledgementTaken";
       readonly logspace: LogspaceId;
@@ -137,7 +141,7 @@ export type Observation =
       readonly node: NodeId;
       readonly entry: MetalogEntry;
     }
-  /** A node derived that a record has a seqnum. */
+  /** A node has derived a record's seqnum from the metalog. */
   | {
       readonly kind: "ordered";
       readonly role: ApplierRole;
@@ -155,7 +159,7 @@ export type Observation =
       readonly seqnum: Seqnum;
       readonly progress: MetalogProgress;
     }
-  /** The index of a node is complete up to a metalog position. */
+  /** An engine's index has advanced to a metalog position. */
   | {
       readonly kind: "indexAdvanced";
       readonly engine: NodeId;
@@ -163,9 +167,9 @@ export type Observation =
       readonly metalogPosition: number;
       readonly seqnumPosition: number;
     }
-  /** A record left a storage node's memory. */
+  /** A storage node has evicted a record from memory. */
   | { readonly kind: "evicted"; readonly storage: NodeId; readonly seqnum: Seqnum }
-  /** A storage node found a record damaged that engine `origin` reads. */
+  /** A storage node has found a damaged record while serving a read for engine `origin`. */
   | {
       readonly kind: "damageFound";
       readonly storage: NodeId;
@@ -173,7 +177,7 @@ export type Observation =
       readonly origin: NodeId;
       readonly op: number;
     }
-  /** A call's context as an operation starts, and what it became when a result raised it. */
+  /** An engine has started a read. `progress` is the call's metalog progress at that time. */
   | {
       readonly kind: "readStarted";
       readonly engine: NodeId;
@@ -202,9 +206,9 @@ export type Observation =
       readonly parent: CallId | undefined;
       readonly progress: MetalogProgress;
     }
-  /** The call's output leaves the engine; its context is gone. */
+  /** A call has ended, and the engine has removed its context. */
   | { readonly kind: "callEnded"; readonly call: CallId }
-  /** A node learned that a view begins, is frozen or has ended. */
+  /** A node has seen a view's `new`, `freeze` or `finalize` event. */
   | {
       readonly kind: "viewEvent";
       readonly role: Role;
@@ -212,16 +216,16 @@ export type Observation =
       readonly viewId: ViewId;
       readonly event: ViewEvent;
     }
-  /** A frozen sequencer reported what it holds. */
+  /** A frozen sequencer has published its seal report. */
   | {
       readonly kind: "reported";
       readonly sequencer: NodeId;
       readonly viewId: ViewId;
       readonly logs: readonly SealedLog[];
     }
-  /** The controller decided how the logs of a view end. */
+  /** The controller has chosen the final position of each log of a view. */
   | { readonly kind: "sealed"; readonly viewId: ViewId; readonly logs: readonly FinalLog[] }
-  /** A component of a node is through with a log: it stands at `position`. */
+  /** A component of a node has finalized a log at `position`. */
   | {
       readonly kind: "ended";
       readonly role: ApplierRole | "primary";
@@ -229,10 +233,10 @@ export type Observation =
       readonly log: FinalLog;
       readonly position: number;
     }
-  /** A process gave up for good, with a reason. */
+  /** A process has aborted permanently. */
   | { readonly kind: "aborted"; readonly role: Role; readonly node: NodeId; readonly reason: string }
   | { readonly kind: "auxSet"; readonly seqnum: Seqnum; readonly aux: AuxData }
-  /** A blocking read of `origin` found nothing in the index of `engine` and waits there. */
+  /** A blocking read from engine `origin` has found no match and is waiting at the index of `engine`. */
   | {
       readonly kind: "readBlocked";
       readonly engine: NodeId;
@@ -240,7 +244,7 @@ export type Observation =
       readonly op: number;
     };
 
-/** Size of a record in memory and on the wire beyond its header: 8 bytes a tag, and the payload. */
+/** Returns a record's size without its header: 8 bytes per tag plus the payload. */
 export function recordBytes(record: LogRecord): Bytes {
   return 8 * record.tags.length + record.dataBytes;
 }

@@ -1,7 +1,7 @@
 /**
- * What every node of the log does with views: it follows ZooKeeper, and sets messages of a view that it has not installed yet
- * aside until it has (docs/models/boki.md, "Messages"). Nodes install a view each at its own time, so the first to do so
- * are heard of by the others too early.
+ * The view handling that all log nodes share: follows the view events from ZooKeeper, and holds messages for
+ * a future view until that view is installed (docs/models/boki.md, "Messages"). Nodes install a view at
+ * different times, so a node can receive messages for a view that it does not know yet.
  */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
@@ -22,31 +22,31 @@ import { openSession, takeZooKeeper, type ZooKeeperSession } from "./zookeeper-s
 
 type FinalizeEvent = Extract<ZooKeeperEvent, { phase: "finalize" }>;
 
-/** The part of a node's state that this is about. */
+/** The view-related part of a node's state. */
 export interface ViewGate {
   readonly role: Role;
   readonly session: ZooKeeperSession;
-  /** The view the node is in; undefined: it has seen none, and every view is ahead of it. */
+  /** The current view. It is undefined before the first view, when every view counts as a future view. */
   view: View | undefined;
   /** All views so far, by id. */
   views: Map<ViewId, View>;
-  /** How far the current view has got, as this node knows. */
+  /** The phase of the current view, as last seen by this node. */
   phase: "normal" | "frozen" | "finalized";
   held: Held[];
-  /** Why the process has given up: it answers nothing and does nothing any more. */
+  /** The reason for which the process aborted. An aborted process ignores all messages and timers. */
   aborted: string | undefined;
 }
 
-/** What a role does at each event of a view, in the order in which ZooKeeper has them. */
+/** A role's handlers for view events. They are called in ZooKeeper's order. */
 export interface ViewHandlers {
   install(view: View): void;
   freeze(view: View): void;
   finalize(view: View, event: FinalizeEvent): void;
-  /** The directory has changed. */
+  /** Called when the node directory changes. */
   directoryChanged?(): void;
 }
 
-/** The start of a node's life: it opens its session. */
+/** Opens a node's ZooKeeper session and returns its initial view state. */
 export function beforeAnyView(
   role: Role,
   config: NodeConfig,
@@ -69,12 +69,12 @@ export function directoryOf(gate: ViewGate): Directory | undefined {
   return gate.session.directory;
 }
 
-/** Whether this life of the node is the one that a view counts on. */
+/** Whether this incarnation of the node is a member of the view. */
 export function belongsTo(gate: ViewGate, role: MemberRole, view: View): boolean {
   return isMember(view, role, gate.session.id, gate.session.birth);
 }
 
-/** Takes in what ZooKeeper tells. */
+/** Handles a message from ZooKeeper, and calls the role's handler for each new event. */
 export function followZooKeeper(
   gate: ViewGate,
   message: FromZooKeeper,
@@ -122,7 +122,7 @@ function followEvent(
   }
 }
 
-/** Sets a message of a view that is ahead of the node's aside, and says so. */
+/** Holds a message if its view is not installed yet. Returns true if the message was held. */
 export function holdsFor(
   gate: ViewGate,
   view: ViewId,
@@ -136,7 +136,7 @@ export function holdsFor(
   return true;
 }
 
-/** The messages that waited for a view, to be handled now. */
+/** Removes and returns the messages held for a view, in arrival order. */
 export function takeHeld(gate: ViewGate, view: ViewId, out: Effects<BokiMessage>): Held[] {
   if (gate.held.length === 0) return [];
   const released = gate.held.filter((held) => held.view === view);
@@ -145,7 +145,10 @@ export function takeHeld(gate: ViewGate, view: ViewId, out: Effects<BokiMessage>
   return released;
 }
 
-/** Ends the process, as an assertion of the release does that is fatal. Its session runs out like that of any dead process. */
+/**
+ * Stops the process, like a fatal assertion in the released code. It stops pinging, so its ZooKeeper session
+ * expires.
+ */
 export function abort(gate: ViewGate, reason: string, out: Effects<BokiMessage>): void {
   if (gate.aborted !== undefined) return;
   gate.aborted = reason;

@@ -1,8 +1,9 @@
 /**
- * The view: the configuration of the log that everybody agrees on, immutable once published (docs/models/boki.md, "Views").
+ * A view: the configuration of the log that all nodes agree on. It is immutable once published
+ * (docs/models/boki.md, "Views").
  *
- * Every derived list goes by position in the view's lists, never by node id: the controller may order the lists as it likes,
- * and the order of the engine list is the order of shards within a cut.
+ * Roles are assigned by position in the view's lists, never by node id, because the controller may order the
+ * lists arbitrarily. The order of the engine list is the order of the shards within a cut.
  */
 
 import {
@@ -17,8 +18,8 @@ import type { Birth } from "./incarnations.ts";
 import { Mutation } from "./mutations.ts";
 
 /**
- * Sequencers keep the metalogs of so many views, for nodes that come late. A storage node that was down meanwhile needs them to put
- * its journal back, so it may miss so many views and no more.
+ * Sequencers keep the metalogs of this many views for nodes that lag. A restarted storage node needs them to
+ * recover from its journal, so this also limits how many views it may miss.
  */
 export const METALOG_VIEWS_KEPT = 16;
 
@@ -31,25 +32,31 @@ export interface ViewSpec {
   readonly sequencers: readonly NodeId[];
   readonly engines: readonly NodeId[];
   readonly storages: readonly NodeId[];
-  /** Parallel to the lists: which life of each node the view counts on. */
+  /** The incarnation of each member, parallel to the lists of ids. */
   readonly births: {
     readonly sequencers: readonly Birth[];
     readonly engines: readonly Birth[];
     readonly storages: readonly Birth[];
   };
   readonly hashSeed: number;
-  /** Sequencer ids; a LogBook's hash picks one. */
+  /** The ids of the primaries. A LogBook's hash selects one token, and thereby its physical log. */
   readonly hashTokens: readonly NodeId[];
 }
 
 export interface View extends ViewSpec {
-  /** One per physical log, in sequencer-list order. */
+  /** The logspace of each physical log, in the order of the sequencer list. */
   readonly logspaces: readonly LogspaceId[];
-  /** Storage nodes that hold the records appended through the engine at a position. The same for all physical logs. */
+  /**
+   * For each position in the engine list, the storage nodes of that engine's shard. All physical logs use the
+   * same sets.
+   */
   readonly storageSets: readonly (readonly NodeId[])[];
-  /** By position in the storage list: positions in the engine list of the engines it stores for, ascending. */
+  /**
+   * For each position in the storage list, the shards that the node stores, as ascending positions in the
+   * engine list.
+   */
   readonly sourceEngines: readonly (readonly number[])[];
-  /** By position in the sequencer list: the engines that hold the index of its physical log. */
+  /** For each position in the sequencer list, the index replicas of that sequencer's physical log. */
   readonly indexSets: readonly (readonly NodeId[])[];
   readonly enginePositions: ReadonlyMap<NodeId, number>;
   readonly storagePositions: ReadonlyMap<NodeId, number>;
@@ -81,12 +88,15 @@ export function createView(spec: ViewSpec, mutation = 0): View {
   };
 }
 
-/** The sequencers that back up the one at a position: those that follow it in the list, around its end. */
+/**
+ * Returns the backups of the sequencer at `position`: the sequencers that follow it in the list, wrapping
+ * around.
+ */
 export function backupsOf(view: View, position: number): NodeId[] {
   return deal(view.sequencers, position + 1, view.metalogReplicas - 1);
 }
 
-/** The physical log that holds a LogBook in this view. */
+/** Returns the physical log that holds a LogBook in this view. */
 export function logspaceOfLogBook(view: View, logBook: LogBookId): LogspaceId {
   const token = view.hashTokens[hashLogBook(logBook, view.hashSeed) % view.hashTokens.length]!;
   return logspaceId(view.viewId, token);
@@ -94,7 +104,10 @@ export function logspaceOfLogBook(view: View, logBook: LogBookId): LogspaceId {
 
 export type MemberRole = "sequencers" | "engines" | "storages";
 
-/** Whether a view counts on this life of a node: one that has booted since has none of what the view's members know. */
+/**
+ * Whether this incarnation of a node is a member of the view. A restarted node is not, because it has lost
+ * its state.
+ */
 export function isMember(view: View, role: MemberRole, node: NodeId, birth: Birth | undefined): boolean {
   const positions = {
     sequencers: view.sequencerPositions,

@@ -1,12 +1,12 @@
 /**
- * A process's session with ZooKeeper, as its client library keeps it (docs/models/boki-recovery.md, "Sessions").
+ * The client side of a ZooKeeper session (docs/models/boki-recovery.md, "Sessions").
  *
- * Whatever is new takes three round trips: ZooKeeper notifies the session, which lists what it watches, and reads what the list
- * has that it does not know. It may list again while it still reads.
+ * A change reaches the process in three steps: ZooKeeper sends a notification, the session lists its topics,
+ * and the session reads the new events. A list may overlap with an earlier read.
  *
- * The session reads ZooKeeper's log in order, keeps itself alive, and carries out what the process wants created, once and in
- * order, whatever gets lost on the way: a ping says how far the session has read, and requests that nobody confirmed go again
- * with it. A session that was not heard of for too long expires, and its process connects anew, with the same memory.
+ * The session delivers events in order and applies create requests exactly once and in order, even if
+ * messages are lost. Each ping reports how far the session has read, and unconfirmed requests are
+ * retransmitted with it. If the session expires, the process reconnects and keeps its state.
  */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
@@ -21,26 +21,26 @@ export interface ZooKeeperSession {
   readonly id: NodeId;
   readonly topics: readonly Topic[];
   readonly pingNanos: Nanos;
-  /** What ZooKeeper sends to an earlier boot of this process, and may still be on its way, is none of this one's business. */
+  /** Identifies this boot, so that late messages for an earlier boot are ignored. */
   readonly boot: Boot;
-  /** Which life of the process this is; undefined until ZooKeeper has answered for the first time. */
+  /** The process's incarnation. It is undefined until ZooKeeper first responds. */
   birth: Birth | undefined;
-  /** The place in ZooKeeper's log before which everything has been read. */
+  /** The position in ZooKeeper's log before which all events have been read. */
   seen: number;
-  /** The place before which everything has been read or asked for. */
+  /** The position before which all events have been read or requested. */
   asked: number;
   directory: Directory | undefined;
   requests: number;
-  /** Requests without a confirmation, in order. */
+  /** The unconfirmed create requests, in order. */
   open: Extract<BokiMessage, { kind: "zkCreate" }>[];
 }
 
 export type ZooKeeperEffects = Effects<BokiMessage>;
 
-/** The session's timer in every process that has one. */
+/** The name of the ping timer. */
 export const PING = "zkPing";
 
-/** A client pings three times per session timeout, as ZooKeeper's does. */
+/** Like ZooKeeper's client library, a session pings three times per session timeout. */
 const PINGS_PER_TIMEOUT = 3;
 
 export interface SessionOptions {
@@ -68,7 +68,7 @@ export function openSession(options: SessionOptions, out: ZooKeeperEffects): Zoo
     open: [],
   };
   connect(session, out);
-  // Processes do not start at the same moment, nor do they ping together.
+  // Real processes start at different times, so the first ping has a random phase.
   out.setTimer(PING, 1 + out.choose(session.pingNanos));
   return session;
 }
@@ -79,7 +79,10 @@ function connect(session: ZooKeeperSession, out: ZooKeeperEffects): void {
   out.send(session.zooKeeper, { kind: "zkConnect", boot, role, id, topics, birth, confirmed });
 }
 
-/** Has ZooKeeper add something to its log. `name`: at most once, whoever asks. */
+/**
+ * Requests that ZooKeeper append an event to its log. An event with a `name` is appended at most once, across
+ * all sessions.
+ */
 export function create(
   session: ZooKeeperSession,
   event: ZooKeeperEvent,
@@ -91,7 +94,9 @@ export function create(
   out.send(session.zooKeeper, request);
 }
 
-/** Takes in what ZooKeeper sends; `handle` is called for each new event, in order, with the directory up to date. */
+/**
+ * Handles a message from ZooKeeper. Calls `handle` for each new event in order, after updating the directory.
+ */
 export function takeZooKeeper(
   session: ZooKeeperSession,
   message: FromZooKeeper,
@@ -133,7 +138,8 @@ export function takeZooKeeper(
         if (event.topic === "node") takeDirectory(session, event.directory, handle);
         else if (isNext) handle(event);
       }
-      // It follows something that got lost, or part of it had been read.
+      // The response did not start at `seen`, because an earlier one was lost or overlapped it. Read the
+      // range again.
       if (session.seen < upTo) read(session, session.seen, upTo, out);
       return;
     }
@@ -156,15 +162,15 @@ function read(session: ZooKeeperSession, from: number, upTo: number, out: ZooKee
   out.send(zooKeeper, { kind: "zkRead", boot, from, upTo: session.asked, version: versionOf(session) });
 }
 
-/** The version of the directory that a session knows. */
+/** Returns the version of the session's copy of the directory, or -1. */
 function versionOf({ directory }: ZooKeeperSession): number {
   return directory?.version ?? -1;
 }
 
-/** The session's timer has expired. */
+/** Handles the ping timer: pings or reconnects, and retransmits the unconfirmed requests. */
 export function ping(session: ZooKeeperSession, out: ZooKeeperEffects): void {
   const { zooKeeper, seen, birth, boot } = session;
-  // What was asked for and has not come may be lost.
+  // Outstanding reads may have been lost, so allow them to be requested again.
   session.asked = seen;
   if (birth === undefined) connect(session, out);
   else out.send(zooKeeper, { kind: "zkPing", boot, seen, version: versionOf(session) });

@@ -1,8 +1,10 @@
 /**
- * A metalog backup: holds a copy of one physical log's metalog (docs/models/boki.md, "Sequencer replication").
+ * A metalog backup: stores a replica of one physical log's metalog (docs/models/boki.md, "Sequencer
+ * replication").
  *
- * Entries may overtake each other, because a link is several connections. The backup acknowledges only its gap-free
- * prefix: the primary takes an acknowledgement of position p as "holds every entry before p", and the seal relies on it.
+ * Entries can arrive out of order because a link consists of several connections, so the backup acknowledges
+ * only its gap-free prefix. The primary treats an acknowledgement of position p as "holds every entry before
+ * p", and sealing depends on that.
  */
 
 import type { Effects } from "../../../sim/machine.ts";
@@ -17,7 +19,7 @@ import type { Observation } from "../protocol/observations.ts";
 export interface BackupState {
   readonly applier: ApplierState;
   readonly window: MetalogWindow;
-  /** The view's end, once it is known. */
+  /** The log's final position and tail, once the view is finalized. */
   end: FinalLog | undefined;
 }
 
@@ -26,8 +28,8 @@ export function createBackup(logspace: LogspaceId, mutation: number): BackupStat
 }
 
 /**
- * Takes an entry in; returns the position to acknowledge, or undefined when there is nothing to say. An entry that it has
- * already is acknowledged again: the primary sends one again when it has not heard.
+ * Stores an entry and returns the position to acknowledge, or undefined if the entry leaves a gap. A
+ * duplicate is acknowledged again, because the primary retransmits when an acknowledgement is lost.
  */
 export function takeEntry(
   state: BackupState,
@@ -50,7 +52,10 @@ function hold(state: BackupState, self: NodeId, entry: MetalogEntry, out: Effect
   extend(state.window, entry);
 }
 
-/** Takes in how the log ends, or, called again, entries that were missing for it. Returns how it stands now. */
+/**
+ * Applies the fetched entries in `more` and then the sealed tail. Returns the backup's position relative to
+ * the final position.
+ */
 export function endBackup(
   state: BackupState,
   self: NodeId,

@@ -1,11 +1,15 @@
 /**
- * The metalog's primary: decides what is ordered next, for one physical log (docs/models/boki.md, "The primary sequencer").
+ * The primary sequencer of one physical log: decides the order of its records (docs/models/boki.md, "The
+ * primary sequencer").
  *
- * A record may be ordered once every storage node of its shard holds it and all before it; the primary learns that from
- * the progress reports, and the minimum over a shard's replicas is what it may order. Every cut interval it orders
- * everything it may, in one entry of a few numbers, gives it to the backups, and sends it to the rest once a quorum holds
- * it. At most one cut is outstanding, and of all entries no more than a sequencer reports at a seal: that keeps what a seal has to
- * settle small enough for any one report to have it.
+ * A record may be ordered once every storage replica of its shard holds it and all earlier records of the
+ * shard. The primary learns this from the storage nodes' progress vectors, by taking the minimum over each
+ * shard's replicas. At every cut interval it orders all such records in one metalog entry and replicates the
+ * entry to the backups. When a quorum holds the entry, it is committed, and the primary propagates it to
+ * engines and storage nodes.
+ *
+ * At most one cut is uncommitted at a time, and uncommitted cuts and trims together never exceed the length
+ * of a seal report. A single report therefore covers every entry whose fate the seal has to decide.
  */
 
 import type { Effects } from "../../../sim/machine.ts";
@@ -34,33 +38,36 @@ export interface PrimaryState {
   readonly mutation: number;
   /** True if the log has no backups, so that the primary alone is a quorum. */
   readonly commitsAlone: boolean;
-  /** By shard, then by position in its storage set: records that replica holds without a gap. Made at the first report. */
+  /**
+   * `stored[shard][replica]` is the length of that replica's gap-free prefix. A shard's row is created at its
+   * first report.
+   */
   stored: (number[] | undefined)[];
-  /** Records of each shard that cuts have ordered. */
+  /** The number of each shard's records that cuts have ordered so far. */
   lastCut: ShardVector;
-  /** Shards that have records to order. */
+  /** The shards that have fully replicated records to order. */
   dirty: Set<number>;
-  /** By backup, parallel to `backups`: the position before which it holds every entry. */
+  /** For each of `backups`, the position before which it has acknowledged every entry. */
   acked: number[];
   metalogPosition: number;
   seqnumPosition: number;
   /**
-   * How many entries may be uncommitted, at most as many as a sequencer reports when the log is sealed: then a report has all that
-   * other sequencers may lack, and nobody depends on its sender to be there later.
+   * The limit on uncommitted entries, equal to the length of a seal report. A report then contains every
+   * uncommitted entry that its sender holds, so no node depends on the sender staying alive after the seal.
    */
   readonly uncommittedMax: number;
-  /** Trims that wait for an entry to be committed, because there are so many. */
+  /** Trims that are queued because `uncommittedMax` entries are uncommitted. */
   waitingTrims: Trim[];
-  /** The position behind the newest entry that is a cut. */
+  /** The position after the newest cut. */
   cutsEnd: number;
   /** Entries before this position are committed. */
   replicatedPosition: number;
   readonly window: MetalogWindow;
-  /** What the backups had acknowledged, and where the metalog stood, when the repair tick last looked. */
+  /** The acknowledged positions and the metalog position at the previous repair tick. */
   lastLook: { readonly acked: readonly number[]; readonly metalogPosition: number };
 }
 
-/** What the configuration of a sequencer has to say on it. */
+/** The sequencer settings that a primary needs. */
 export interface PrimaryOptions {
   readonly mutation: number;
   readonly defects: Defects;
@@ -99,7 +106,10 @@ export function createPrimary(
   };
 }
 
-/** Takes in a storage node's progress: counts in the order of its source engines. Older counts change nothing. */
+/**
+ * Applies a storage node's progress vector, which lists its source engines in order. Stale counts are
+ * ignored.
+ */
 export function takeShardProgress(
   state: PrimaryState,
   storage: NodeId,
@@ -132,14 +142,17 @@ export function takeShardProgress(
   }
 }
 
-/** How many records of a shard all its replicas hold. */
+/** Returns the number of a shard's records that all its replicas hold. */
 function replicatedCount(state: PrimaryState, stored: readonly number[]): number {
   let count = Math.min(...stored);
   if (state.mutation === Mutation.cutUsesMax) count = Math.max(...stored);
   return count;
 }
 
-/** Whether the previous cut is committed, so that another may be made. Of trims there may be several under way as well. */
+/**
+ * Whether a new cut is allowed: the previous cut is committed, and the limit on uncommitted entries is not
+ * reached.
+ */
 export function mayCut(state: PrimaryState): boolean {
   let allowed = state.replicatedPosition >= state.cutsEnd && hasRoom(state);
   if (state.mutation === Mutation.severalOutstanding) allowed = true;
@@ -150,7 +163,7 @@ function hasRoom({ metalogPosition, replicatedPosition, uncommittedMax }: Primar
   return metalogPosition - replicatedPosition < uncommittedMax;
 }
 
-/** Orders everything that may be ordered: makes the next entry and gives it to the backups. Requires `mayCut`. */
+/** Makes a cut that orders all fully replicated records, and sends it to the backups. Requires `mayCut`. */
 export function cut(state: PrimaryState, directory: Directory, out: Effects<BokiMessage>): void {
   const shards = [...state.dirty].sort((a, b) => a - b);
   // The minimum is taken now, so the cut includes progress reported after a shard became dirty.
@@ -173,8 +186,9 @@ export function cut(state: PrimaryState, directory: Directory, out: Effects<Boki
 }
 
 /**
- * Makes an entry of a trim, at once unless too many entries are uncommitted: it orders nothing, so it need not wait for the cut before
- * it. A request that comes twice may make two entries, of which the second changes nothing.
+ * Adds a trim entry to the metalog, or queues the trim if too many entries are uncommitted. A trim orders no
+ * records, so it need not wait for the previous cut to commit. A duplicate request may add a second entry,
+ * which has no effect.
  */
 export function trim(state: PrimaryState, what: Trim, directory: Directory, out: Effects<BokiMessage>): void {
   if (hasRoom(state)) {
@@ -191,7 +205,7 @@ function makeTrim(state: PrimaryState, what: Trim, directory: Directory, out: Ef
   replicate(state, { ...empty, trim: what }, directory, out);
 }
 
-/** Adds an entry to the metalog and gives it to the backups. */
+/** Appends an entry to the metalog and sends it to the backups. */
 function replicate(
   state: PrimaryState,
   entry: CutEntry,
@@ -209,7 +223,10 @@ function replicate(
   if (state.commitsAlone) commit(state, state.metalogPosition, directory, out);
 }
 
-/** A backup holds every entry before `position`. Commits and sends out what a quorum now holds. */
+/**
+ * Handles a backup's acknowledgement of all entries before `position`. Commits and propagates the entries
+ * that a quorum now holds.
+ */
 export function takeMetalogProgress(
   state: PrimaryState,
   backup: NodeId,
@@ -225,13 +242,14 @@ export function takeMetalogProgress(
   commit(state, quorumPosition(state), directory, out);
 }
 
-/** Whether a backup lacks an entry, so that it may have to be sent again. */
+/** Whether some backup has not acknowledged every entry, so that a retransmission may be needed. */
 export function hasLaggards(state: PrimaryState): boolean {
   return state.acked.some((position) => position < state.metalogPosition);
 }
 
 /**
- * Sends again what backups lack: those that have acknowledged nothing since the last look, of what was made before it.
+ * Retransmits entries to each backup that was behind at the previous repair tick and has acknowledged nothing
+ * since.
  */
 export function resendToBackups(state: PrimaryState, directory: Directory, out: Effects<BokiMessage>): void {
   const { acked, lastLook, metalogPosition, window } = state;
@@ -248,7 +266,7 @@ export function resendToBackups(state: PrimaryState, directory: Directory, out: 
   state.lastLook = { acked: [...acked], metalogPosition };
 }
 
-/** Entries sent again to one backup at a time. */
+/** The maximum number of entries retransmitted to one backup at one repair tick. */
 const RESENT_MAX = 64;
 
 function commit(
@@ -269,7 +287,10 @@ function commit(
     makeTrim(state, state.waitingTrims.shift()!, directory, out);
 }
 
-/** A committed trim goes to everybody who may hold what it gives up, and its engine hears that it is done. */
+/**
+ * Sends a committed trim to all index replicas and storage nodes, and acknowledges it to the engine that
+ * requested it.
+ */
 function propagateTrim(
   state: PrimaryState,
   entry: CutEntry,
@@ -291,13 +312,19 @@ function propagateTrim(
   if (origin !== undefined) out.send(origin, { kind: "trimResult", op, done: true, progress });
 }
 
-/** The position before which the primary and enough backups hold everything: with n backups, the upper half of them. */
+/**
+ * Returns the position before which a quorum holds every entry. A quorum is the primary and ceil(n/2) of its
+ * n backups.
+ */
 function quorumPosition(state: PrimaryState): number {
   const ascending = [...state.acked].sort((a, b) => a - b);
   return ascending[Math.floor(ascending.length / 2)] ?? 0;
 }
 
-/** Sends a committed entry to the engines and storage nodes that have something to do for it. */
+/**
+ * Sends a committed cut to the index replicas, and to the engines and storage nodes of the shards that it
+ * orders.
+ */
 function propagate(
   state: PrimaryState,
   entry: CutEntry,

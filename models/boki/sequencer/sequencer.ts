@@ -49,19 +49,22 @@ export interface SequencerConfig extends NodeConfig {
 
 export interface SequencerState extends ViewGate {
   readonly config: SequencerConfig;
-  /** When this node's cut timer ticks: first at least a second after start, unrelated to other nodes' timers. */
+  /**
+   * The phase of the cut timer. The first tick is at least 1 s after start, and is independent of other
+   * nodes' timers.
+   */
   readonly cutPhaseNanos: Nanos;
-  /** By logspace, those of earlier views included while somebody may still ask for their entries. */
+  /** By logspace. Logs of recent views are kept, because other nodes may still fetch their entries. */
   primaries: Map<LogspaceId, PrimaryState>;
   backups: Map<LogspaceId, BackupState>;
-  /** Where the turns over whom to ask for missing entries stand. */
+  /** The round-robin position for choosing a sequencer to fetch missing entries from. */
   turn: number;
 }
 
 const CUT = "globalCut";
-/** When something is overdue, it is looked after this often. */
+/** The name of the timer that retransmits and fetches overdue entries. */
 const REPAIR = "repair";
-/** Entries in one answer to a fetch. */
+/** The maximum number of entries in one fetch response. */
 const FETCHED_MAX = 64;
 
 export const sequencer: Machine<SequencerConfig, SequencerState, BokiMessage> = {
@@ -152,7 +155,7 @@ export const sequencer: Machine<SequencerConfig, SequencerState, BokiMessage> = 
       }
 
       default:
-        throw new Error(`a sequencer does not take ${message.kind}`);
+        throw new Error(`a sequencer received an unexpected message: ${message.kind}`);
     }
   },
 
@@ -186,7 +189,7 @@ function makeCut(state: SequencerState, out: Effects<BokiMessage>): void {
   if (primary === undefined || directory === undefined || primary.dirty.size === 0) return;
   if (sealForbids(state, "cut", primary.logspace)) return;
   if (!mayCut(primary)) {
-    // The previous entry is still on its way to a quorum: this tick makes no cut.
+    // The previous cut has not reached a quorum yet, so this tick is skipped.
     out.count("sequencer.cutSkipped");
     armCut(state, out);
     return;
@@ -196,7 +199,10 @@ function makeCut(state: SequencerState, out: Effects<BokiMessage>): void {
   armRepair(state, out);
 }
 
-/** The timer ticks all the time; a tick with nothing to order does nothing, so it is armed only while there is something. */
+/**
+ * Sets the cut timer for its next tick. The real timer is periodic, but idle ticks do nothing, so the model
+ * skips them.
+ */
 function armCut(state: SequencerState, out: Effects<BokiMessage>): void {
   const { globalCutNanos, mutation, threads } = state.config;
   let intervalNanos = globalCutNanos;
@@ -231,7 +237,10 @@ function installView(state: SequencerState, view: View, out: Effects<BokiMessage
     sequencer.receive(state, from, message, out);
 }
 
-/** Reports the newest entries of each log this node has a copy of. A primary's report has its uncommitted entry as well. */
+/**
+ * Publishes the seal report: the newest entries of each log that this node replicates. A primary includes its
+ * uncommitted entries.
+ */
 function freeze(state: SequencerState, view: View, out: Effects<BokiMessage>): void {
   const { id, sealTailEntries, mutation } = state.config;
   const logs: SealedLog[] = [];
@@ -275,7 +284,7 @@ function endPrimary(
   const ahead = primary.metalogPosition - log.final;
   const cuts = ahead > 0 ? cutsFrom(primary.window, log.final) : 0;
   if (cuts > 1 || ahead < 0) {
-    abort(state, `primary of log ${log.logspace} is ${ahead} entries ahead of its end`, out);
+    abort(state, `the primary of log ${log.logspace} is ${ahead} entries ahead of the final position`, out);
     return;
   }
   primary.replicatedPosition = log.final;
@@ -284,7 +293,7 @@ function endPrimary(
   out.observe?.({ kind: "ended", role: "primary", node: id, log, position } satisfies Observation);
 }
 
-/** A backup's end; called again when entries that it lacked arrive. */
+/** Finalizes a backup. It is called again, with `more`, when fetched entries arrive. */
 function endLog(
   state: SequencerState,
   backup: BackupState,
@@ -300,7 +309,7 @@ function endLog(
   if (defects.noFetchAtFinalize && standing === "behind") isFatal = true;
   if (isFatal) {
     const { metalogPosition } = backup.applier;
-    abort(state, `backup of log ${log.logspace} is at ${metalogPosition}, the end is at ${log.final}`, out);
+    abort(state, `a backup of log ${log.logspace} is at position ${metalogPosition}, but the final position is ${log.final}`, out);
     return;
   }
   if (standing === "behind") {
@@ -328,7 +337,10 @@ function discardUnsealed(
 
 // ---- Catching up ---------------------------------------------------------------------------------------------------
 
-/** Answers with committed entries: the primary knows what is, and at the end of a view everybody does. */
+/**
+ * Answers a fetch with committed entries. A backup can answer only after finalization, when it knows which
+ * entries committed.
+ */
 function answerFetch(
   state: SequencerState,
   to: Address,
@@ -345,7 +357,7 @@ function answerFetch(
     end = Math.min(backup.end.final, backup.applier.metalogPosition);
   }
   if (window === undefined || from >= end) return;
-  // Who cares for some shards only may have passed over all that is not here any more.
+  // A lite applier may not need the entries that have left the window, so send the ones that remain.
   const first = Math.max(from, oldest(window));
   const entries = slice(window, first, Math.min(end, first + FETCHED_MAX));
   if (entries.length > 0) out.send(to, { kind: "metalogFetched", logspace, entries });

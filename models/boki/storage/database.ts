@@ -1,8 +1,9 @@
 /**
- * Records of one physical log on their way out of memory: flush, eviction, and reads of the database (docs/models/boki.md,
- * "The database"); and, once the log has ended and all of it is written, its retirement from memory.
+ * The database side of one physical log at a storage node: flushing records, evicting them from memory,
+ * reading them back, and retiring a finalized log from memory (docs/models/boki.md, "The database").
  *
- * What the disk refuses stays in memory and is tried again with the next flush, so nothing counts as written that is not.
+ * If a disk write fails, the record stays in memory and the next flush retries it. A record never counts as
+ * persisted unless its write succeeded.
  */
 
 import { damageOf } from "../../../sim/faults/damage.ts";
@@ -17,11 +18,11 @@ import { Mutation } from "../protocol/mutations.ts";
 import { type Observation, recordBytes } from "../protocol/observations.ts";
 import { type CollectedRecord, type LogStorageState, orderedCount } from "./shards.ts";
 
-/** What the database has under a position. */
+/** The database's contents at one position. */
 export type Row =
   | { readonly kind: "record"; readonly record: LogRecord }
   | { readonly kind: "collected"; readonly collected: CollectedRecord }
-  /** Something that its checksum does not fit. */
+  /** The stored value fails its checksum. */
   | { readonly kind: "damaged" }
   | { readonly kind: "nothing" };
 
@@ -41,7 +42,7 @@ export function rowAt(table: string, position: number, out: Effects<BokiMessage>
     : { kind: "record", record: value as LogRecord };
 }
 
-/** Drops the oldest records from memory as long as there are too many and they are in the database. */
+/** Evicts the oldest persisted records until at most `maxLiveRecords` are in memory. */
 export function evict(state: LogStorageState, maxLiveRecords: number, out: Effects<BokiMessage>): void {
   if (state.live.size <= maxLiveRecords) return;
   const end = orderedCount(state);
@@ -58,10 +59,12 @@ export function evict(state: LogStorageState, maxLiveRecords: number, out: Effec
   forgetPositions(state);
 }
 
-/** Positions are dropped only when they are at least so many, and half of all. */
+/**
+ * The list of positions is compacted only when at least this many, and at least half of them, can be dropped.
+ */
 const FORGOTTEN_MIN = 4_096;
 
-/** Drops the positions of records that are neither in memory nor still to be flushed. */
+/** Drops the positions of records that have been both flushed and evicted. */
 export function forgetPositions(state: LogStorageState): void {
   const done = Math.min(state.evicted, state.flushed) - state.forgotten;
   if (done < FORGOTTEN_MIN || 2 * done < state.ordered.length) return;
@@ -70,8 +73,8 @@ export function forgetPositions(state: LogStorageState): void {
 }
 
 /**
- * Writes every live record that is not in the database yet; returns how many. `hasTable`: otherwise the log's table is still being
- * made, and the released code drops what it writes meanwhile (P7).
+ * Writes every live record that is not yet in the database, and returns their number. `hasTable` is false
+ * while the log's table is being created. The released code drops the writes during that time (defect P7).
  */
 export function flush(state: LogStorageState, hasTable: boolean, out: Effects<BokiMessage>): number {
   let end = orderedCount(state);
@@ -99,12 +102,12 @@ export function flush(state: LogStorageState, hasTable: boolean, out: Effects<Bo
   return records;
 }
 
-/** Frees what memory has of a log that has ended and is in the database altogether. */
+/** Frees the memory of a finalized log whose records are all in the database. */
 export function retire(state: LogStorageState, out: Effects<BokiMessage>): void {
   evict(state, 0, out);
   state.live = growMap();
   state.forgotten = orderedCount(state);
-  // What a trim had collected was not in memory any more to be evicted.
+  // Records removed by a trim were never evicted, so `evicted` may lag.
   state.evicted = state.forgotten;
   state.flushed = state.forgotten;
   state.ordered = intList();
@@ -112,15 +115,17 @@ export function retire(state: LogStorageState, out: Effects<BokiMessage>): void 
   state.retired = true;
 }
 
-/** What of the database a log has in memory. */
+/** The memory available for caching one log's database. */
 export interface DatabaseMemory {
-  /** The database's own block cache. */
+  /** The size of the database's block cache. */
   readonly databaseCacheBytes: Bytes;
-  /** The log's share of the system's page cache. */
+  /** The log's share of the operating system's page cache. */
   readonly pageCacheBytes: Bytes;
 }
 
-/** A row of the database, for the time that takes. */
+/**
+ * Reads a row from the database, and charges the cost of the block cache, page cache or disk that serves it.
+ */
 export function readDatabase(
   state: LogStorageState,
   position: number,
@@ -130,7 +135,7 @@ export function readDatabase(
   const row = rowAt(tableOf(state.applier.logspace, state.mutation), position, out);
   out.work("databaseRead", 1);
   if (row.kind !== "record") return row;
-  // Each cache is taken to hold the newest of what was flushed (docs/models/boki.md, "The database").
+  // Each cache is assumed to hold the most recently flushed records (docs/models/boki.md, "The database").
   const meanBytes = state.flushedBytes / state.flushed;
   const newerBytes = (orderedCount(state) - rankOf(state, position)) * meanBytes;
   if (newerBytes <= databaseCacheBytes) {
@@ -145,14 +150,17 @@ export function readDatabase(
   return row;
 }
 
-/** How many records ordered here precede a position. Among the forgotten ones they are taken to lie evenly. */
+/**
+ * Returns how many of this node's records precede a position. Forgotten positions are assumed to be evenly
+ * spaced.
+ */
 function rankOf({ ordered, forgotten, applier }: LogStorageState, position: number): number {
   const firstKept = ordered.length > 0 ? at(ordered, 0) : applier.seqnumPosition;
   if (position >= firstKept) return forgotten + lowerBound(ordered, position);
   return Math.floor((position * forgotten) / firstKept);
 }
 
-/** The record at a position, from wherever this node has it. */
+/** Returns the record at a position, from memory or else from the database. */
 export function recordAt(state: LogStorageState, position: number, out: Effects<BokiMessage>): Row {
   const live = get(state.live, position);
   if (live !== undefined) return { kind: "record", record: live };

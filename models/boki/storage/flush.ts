@@ -1,9 +1,11 @@
 /**
- * The flush thread of a storage node (docs/models/boki.md, "Storage"): every flush interval, while there is something to write, it
- * puts the records that the database lacks there. A log's table takes a while to be made after its view began.
+ * A storage node's flush thread, which writes newly ordered records to the database at every flush interval
+ * (docs/models/boki.md, "Storage"). A log can be flushed only once its table exists, a few milliseconds after
+ * its view is installed.
  *
- * When it cannot keep up, the node withholds its progress, so that no more is ordered until it has
- * (docs/models/boki-recovery.md, "Disks of storage nodes"). And a log that has ended leaves memory once it is written.
+ * If the flush falls behind, the node applies back-pressure: it withholds its progress reports, so no further
+ * records are ordered until the flush catches up (docs/models/boki-recovery.md, "Disks of storage nodes"). A
+ * finalized log is removed from memory once it is fully flushed.
  */
 
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
@@ -20,19 +22,19 @@ import {
   unflushedRecords,
 } from "./state.ts";
 
-/** A table of the database is made in one to so many milliseconds: its files are created and synced. */
+/** Creating a database table, which creates and syncs files, takes between 1 and this many milliseconds. */
 const TABLE_MILLISECONDS_MAX = 8;
 
-/** The timer of the tables of a view. */
+/** The prefix of the timer that fires when a view's tables have been created. */
 const TABLES = "tables ";
 
-/** A view has been installed: its tables are being made. */
+/** Starts creating the database tables of a newly installed view. */
 export function makeTables(view: ViewId, out: StorageEffects): void {
   const afterNanos: Nanos = (1 + out.choose(TABLE_MILLISECONDS_MAX)) * MILLISECOND;
   out.setTimer(`${TABLES}${view}`, afterNanos);
 }
 
-/** Whether it is the timer of tables that has expired; then they are there. */
+/** If `timer` is a table timer, records that the view's tables exist and returns true. */
 export function tablesMade(state: StorageState, timer: string | number): boolean {
   if (typeof timer !== "string" || !timer.startsWith(TABLES)) return false;
   state.tablesOf = Math.max(state.tablesOf, Number(timer.slice(TABLES.length)));
@@ -65,13 +67,13 @@ export function flushLogs(state: StorageState, out: StorageEffects): void {
   for (const logspace of state.dirtyLogs) markDirty(state, logspace, out);
 }
 
-/** A log has ended: it may leave memory now, or with the next flush. */
+/** Schedules a finalized log to be removed from memory by the flush thread. */
 export function retireWhenFlushed(state: StorageState, log: LogStorageState, out: StorageEffects): void {
   if (state.config.defects.finalizedNeverEntered) return;
   if (!log.retired) markUnflushed(state, log.applier.logspace, out);
 }
 
-/** Whether progress is withheld, because too much waits for the flush. */
+/** Whether the node must withhold its progress reports because too many records are unflushed. */
 export function withholdsProgress(state: StorageState, out: StorageEffects): boolean {
   const { config } = state;
   if (!state.withholds) {

@@ -1,7 +1,8 @@
 /**
- * Collecting what a trim has given up, in one physical log of a storage node (docs/models/boki-recovery.md, "Trim"): the record leaves
- * memory, the journal and the database, where a mark takes its place: who reads it hears what became of it, and an index that
- * still lacks it is told what it needs to go on.
+ * Garbage-collects the trimmed records of one physical log at a storage node (docs/models/boki-recovery.md,
+ * "Trim"). Each record is removed from memory, the journal and the database, and a tombstone replaces it in
+ * the database. The tombstone lets the node answer a read with `trimmed`, and holds the index data that a
+ * lagging index replica needs to advance.
  */
 
 import type { Effects } from "../../../sim/machine.ts";
@@ -21,11 +22,14 @@ import {
   orderedCount,
 } from "./shards.ts";
 
-/** A deletion is a write as well: a key without a value. */
+/** The size of the write for a deletion: a key without a value. */
 const KEY_BYTES: Bytes = 16;
-/** A list of positions is copied without its collected part when that is at least so long, and half of it. */
+/**
+ * A list of positions is compacted when its collected prefix is at least this long and at least half of the
+ * list.
+ */
 const COLLECTED_MIN = 1_024;
-/** Marks of a LogBook that are kept to be shared. */
+/** The maximum number of tombstones per LogBook that are cached for reuse. */
 const MARKS_MAX = 256;
 
 export interface Collection {
@@ -34,8 +38,8 @@ export interface Collection {
 }
 
 /**
- * Collects the records of a LogBook below a seqnum, as far as they are in the database; adds them to `total`. Returns whether that is
- * all there will ever be.
+ * Collects a LogBook's persisted records below `bound` and adds them to `total`. Returns true if this log
+ * will never have more records to collect below that bound.
  */
 export function collect(
   state: LogStorageState,
@@ -48,7 +52,7 @@ export function collect(
   if (join(logspace, 0) >= bound) return true;
   const isWhole = logspace !== highOf(bound);
   const end = isWhole ? Number.POSITIVE_INFINITY : positionOf(bound);
-  // Entries that order such records may be still to come here.
+  // Entries that order records below the bound may not have reached this node yet.
   const mayCome = isWhole ? !state.complete : seqnumPosition < end;
   state.books ??= booksOf(state, out);
   const book = get(state.books, logBook);
@@ -69,7 +73,7 @@ export function collect(
   return !mayCome;
 }
 
-/** Returns whether the record is gone: the disk may refuse that. */
+/** Replaces a record with a tombstone. Returns false if the disk write fails. */
 function collectRecord(
   state: LogStorageState,
   { marks }: BookPositions,
@@ -78,7 +82,7 @@ function collectRecord(
   out: Effects<BokiMessage>,
 ): boolean {
   const row = recordAt(state, position, out);
-  // What cannot be read cannot be shown either.
+  // A damaged or missing record cannot be returned to readers, so it needs no tombstone.
   if (row.kind !== "record") return true;
   const { record } = row;
   const { logspace } = state.applier;
@@ -91,20 +95,22 @@ function collectRecord(
   return true;
 }
 
-/** The mark in the place of a record. Records of one engine with the same tags share one. */
+/**
+ * Returns the tombstone for a record. Records with the same engine and tags share one object, to save memory.
+ */
 function markOf(marks: BookPositions["marks"], { localid, logBook, tags }: LogRecord): CollectedRecord {
   const engine = highOf(localid);
   const name = `${engine}: ${tags.join(" ")}`;
   const known = marks.get(name);
   if (known !== undefined) return known;
-  // Where hardly any two records have the same tags, there is little to share.
+  // Bound the cache: if most records have distinct tags, sharing saves little.
   if (marks.size === MARKS_MAX) marks.clear();
   const mark: CollectedRecord = { kind: "collected", logBook, engine, tags };
   marks.set(name, mark);
   return mark;
 }
 
-/** The oldest that are still counted as in memory may be collected by now. */
+/** Advances `evicted` past the oldest records that garbage collection has already removed from memory. */
 function passOverCollected(state: LogStorageState): void {
   const { live, ordered, forgotten } = state;
   while (state.evicted < state.flushed && get(live, at(ordered, state.evicted - forgotten)) === undefined)
@@ -112,7 +118,7 @@ function passOverCollected(state: LogStorageState): void {
   forgetPositions(state);
 }
 
-/** Where each LogBook's records are, from what is in memory and in the database. */
+/** Builds the list of record positions for each LogBook by scanning memory and the database. */
 function booksOf(state: LogStorageState, out: Effects<BokiMessage>): NonNullable<LogStorageState["books"]> {
   const books: NonNullable<LogStorageState["books"]> = growMap();
   const { ordered, forgotten, applier } = state;
@@ -121,7 +127,7 @@ function booksOf(state: LogStorageState, out: Effects<BokiMessage>): NonNullable
     if (row.kind === "record") fileUnderBook(books, row.record.logBook, position);
   };
   const firstKept = ordered.length > 0 ? at(ordered, 0) : applier.seqnumPosition;
-  // Of the forgotten positions all that is known is that the database has them.
+  // Positions that were dropped from `ordered` can be found only by scanning the database.
   if (forgotten > 0) for (let position = 0; position < firstKept; position++) note(position);
   for (let i = forgotten; i < orderedCount(state); i++) note(at(ordered, i - forgotten));
   return books;

@@ -1,10 +1,12 @@
 /**
- * The journal of a storage node (docs/models/boki-recovery.md, "Journal"): with it a record counts once it is on the disk. Records
- * are written as they come, and made durable together: while one sync is under way, those that come wait for the next.
+ * A storage node's write-ahead journal (docs/models/boki-recovery.md, "Journal"). With the journal enabled, a
+ * record counts toward the node's progress only once it is durable. Records are written on arrival and synced
+ * by group commit: those that arrive during a sync wait for the next one.
  *
- * A node that has booted anew has its journal by localid, its database by position, and a mark up to which metalog entry the database is
- * complete. When a view that an earlier life of it was a member of has ended, it asks the sequencers for the entries from there
- * on, and what they order goes from the journal into the database.
+ * After a restart, the disk holds the journal (keyed by localid), the database (keyed by position), and a
+ * checkpoint: the metalog position up to which the database is complete. When a view of an earlier
+ * incarnation is finalized, the node fetches the metalog entries from the checkpoint on, and copies the
+ * records that they order from the journal to the database.
  */
 
 import { damageOf } from "../../../sim/faults/damage.ts";
@@ -25,14 +27,17 @@ import {
   type StorageState,
 } from "./state.ts";
 
-/** The sync of the journal; its expiry says that it is done. */
+/** The name of the timer that fires when a journal sync completes. */
 export const JOURNAL = "journal";
 
-/** By logspace: before which metalog position everything is in the database. */
+/**
+ * The disk table of checkpoints: for each logspace, the metalog position before which all records are in the
+ * database.
+ */
 const MARKS = "flushed";
 const MARK_BYTES: Bytes = 16;
 
-/** A log has records that must become durable. */
+/** Schedules a sync for a log that has new records in the journal. */
 export function journalLog(state: StorageState, logspace: LogspaceId, out: StorageEffects): void {
   if (!state.unsyncedLogs.includes(logspace)) state.unsyncedLogs.push(logspace);
   if (state.syncingLogs === undefined) startSync(state, out);
@@ -49,7 +54,7 @@ function startSync(state: StorageState, out: StorageEffects): void {
   out.sync(JOURNAL);
 }
 
-/** The records of the sync that was under way are durable, and count. */
+/** Handles a completed sync: its records are durable and now count toward the node's progress. */
 export function journalSynced(state: StorageState, out: StorageEffects): void {
   for (const logspace of state.syncingLogs!) {
     const log = state.logs.get(logspace)!;
@@ -65,16 +70,16 @@ export function journalSynced(state: StorageState, out: StorageEffects): void {
   if (state.unsyncedLogs.length > 0) startSync(state, out);
 }
 
-/** Everything ordered here is in the database: marks how far that is. */
+/** Writes a log's checkpoint. All records that the node has ordered must be in the database. */
 export function noteFlushed({ applier }: LogStorageState, out: StorageEffects): void {
   out.put(MARKS, applier.logspace, applier.metalogPosition, MARK_BYTES);
 }
 
-// ---- After a boot --------------------------------------------------------------------------------------------------
+// ---- Recovery after a restart -----------------------------------------------------------------------------
 
 /**
- * A log of an earlier life has ended: what its database lacks is to come from the journal. Returns where the entries begin that
- * the tail does not have.
+ * Starts recovering a finalized log of an earlier incarnation from the journal. Returns the position from
+ * which entries must be fetched, or undefined if nothing remains to recover.
  */
 export function recover(state: StorageState, end: FinalLog, out: StorageEffects): number | undefined {
   const { logspace } = end;
@@ -88,7 +93,10 @@ export function recover(state: StorageState, end: FinalLog, out: StorageEffects)
   return state.recoveries.get(logspace)?.next;
 }
 
-/** Goes through entries of such a log that follow those gone through. Returns whether there was one. */
+/**
+ * Continues a log's recovery with the consecutive entries that it needs next. Returns whether the recovery
+ * advanced.
+ */
 export function recoverFrom(
   state: StorageState,
   logspace: LogspaceId,
@@ -110,7 +118,10 @@ export function recoverFrom(
   return recovery.next > before;
 }
 
-/** Returns whether all is done that can be: what the disk fails to read or to take now, it may not at the next look. */
+/**
+ * Copies one entry's records from the journal to the database. Returns false if a disk read or write failed,
+ * so that the next repair tick retries the entry.
+ */
 function recoverEntry(state: StorageState, entry: MetalogEntry, out: StorageEffects): boolean {
   const { id, mutation } = state.config;
   const { logspace } = entry;
@@ -129,7 +140,7 @@ function recoverEntry(state: StorageState, entry: MetalogEntry, out: StorageEffe
       if (damageOf(kept) === "unreadable") return false;
       if (kept === undefined || damageOf(kept) !== undefined) continue;
       const record = kept as LogRecord;
-      // A write that landed on another key of the journal shows it.
+      // A misdirected write is detected because the record's localid differs from its key.
       if (record.localid !== localid) continue;
       if (!out.put(table, position, record, recordBytes(record))) {
         out.count("storage.writeRefused");
@@ -142,7 +153,7 @@ function recoverEntry(state: StorageState, entry: MetalogEntry, out: StorageEffe
   return true;
 }
 
-/** The logs that still lack entries, those left out that no sequencer can tell of any more. */
+/** Returns the unfinished recoveries, after dropping those whose metalog the sequencers no longer keep. */
 export function openRecoveries(state: StorageState): [LogspaceId, Recovery][] {
   for (const logspace of [...state.recoveries.keys()]) {
     if (viewOf(logspace) <= state.view!.viewId - METALOG_VIEWS_KEPT) state.recoveries.delete(logspace);

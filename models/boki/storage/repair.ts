@@ -1,6 +1,7 @@
 /**
- * What a storage node does about what is overdue, at its repair tick (docs/models/boki-recovery.md, "Catching up"). The tick
- * is set while something is open, and acts only on what has been so since the look before.
+ * Runs a storage node's repair tick, which repeats progress reports and fetches missing entries
+ * (docs/models/boki-recovery.md, "Catching up"). The timer is set while any work is pending. It acts only on
+ * work that was already pending at the previous tick.
  */
 
 import { type LogspaceId, sequencerOf, viewOf } from "../protocol/identifiers.ts";
@@ -21,7 +22,7 @@ export function repair(state: StorageState, out: StorageEffects): void {
   if (isOpen) armRepair(state, out);
 }
 
-/** Looks after one log. Returns whether anything is open in it. */
+/** Repairs one log. Returns whether the log needs another tick. */
 function repairLog(state: StorageState, log: LogStorageState, out: StorageEffects): boolean {
   if (log.complete) return false;
   const { applier, counts, lastLook } = log;
@@ -43,14 +44,14 @@ function repairLog(state: StorageState, log: LogStorageState, out: StorageEffect
   return waits || isUnordered;
 }
 
-/** Whether reads or entries wait for an entry that has not come. */
+/** Whether parked reads or out-of-order entries are waiting for a missing metalog entry. */
 export function isWaiting({ parked, applier }: LogStorageState): boolean {
   return parked.size > 0 || applier.early.size > 0;
 }
 
 /**
- * Asks for the entries of a log from a position on: the primary, which knows what is committed; of a log that has ended, its
- * sequencers in turn.
+ * Requests a log's entries from position `from` on. While the log is open, only the primary knows what is
+ * committed, so the request goes there. For a finalized log, requests go round-robin to all its sequencers.
  */
 export function fetchEntries(
   state: StorageState,

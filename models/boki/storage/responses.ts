@@ -1,4 +1,4 @@
-/** What a storage node tells engines: what was ordered here, to those with the index, and records, to who reads them. */
+/** A storage node's messages to engines: index data for index replicas, and records for readers. */
 
 import { lruGet } from "../../../sim/structures/lru.ts";
 import {
@@ -19,7 +19,10 @@ import { noteDamage, type ReadOutcome, readAt } from "./shard-reads.ts";
 import type { CollectedRecord, Ordered, ParkedRead } from "./shards.ts";
 import { armRepair, logOf, type StorageEffects, type StorageState } from "./state.ts";
 
-/** Sends the positions, LogBooks and tags of newly ordered records to every index engine of their log. */
+/**
+ * Sends the index data (position, LogBook and tags) of newly ordered records to every index replica of their
+ * log.
+ */
 export function announce(
   state: StorageState,
   logspace: LogspaceId,
@@ -45,7 +48,7 @@ function countTags(records: readonly LogRecord[]): number {
   return count;
 }
 
-/** Announces again what an index engine lacks, as far as it is here and ordered. */
+/** Resends the requested index data, for the positions that this node stores and has ordered. */
 export function answerIndexFetch(
   state: StorageState,
   from: number,
@@ -67,12 +70,15 @@ export function answerIndexFetch(
   out.send(from, { kind: "indexData", logspace, positions, records, tagCount: countTags(records) });
 }
 
-/** What an index is told of a record that was given up: its place in the vectors, which it has until the index comes to the trim. */
+/**
+ * Rebuilds a trimmed record's index data from its tombstone. The index needs it to advance to the trim's
+ * entry.
+ */
 function remainsOf({ logBook, engine, tags }: CollectedRecord): LogRecord {
   return { localid: join(engine, 0), logBook, tags, dataBytes: 0, data: 0 };
 }
 
-/** Reads a record by its seqnum; parked reads are answered later. */
+/** Handles a read by seqnum. A read of a record that is not yet ordered here is parked and answered later. */
 export function answerRead(
   state: StorageState,
   read: Extract<BokiMessage, { kind: "readAt" }>,
@@ -84,7 +90,7 @@ export function answerRead(
   else answer(state, read, outcome, out);
 }
 
-/** A read of a log that this life of the node has no part in: its disk may have the record. */
+/** Reads from a log in whose view this incarnation is not a member. The disk may still hold the record. */
 function readAlien(state: StorageState, read: ParkedRead, out: StorageEffects): ReadOutcome {
   const { seqnum } = read;
   const row = rowAt(tableOf(highOf(seqnum), state.config.mutation), positionOf(seqnum), out);
@@ -94,7 +100,7 @@ function readAlien(state: StorageState, read: ParkedRead, out: StorageEffects): 
   return { kind: row.kind === "collected" ? "trimmed" : "notHere" };
 }
 
-/** Answers the engine whose worker asked. */
+/** Sends a read's result to the origin engine. */
 export function answer(
   state: StorageState,
   read: ParkedRead,

@@ -1,6 +1,6 @@
 /**
- * Reads by seqnum at one physical log of a storage node (docs/models/boki.md, "Storage"): parked until the record is ordered,
- * answered from memory or from the database.
+ * Reads by seqnum from one physical log of a storage node (docs/models/boki.md, "Storage"). A read is parked
+ * until the node has ordered its record, and is then served from memory or from the database.
  */
 
 import type { Effects } from "../../../sim/machine.ts";
@@ -16,11 +16,11 @@ export type ReadOutcome =
   | { readonly kind: "found"; readonly record: LogRecord }
   | { readonly kind: "parked" }
   | { readonly kind: "trimmed" }
-  /** It is on a disk that does not give it back: another node may have it. */
+  /** This node's copy is damaged or unreadable. Another replica may have the record. */
   | { readonly kind: "notHere" }
   | { readonly kind: "lost" };
 
-/** Looks a record up. */
+/** Looks up a record, or parks the read if the node has not ordered that position yet. */
 export function readAt(
   state: LogStorageState,
   read: ParkedRead,
@@ -29,7 +29,7 @@ export function readAt(
 ): ReadOutcome {
   const position = positionOf(read.seqnum);
   if (position >= state.applier.seqnumPosition) {
-    // Nothing will be ordered any more.
+    // A complete log orders no further records.
     if (state.complete) return { kind: "lost" };
     if (state.mutation === Mutation.lateReadIsLost) return { kind: "lost" };
     const waiting = state.parked.get(position);
@@ -59,7 +59,7 @@ export function readAt(
   }
 }
 
-/** The database does not give a record back as it was written. */
+/** Counts a read that found a damaged record, and reports it to observers. */
 export function noteDamage(
   storage: NodeId,
   { seqnum, origin, op }: ParkedRead,
@@ -69,7 +69,7 @@ export function noteDamage(
   out.observe?.({ kind: "damageFound", storage, seqnum, origin, op } satisfies Observation);
 }
 
-/** Takes out the reads that waited for what has just been ordered, with their records. */
+/** Removes and returns the parked reads for newly ordered records, each with its record. */
 export function takeParked(
   state: LogStorageState,
   { positions, records }: Ordered,
@@ -87,8 +87,8 @@ export function takeParked(
 }
 
 /**
- * Parked reads below what is now ordered that found no record here: they were sent to the wrong node. Once the log is complete
- * that is so for all that are left.
+ * Removes and returns the parked reads that were sent to the wrong node: their position has been ordered, but
+ * its record is not stored here. Once the log is complete, this applies to all parked reads.
  */
 export function takeMisdirected(state: LogStorageState): ParkedRead[] {
   if (state.parked.size === 0) return [];

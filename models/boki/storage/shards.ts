@@ -1,11 +1,13 @@
 /**
- * A storage node's part of one physical log: the records of the shards it stores, from arrival to their place in the log
- * (docs/models/boki.md, "Storage"). What becomes of them then is in log-database.ts, who reads them in log-storage-reads.ts.
+ * A storage node's shards of one physical log: holds each record from its arrival until a cut orders it
+ * (docs/models/boki.md, "Storage"). Flushing and eviction are in database.ts, and reads are in
+ * shard-reads.ts.
  *
- * A record comes in unordered and is filed under its localid. The node reports how long a gap-free run it holds of each
- * shard, because only that can be ordered. Once a cut orders it, a record is live under its seqnum, is announced to the
- * index, is written to the database by the flush thread, and may leave memory after that, oldest first. Records that no cut
- * has ordered when the view ends are given up (docs/models/boki-recovery.md, "Phases of a view").
+ * A record arrives unordered and is stored under its localid. The node reports the length of each shard's
+ * gap-free prefix, because only that prefix can be ordered. Once a cut orders a record, the record is live
+ * under its seqnum and its index data goes to the index replicas. The flush thread then writes it to the
+ * database, after which it may be evicted, oldest first. Records that are still unordered when the view is
+ * finalized are discarded (docs/models/boki-recovery.md, "Phases of a view").
  */
 
 import type { Effects } from "../../../sim/machine.ts";
@@ -46,25 +48,28 @@ export interface ParkedRead {
   readonly progress: number;
 }
 
-/** What the journal adds: records count once it is durable up to them. */
+/** The extra state of a journalled log, whose records count only once they are durable. */
 export interface JournalState {
-  /** Parallel to the log's sources: length of the gap-free prefix in memory and in the journal, durable or not, */
+  /**
+   * For each of the log's `sources`, the length of the gap-free prefix written to the journal, whether or not
+   * it is synced.
+   */
   held: number[];
-  /** and what it was when the sync under way began. */
+  /** The value of `held` when the current sync began. */
   syncing: number[];
 }
 
-/** Where the records of one LogBook are. */
+/** The positions of one LogBook's records, for garbage collection. */
 export interface BookPositions {
-  /** Ascending. */
+  /** In ascending order. */
   positions: IntList;
-  /** How many of them, from the front, have been collected. */
+  /** The length of the prefix of `positions` that has been collected. */
   collected: number;
-  /** By engine and tags: what stands in the database in their place. */
+  /** Tombstones for reuse, keyed by engine and tags. */
   marks: Map<string, CollectedRecord>;
 }
 
-/** In the place of a record that a trim has given up: what an index needs of it. */
+/** The tombstone of a trimmed record. It keeps the record's index data. */
 export interface CollectedRecord {
   readonly kind: "collected";
   readonly logBook: LogBookId;
@@ -76,21 +81,22 @@ export interface LogStorageState {
   readonly applier: ApplierState;
   readonly storage: NodeId;
   readonly mutation: number;
-  /** Positions in the engine list of the shards stored here, ascending; the order of progress vectors. */
+  /** The shards stored here, as ascending positions in the engine list. Progress vectors use this order. */
   readonly sources: readonly number[];
-  /** Engine ids, parallel to `sources`. */
+  /** The engine id of each of `sources`. */
   readonly sourceIds: readonly NodeId[];
-  /** Parallel to `sources`: how many records the node says it holds without a gap. */
+  /** The progress vector: for each of `sources`, the length of the gap-free prefix that the node reports. */
   counts: number[];
-  /** Undefined: memory is enough for a record to count. */
+  /** Undefined if the journal is disabled, in which case a record counts as soon as it is in memory. */
   journal: JournalState | undefined;
-  /** Held and not ordered, by localid. */
+  /** Records that are stored but not yet ordered, by localid. */
   unordered: InFlight<LogRecord>;
-  /** Ordered and in memory, by position. */
+  /** Ordered records that are in memory, by position. */
   live: GrowMap<number, LogRecord>;
   /**
-   * Positions of the records ordered here, in order, without the oldest `forgotten`. Counted from the first ever: all before
-   * `evicted` have left memory, all before `flushed` are in the database.
+   * The positions of the records ordered here, without the oldest `forgotten` ones. `evicted` and `flushed`
+   * count from the log's first record, including forgotten ones: that many records have left memory and
+   * reached the database, respectively.
    */
   ordered: IntList;
   forgotten: number;
@@ -98,30 +104,30 @@ export interface LogStorageState {
   flushed: number;
   /** Every ordered record below this position is in the database. */
   persistedPosition: number;
-  /** Bytes flushed so far, and how many had been when each 1,024th record was: what the block cache still holds. */
+  /** The total bytes flushed, used to estimate which records are still cached. */
   flushedBytes: Bytes;
   parked: Map<number, ParkedRead[]>;
-  /** Where each LogBook's records are; made at the first trim that has something to collect. */
+  /** The record positions of each LogBook. Built when a trim first has records to collect. */
   books: GrowMap<LogBookId, BookPositions> | undefined;
-  /** The view's end, once it is known, */
+  /** The log's final position and tail, once the view is finalized. */
   end: FinalLog | undefined;
-  /** everything before it is applied, */
+  /** Whether all entries up to the final position are applied. */
   complete: boolean;
-  /** and all of that is in the database and nothing in memory any more. */
+  /** Whether the log is complete, fully flushed and removed from memory. */
   retired: boolean;
-  /** How the log stood when the repair tick last looked. */
+  /** The log's state at the previous repair tick. */
   lastLook: LastLook;
 }
 
 export interface LastLook {
-  /** Parallel to `sources`: what had been reported. */
+  /** The progress vector. */
   readonly counts: readonly number[];
   readonly metalogPosition: number;
-  /** Whether reads or entries waited for an entry. */
+  /** Whether reads or out-of-order entries were waiting for a missing entry. */
   readonly waited: boolean;
 }
 
-/** What differs between the logs of a node's configurations. */
+/** The storage settings that a log needs. */
 export interface LogStorageOptions {
   readonly mutation: number;
   readonly defects: Defects;
@@ -161,12 +167,15 @@ export function createLogStorage(
   };
 }
 
-/** How many records have been ordered here. */
+/** Returns the number of records that this node has ordered in the log. */
 export function orderedCount({ forgotten, ordered }: LogStorageState): number {
   return forgotten + ordered.length;
 }
 
-/** Files a record that an engine sent. Returns whether there is something new to report, or to make durable first. */
+/**
+ * Stores a record from an engine. Returns whether the shard's gap-free prefix grew, so that a sync or a
+ * progress report is due.
+ */
 export function holdRecord(state: LogStorageState, record: LogRecord, out: Effects<BokiMessage>): boolean {
   const engine = highOf(record.localid);
   const source = state.sourceIds.indexOf(engine);
@@ -177,7 +186,7 @@ export function holdRecord(state: LogStorageState, record: LogRecord, out: Effec
   if (counter < before) return false;
   if (state.journal !== undefined) {
     if (has(state.unordered, record.localid)) return false;
-    // What the journal does not take is not here; the engine sends it again.
+    // If the journal write fails, the node drops the record, and the engine retransmits it.
     if (!out.put(journalTable(state.applier.logspace), record.localid, record, recordBytes(record))) {
       out.count("storage.journalRefused");
       return false;
@@ -213,20 +222,22 @@ export function journalTable(logspace: LogspaceId): string {
   return `journal ${logspace}`;
 }
 
-/** What a progress report carries. */
+/** Returns the progress vector to report to the primary. */
 export function progressVector(state: LogStorageState): number[] {
   const counts = [...state.counts];
   if (state.mutation === Mutation.progressReversed) counts.reverse();
   return counts;
 }
 
-/** What one or more entries ordered here: parallel positions and records. */
+/** Newly ordered records and their positions, as parallel arrays. */
 export interface Ordered {
   readonly positions: number[];
   readonly records: LogRecord[];
 }
 
-/** Applies a metalog entry; returns what it, and entries it released, ordered here. */
+/**
+ * Applies an entry and any buffered entries that it unblocks. Returns this node's records that they order.
+ */
 export function orderRecords(
   state: LogStorageState,
   entry: MetalogEntry,
@@ -238,7 +249,10 @@ export function orderRecords(
   return ordered;
 }
 
-/** Takes in how the log ends. Says whether the tail sufficed, and what it ordered here. */
+/**
+ * Applies the sealed tail. Returns whether the log reached the final position, and the records that the tail
+ * orders.
+ */
 export function orderTail(
   state: LogStorageState,
   end: FinalLog,
@@ -269,7 +283,8 @@ function place(
       const localid = join(state.sourceIds[i]!, start + j);
       const record = remove(state.unordered, localid);
       if (record === undefined) {
-        // Ordered without being here: the released code aborts. The run goes on, and the checkers report it.
+        // The cut orders a record that this node lacks. The released code aborts; the model continues so that
+        // the checkers can report it.
         out.count("storage.orderedButMissing");
         continue;
       }
@@ -302,7 +317,7 @@ function enliven(state: LogStorageState, { positions, records }: Ordered): void 
   for (let i = 0; i < positions.length; i++) fileUnderBook(state.books, records[i]!.logBook, positions[i]!);
 }
 
-/** Notes where a record of a LogBook is; positions of a LogBook come in ascending order. */
+/** Adds a position to a LogBook's list. Positions must be added in ascending order. */
 export function fileUnderBook(
   books: GrowMap<LogBookId, BookPositions>,
   logBook: LogBookId,

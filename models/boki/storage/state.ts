@@ -1,4 +1,4 @@
-/** The state of a storage node, and what its parts share (docs/models/boki.md, "Storage"). */
+/** The state of a storage node, and the helpers that its files share (docs/models/boki.md, "Storage"). */
 
 import type { Effects } from "../../../sim/machine.ts";
 import type { Lru } from "../../../sim/structures/lru.ts";
@@ -22,13 +22,13 @@ export interface StorageConfig extends NodeConfig {
   readonly cacheEntriesMax: number;
   readonly databaseCacheBytes: Bytes;
   readonly pageCacheBytes: Bytes;
-  /** Aux data is left out of a result that would be larger than this with it. */
+  /** Auxiliary data is omitted from a read result if the result would exceed this size. */
   readonly resultBytesMax: Bytes;
-  /** Whether records count only once they are on the disk. */
+  /** Whether a record counts toward progress only once it is durable. */
   readonly journal: boolean;
-  /** Progress is withheld from this many records that the database lacks, */
+  /** The node withholds progress reports when more than this many records are unflushed. */
   readonly unflushedRecordsMax: number;
-  /** until only this many are left. */
+  /** The node resumes progress reports when at most this many records are unflushed. */
   readonly unflushedRecordsTarget: number;
 }
 
@@ -36,32 +36,32 @@ export interface StorageState extends ViewGate {
   readonly config: StorageConfig;
   readonly cutPhaseNanos: Nanos;
   readonly flushPhaseNanos: Nanos;
-  /** By logspace; made at its first message, as it would be empty until then, or at the end of its view. */
+  /** By logspace. A log is created at its first message, or when its view is finalized. */
   logs: Map<LogspaceId, LogStorageState>;
-  /** Logs with progress to report, in the order they became so. */
+  /** The logs with unreported progress, in the order in which they became dirty. */
   dirtyLogs: LogspaceId[];
-  /** Logs with records that the database lacks, and those that may retire. */
+  /** The logs that have unflushed records or are ready to be retired. */
   unflushedLogs: LogspaceId[];
-  /** The newest view whose logs have their tables in the database; -1: none. */
+  /** The newest view whose database tables exist, or -1. */
   tablesOf: ViewId;
-  /** Too many records wait for the flush: nothing is reported. */
+  /** Whether progress reports are withheld because too many records are unflushed. */
   withholds: boolean;
-  /** Logs with records in the journal that are not durable yet, and those a sync is under way for. */
+  /** The logs whose journal records wait for the next sync, and the logs that the current sync covers. */
   unsyncedLogs: LogspaceId[];
   syncingLogs: LogspaceId[] | undefined;
-  /** Logs of an earlier life of this node that are put together again from its disk. */
+  /** The logs of an earlier incarnation that are being recovered from the journal. */
   recoveries: Map<LogspaceId, Recovery>;
-  /** By LogBook: below which seqnum it has been given up, where that is not collected yet. */
+  /** The trim bound of each LogBook that still has records to collect. */
   trims: Map<LogBookId, Seqnum>;
-  /** The repair tick is set; see storage-repair.ts. */
+  /** Whether the repair timer is set (repair.ts). */
   repairArmed: boolean;
-  /** Where the turns over whom to ask for missing entries stand. */
+  /** The round-robin position for choosing a sequencer to fetch missing entries from. */
   turn: number;
-  /** By `keyOf` its record. */
+  /** Auxiliary data, keyed by `keyOf(seqnum)`. */
   aux: Lru<number, AuxData>;
 }
 
-/** Entries before `next` have been gone through. */
+/** A log's recovery from the journal. Entries before `next` have been recovered. */
 export interface Recovery {
   readonly end: FinalLog;
   next: number;
@@ -69,13 +69,19 @@ export interface Recovery {
 
 export type StorageEffects = Effects<BokiMessage>;
 
-/** The local cut and the repair tick run on an I/O thread; flush and collection on a thread of their own. */
+/**
+ * Timer names. The local cut and the repair tick run on an I/O thread; flush and garbage collection run on
+ * the flush thread.
+ */
 export const LOCAL_CUT = "localCut";
 export const FLUSH = "flush";
 export const COLLECT = "collect";
 export const REPAIR = "repair";
 
-/** The part of a node in a log, if it is a member of the log's view in this life of it. */
+/**
+ * Returns the node's state for a log, creating it on first use. Returns undefined if this incarnation is not
+ * a member of the log's view.
+ */
 export function logOf(state: StorageState, logspace: LogspaceId): LogStorageState | undefined {
   const known = state.logs.get(logspace);
   if (known !== undefined) return known;
@@ -93,19 +99,19 @@ export function isJournalled({ config }: StorageState): boolean {
   return config.journal;
 }
 
-/** A log's progress goes out with the next local cut. */
+/** Schedules a log's progress report for the next local cut. */
 export function markDirty(state: StorageState, logspace: LogspaceId, out: StorageEffects): void {
   if (!state.dirtyLogs.includes(logspace)) state.dirtyLogs.push(logspace);
   out.setTimerAtTick(LOCAL_CUT, state.config.localCutNanos, state.cutPhaseNanos);
 }
 
-/** A log has something for the flush thread. */
+/** Schedules a log for the next flush. */
 export function markUnflushed(state: StorageState, logspace: LogspaceId, out: StorageEffects): void {
   if (!state.unflushedLogs.includes(logspace)) state.unflushedLogs.push(logspace);
   out.setTimerAtTick(FLUSH, state.config.flushIntervalNanos, state.flushPhaseNanos);
 }
 
-/** Something is open, so a look after it will be due. */
+/** Sets the repair timer unless it is already set. */
 export function armRepair(state: StorageState, out: StorageEffects): void {
   if (state.repairArmed) return;
   if (state.config.defects.noRetransmission) return;
@@ -113,7 +119,7 @@ export function armRepair(state: StorageState, out: StorageEffects): void {
   out.setTimer(REPAIR, state.config.repairIntervalNanos);
 }
 
-/** How many records wait for the flush. */
+/** Returns the number of ordered records that are not yet in the database. */
 export function unflushedRecords(state: StorageState): number {
   let records = 0;
   for (const logspace of state.unflushedLogs) {

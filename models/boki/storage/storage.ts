@@ -1,12 +1,13 @@
 /**
- * A storage node: holds records of the engines it serves, tells the primaries what it holds, and answers reads by seqnum
- * (docs/models/boki.md, "Storage"). What it does for one physical log is in log-storage.ts and the files it names; the state in
- * storage-state.ts, the flush in storage-flush.ts, the journal in storage-journal.ts, trims in storage-trims.ts; here are the
- * node's views, its report of progress, and who gets which message.
+ * A storage node: stores the records of its shards, reports its progress to the primaries, and serves reads
+ * by seqnum (docs/models/boki.md, "Storage"). This file routes messages, sends progress reports and handles
+ * view changes. The state of one physical log is in shards.ts, flushing in flush.ts, the journal in
+ * journal.ts, and trims in trims.ts.
  *
- * It takes no notice of a freeze: until the end of a view it goes on storing and reporting. At the end it orders what the tail
- * orders, gives up what was not ordered, and answers the reads that still wait. A log that the tail does not bring to its end is
- * brought there by its sequencers, whatever view the node is in by then (docs/models/boki-recovery.md).
+ * A storage node ignores the freeze, and keeps storing and reporting until the view is finalized. It then
+ * applies the sealed tail, discards the records that remain unordered, and answers the parked reads. If the
+ * tail does not reach back far enough, the node fetches the missing entries from the log's sequencers, even
+ * after it has moved to a later view (docs/models/boki-recovery.md).
  */
 
 import type { Machine } from "../../../sim/machine.ts";
@@ -135,12 +136,12 @@ export const storage: Machine<StorageConfig, StorageState, BokiMessage> = {
         return;
 
       case "storeAux":
-        // An attachment is a hint: the latest to arrive replaces what was there.
+        // Auxiliary data is unordered, so the last value to arrive wins.
         lruPut(state.aux, keyOf(message.seqnum), message.aux, message.aux.sizeBytes);
         return;
 
       default:
-        throw new Error(`a storage node does not take ${message.kind}`);
+        throw new Error(`a storage node received an unexpected message: ${message.kind}`);
     }
   },
 
@@ -184,7 +185,7 @@ function hold(state: StorageState, logspace: LogspaceId, record: LogRecord, out:
   armRepair(state, out);
 }
 
-/** Applies a committed entry, and does all that follows from it. */
+/** Applies a committed metalog entry. */
 function takeEntry(state: StorageState, entry: MetalogEntry, out: StorageEffects): void {
   const log = logOf(state, entry.logspace);
   if (log === undefined || log.complete) return;
@@ -193,7 +194,10 @@ function takeEntry(state: StorageState, entry: MetalogEntry, out: StorageEffects
   if (log.applier.early.size > 0) armRepair(state, out);
 }
 
-/** Carries on what has been ordered: to the indexes, to who waits for it, and to the flush thread. */
+/**
+ * Handles newly ordered records: sends their index data, answers the reads parked on them, and schedules a
+ * flush.
+ */
 function settle(state: StorageState, log: LogStorageState, ordered: Ordered, out: StorageEffects): void {
   const { logspace } = log.applier;
   announce(state, logspace, ordered, out);
@@ -204,7 +208,7 @@ function settle(state: StorageState, log: LogStorageState, ordered: Ordered, out
   if (ordered.positions.length > 0) markUnflushed(state, logspace, out);
 }
 
-/** Entries that were asked for have come; asks for those behind them at once as long as there is need of them. */
+/** Applies fetched entries, and immediately fetches the next batch if more are needed. */
 function takeFetched(
   state: StorageState,
   logspace: LogspaceId,
@@ -228,7 +232,7 @@ function takeFetched(
     fetchEntries(state, logspace, metalogPosition, out);
 }
 
-/** The local cut: tells each primary how much this node holds, where that has changed. */
+/** The local cut: sends the progress vector of each dirty log to the log's primary. */
 function reportProgress(state: StorageState, out: StorageEffects): void {
   if (withholdsProgress(state, out)) return;
   const { config, dirtyLogs } = state;
@@ -268,7 +272,7 @@ function finalizeView(state: StorageState, logs: readonly FinalLog[], out: Stora
   }
 }
 
-/** A log that this life of the node has no part in. */
+/** Recovers a finalized log in whose view this incarnation is not a member. */
 function recoverLog(state: StorageState, end: FinalLog, out: StorageEffects): void {
   const next = recover(state, end, out);
   if (next === undefined) return;
@@ -294,11 +298,14 @@ function endLog(state: StorageState, log: LogStorageState, end: FinalLog, out: S
     armRepair(state, out);
   } else {
     const { logspace, metalogPosition } = applier;
-    abort(state, `storage of log ${logspace} is at ${metalogPosition}, the end is at ${end.final}`, out);
+    abort(state, `the storage node is at position ${metalogPosition} of log ${logspace}, but the final position is ${end.final}`, out);
   }
 }
 
-/** Everything before the end is applied: what is not ordered now never will be. */
+/**
+ * Completes a log that has reached its final position. Records that are still unordered will never be ordered
+ * and are discarded.
+ */
 function completeLog(state: StorageState, log: LogStorageState, end: FinalLog, out: StorageEffects): void {
   log.complete = true;
   removeAll(log.unordered);

@@ -1,7 +1,8 @@
 /**
- * Trims at a storage node (docs/models/boki-recovery.md, "Trim"). An entry says itself how far it reaches, so a trim is noted as it
- * arrives, whatever has been applied by then; collected is every 100 ms, while there is something to collect. Trims of a single
- * tag leave the records to the others.
+ * Trims at a storage node (docs/models/boki-recovery.md, "Trim"). A trim entry determines its own bound, so
+ * the node records it on arrival, even out of order. Garbage collection runs every 100 ms while there are
+ * records to collect. A trim of a single tag frees nothing, because the records stay readable through other
+ * tags.
  */
 
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
@@ -16,7 +17,7 @@ const COLLECT_NANOS: Nanos = 100 * MILLISECOND;
 export function noteTrim(state: StorageState, entry: MetalogEntry, out: StorageEffects): void {
   if (entry.trim?.tag !== TAG_ALL) return;
   const { logBook, seqnum } = entry.trim;
-  // Nothing that is ordered behind the trim is given up by it.
+  // A trim never removes records that are ordered after it.
   const bound = Math.min(seqnum, join(entry.logspace, entry.startSeqnum));
   state.trims.set(logBook, Math.max(bound, state.trims.get(logBook) ?? 0));
   armCollection(state, out);
