@@ -1,4 +1,4 @@
-/** Generated deployments: every shape of a small cluster, network and configuration that the protocol is made for. */
+/** fast-check generators for small deployments: any valid combination of cluster, network and settings. */
 
 import fc from "fast-check";
 import type { Distribution } from "../../../sim/random/distribution.ts";
@@ -18,7 +18,7 @@ const latency: fc.Arbitrary<Distribution> = fc.oneof(
 
 const interval = fc.integer({ min: 5, max: 300 }).map((micros) => micros * MICROSECOND);
 
-/** Deployments of all shapes under the program that does everything. */
+/** Generates deployments that run the program with random operations of every kind. */
 export const generatedSetup: fc.Arbitrary<Setup> = fc
   .record({
     engines: fc.integer({ min: 1, max: 5 }),
@@ -66,7 +66,7 @@ export const generatedSetup: fc.Arbitrary<Setup> = fc
         propagateAuxData,
         maxLiveRecords,
         blockingReadLimitNanos,
-        // A read that is sent away needs another index to go to.
+        // A forced remote read needs a second index replica.
         remoteIndexShare: indexReplicas > 1 ? drawn.remoteIndexShare : 0,
       },
       network: { latency: drawn.latency },

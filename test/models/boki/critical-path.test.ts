@@ -1,4 +1,4 @@
-/** The critical path of operations of the log: what each of them waited for, at every moment. */
+/** Tests the critical path of log operations: what each operation was waiting for at every moment. */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -25,7 +25,10 @@ interface Followed {
   readonly phases: ReadonlyMap<string, number>;
 }
 
-/** Traces a simulation that has not started, and follows every operation when it completes. */
+/**
+ * Enables tracing on a simulation that has not started, and computes each operation's critical path when it
+ * completes.
+ */
 function follow(simulation: Simulation, followed: Followed[]): Tracer {
   const roleOf = (process: number) => simulation.processes[process]!.role;
   const tracer = simulation.trace({
@@ -56,7 +59,7 @@ function expectWhole({ operation, path }: Followed): void {
   let atNanos = operation.startNanos;
   for (const piece of path.pieces) {
     const { fromNanos, toNanos } = piece;
-    // An expectation for each takes longer than to simulate it.
+    // Calling `expect` for every operation would take longer than simulating it.
     if (fromNanos !== atNanos || !Number.isInteger(toNanos) || toNanos <= fromNanos)
       expect.fail(`${JSON.stringify(piece)} does not follow ${atNanos}`);
     atNanos = toNanos;
@@ -64,11 +67,11 @@ function expectWhole({ operation, path }: Followed): void {
   expect(atNanos).toBe(operation.endNanos);
 }
 
-/** The phases that took time, in the order of their names. */
+/** Returns the names of the phases with a nonzero duration, sorted. */
 const named = ({ phases }: Followed): string[] => [...phases.keys()].sort();
 
-describe("the pieces of a path", () => {
-  test("add up to the latency of every operation, to the nanosecond, in generated clusters", () => {
+describe("the segments of a critical path", () => {
+  test("sum exactly to each operation's latency in generated clusters", () => {
     const names = new Set<string>();
     const shortened = generatedSetup.map((setup) => ({ ...setup, nanos: 15 * MILLISECOND }));
     fc.assert(
@@ -93,7 +96,7 @@ describe("the pieces of a path", () => {
     ]);
   });
 
-  test("do so for every operation of workloads too, with queues for threads and cores", () => {
+  test("also sum to the latency under workloads that queue for threads and cores", () => {
     const workload = (arrival: WorkloadConfig["arrival"]): WorkloadConfig => ({
       name: "mixed",
       arrival,
@@ -124,7 +127,8 @@ describe("the pieces of a path", () => {
         names.add(each.operation.name);
         expectWhole(each);
       }
-      // A delivery began with its push, in another process. What waits behind others that wait may be too far to be seen.
+      // A delivery starts with its push, in another process. A long chain of queued steps may reach back
+      // beyond the trace.
       const ownBegin = followed.filter(({ operation }) => operation.name !== "delivery");
       const complete = ownBegin.filter(({ path }) => path.complete).length;
       expect(complete / ownBegin.length).toBeGreaterThan(0.99);
@@ -132,7 +136,7 @@ describe("the pieces of a path", () => {
     expect([...names].sort()).toEqual([...OPERATION_NAMES, "delivery", "call mixed", "invoke"].sort());
   });
 
-  test("do so while things fail and views end", () => {
+  test("also sum to the latency during faults and view changes", () => {
     const followed = followedIn({
       calls: callsOf(
         "mix",
@@ -163,8 +167,8 @@ describe("the pieces of a path", () => {
   });
 });
 
-describe("the path of an append", () => {
-  test("is that of the last replica's report: phase by phase what the anatomy of appends measures", () => {
+describe("the critical path of an append", () => {
+  test("follows the slowest replica's report and matches the append latency breakdown", () => {
     let compared = 0;
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 1_000_000 }), fc.constantFrom(1, 2, 3), (seed, replicas) => {
@@ -239,8 +243,8 @@ describe("the path of an append", () => {
   const appendsOf = (all: readonly Followed[]) =>
     all.filter(({ operation }) => operation.name === "append" && operation.outcome === "ok");
 
-  test("to journals waits for a disk", () => {
-    // With one connection no entry of the metalog comes before an earlier one, which it would have to wait for.
+  test("includes a disk wait when the journal is enabled", () => {
+    // With one connection, metalog entries arrive in order, so none has to wait for an earlier one.
     const boki = { journal: true, connectionsPerPeer: 1 };
     const appends = appendsOf(followedIn({ calls: appending, boki }));
     expect(appends.length).toBeGreaterThan(100);
@@ -251,7 +255,7 @@ describe("the path of an append", () => {
     }
   });
 
-  test("that is lost on its way waits for the repair, and one that is only sent again does not", () => {
+  test("includes the repair wait if the record is lost, but not if it is merely retransmitted", () => {
     const boki = { repairIntervalNanos: 3 * MILLISECOND, userlogReplicas: 1 };
     const lossy = appendsOf(
       followedIn({
@@ -278,7 +282,8 @@ describe("the path of an append", () => {
     for (const { phases } of repaired) {
       expect(phases.get("wait for the repair")).toBeLessThanOrEqual(2 * boki.repairIntervalNanos);
     }
-    // The journals take far longer than the repair's interval: everything is sent again, and nothing waits for that.
+    // The journal is much slower than the repair interval, so every record is retransmitted, but no append
+    // depends on that.
     const slow = appendsOf(
       followedIn({
         calls: appending,
@@ -303,7 +308,7 @@ describe("the path of an append", () => {
     }
   });
 
-  test("that a view's end discards waits for the next view, and for its next try", () => {
+  test("includes the next view and the retry back-off if a view change discards it", () => {
     const appends = appendsOf(
       followedIn({
         calls: appending,
@@ -319,14 +324,14 @@ describe("the path of an append", () => {
       expect(named(each)).not.toContain("function sleeps");
       expect(named(each)).not.toContain("wait for the repair");
     }
-    // One that comes when the view has ended already is discarded at once.
+    // An append that arrives after the view has ended is discarded immediately.
     const waited = discarded.filter(
       ({ phases }) => (phases.get("wait for the view") ?? 0) > 100 * MICROSECOND,
     );
     expect(waited.length).toBeGreaterThan(0);
   });
 
-  test("that finds every worker of its engine busy has waited for one", () => {
+  test("includes a wait for a worker if all of its engine's workers are busy", () => {
     const followed = followedIn({
       cluster: { engines: 1, workersPerEngine: 2 },
       boki: { indexReplicas: 1 },
@@ -357,8 +362,8 @@ describe("the path of an append", () => {
   });
 });
 
-describe("the path of a read", () => {
-  test("right behind an append on the same engine is waiting for the index", () => {
+describe("the critical path of a read", () => {
+  test("includes a wait for the index immediately after an append on the same engine", () => {
     const followed = followedIn({
       calls: callsOf("appendAndRead", { rounds: 10, tag: 1 }),
       boki: { remoteIndexShare: 0, indexReplicas: 3 },

@@ -1,8 +1,8 @@
 /**
- * Small Boki deployments for tests: quick machines, short timers, and function calls issued at given times.
+ * Small Boki deployments for tests, with fast hosts, short timers, and function calls at scheduled times.
  *
- * The clock of a run begins when the cluster is up. Steps take no time unless `free` is false, so that a run of some
- * milliseconds is a few thousand events.
+ * Times count from the end of the cluster's start-up. Steps cost no CPU time unless `free` is false, so a run
+ * of a few milliseconds has only a few thousand events.
  */
 
 import type { LogProgram } from "../../../models/boki/client/log-api.ts";
@@ -33,7 +33,7 @@ import type { Address, Machine } from "../../../sim/machine.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { PROGRAMS } from "./programs.ts";
 
-/** A function call from outside, some time after the cluster is up. */
+/** An external function call, scheduled relative to the end of the start-up. */
 export interface Call {
   readonly atNanos: Nanos;
   readonly logBook: number;
@@ -51,20 +51,20 @@ export interface Setup {
   readonly workloads?: readonly WorkloadConfig[];
   readonly calls?: readonly Call[];
   readonly programs?: Readonly<Record<string, LogProgram<never>>>;
-  /** How long the run lasts once the cluster is up. */
+  /** The duration of the run after the start-up. */
   readonly nanos?: Nanos;
-  /** Whether steps take no time. */
+  /** Whether CPU costs are disabled. */
   readonly free?: boolean;
   readonly check?: boolean;
   readonly stuckNanos?: Nanos;
   readonly promptNanos?: Nanos;
   readonly defects?: readonly DefectId[];
   readonly reconfigurations?: readonly Reconfiguration[];
-  /** Its times count from when the cluster is up. */
+  /** The fault plan. Its times count from the end of the start-up. */
   readonly faults?: FaultPlan;
-  /** When faults have ended; what completes is judged from then on. */
+  /** The end of the last fault. Liveness is checked from then on. */
   readonly calmFromNanos?: Nanos;
-  /** Called before the run, to look or to set faults by hand. */
+  /** Called before the run, to inspect the deployment or inject faults directly. */
   readonly prepare?: (deployment: Deployment) => void;
 }
 
@@ -101,11 +101,11 @@ const QUICK_NETWORK: NetworkConfig = {
 export interface Run {
   readonly deployment: Deployment;
   readonly invariants: InvariantMonitor;
-  /** What a role of a mutant threw, as the released code would abort; the run ended there. */
+  /** The exception that ended the run, if a mutated role threw one. */
   readonly abort: unknown;
 }
 
-/** Runs a deployment under the checkers (unless `check` is false). */
+/** Runs a deployment with the invariant checkers, unless `check` is false. */
 export function run(setup: Setup): Run {
   const boki = { ...QUICK_BOKI, ...setup.boki };
   let deployment: Deployment | undefined;
@@ -159,7 +159,7 @@ export function run(setup: Setup): Run {
   return { deployment, invariants, abort };
 }
 
-/** The names of the invariants that a run broke, in alphabetical order. */
+/** Returns the names of the invariants that a run violated, in alphabetical order. */
 export function brokenBy({ invariants }: Run): InvariantName[] {
   return [...invariants.counts.keys()].sort();
 }
@@ -169,7 +169,7 @@ interface CallerConfig {
   readonly calls: readonly Call[];
 }
 
-/** Issues the calls of a test, each at its time. */
+/** A client that issues each call of a test at its scheduled time. */
 const caller: Machine<CallerConfig, { readonly config: CallerConfig; replies: number }, BokiMessage> = {
   start(config, out) {
     config.calls.forEach(({ atNanos }, i) => {

@@ -13,7 +13,7 @@ import { MILLISECOND } from "../../../sim/units.ts";
 
 const WORKLOAD: WorkloadConfig = {
   name: "producers",
-  // An append takes about a millisecond, and a client that is late leaves one out.
+  // An append takes about 1 ms, and a client that falls behind skips one.
   arrival: { kind: "paced", clients: 4, intervalNanos: 2 * MILLISECOND },
   mix: { append: 1 },
   logBooks: { count: 2, zipfExponent: 0 },
@@ -27,7 +27,7 @@ const WORKLOAD: WorkloadConfig = {
   startNanos: 0,
 };
 
-/** Deployments side by side, after they have appended for a while. */
+/** Runs several deployments with an append workload in one simulation. */
 function deployments(prefixes: readonly string[]): readonly Deployment[] {
   const all = createDeployments(
     {
@@ -53,7 +53,7 @@ function logsOf({ simulation, storages }: Deployment): unknown[] {
   return storages.map((storage) => [...(simulation.stateOf(storage) as StorageState).logs.values()]);
 }
 
-test("a deployment does beside another what it does alone", () => {
+test("a deployment behaves the same alongside another as it does alone", () => {
   const [alone] = deployments(["one/"]);
   const [first, second] = deployments(["one/", "two/"]);
   expect(logsOf(alone!).flat()).not.toEqual([]);
@@ -61,7 +61,7 @@ test("a deployment does beside another what it does alone", () => {
   expect(first!.simulation).toBe(second!.simulation);
 });
 
-test("deployments beside each other draw from streams of their own, and their clients measure together", () => {
+test("deployments use separate random streams, and their clients share one set of measurements", () => {
   const [first, second] = deployments(["one/", "two/"]);
   const [alone] = deployments(["one/"]);
   expect(stateDifference(logsOf(second!), logsOf(first!))).toBeDefined();
@@ -70,7 +70,7 @@ test("deployments beside each other draw from streams of their own, and their cl
   expect(appended(first!)).toBeGreaterThan(1.9 * appended(alone!));
 });
 
-test("all names begin with the prefix of the deployment", () => {
+test("all names begin with the deployment's prefix", () => {
   const [first, second] = deployments(["one/", "two/"]);
   const { processes, hosts } = first!.simulation;
   const own = second!.zooKeeper;

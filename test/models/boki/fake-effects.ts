@@ -1,6 +1,7 @@
 /**
- * The world of a role under test, as a record: what a step sends, which timers it sets, what it counts. Choices are read from
- * a script, and time stands where the test puts it. So a test calls `receive` and `timeout` like any function, and looks.
+ * A fake `Effects` for testing one role. It records the messages, timers and counters of each step. Random
+ * choices come from a script, and the test sets the time, so a test can call `receive` and `timeout` directly
+ * and inspect the result.
  */
 
 import type { BokiMessage } from "../../../models/boki/protocol/messages.ts";
@@ -13,7 +14,7 @@ interface Sent {
   readonly message: BokiMessage;
 }
 
-/** A timer as it was last set: relative to the step, or at the ticks of a clock. */
+/** A timer's latest setting: either a delay, or the interval and phase of a periodic tick. */
 export type SetTimer =
   | { readonly afterNanos: Nanos }
   | { readonly periodNanos: Nanos; readonly phaseNanos: Nanos };
@@ -26,18 +27,18 @@ interface Operation {
 
 export interface FakeEffects extends Effects<BokiMessage> {
   now: Nanos;
-  /** Everything sent since it was last taken, in order. */
+  /** The messages sent since the list was last taken, in order. */
   readonly sent: Sent[];
   readonly timers: Map<TimerName, SetTimer>;
   readonly counters: Map<string, number>;
-  /** Work reported, by kind. */
+  /** The reported work, by kind. */
   readonly worked: Map<string, number>;
   readonly disk: Map<string, Map<number, unknown>>;
-  /** Every write is refused. */
+  /** Makes every disk write fail. */
   diskFull: boolean;
   readonly operations: Operation[];
   readonly observed: Observed[];
-  /** What `choose` returns next; 0 when the script has ended. */
+  /** The values that `choose` returns next. It returns 0 once the list is empty. */
   readonly choices: number[];
 }
 
@@ -110,12 +111,12 @@ export function fakeEffects({
   return effects;
 }
 
-/** What was sent since the last time, and forgets it. */
+/** Returns and clears the sent messages. */
 export function takeSent(out: FakeEffects): Sent[] {
   return out.sent.splice(0);
 }
 
-/** The messages of one kind among those sent since the last time; forgets all. */
+/** Returns the sent messages of one kind, and clears all sent messages. */
 export function takeKind<Kind extends BokiMessage["kind"]>(
   out: FakeEffects,
   kind: Kind,

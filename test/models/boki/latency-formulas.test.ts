@@ -1,7 +1,8 @@
 /**
- * Without queueing, CPU time and jitter, what is left of an operation's latency is hops, pipes and waits for timers, and
- * those have closed formulas. With constant delays and the phases of the timers known, the latency of every operation can
- * be computed to the nanosecond: the simulator has to agree exactly, and on average with the formula of expectations.
+ * Compares simulated latencies with closed-form formulas. Without queueing, CPU time and jitter, an
+ * operation's latency consists of network hops, pipe crossings and timer waits. Given constant delays and the
+ * timers' phases, the simulator must match each latency to the nanosecond, and the mean must match the
+ * formula's expected value.
  */
 
 import { describe, expect, test } from "vitest";
@@ -23,7 +24,10 @@ const HOP: Nanos = 70 * MICROSECOND;
 const PIPE: Nanos = 3 * MICROSECOND;
 const LOCAL_CUT: Nanos = 200 * MICROSECOND;
 const GLOBAL_CUT: Nanos = 300 * MICROSECOND;
-/** A multiple of both periods: a pause drawn from it puts the next append at a uniform place of either. */
+/**
+ * A multiple of both cut intervals, so a uniform pause of up to this length gives the next append a uniform
+ * phase in each.
+ */
 const THINK: Nanos = 600 * MICROSECOND;
 
 const NETWORK = {
@@ -54,7 +58,7 @@ function quiet(setup: Setup): Run {
   return run({ check: false, ...setup, network: { ...NETWORK, ...setup.network }, programs });
 }
 
-/** One client on its own, pausing at random between appends. */
+/** A single client that pauses for a random time between appends. */
 function loneClient(seed: number, rounds: number, nanos: Nanos): Run {
   return quiet({
     seed,
@@ -69,7 +73,7 @@ interface Operation {
   readonly endNanos: Nanos;
 }
 
-/** Completed operations, in the order they ended. */
+/** Returns the completed operations in order of completion. */
 function operationsOf({ deployment }: Run, name: LogRequest["op"]): Operation[] {
   const begun = new Map<number, Nanos>();
   const operations: Operation[] = [];
@@ -89,12 +93,15 @@ function latencies(ofRun: Run, name: LogRequest["op"]): Nanos[] {
   return operationsOf(ofRun, name).map(({ beginNanos, endNanos }) => endNanos - beginNanos);
 }
 
-/** The next tick strictly after a moment. */
+/** Returns the first tick strictly after a given time. */
 function tickAfter(nanos: Nanos, period: Nanos, phase: Nanos): Nanos {
   return phase + (Math.floor((nanos - phase) / period) + 1) * period;
 }
 
-/** When an append that begins at `nanos` ends, from where the timers of the storage nodes and of the primary stand. */
+/**
+ * Predicts when an append that begins at `nanos` completes, from the timer phases of the storage nodes and
+ * the primary.
+ */
 function predictedEnd({ deployment }: Run, nanos: Nanos): Nanos {
   const { simulation, storages, sequencers } = deployment;
   const storagePhases = storages.map((at) => (simulation.stateOf(at) as StorageState).cutPhaseNanos);
@@ -110,8 +117,8 @@ function predictedEnd({ deployment }: Run, nanos: Nanos): Nanos {
   return cutNanos + quorumNanos + HOP + PIPE;
 }
 
-describe("an append of a lone client", () => {
-  test("ends to the nanosecond when the phases of the timers say", () => {
+describe("an append from a single client", () => {
+  test("completes exactly when the timer phases predict", () => {
     for (let seed = 1; seed <= 20; seed++) {
       const each = loneClient(seed, 1_000, 50 * MILLISECOND);
       const appends = operationsOf(each, "append");
@@ -144,9 +151,10 @@ describe("the metalog's quorum", () => {
     { replicas: 4, backup: 2 },
     { replicas: 5, backup: 2 },
   ])(
-    "of $replicas replicas takes the round trip to backup number $backup by distance",
+    "of $replicas replicas takes the round trip to backup number $backup, ordered by distance",
     ({ replicas, backup }) => {
-      // Backup i is i times this further away than others; the nearest is not the first in the list.
+      // Each backup is a different multiple of this delay further away. The nearest one is not first in the
+      // list.
       const EXTRA: Nanos = 13 * MICROSECOND;
       const distances = [3, 1, 4, 2].slice(0, replicas - 1);
       const further = (i: number) => distances[i]! * EXTRA;
@@ -175,7 +183,7 @@ describe("the metalog's quorum", () => {
   );
 });
 
-test("an append to a metalog without copies takes no quorum", () => {
+test("an append to an unreplicated metalog does not wait for a quorum", () => {
   const each = quiet({
     nanos: 40 * MILLISECOND,
     cluster: { sequencers: 1 },
@@ -190,7 +198,10 @@ test("an append to a metalog without copies takes no quorum", () => {
 });
 
 describe("cuts under load", () => {
-  /** When the primary cut, up to a constant: every cut completes an append somewhere, equally long after it. */
+  /**
+   * Returns the times of the primary's cuts, up to a constant offset: each cut completes an append after the
+   * same delay.
+   */
   function gapsOfCuts(hopNanos: Nanos): Nanos[] {
     const loaded = quiet({
       nanos: 60 * MILLISECOND,
@@ -214,7 +225,7 @@ describe("cuts under load", () => {
     { hopNanos: 250 * MICROSECOND, intervals: 2 },
     { hopNanos: 350 * MICROSECOND, intervals: 3 },
   ])(
-    "with hops of $hopNanos ns come every $intervals intervals: as many as a quorum takes",
+    "with hops of $hopNanos ns occur every $intervals intervals, the time that a quorum takes",
     ({ hopNanos, intervals }) => {
       const gaps = gapsOfCuts(hopNanos);
       expect(gaps.length).toBeGreaterThan(30);
@@ -227,12 +238,12 @@ describe("cuts under load", () => {
 });
 
 describe("a read takes 2 pipes and", () => {
-  /** The first engine appends, and 10 ms later one of the two engines, the appender or the other, reads the tail. */
+  /** The first engine appends. After 10 ms, either that engine or the other one reads the tail. */
   function tailRead(by: "appender" | "other", boki: Setup["boki"]): Nanos[] {
     const calls = [
       { atNanos: 0, logBook: 1, program: "appendOnly", args: { rounds: 1, width: 1, tag: 1 } },
       { atNanos: 10 * MILLISECOND, logBook: 1, program: "tail", args: { tag: 1 } },
-      // The gateway deals calls out in turn, so a call to another LogBook takes the turn that is to be passed over.
+      // The gateway dispatches round-robin, so a call to another LogBook is used to skip an engine.
       { atNanos: 5 * MILLISECOND, logBook: 2, program: "appendOnly", args: { rounds: 0, width: 0, tag: 1 } },
     ];
     return latencies(
@@ -249,7 +260,7 @@ describe("a read takes 2 pipes and", () => {
     expect(tailRead("appender", {})).toEqual([2 * PIPE]);
   });
 
-  test("2 hops from a storage node by way of the local index", () => {
+  test("2 hops from a storage node through the local index", () => {
     expect(tailRead("appender", { engineCache: false })).toEqual([2 * PIPE + 2 * HOP]);
     expect(tailRead("other", {})).toEqual([2 * PIPE + 2 * HOP]);
   });
@@ -258,28 +269,28 @@ describe("a read takes 2 pipes and", () => {
     expect(tailRead("other", { remoteIndexShare: 1 })).toEqual([2 * PIPE + 2 * HOP]);
   });
 
-  test("3 hops from a storage node by way of a remote index", () => {
+  test("3 hops from a storage node through a remote index", () => {
     expect(tailRead("appender", { remoteIndexShare: 1 })).toEqual([2 * PIPE + 3 * HOP]);
     expect(tailRead("other", { remoteIndexShare: 1, engineCache: false })).toEqual([2 * PIPE + 3 * HOP]);
   });
 });
 
-describe("a read of one's own append, at once,", () => {
-  // The metalog reaches storage node and appender together; the index waits one hop more, for the storage node's word.
+describe("a read immediately after the call's own append", () => {
+  // The entry reaches the storage node and the engine at the same time. The index data takes one more hop.
   const call = { atNanos: 0, logBook: 1, program: "appendAndReadBack", args: null };
 
-  test("waits for the index: it ends one hop after the append's engine knew", () => {
+  test("waits for the index, and completes one hop after the engine received the entry", () => {
     expect(latencies(quiet({ calls: [call] }), "readPrev")).toEqual([HOP]);
   });
 
-  test("and takes the hops to the storage node and back on top without a cache", () => {
+  test("takes an additional round trip to a storage node if the cache is disabled", () => {
     const read = latencies(quiet({ calls: [call], boki: { engineCache: false } }), "readPrev");
     expect(read).toEqual([HOP + 2 * HOP]);
   });
 });
 
 describe("a blocking read", () => {
-  test("that nothing matches ends at its limit, and the pipes", () => {
+  test("without a match takes its limit plus the pipe crossings", () => {
     const blockingReadLimitNanos = 7 * MILLISECOND;
     const blocked = quiet({
       boki: { blockingReadLimitNanos },

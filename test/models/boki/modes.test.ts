@@ -1,6 +1,6 @@
 /**
- * One recipe, two interpreters: a deployment runs the same in place and on immutable states. Same digest, same history and
- * results, and at the end the same state of every process.
+ * Tests that fast mode (in-place updates) and checked mode (immutable states) produce the same digest,
+ * history, results and final state of every process.
  */
 
 import fc from "fast-check";
@@ -16,7 +16,7 @@ import { brokenBy, type Run, run, type Setup } from "./deployment.ts";
 import { callsOf } from "./programs.ts";
 import { scenario } from "./scenarios.ts";
 
-/** What a run leaves behind that people look at. */
+/** The observable results of a run. */
 function resultsOf({ deployment }: Run): unknown {
   const { recorder } = deployment.simulation;
   return {
@@ -73,7 +73,7 @@ const workload: fc.Arbitrary<WorkloadConfig> = fc
   .map(({ weights, arrival, books, tags, tagsPerRecord, readPosition, keepRecords, nestedShare }) => ({
     name: "generated",
     arrival,
-    // A mix of nothing is no workload: appends are always in it.
+    // A workload cannot have an empty mix, so appends are always included.
     mix: Object.fromEntries(
       OPERATION_NAMES.map((name, i) => [name, weights[i]! + (name === "append" ? 1 : 0)]),
     ),
@@ -89,12 +89,12 @@ const workload: fc.Arbitrary<WorkloadConfig> = fc
   }));
 
 describe("fast and checked mode give the same run", () => {
-  test("of generated clusters under the program that does everything", () => {
+  test("for generated clusters with random operations", () => {
     const shortened = generatedSetup.map((setup) => ({ ...setup, nanos: 10 * MILLISECOND }));
     fc.assert(fc.property(shortened, expectSame), { numRuns: 80, seed: 2 });
   });
 
-  test("of generated workloads on hosts with costs", () => {
+  test("for generated workloads with CPU costs", () => {
     const setups = fc.tuple(generatedSetup, workload).map(([setup, drawn]) => ({
       ...setup,
       calls: [],
@@ -105,7 +105,7 @@ describe("fast and checked mode give the same run", () => {
     fc.assert(fc.property(setups, expectSame), { numRuns: 80, seed: 3 });
   });
 
-  test("of views that end while things fail", () => {
+  test("for view changes during faults", () => {
     const fault = fc.constantFrom<Fault>(
       { kind: "crash", of: { names: ["engine-1"] }, wholeHost: true },
       { kind: "crash", of: { names: ["engine-2"] } },
@@ -135,7 +135,7 @@ describe("fast and checked mode give the same run", () => {
     fc.assert(fc.property(setups, expectSame), { numRuns: 25, seed: 4 });
   });
 
-  test("of mutants, with the same violations", () => {
+  test("for mutations, with the same violations", () => {
     for (const mutation of [Mutation.indexWithoutDedup, Mutation.cutUsesMax, Mutation.evictsUnflushed]) {
       const setup = scenario("records read from the database", { mutation, nanos: 10 * MILLISECOND });
       expectSame(setup);
@@ -144,7 +144,7 @@ describe("fast and checked mode give the same run", () => {
   });
 });
 
-describe("a run has the digest it always had", () => {
+describe("a run's digest is stable", () => {
   const GOLDEN = [
     ["everything at random, with pauses", "8819a627f82478da"],
     ["messages overtake each other", "9c88bcc962559d4a"],

@@ -31,7 +31,7 @@ export function engineAt(id: NodeId): Address {
   return 300 + id;
 }
 
-/** The life that everybody here is in: its number stands for the address. */
+/** The incarnation of every test node, which is derived from its address. */
 export function birthOf(address: Address): Birth {
   return 1_000 + address;
 }
@@ -40,7 +40,10 @@ export function ids(count: number): NodeId[] {
   return Array.from({ length: count }, (_, i) => i + 1);
 }
 
-/** A view of three nodes of each role, ids from 1, one physical log, everything on three replicas; changed as given. */
+/**
+ * Returns a view with three nodes of each role (ids from 1), one physical log and three replicas, with the
+ * given overrides.
+ */
 export function viewSpec(changes: Partial<ViewSpec> = {}): ViewSpec {
   const { sequencers = ids(3), engines = ids(3), storages = ids(3) } = changes;
   return {
@@ -67,7 +70,7 @@ export function viewWith(changes: Partial<ViewSpec> = {}): View {
   return createView(viewSpec(changes));
 }
 
-/** Where all nodes of a view are. */
+/** Returns a directory with all nodes of a view. */
 export function directoryOf({ sequencers, storages, engines }: ViewSpec, version = 1): Directory {
   let births: Births = [];
   const table = (nodes: readonly NodeId[], at: (id: NodeId) => Address) => {
@@ -88,7 +91,7 @@ export function directoryOf({ sequencers, storages, engines }: ViewSpec, version
   };
 }
 
-/** ZooKeeper tells a process of `events`, the first `from` of its log being known. */
+/** Builds the ZooKeeper message that delivers `events`, starting at log position `from`. */
 export function told(
   to: Address,
   events: readonly ZooKeeperEvent[],
@@ -99,13 +102,13 @@ export function told(
   return { kind: "zkEvents", boot: 0, birth: birthOf(to), from, upTo: from + logged, events };
 }
 
-/** The record with the n-th localid of an engine. Its payload is named after it. */
+/** Returns the record with an engine's n-th localid. Its payload id is derived from the localid. */
 export function recordOf(engine: NodeId, counter: number, changes: Partial<LogRecord> = {}): LogRecord {
   const localid = join(engine, counter);
   return { localid, logBook: 1, tags: [], dataBytes: 100, data: localid, ...changes };
 }
 
-/** The entries of cuts that order these many records of each shard, one row a cut. */
+/** Returns one cut per row. A row gives the number of records in each shard. */
 export function cutsOf(logspace: number, rows: readonly (readonly number[])[]): CutEntry[] {
   const shardCount = rows[0]?.length ?? 0;
   let starts: ShardVector = vectorOfZeros(shardCount);

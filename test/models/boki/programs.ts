@@ -1,4 +1,7 @@
-/** Function bodies for tests of the log: one that does everything at random, and small ones that do one thing. */
+/**
+ * Function programs for tests of the log: one that runs random operations, and small ones with a single
+ * purpose.
+ */
 
 import {
   all,
@@ -22,18 +25,18 @@ import { MICROSECOND } from "../../../sim/units.ts";
 type Steps<Result> = Generator<LogRequest, Result, RequestResult>;
 
 export interface MixArgs {
-  /** Operations still to be done. */
+  /** The number of operations left. */
   readonly rounds: number;
-  /** Tags are 1 to this. */
+  /** Tags range from 1 to this value. */
   readonly tags: number;
-  /** How deep calls may nest. */
+  /** The maximum nesting depth of calls. */
   readonly depth: number;
   readonly pauseNanos: number;
-  /** The newest record known. */
+  /** The newest seqnum seen so far. */
   readonly known?: number;
 }
 
-/** Operations of every kind, drawn at random: one a round, each round a program of its own. */
+/** Runs random operations of every kind, one per round. Each round restarts the program. */
 function* mix(args: MixArgs): Steps<ProgramEnd> {
   const { rounds, tags, depth, pauseNanos } = args;
   if (rounds === 0) return { output: args.known ?? null };
@@ -49,7 +52,7 @@ function newest(known: number | undefined, found: number | undefined): number | 
   return Math.max(known, found);
 }
 
-/** One operation; returns a seqnum it learned of. */
+/** Runs one operation and returns a seqnum that it saw. */
 function* operation(args: MixArgs, tags: number, depth: number): Steps<number | undefined> {
   const known = args.known ?? 0;
   switch (yield* choose(12)) {
@@ -71,7 +74,7 @@ function* operation(args: MixArgs, tags: number, depth: number): Steps<number | 
       return seqnumOf(yield* readPrev(0, known));
     }
     case 8: {
-      // Several at once, of which the reads may or may not see the appends.
+      // Concurrent operations. The reads may or may not see the appends.
       const ownTags = yield* someTags(tags);
       const results = yield* all([
         { op: "append", tags: ownTags, dataBytes: 100 },
@@ -83,7 +86,7 @@ function* operation(args: MixArgs, tags: number, depth: number): Steps<number | 
     }
     case 9:
     case 10: {
-      // What was appended is read at once, by its place and by its tag.
+      // Read the appended record back immediately, by seqnum and by tag.
       const tag = 1 + (yield* choose(tags));
       const seqnum = yield* append([tag], 200);
       yield* readPrev(tag, seqnum);
@@ -111,7 +114,7 @@ function seqnumOf(entry: LogEntry | undefined): number | undefined {
   return entry?.seqnum;
 }
 
-/** Appends, and reads back at once, `rounds` times. */
+/** Appends a record and reads it back immediately, `rounds` times. */
 function* appendAndRead({ rounds, tag }: { rounds: number; tag: number }): Steps<ProgramEnd> {
   for (let i = 0; i < rounds; i++) {
     const seqnum = yield* append([tag], 100);
@@ -121,7 +124,7 @@ function* appendAndRead({ rounds, tag }: { rounds: number; tag: number }): Steps
   return { output: null };
 }
 
-/** Appends `rounds` times, `width` at once each time. */
+/** Runs `rounds` rounds of `width` concurrent appends. */
 function* appendOnly({
   rounds,
   width,
@@ -140,14 +143,14 @@ function* appendOnly({
   return { output: null };
 }
 
-/** Appends, then waits for a record behind its own that only others can append. */
+/** Appends, then waits for a later record that only another call can append. */
 function* appendAndWait({ tag }: { tag: number }): Steps<ProgramEnd> {
   const seqnum = yield* append([tag], 100);
   const entry = yield* readNextBlock(tag, seqnum + 1);
   return { output: entry?.seqnum ?? null };
 }
 
-/** Reads the tail again and again while an append is under way beside each read. */
+/** Reads the tail repeatedly, each time concurrently with an append. */
 function* readBeside({ rounds, tag }: { rounds: number; tag: number }): Steps<ProgramEnd> {
   for (let i = 0; i < rounds; i++) {
     yield* all([
@@ -160,7 +163,7 @@ function* readBeside({ rounds, tag }: { rounds: number; tag: number }): Steps<Pr
   return { output: null };
 }
 
-/** Appends in a child what the parent then reads, and reads in the child what the parent appended. */
+/** The parent reads a record that its child appended, and the child reads one that the parent appended. */
 function* nest({ rounds, tag }: { rounds: number; tag: number }): Steps<ProgramEnd> {
   for (let i = 0; i < rounds; i++) {
     yield* append([tag], 100);
@@ -169,7 +172,7 @@ function* nest({ rounds, tag }: { rounds: number; tag: number }): Steps<ProgramE
   return { output: null };
 }
 
-/** Has a child append what the parent then reads. */
+/** The parent reads a record that its child appended. */
 function* adopt({ rounds, tag }: { rounds: number; tag: number }): Steps<ProgramEnd> {
   for (let i = 0; i < rounds; i++) {
     yield* invoke({ program: "appendOnly", args: { rounds: 1, width: 1, tag } });
@@ -199,7 +202,7 @@ function* appendLater({
   return { output: null };
 }
 
-/** Follows the records with a tag, waiting for each. */
+/** Tails the records with a tag, using blocking reads. */
 function* wait({ tag, rounds }: { tag: number; rounds: number }): Steps<ProgramEnd> {
   let next = 0;
   for (let i = 0; i < rounds; i++) {
@@ -209,7 +212,7 @@ function* wait({ tag, rounds }: { tag: number; rounds: number }): Steps<ProgramE
   return { output: next };
 }
 
-/** Attaches aux data to every other record it appends and reads all of them. */
+/** Attaches auxiliary data to every other record that it appends, and reads all of them. */
 function* attach({ rounds }: { rounds: number }): Steps<ProgramEnd> {
   for (let i = 0; i < rounds; i++) {
     const first = yield* append([1], 100);
@@ -225,15 +228,15 @@ export interface TurnoverArgs {
   readonly rounds: number;
   readonly tag: number;
   readonly pauseNanos: number;
-  /** After so many rounds the log is trimmed up to the newest record known; 0: never. */
+  /** Trims the log up to the newest known record after this many rounds. 0 disables trims. */
   readonly trimEvery?: number;
 }
 
-/** Appends, reads the oldest and the newest record there is, and gives up what is old. */
+/** Appends, reads the oldest and the newest record, and trims old records. */
 function* turnover({ rounds, tag, pauseNanos, trimEvery = 0 }: TurnoverArgs): Steps<ProgramEnd> {
   for (let i = 1; i <= rounds; i++) {
     yield* all([{ op: "checkTail", tag, seqnum: 0 }]);
-    // What a change of views discards or leaves open is no reason to end.
+    // Continue after an operation that a view change discarded or left with an unknown outcome.
     const [appended] = yield* all([{ op: "append", tags: [tag], dataBytes: 100 }]);
     yield* all([
       { op: "readNext", tag, seqnum: 0 },
@@ -266,7 +269,9 @@ export const PROGRAMS: Readonly<Record<string, LogProgram<never>>> = {
   turnover,
 };
 
-/** `count` calls of a program, spread over LogBooks and over the first `MICROSECOND`s of a run. */
+/**
+ * Returns `count` calls of a program, spread over the LogBooks and over the first microseconds of the run.
+ */
 export function callsOf(
   program: string,
   args: unknown,

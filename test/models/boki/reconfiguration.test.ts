@@ -1,4 +1,7 @@
-/** Whole deployments whose views end: by order, by failures, under load, with all invariants checked. */
+/**
+ * Tests view changes in complete deployments under load, triggered by the operator or by failures, with all
+ * invariants checked.
+ */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -11,7 +14,7 @@ import { callsOf } from "./programs.ts";
 const SESSION: Nanos = 20 * MILLISECOND;
 const ROUNDS = 60;
 
-/** Eight calls that do everything at random, over two physical logs and views that change. */
+/** Runs eight calls with random operations on two physical logs while views change. */
 function setup(changes: Partial<Setup> = {}): Setup {
   const args = { rounds: ROUNDS, tags: 3, depth: 1, pauseNanos: 4 * MILLISECOND };
   return {
@@ -51,7 +54,7 @@ function strikes(fault: Fault, forNanos: Nanos = 60 * MILLISECOND): Partial<Setu
 describe("an operator's reconfiguration", () => {
   const reconfigurations = [20, 60, 61, 120].map((millis) => ({ atNanos: millis * MILLISECOND }));
 
-  test("moves the log from view to view without losing, inventing or misplacing anything", () => {
+  test("changes views without losing, inventing or reordering records", () => {
     const result = run(setup({ reconfigurations }));
     expect(result.invariants.violations).toEqual([]);
     expect(viewsOf(result)).toBeGreaterThanOrEqual(4);
@@ -59,7 +62,7 @@ describe("an operator's reconfiguration", () => {
     expect(completed(result, "readNext")).toBeGreaterThan(20);
   });
 
-  test("holds for every seed", () => {
+  test("is correct for every seed", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 1_000_000 }), (seed) => {
         expect(run(setup({ seed, reconfigurations })).invariants.violations).toEqual([]);
@@ -77,7 +80,7 @@ describe("an operator's reconfiguration", () => {
   });
 });
 
-describe("without an operator, the log goes on after the crash of", () => {
+describe("without an operator, the log recovers from the crash of", () => {
   const spares = { spareEngines: 1, spareStorages: 1, spareSequencers: 1 };
   const victims: readonly [string, Fault][] = [
     ["the primary", { kind: "crash", of: { part: "primary" }, wholeHost: true }],
@@ -94,8 +97,9 @@ describe("without an operator, the log goes on after the crash of", () => {
       const late = recorder.pending().filter(({ name }) => name === "append");
       expect(late).toEqual([]);
     });
-    test(`${who}, which comes back`, () => {
-      // A storage node makes its first local cut a second after its boot, and then the new view's appends go on.
+    test(`${who}, which restarts`, () => {
+      // A storage node makes its first local cut 1 s after it boots. Only then do appends in the new view
+      // complete.
       const result = run(setup({ ...strikes(fault), nanos: 1_600 * MILLISECOND }));
       expect(brokenBy(result)).toEqual([]);
       expect(viewsOf(result)).toBeGreaterThanOrEqual(2);

@@ -1,4 +1,4 @@
-/** The reference of the checkers, against a list of everything. */
+/** Tests the checkers' reference model against a naive list of all records. */
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -17,7 +17,7 @@ import { recordOf, viewWith } from "./nodes.ts";
 
 const ENGINES = [1, 2];
 
-/** What one entry does: so many records of each engine with these tags, or a trim. */
+/** One metalog entry: a number of records per engine with the given tags, or a trim. */
 const entry = fc.oneof(
   { weight: 5, arbitrary: fc.record({ deltas: fc.tuple(fc.nat(2), fc.nat(2)), tags: fc.subarray([1, 2]) }) },
   { weight: 1, arbitrary: fc.record({ back: fc.nat(6), tag: fc.constantFrom(0, 1, 2) }) },
@@ -38,7 +38,7 @@ interface Told {
   readonly record: LogRecord;
 }
 
-test("answers any read as a list of all records would, over views, dropped entries and trims", () => {
+test("answers any read like a list of all records, across views, dropped entries and trims", () => {
   fc.assert(
     fc.property(fc.array(view, { minLength: 1, maxLength: 3 }), question, fc.nat(), (views, ask, place) => {
       const reference = createReference();
@@ -120,7 +120,7 @@ function endOf(ends: readonly number[], progress: number): number {
   return position === 0 ? 0 : (ends[position - 1] ?? 0);
 }
 
-test("takes back what lies behind the end of a log, so that its records can have a place again", () => {
+test("rolls back entries after the final position, so that their records can be ordered again", () => {
   const reference = createReference();
   const now = viewWith({ engines: ENGINES });
   reference.learnView(now);

@@ -1,4 +1,4 @@
-/** Deployments and calls that the tests of the invariants share: each brings out other paths of the protocol. */
+/** Deployments and calls that the invariant tests share. Each exercises different paths of the protocol. */
 
 import type { NetworkConfig } from "../../../models/boki/protocol/config.ts";
 import type { WorkloadConfig } from "../../../models/workloads/config.ts";
@@ -10,7 +10,9 @@ import { VIEW_SCENARIOS } from "./view-scenarios.ts";
 const MIX: MixArgs = { rounds: 25, tags: 3, depth: 2, pauseNanos: 300 * MICROSECOND };
 const BUSY: MixArgs = { ...MIX, pauseNanos: 0 };
 
-/** Delays that differ by a factor of a hundred, and no two messages on one connection: any order is possible. */
+/**
+ * Delays vary by a factor of 100, and no two messages share a connection, so any message order is possible.
+ */
 const WILD: Partial<NetworkConfig> = { latency: { kind: "exponential", mean: 150 * MICROSECOND } };
 const WILD_BOKI = {
   localCutNanos: 20 * MICROSECOND,
@@ -128,7 +130,7 @@ export const SCENARIOS = {
 
 export type ScenarioName = keyof typeof SCENARIOS | keyof typeof VIEW_SCENARIOS;
 
-/** A shared scenario, with some of it replaced. */
+/** Returns a shared scenario with overrides. */
 export function scenario(name: ScenarioName, changes: Partial<Setup> = {}): Setup {
   const scenarios: Readonly<Record<ScenarioName, Setup>> = { ...SCENARIOS, ...VIEW_SCENARIOS };
   return { ...scenarios[name], ...changes };

@@ -1,6 +1,7 @@
 /**
- * The sequencers of one log, the controller and a log like ZooKeeper's, stepped by hand: no clock, and every message is delivered,
- * lost or doubled when the test says so. So a list of actions is a schedule.
+ * A manually stepped deployment: the sequencers of one log, the controller and a stub of ZooKeeper's log. It
+ * has no clock. The test decides when each message is delivered, lost or duplicated, so a list of actions
+ * defines a schedule.
  */
 
 import { controller } from "../../../models/boki/control/controller.ts";
@@ -17,13 +18,13 @@ import { type FakeEffects, fakeEffects, takeSent } from "./fake-effects.ts";
 import { directoryOf, engineAt, ids, sequencerAt, storageAt, told, viewSpec, ZOOKEEPER } from "./nodes.ts";
 
 export interface SealOptions {
-  /** Sequencers of the log, all of which hold its metalog. */
+  /** The number of sequencers. All of them replicate the log's metalog. */
   readonly replicas: number;
   readonly sealTailEntries: number;
   readonly mutation: number;
 }
 
-/** `pick` chooses among what there is: a message, a node; taken modulo how many there are. */
+/** One step of a schedule. `pick` selects a message or a node, modulo the number available. */
 export interface Action {
   readonly kind:
     | "append"
@@ -49,7 +50,7 @@ interface Process {
   readonly address: Address;
   readonly out: FakeEffects;
   receive(from: Address, message: BokiMessage): void;
-  /** How much of ZooKeeper's log it has been told. */
+  /** The length of the prefix of ZooKeeper's log that the process has received. */
   told: number;
   crashed: boolean;
 }
@@ -61,17 +62,20 @@ interface SequencerProcess extends Process {
 
 export interface SealDeployment {
   act(action: Action): void;
-  /** From here on nothing is lost: ends the view, and lets everything that is under way come to rest. */
+  /** Seals the view and delivers all remaining messages without loss, until the system is quiescent. */
   settle(): void;
-  /** How the log ends, as ZooKeeper has it; undefined: its view was not sealed. */
+  /** Returns the sealed log that ZooKeeper holds, or undefined if the view was not sealed. */
   end(): FinalLog | undefined;
-  /** Entries that a quorum of the sequencers has acknowledged, by what they themselves have said; the primary counts as one. */
+  /**
+   * Returns the entries that a quorum has acknowledged, according to the backups themselves. The primary
+   * counts as one.
+   */
   acknowledged(): readonly CutEntry[];
-  /** Entries that the primary has made, */
+  /** The entries that the primary has created. */
   made(): readonly CutEntry[];
-  /** and those it took for committed. */
+  /** The entries that the primary considered committed. */
   committed(): readonly CutEntry[];
-  /** What each sequencer that is left holds of the log, and whether it is through with it. */
+  /** Returns the entries that each surviving sequencer holds, and whether it has finalized the log. */
   copies(): readonly {
     readonly id: NodeId;
     readonly entries: readonly MetalogEntry[];
@@ -79,7 +83,10 @@ export interface SealDeployment {
   }[];
 }
 
-/** Rounds of deliveries and repairs in which everything comes to rest; a fetch asks another sequencer in each. */
+/**
+ * The number of rounds of delivery and repair needed to reach quiescence. A fetch tries another sequencer in
+ * each round.
+ */
 const ROUNDS = 40;
 
 export function sealDeployment({ replicas, sealTailEntries, mutation }: SealOptions): SealDeployment {
@@ -138,7 +145,7 @@ export function sealDeployment({ replicas, sealTailEntries, mutation }: SealOpti
   const counts = view.engines.map(() => 0);
   let trims = 0;
 
-  /** What processes have sent since the last time is under way; ZooKeeper takes requests in at once. */
+  /** Puts newly sent messages in flight. Requests to ZooKeeper are applied immediately. */
   function collect(): void {
     for (const { out, address, crashed } of all) {
       for (const { to, message } of takeSent(out)) {
@@ -188,7 +195,10 @@ export function sealDeployment({ replicas, sealTailEntries, mutation }: SealOpti
     sequencer.timeout(node.state, timer, node.out);
   }
 
-  /** Between sequencers; what ZooKeeper says comes in the end, because a session asks again. */
+  /**
+   * Whether a message is between sequencers. Messages from ZooKeeper always arrive eventually, because
+   * sessions retry.
+   */
   const isLossy = ({ from }: Flight): boolean => from !== ZOOKEEPER;
 
   return {
@@ -234,7 +244,7 @@ export function sealDeployment({ replicas, sealTailEntries, mutation }: SealOpti
           expire(node, "repair");
           break;
         case "crash":
-          // As many as a seal survives: floor(R/2) of them.
+          // A seal tolerates at most floor(R/2) crashes.
           if (nodes.filter(({ crashed }) => crashed).length < Math.floor(replicas / 2)) node.crashed = true;
           break;
         case "freeze":

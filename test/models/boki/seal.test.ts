@@ -1,6 +1,7 @@
 /**
- * How a view ends, whatever comes late, twice or never, and whoever of the sequencers crashes, as long as half of them do not: what a
- * quorum acknowledged is in the sealed metalog, and everybody who is left comes to the same end.
+ * Tests sealing under delayed, duplicated and lost messages, with up to floor(R/2) crashed sequencers. Every
+ * entry that a quorum acknowledged must be in the sealed metalog, and all surviving sequencers must reach the
+ * same final position.
  */
 
 import fc from "fast-check";
@@ -46,34 +47,35 @@ function holds({ actions, ...options }: Schedule, mutation: number): void {
   const { final } = end!;
   const copies = deployment.copies();
   for (const { ended } of copies) expect(ended).toBe(true);
-  // All have the same metalog, from its beginning to its end,
+  // All surviving sequencers have the same complete metalog.
   const [copy] = copies;
   for (const { entries } of copies) expect(entries).toEqual(copy!.entries);
   expect(copy!.entries.map(({ position }) => position)).toEqual(Array.from({ length: final }, (_, i) => i));
-  // and nothing that was promised is missing or another.
+  // No committed entry is missing or changed.
   for (const entry of [...deployment.acknowledged(), ...deployment.committed()])
     expect(copy!.entries[entry.position]).toEqual(entry);
 }
 
 describe("a sealed log", () => {
-  test("has what a quorum acknowledged, and all that are left come to the same end", () => {
+  test("contains every entry that a quorum acknowledged, and all survivors agree on it", () => {
     fc.assert(
       fc.property(schedules, (schedule) => holds(schedule, Mutation.none)),
       { numRuns: 1_000, seed: 1 },
     );
   });
 
-  test("has the trims as well that only a primary held which crashed after its report", () => {
+  test("includes trims held only by a primary that crashed after its report", () => {
     const act = (kind: Action["kind"], pick = 0): Action => ({ kind, pick });
-    // The controller reads the order to reconfigure and publishes the freeze, of which the primary hears with two trims uncommitted.
+    // The controller reads the reconfigure command and publishes the freeze. The primary sees it with two
+    // uncommitted trims.
     const ordered = [act("freeze"), act("tell", 0), act("tell", 1)];
-    // What comes first among the messages is ZooKeeper's answer to the controller.
+    // The first message in flight is ZooKeeper's response to the controller.
     const trims = [act("trim"), act("trim"), act("deliver", 1), act("deliver", 1)];
     const actions = [...ordered, ...trims, act("tell", 1), act("crash", 0)];
     holds({ replicas: 2, sealTailEntries: 1, actions }, Mutation.none);
   });
 
-  test("is reached with entries that were not committed, and with crashed sequencers", () => {
+  test("is also tested with uncommitted entries and with crashed sequencers", () => {
     const reached = { entries: 0, uncommitted: 0, dropped: 0, crashed: 0 };
     for (const { actions, ...options } of fc.sample(schedules, { numRuns: 300, seed: 2 })) {
       const deployment = sealDeployment({ ...options, mutation: Mutation.none });
@@ -89,7 +91,7 @@ describe("a sealed log", () => {
   });
 });
 
-describe("the property is broken by", () => {
+describe("the property is violated by", () => {
   const slips = [
     "sealQuorumTooSmall",
     "tailOfFirstReport",

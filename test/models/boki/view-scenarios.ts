@@ -1,6 +1,6 @@
 /**
- * Deployments whose views end, one after the other, while calls go on: for bugs that only the end of a view brings out. The
- * same scenarios without a bug break nothing (invariants-views-clean.test.ts).
+ * Deployments with successive view changes under load, to expose bugs that need a view change. The same
+ * scenarios pass without a bug (invariants/views-clean.test.ts).
  */
 
 import type { NetworkConfig } from "../../../models/boki/protocol/config.ts";
@@ -8,7 +8,7 @@ import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 import type { Call, Setup } from "./deployment.ts";
 import { callsOf, type TurnoverArgs } from "./programs.ts";
 
-/** Two physical logs on four nodes of each kind, unless said otherwise, and enough time for everything to end. */
+/** By default, two physical logs on four nodes of each role, with enough time for all calls to finish. */
 function views(setup: Setup, atMillis: readonly number[] = [10, 30, 50, 70]): Setup {
   return {
     nanos: 400 * MILLISECOND,
@@ -27,7 +27,7 @@ function views(setup: Setup, atMillis: readonly number[] = [10, 30, 50, 70]): Se
   };
 }
 
-/** Calls that append and read all the time. */
+/** Calls that append and read continuously. */
 function turnover(args: Partial<TurnoverArgs> = {}, logBooks = 2): Call[] {
   return callsOf(
     "turnover",
@@ -48,7 +48,7 @@ const UNEVEN_ZOOKEEPER: Partial<NetworkConfig> = {
   latency: { kind: "exponential", mean: 500 * MICROSECOND },
   zookeeperDelay: { kind: "exponential", mean: 4 * MILLISECOND },
 };
-/** A view is over and the next one installed while messages of it are still on their way. */
+/** A network slow enough that messages of a view are still in flight when the next view is installed. */
 const OUTRUN_BY_ZOOKEEPER: Partial<NetworkConfig> = {
   latency: { kind: "exponential", mean: 3 * MILLISECOND },
   zookeeperDelay: { kind: "constant", value: 300 * MICROSECOND },

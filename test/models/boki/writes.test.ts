@@ -1,4 +1,7 @@
-/** How the log's servers send: in turns, and to pipes by a worker of the kernel (docs/models/boki.md, "The deployment"). */
+/**
+ * Tests how the log's servers send: batched per event-loop iteration, and to pipes through a Linux kernel
+ * thread (docs/models/boki.md, "The deployment").
+ */
 
 import { expect, test } from "vitest";
 import { append } from "../../../models/boki/client/log-api.ts";
@@ -18,7 +21,7 @@ function* appendOnce() {
   return { output: null };
 }
 
-/** The messages of a run in which so many functions append at the same moment. */
+/** Returns the messages of a run in which the given number of functions append simultaneously. */
 function messagesOf(appends: number): TracedInput[] {
   let tracer!: Tracer;
   run({
@@ -44,7 +47,7 @@ function messagesOf(appends: number): TracedInput[] {
   return [...tracer.inputs()].filter(({ kind }) => kind === "message");
 }
 
-test("the copies of a record leave one after the other", () => {
+test("the replicas of a record are sent sequentially", () => {
   const left = messagesOf(1).flatMap(({ name, nanos }) => (name === "replicate" ? [nanos.sent!] : []));
   expect(left.map((nanos) => nanos - left[0]!)).toEqual([0, COSTS.tcpSend, 2 * COSTS.tcpSend]);
 });
@@ -56,12 +59,12 @@ test("a busy engine sends several records to a storage node in one write", () =>
   expect(writes.size).toBeLessThan(copies.length);
 });
 
-test("a result wakes a worker of the kernel on its way to the function", () => {
+test("a result wakes a Linux kernel thread on its way to the function", () => {
   const { nanos } = messagesOf(1).find(({ name }) => name === "opResult")!;
   expect(nanos.arrived! - nanos.sent!).toBe(WAKE + Math.round((2 / 3) * COSTS.pipeWrite) + PIPE);
 });
 
-test("an I/O thread pays for asking for the next read, but ZooKeeper's client reads for itself", () => {
+test("an I/O thread pays for submitting the next read, but the ZooKeeper client reads directly", () => {
   const [usual, without] = [COSTS, { ...COSTS, kernelWorker: 0 }].map((costs) => storageCosts(costs, 1));
   const more = (kind: string) =>
     usual!.receiveNanos({ kind } as BokiMessage) - without!.receiveNanos({ kind } as BokiMessage);

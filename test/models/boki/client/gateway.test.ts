@@ -16,7 +16,7 @@ function createTest(
   now = 0,
   balancing: GatewayConfig["balancing"] = "roundRobin",
 ) {
-  // The first choice is when the session pings.
+  // The first scripted choice sets the phase of the session's ping.
   const out = fakeEffects({ self: SELF, now, choices: [0, 1, 1, 0] });
   const config = {
     id: 0,
@@ -36,7 +36,7 @@ function createTest(
     out,
     state,
     tell,
-    /** The engines that are online now. */
+    /** Sends the gateway a directory with these engines online. */
     online(engines: readonly number[], changes: Partial<Directory> = {}) {
       const directory = { ...directoryOf(viewSpec({ engines }), ++version), ...changes };
       tell({ topic: "node", directory });
@@ -53,8 +53,8 @@ function createTest(
   };
 }
 
-describe("calls from outside", () => {
-  test("go to the engines in turn, and their outputs to the client that asked", () => {
+describe("external calls", () => {
+  test("are dispatched round-robin, and their outputs return to the calling client", () => {
     const { online, request, dispatched, complete, out } = createTest();
     online([1, 2]);
     for (const each of [7, 8, 9]) request(each);
@@ -63,7 +63,7 @@ describe("calls from outside", () => {
     expect(takeSent(out)).toEqual([{ to: CLIENT, message: { kind: "reply", request: 8, output: "done" } }]);
   });
 
-  test("of each client are spread evenly, however they mingle with those of others", () => {
+  test("are spread evenly for each client, however the clients interleave", () => {
     const { online, request, dispatched } = createTest();
     online([1, 2]);
     for (const each of [0, 1, 2, 3]) request(each, CLIENT + (each % 2));
@@ -77,7 +77,7 @@ describe("calls from outside", () => {
     expect(dispatched()).toEqual([2, 2, 1].map((id, i) => [engineAt(id), join(SELF, i)]));
   });
 
-  test("wait as long as no engine is known", () => {
+  test("are queued until an engine is known", () => {
     const { online, request, dispatched } = createTest();
     request(7);
     expect(dispatched()).toEqual([]);
@@ -85,7 +85,7 @@ describe("calls from outside", () => {
     expect(dispatched()).toEqual([[engineAt(3), join(SELF, 0)]]);
   });
 
-  test("go to the members of the view while any of them is online: others take no appends", () => {
+  test("go only to members of the view while any of them is online", () => {
     const gate = createTest();
     gate.online([1, 2, 3]);
     gate.tell({ topic: "view", phase: "new", view: viewWith({ engines: [2] }) });
@@ -96,7 +96,7 @@ describe("calls from outside", () => {
     expect(gate.dispatched().map(([to]) => to)).toEqual([engineAt(1)]);
   });
 
-  test("have numbers that no earlier life of the gateway gave", () => {
+  test("get ids that no earlier incarnation of the gateway used", () => {
     const gate = createTest(NO_DEFECTS, 5 * SECOND);
     gate.online([1]);
     gate.request(7);
@@ -107,7 +107,7 @@ describe("calls from outside", () => {
 });
 
 describe("when an engine leaves the directory", () => {
-  test("the clients of its calls are told that they are lost, the others not", () => {
+  test("only that engine's calls are reported as lost", () => {
     const gate = createTest();
     gate.online([1, 2]);
     for (const each of [7, 8, 9]) gate.request(each);
@@ -122,7 +122,7 @@ describe("when an engine leaves the directory", () => {
     expect(gate.dispatched().map(([to]) => to)).toEqual([engineAt(2)]);
   });
 
-  test("and is back at the same place in another life, its calls are lost as well", () => {
+  test("and restarts at the same address, its calls are also reported as lost", () => {
     const gate = createTest();
     gate.online([1]);
     gate.request(7);
@@ -132,7 +132,7 @@ describe("when an engine leaves the directory", () => {
     expect(gate.replies()).toEqual([[7, { error: "lost" }]]);
   });
 
-  test("the clients of its calls wait for ever in the release (P8)", () => {
+  test("its clients wait forever in the released code (P8)", () => {
     const gate = createTest(defectsOf(["P8"]));
     gate.online([1, 2]);
     gate.request(7);
@@ -140,7 +140,7 @@ describe("when an engine leaves the directory", () => {
     expect(gate.replies()).toEqual([]);
   });
 
-  test("and is back in another life, it gets calls again in the release only (P8)", () => {
+  test("and restarts, only the released code dispatches calls to it again (P8)", () => {
     for (const [defects, expected] of [
       [NO_DEFECTS, [2, 2]],
       [defectsOf(["P8"]), [1, 2]],

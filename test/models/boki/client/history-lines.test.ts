@@ -1,4 +1,4 @@
-/** The history of a run, as the checker of linearizability reads it. */
+/** Tests the conversion of a run's history to the linearizability checker's input. */
 
 import { expect, test } from "vitest";
 import { runReplication } from "../../../../experiments/run/replication.ts";
@@ -9,7 +9,10 @@ import { loadAny } from "../../../../scenarios/systems/load.ts";
 import type { Outcome } from "../../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../../sim/metrics/recorder.ts";
 
-/** What the checker reads of one operation: begun at 10 ns of a clock that starts at 3, and perhaps ended at 20. */
+/**
+ * Returns the history line of one operation that begins at 10 ns and may end at 20 ns, in a run that starts
+ * at 3 ns.
+ */
 function readBack(name: string, asked: object, ended?: { type: Outcome; value: unknown }) {
   const of = { operation: 4, name, process: 9 };
   const events: HistoryEvent[] = [
@@ -23,7 +26,7 @@ function readBack(name: string, asked: object, ended?: { type: Outcome; value: u
 const OK = { invoked: 7, returned: 17, outcome: "ok", key: "5", process: "worker-9" };
 const record = { localid: 0, logBook: 5, tags: [2], dataBytes: 1, data: 77 };
 
-test("an append is its data, its tags and its seqnum", () => {
+test("an append records its data, tags and seqnum", () => {
   const value = { outcome: "ok", seqnum: 42, record: undefined };
   expect(readBack("append", { tags: [2], data: 77 }, { type: "ok", value })).toMatchObject({
     ...OK,
@@ -33,7 +36,7 @@ test("an append is its data, its tags and its seqnum", () => {
   });
 });
 
-test("an append that was discarded failed; one that timed out or is still open may take effect", () => {
+test("a discarded append is failed, and a timed-out or pending append has an unknown outcome", () => {
   const asked = { tags: [], data: 77 };
   const failed = readBack("append", asked, { type: "failed", value: { outcome: "discarded", seqnum: 0 } });
   expect(failed?.outcome).toBe("failed");
@@ -43,7 +46,7 @@ test("an append that was discarded failed; one that timed out or is still open m
   }
 });
 
-test("a read is its record, or null; tag 0 is every record", () => {
+test("a read records its record or null, and omits tag 0", () => {
   const found = { type: "ok", value: { outcome: "ok", seqnum: 42, record } } as const;
   const empty = { type: "ok", value: { outcome: "empty", seqnum: 0, record: undefined } } as const;
   const output = { seqnum: 42, data: 77 };
@@ -61,7 +64,7 @@ test("a read is its record, or null; tag 0 is every record", () => {
   expect(readBack("checkTail", { tag: 0, seqnum: 0 }, found)).toMatchObject({ input: {}, output });
 });
 
-test("a trim is its bound and its tag, and has no output", () => {
+test("a trim records its bound and tag, and has no output", () => {
   const done = { type: "ok", value: { outcome: "ok", seqnum: 0, record: undefined } } as const;
   expect(readBack("trim", { tag: 2, seqnum: 40 }, done)).toMatchObject({
     ...OK,
@@ -70,12 +73,12 @@ test("a trim is its bound and its tag, and has no output", () => {
   });
 });
 
-test("aux data and calls are no operations of a log", () => {
+test("auxiliary data and function calls are omitted", () => {
   expect(readBack("setAuxData", { seqnum: 1 })).toBeUndefined();
   expect(readBack("invoke", {})).toBeUndefined();
 });
 
-test("a run with every operation gives a history that can be read, and is the same run as without", () => {
+test("a run with every operation produces a valid history, and recording it does not change the run", () => {
   const scenario = loadAny(
     `name: mixed
 warmup: 0ms

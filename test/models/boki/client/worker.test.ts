@@ -70,7 +70,7 @@ function createTest(program: () => Steps, defects: Defects = NO_DEFECTS) {
   };
 }
 
-/** Appends, and ends with the seqnum or with how the append failed. */
+/** A program that appends once and returns the seqnum or the error. */
 function appending(tags: readonly number[], dataBytes: number): () => Steps {
   return function* () {
     try {
@@ -81,13 +81,13 @@ function appending(tags: readonly number[], dataBytes: number): () => Steps {
   };
 }
 
-/** The outputs of the calls that ended since the last time. */
+/** Returns the outputs of the calls that have ended since the previous check. */
 function outputs(out: FakeEffects): unknown[] {
   return takeKind(out, "callDone").map(({ message }) => message.output);
 }
 
 describe("an append", () => {
-  test("goes to the engine, and its seqnum to the program", () => {
+  test("is sent to the engine, and its seqnum is returned to the program", () => {
     const { out, result, state } = createTest(appending([4, 2], 100));
     expect(takeSent(out)).toEqual([
       {
@@ -109,7 +109,7 @@ describe("an append", () => {
     expect(out.operations).toMatchObject([{ name: "append", ended: { outcome: "ok" } }]);
   });
 
-  test("carries each tag once, where it was named first", () => {
+  test("has duplicate tags removed, keeping the first occurrence", () => {
     const { out } = createTest(appending([4, 2, 4, 4, 2, 1], 100));
     expect(takeKind(out, "append")[0]!.message.tags).toEqual([4, 2, 1]);
   });
@@ -124,14 +124,14 @@ describe("an append", () => {
     { name: "nothing", tags: [], dataBytes: 0, taken: false },
     { name: "the tag of all records", tags: [1, TAG_ALL], dataBytes: 1, taken: false },
     { name: "the invalid tag", tags: [TAG_INVALID], dataBytes: 1, taken: false },
-  ])("of $name: taken $taken", ({ tags, dataBytes, taken }) => {
+  ])("with $name: accepted is $taken", ({ tags, dataBytes, taken }) => {
     const { out } = createTest(appending(tags, dataBytes));
     const sent = takeSent(out).map(({ message }) => message);
     if (taken) expect(sent).toMatchObject([{ kind: "append", dataBytes }]);
     else expect(sent).toEqual([{ kind: "callDone", call: CALL, output: "badArguments" }]);
   });
 
-  test("that is discarded is sent again after 5, 10, 20 and 40 ms, and then fails", () => {
+  test("that is discarded is retried after 5, 10, 20 and 40 ms, and then fails", () => {
     const { out, result, expire } = createTest(appending([4], 100));
     const [first] = takeKind(out, "append");
     for (const sleepMillis of [5, 10, 20, 40]) {
@@ -139,7 +139,7 @@ describe("an append", () => {
       expect(takeSent(out)).toEqual([]);
       expect(out.timers.get("retry 0")).toEqual({ afterNanos: sleepMillis * MILLISECOND });
       expire("retry 0");
-      // The same append: number and payload are those of the first attempt.
+      // A retry reuses the operation number and payload of the first attempt.
       expect(takeSent(out)).toEqual([first]);
     }
     result(0, "discarded");
@@ -147,7 +147,7 @@ describe("an append", () => {
     expect(out.operations).toMatchObject([{ ended: { outcome: "failed" } }]);
   });
 
-  test("that succeeds in a later attempt is one operation", () => {
+  test("that succeeds on a retry is recorded as one operation", () => {
     const { out, result, expire } = createTest(appending([4], 100));
     result(0, "discarded");
     expire("retry 0");
@@ -157,7 +157,7 @@ describe("an append", () => {
     expect(out.operations).toMatchObject([{ ended: { outcome: "ok" } }]);
   });
 
-  test("whose failure the program does not catch ends the call with it", () => {
+  test("with an uncaught failure ends the call with that error", () => {
     const { out } = createTest(function* () {
       return { output: yield* append([], 0) };
     });
@@ -165,13 +165,13 @@ describe("an append", () => {
   });
 });
 
-describe("aux data", () => {
+describe("auxiliary data", () => {
   test.each([
     { sizeBytes: 1, taken: true },
     { sizeBytes: AUX_BYTES_MAX, taken: true },
     { sizeBytes: 0, taken: false },
     { sizeBytes: AUX_BYTES_MAX + 1, taken: false },
-  ])("of $sizeBytes bytes: taken $taken", ({ sizeBytes, taken }) => {
+  ])("of $sizeBytes bytes: accepted is $taken", ({ sizeBytes, taken }) => {
     const { out } = createTest(function* () {
       yield* setAuxData(12, { data: 1, sizeBytes });
       return { output: null };
@@ -181,7 +181,7 @@ describe("aux data", () => {
 });
 
 describe("a program", () => {
-  test("that reads the tail reads backwards from above every seqnum", () => {
+  test("that calls checkTail reads backwards from the maximum seqnum", () => {
     const { out, result } = createTest(function* () {
       return { output: (yield* checkTail(6)) ?? "nothing" };
     });
@@ -192,7 +192,7 @@ describe("a program", () => {
     expect(outputs(out)).toEqual(["nothing"]);
   });
 
-  test("has the results of several operations in the order it asked, however they come", () => {
+  test("receives concurrent results in request order, whatever order they arrive in", () => {
     const { out, result } = createTest(function* () {
       const results = yield* all([
         { op: "append", tags: [], dataBytes: 1 },
@@ -214,7 +214,7 @@ describe("a program", () => {
     ]);
   });
 
-  test("cannot sleep as one of several operations", () => {
+  test("cannot sleep inside all()", () => {
     const program = function* () {
       yield* all([{ op: "sleep", nanos: 5 }]);
       return { output: null };
@@ -222,7 +222,7 @@ describe("a program", () => {
     expect(() => createTest(program)).toThrow("sleep is no operation that can be one of several");
   });
 
-  test("sleeps by a timer, and goes on behind it", () => {
+  test("sleeps on a timer and resumes when it fires", () => {
     const { out, expire } = createTest(function* () {
       yield* sleep(500);
       return { output: "awake" };
@@ -233,7 +233,7 @@ describe("a program", () => {
     expect(outputs(out)).toEqual(["awake"]);
   });
 
-  test("calls a function through the engine, under a number that nobody else gives", () => {
+  test("calls a function through the engine with a unique call id", () => {
     const { out, invoked } = createTest(function* () {
       const first = yield* invoke({ program: "child", args: 1 });
       const second = yield* invoke({ program: "child", args: 2 });
@@ -246,7 +246,7 @@ describe("a program", () => {
     expect(outputs(out)).toEqual([["one", "two"]]);
   });
 
-  test("numbers its operations on from those of the calls before", () => {
+  test("continues the operation numbers of the previous calls", () => {
     const { out, result, call } = createTest(appending([], 1));
     result(0, "ok", 5);
     takeSent(out);
@@ -257,7 +257,7 @@ describe("a program", () => {
   });
 });
 
-test("a result of an operation that is over is counted and changes nothing", () => {
+test("a result for a finished operation is counted and ignored", () => {
   const { out, result } = createTest(appending([], 1));
   result(0, "ok", 5);
   takeSent(out);
@@ -266,7 +266,7 @@ test("a result of an operation that is over is counted and changes nothing", () 
   expect(takeSent(out)).toEqual([]);
 });
 
-describe("an operation that takes too long", () => {
+describe("an operation that times out", () => {
   function* reading(): Steps {
     try {
       return { output: (yield* checkTail(1)) ?? "nothing" };
@@ -275,7 +275,7 @@ describe("an operation that takes too long", () => {
     }
   }
 
-  /** Time passes, from look to look. */
+  /** Advances time, firing each timeout check. */
   function pass({ out, expire }: ReturnType<typeof createTest>, nanos: number): void {
     const end = out.now + nanos;
     while (out.timers.has("timeout") && out.now + TIMEOUT_NANOS / 4 <= end) {
@@ -285,14 +285,14 @@ describe("an operation that takes too long", () => {
     out.now = end;
   }
 
-  test("ends without anybody knowing what became of it", () => {
+  test("ends with an unknown outcome", () => {
     const worker = createTest(appending([], 1));
     pass(worker, TIMEOUT_NANOS - 1);
     expect(outputs(worker.out)).toEqual([]);
     pass(worker, TIMEOUT_NANOS);
     expect(outputs(worker.out)).toEqual(["timedOut"]);
     expect(worker.out.operations).toMatchObject([{ ended: { outcome: "unknown" } }]);
-    // Its record may still come to be in the log.
+    // The record may still enter the log.
     expect(worker.out.observed.map(({ kind }) => kind)).toEqual(["appendBegun"]);
     expect(worker.out.timers.has("timeout")).toBe(false);
     worker.result(0, "ok", 7);
@@ -320,7 +320,7 @@ describe("an operation that takes too long", () => {
     expect(worker.out.operations).toMatchObject([{ ended: { outcome } }]);
   });
 
-  test("waits for ever in the release (P10), as does a call for its nested one", () => {
+  test("waits forever in the released code (P10), and a nested call never times out", () => {
     const forever = createTest(appending([], 1), defectsOf(["P10"]));
     expect(forever.out.timers.size).toBe(0);
     expect(createTest(appending([], 1), defectsOf(["P10", "P16"])).out.timers.size).toBe(0);
@@ -331,7 +331,7 @@ describe("an operation that takes too long", () => {
     expect(nesting.state.open.count).toBe(1);
   });
 
-  test("leaves those that began later their own time", () => {
+  test("does not time out operations that began later", () => {
     const worker = createTest(function* () {
       yield* append([], 1);
       return { output: yield* append([], 1) };
@@ -345,7 +345,7 @@ describe("an operation that takes too long", () => {
   });
 });
 
-describe("a call that its engine does not know any more", () => {
+describe("a call that its engine no longer knows", () => {
   const several = function* () {
     yield* all([
       { op: "append", tags: [], dataBytes: 1 },
@@ -357,7 +357,7 @@ describe("a call that its engine does not know any more", () => {
     ["an operation is cancelled", ({ result }) => result(0, "cancelled")],
     ["the engine has booted", ({ receive }) => receive({ kind: "engineStarted" })],
   ];
-  test.each(endings)("is given up with all it has under way when %s", (_, happens) => {
+  test.each(endings)("is abandoned, with its operations in flight, when %s", (_, happens) => {
     const worker = createTest(several);
     happens(worker);
     expect(worker.state.call).toBeUndefined();
@@ -369,7 +369,7 @@ describe("a call that its engine does not know any more", () => {
     expect(takeKind(worker.out, "append")).toMatchObject([{ message: { call: 78, client: 2 } }]);
   });
 
-  test("is given up for the next, and its sleep wakes nobody", () => {
+  test("is abandoned for the next call, and its sleep timer is cancelled", () => {
     const worker = createTest(function* () {
       yield* sleep(500);
       return { output: "awake" };
@@ -380,7 +380,7 @@ describe("a call that its engine does not know any more", () => {
     expect(takeKind(worker.out, "callDone")).toMatchObject([{ message: { call: 78 } }]);
   });
 
-  test("is not begun again when it is given twice", () => {
+  test("is not restarted when it is dispatched twice", () => {
     const worker = createTest(appending([], 1));
     takeSent(worker.out);
     worker.call(CALL);
@@ -390,7 +390,7 @@ describe("a call that its engine does not know any more", () => {
 });
 
 describe("a trim", () => {
-  test("goes to the engine; whether one that failed took place is not known", () => {
+  test("is sent to the engine, and has an unknown outcome if it fails", () => {
     const { out, result } = createTest(function* () {
       yield* trim(3, 100);
       return { output: null };
@@ -404,7 +404,7 @@ describe("a trim", () => {
   });
 });
 
-test("a nested call's output that nobody waits for is counted and changes nothing", () => {
+test("an unexpected output of a nested call is counted and ignored", () => {
   const { out, invoked } = createTest(appending([], 1));
   takeSent(out);
   invoked(5, "late");

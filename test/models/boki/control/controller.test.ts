@@ -30,7 +30,7 @@ function online(sequencers: number[], engines: number[], storages: number[]): Zo
   };
 }
 
-/** Three of each role, of which some are gone, or live another life. */
+/** Returns a directory with three nodes of each role, some of which may be offline or restarted. */
 function nodes(changes: { sequencers?: number[]; reborn?: number[] } = {}): ZooKeeperEvent {
   const { sequencers = ids(3), reborn = [] } = changes;
   const event = online(sequencers, ids(3), ids(3)) as { topic: "node"; directory: Directory };
@@ -45,10 +45,12 @@ function nodes(changes: { sequencers?: number[]; reborn?: number[] } = {}): ZooK
 interface Test {
   readonly state: ControllerState;
   readonly out: FakeEffects;
-  /** ZooKeeper tells it of these, and of everything it publishes thereupon. */
+  /**
+   * Delivers these ZooKeeper events to the controller, followed by everything that it publishes in response.
+   */
   tell(...events: ZooKeeperEvent[]): void;
   report(viewId: number, sequencer: number, tail: readonly CutEntry[], logspace?: number): void;
-  /** What was published since the last time: `new 0`, `freeze 0`, ... */
+  /** Returns the events published since the previous check, such as `new 0` and `freeze 0`. */
   published(): string[];
   readonly log: ZooKeeperEvent[];
   latest(): ViewEvent;
@@ -63,7 +65,7 @@ function createTest(
     log = [],
   }: { choices?: number[]; defects?: DefectId[]; log?: ZooKeeperEvent[] } = {},
 ): Test {
-  // The first choice is when the session pings.
+  // The first scripted choice sets the phase of the session's ping.
   const out = fakeEffects({ choices: [0, ...choices], self: SELF });
   const config: ControllerConfig = {
     zooKeeper: ZOOKEEPER,
@@ -117,7 +119,7 @@ function createTest(
 }
 
 describe("the controller", () => {
-  test("publishes the first view at the operator's start, of the nodes that are online, ascending", () => {
+  test("publishes the first view on the start command, with the online nodes in ascending order", () => {
     const { tell, views, published } = createTest({ engines: 4 });
     tell(online([3, 1, 2], [8, 5, 6, 7], [4, 2, 3]));
     expect(published()).toEqual([]);
@@ -128,20 +130,20 @@ describe("the controller", () => {
     ]);
   });
 
-  test("takes as many nodes as a view has places, and knows in which life", () => {
+  test("fills the view up to its size and records each member's incarnation", () => {
     const { tell, views } = createTest({ sequencers: 3 });
     tell(online(ids(5), ids(4), ids(4)), START);
     expect(views()[0]).toMatchObject({ sequencers: ids(3), engines: ids(3), storages: ids(3) });
     expect(views()[0]!.births.sequencers).toEqual([1_101, 1_102, 1_103]);
   });
 
-  test("deals the tokens over the active sequencers evenly, then shuffles them", () => {
+  test("assigns the hash tokens evenly to the primaries, then shuffles them", () => {
     const tokensWith = (choices: number[]) => {
       const { tell, views } = createTest({ physicalLogs: 2 }, { choices });
       tell(nodes(), START);
       return views()[0]!.hashTokens;
     };
-    // The shuffle goes from the last token down and picks its partner; picking itself each time leaves all in place.
+    // The shuffle runs from the last token down. Swapping each token with itself keeps the order.
     expect(tokensWith([7, 6, 5, 4, 3, 2, 1])).toEqual([1, 2, 1, 2, 1, 2, 1, 2]);
     expect(tokensWith([6, 6, 5, 4, 3, 2, 1])).toEqual([1, 2, 1, 2, 1, 2, 2, 1]);
     expect([...tokensWith([])].sort()).toEqual([1, 1, 1, 1, 2, 2, 2, 2]);
@@ -151,7 +153,7 @@ describe("the controller", () => {
     ["sequencers", online(ids(2), ids(3), ids(3))],
     ["engines", online(ids(3), ids(2), ids(3))],
     ["storage nodes", online(ids(3), ids(3), ids(2))],
-  ])("drops a start for which there are too few %s, counts it, and can be started later", (_, few) => {
+  ])("drops and counts a start command when there are too few %s, and can be started later", (_, few) => {
     const { tell, published, out, state } = createTest();
     tell(few, START);
     expect(out.counters.get("controller.commandDropped")).toBe(1);
@@ -162,14 +164,14 @@ describe("the controller", () => {
     expect(published()).toEqual(["new 0"]);
   });
 
-  test("publishes one first view however often it is started", () => {
+  test("publishes the first view only once, however often it is started", () => {
     const { tell, published } = createTest();
     tell(nodes(), START, START);
     tell(START);
     expect(published()).toEqual(["new 0"]);
   });
 
-  test("takes nothing but what ZooKeeper tells it", () => {
+  test("rejects messages that are not from ZooKeeper", () => {
     const { state, out } = createTest();
     expect(() => controller.receive(state, 5, { kind: "zkList", boot: 0, seen: 0, version: 0 }, out)).toThrow(
       "does not take zkList",
@@ -177,7 +179,7 @@ describe("the controller", () => {
   });
 });
 
-/** A controller whose first view has begun, three sequencers with a metalog of four entries. */
+/** Returns a controller in its first view, with three sequencers and a metalog of four entries. */
 function running(
   changes: Partial<ControllerConfig> = {},
   more: Parameters<typeof createTest>[1] = {},
@@ -190,7 +192,7 @@ function running(
 }
 
 describe("a seal", () => {
-  test("takes the union of what half of the sequencers report, rounded up, and the next view follows", () => {
+  test("takes the union of the reports from a seal quorum, and then publishes the next view", () => {
     const { tell, report, published, log, entries, views } = running();
     tell(RECONFIGURE);
     expect(published()).toEqual(["freeze 0"]);
@@ -209,7 +211,7 @@ describe("a seal", () => {
     [3, 2],
     [4, 2],
     [5, 3],
-  ])("of %i replicas needs %i reports, each sequencer's once", (metalogReplicas, needed) => {
+  ])("of %i replicas needs reports from %i distinct sequencers", (metalogReplicas, needed) => {
     const { tell, report, published, entries } = running({ metalogReplicas, sequencers: 5 });
     tell(RECONFIGURE);
     for (let sequencer = 1; sequencer < needed; sequencer++) {
@@ -221,7 +223,7 @@ describe("a seal", () => {
     expect(published()).toEqual(["finalize 0", "new 1"]);
   });
 
-  test("of a log without entries ends it at 0, and waits for every log", () => {
+  test("gives an empty log final position 0, and waits for every log", () => {
     const { tell, report, published, log } = running({ physicalLogs: 2 });
     tell(RECONFIGURE);
     for (const sequencer of [1, 2]) report(0, sequencer, [], 1);
@@ -239,7 +241,7 @@ describe("a seal", () => {
     });
   });
 
-  test("counts no report of another view, nor one that comes late", () => {
+  test("ignores late reports and reports of other views", () => {
     const { tell, report, published, entries, out } = running();
     tell(RECONFIGURE);
     report(0, 1, entries);
@@ -257,7 +259,7 @@ describe("a seal", () => {
     ["sealQuorumTooSmall", 1, 4],
     ["tailOfFirstReport", 2, 2],
     ["finalFromCount", 2, 3],
-  ] as const)("goes wrong with %s", (mutation, reports, final) => {
+  ] as const)("is incorrect with the mutation %s", (mutation, reports, final) => {
     const { tell, report, log, entries } = running({ mutation: Mutation[mutation] });
     tell(RECONFIGURE);
     const tails = mutation === "sealQuorumTooSmall" ? [entries] : [entries.slice(1, 2), entries.slice(2, 4)];
@@ -269,7 +271,7 @@ describe("a seal", () => {
     });
   });
 
-  test("goes on where an earlier life of the controller has left it, and publishes nothing twice", () => {
+  test("is resumed by a restarted controller, which publishes nothing twice", () => {
     const before = running();
     before.tell(RECONFIGURE);
     before.report(0, 1, before.entries);
@@ -281,14 +283,14 @@ describe("a seal", () => {
   });
 });
 
-describe("the controller, of its own accord,", () => {
+describe("without an operator command, the controller", () => {
   function sealed(test: ReturnType<typeof running>, viewId: number): void {
     const [logspace] = test.state.view!.logspaces;
     for (const sequencer of test.state.view!.sequencers.slice(0, 2))
       test.report(viewId, sequencer, [], logspace);
   }
 
-  test("puts a spare in the place of a member that is gone", () => {
+  test("replaces a failed member with a spare", () => {
     const test = running({ sequencers: 3 });
     test.tell(nodes({ sequencers: [1, 3, 4] }));
     expect(test.published()).toEqual(["freeze 0"]);
@@ -297,7 +299,7 @@ describe("the controller, of its own accord,", () => {
     expect([...test.views()[1]!.sequencers].sort()).toEqual([1, 3, 4]);
   });
 
-  test("takes a member that lives another life for one that is gone, and in again as that", () => {
+  test("treats a restarted member as failed, and admits its new incarnation", () => {
     const test = running();
     test.tell(nodes({ reborn: [2] }));
     expect(test.published()).toEqual(["freeze 0"]);
@@ -309,7 +311,7 @@ describe("the controller, of its own accord,", () => {
     expect(test.published()).toEqual([]);
   });
 
-  test("waits while too few are left, and goes on when one joins", () => {
+  test("waits while too few nodes are online, and continues when one joins", () => {
     const test = running();
     test.tell(nodes({ sequencers: [1, 3] }));
     expect(test.published()).toEqual([]);
@@ -318,21 +320,21 @@ describe("the controller, of its own accord,", () => {
     expect(test.published()).toEqual(["freeze 0"]);
   });
 
-  test("does nothing as released", () => {
+  test("does nothing in the released code", () => {
     const test = running({}, { defects: ["P8"] });
     test.tell(nodes({ sequencers: [1, 3, 4] }));
     expect(test.published()).toEqual([]);
   });
 });
 
-test("an operator may name the sequencers of the next view, in their order", () => {
+test("an operator can specify the next view's sequencers and their order", () => {
   const test = running({ sequencers: 4 });
   test.tell({ topic: "command", command: "reconfigure", sequencers: [4, 2, 1] });
   for (const sequencer of [1, 2]) test.report(0, sequencer, []);
   expect(test.views()[1]!.sequencers).toEqual([4, 2, 1]);
 });
 
-test("an order that comes while a view is being sealed is dropped, and counted", () => {
+test("a command that arrives during a seal is dropped and counted", () => {
   const test = running();
   test.tell(RECONFIGURE);
   test.tell(RECONFIGURE);
@@ -340,7 +342,7 @@ test("an order that comes while a view is being sealed is dropped, and counted",
   expect(test.published()).toEqual(["freeze 0"]);
 });
 
-test("the nodes that are online are those with an address, by id", () => {
+test("the online nodes are those with an address, in order of id", () => {
   expect(onlineOf([undefined, 10, undefined, 12])).toEqual([1, 3]);
   expect(onlineOf([])).toEqual([]);
 });
@@ -348,7 +350,7 @@ test("the nodes that are online are those with an address, by id", () => {
 describe("the operator", () => {
   const CONFIG = { zooKeeper: ZOOKEEPER, sessionTimeoutNanos: 1_000, engines: 2, storages: 1, sequencers: 1 };
 
-  test("starts the log when every node it waits for is online, once", () => {
+  test("starts the log once, when all expected nodes are online", () => {
     const out = fakeEffects();
     const state = operator.start({ ...CONFIG, reconfigurations: [] }, out);
     const commandsAfter = (event: ZooKeeperEvent) => {
@@ -363,7 +365,7 @@ describe("the operator", () => {
     expect(commandsAfter(online([1, 2], [1, 2], [1]))).toEqual([]);
   });
 
-  test("orders what it was told to, when its time has come", () => {
+  test("issues each reconfiguration at its scheduled time", () => {
     const out = fakeEffects();
     const reconfigurations = [{ atNanos: 500 }, { atNanos: 900, sequencers: [2, 1] }];
     const state = operator.start({ ...CONFIG, reconfigurations }, out);

@@ -27,11 +27,14 @@ interface Test {
   connect(from: Address, topics: readonly Topic[], session?: Session): void;
   create(event: ZooKeeperEvent, name?: string, request?: number): void;
   ping(from: Address, seen: number, version?: number, boot?: number): void;
-  /** A session lists what it watches, and reads what is new to it: topics, with the number of engines known or the view. */
+  /**
+   * Makes a session list and read. Returns the topics of the new events, each with the number of engines or
+   * the view.
+   */
   look(from: Address, seen?: number, version?: number): string[];
-  /** Its clock ticks, so much later than it should. */
+  /** Fires ZooKeeper's next tick, optionally late. */
   tick(lateNanos?: number): void;
-  /** The sessions that are notified, in order. */
+  /** Returns the sessions that were notified, in order. */
   notified(): Address[];
 }
 
@@ -80,8 +83,8 @@ function wordsFor(event: ZooKeeperEvent): string {
   }
 }
 
-describe("a session of ZooKeeper", () => {
-  test("is notified of what is new on the topics it watches and of nothing else", () => {
+describe("a ZooKeeper session", () => {
+  test("is notified only of changes to the topics that it watches", () => {
     const { connect, create, look, notified } = createTest();
     connect(1, ["view"]);
     connect(2, ["command"]);
@@ -94,7 +97,7 @@ describe("a session of ZooKeeper", () => {
     expect([look(1), look(2)]).toEqual([["new 0"], ["start"]]);
   });
 
-  test("learns at its first look what was there before it", () => {
+  test("receives all earlier events at its first read", () => {
     const { connect, create, look } = createTest();
     connect(1, [], { role: "engine", id: 1 });
     create(viewEvent(0));
@@ -102,7 +105,7 @@ describe("a session of ZooKeeper", () => {
     expect(look(2)).toEqual(["1 engines", "new 0"]);
   });
 
-  test("is notified once until it has looked, and then reads all that is new in order", () => {
+  test("is notified only once until it lists, and then reads all new events in order", () => {
     const { connect, create, look, notified } = createTest();
     connect(1, ["view"]);
     look(1);
@@ -115,7 +118,7 @@ describe("a session of ZooKeeper", () => {
     expect(look(1, 3)).toEqual(["new 3"]);
   });
 
-  test("reads the directory as it is, not each of its changes", () => {
+  test("reads the latest directory, not each change to it", () => {
     const { connect, look, notified, state } = createTest();
     connect(1, ["node"]);
     look(1);
@@ -126,7 +129,7 @@ describe("a session of ZooKeeper", () => {
     expect(look(1, 0, state.directory.version)).toEqual([]);
   });
 
-  test("sees in the list alone who has left", () => {
+  test("learns from the list alone which nodes have left", () => {
     const { connect, tick, ping, look, state } = createTest();
     connect(1, ["node"]);
     connect(2, [], { role: "engine", id: 2 });
@@ -138,7 +141,7 @@ describe("a session of ZooKeeper", () => {
     expect(look(1, 0, version)).toEqual(["0 engines", "without reading"]);
   });
 
-  test("looks at its own pace: another that is slow does not hold it up", () => {
+  test("is not delayed by a slow session", () => {
     const { connect, create, look, notified } = createTest();
     for (const session of [1, 2]) {
       connect(session, ["view"]);
@@ -153,7 +156,7 @@ describe("a session of ZooKeeper", () => {
     expect(look(2)).toEqual(["new 0", "new 1"]);
   });
 
-  test("is notified again when a ping says that it lacks something", () => {
+  test("is notified again when its ping shows that it is behind", () => {
     const { connect, create, ping, notified } = createTest();
     connect(1, ["view"]);
     create(viewEvent(0));
@@ -165,13 +168,14 @@ describe("a session of ZooKeeper", () => {
     expect(notified()).toEqual([]);
   });
 
-  test("ends when nothing is heard of it for the timeout, and its process leaves the directory", () => {
+  test("expires after the timeout without a ping, and its process leaves the directory", () => {
     const { connect, tick, ping, out, state } = createTest();
     tick();
     connect(1, [], { role: "engine", id: 1 });
     out.now++;
     connect(2, [], { role: "engine", id: 2 });
-    // Half a timeout apart; the second has not been silent for quite as long as the timeout at the second tick.
+    // The sessions are half a timeout apart, so at the second tick the second one has not quite reached the
+    // timeout.
     for (let i = 0; i < 2; i++) {
       ping(1, 0);
       tick();
@@ -186,7 +190,7 @@ describe("a session of ZooKeeper", () => {
     expect(takeKind(out, "zkExpired")).toEqual([{ to: 2, message: { kind: "zkExpired", boot: 7 } }]);
   });
 
-  test("does not end while ZooKeeper itself stands still", () => {
+  test("does not expire while ZooKeeper itself is paused", () => {
     const { connect, tick, state } = createTest();
     connect(1, [], { role: "engine", id: 1 });
     tick(5_000);
@@ -196,8 +200,8 @@ describe("a session of ZooKeeper", () => {
   });
 });
 
-describe("a request", () => {
-  test("is carried out once and in order, however often it comes", () => {
+describe("a create request", () => {
+  test("is applied once and in order, even if it is duplicated", () => {
     const { create, state, out } = createTest();
     create(viewEvent(1), undefined, 2);
     expect(state.log).toEqual([]);
@@ -208,7 +212,7 @@ describe("a request", () => {
     expect(takeKind(out, "zkCreated").map(({ message }) => message.request)).toEqual([0, 1, 1, 2]);
   });
 
-  test("for a name that there is does nothing", () => {
+  test("for an existing name has no effect", () => {
     const { create, state } = createTest();
     create(viewEvent(0), "new 0");
     create(viewEvent(0), "new 0");
@@ -220,7 +224,7 @@ describe("a request", () => {
 describe("a process", () => {
   const born = ({ state }: Test, address: Address) => birthAt(state.directory.births, address);
 
-  test("has another number after each boot, and keeps it when it connects again", () => {
+  test("gets a new incarnation after each boot, and keeps it when it reconnects", () => {
     const test = createTest();
     test.connect(1, [], { role: "engine", id: 1, boot: 0 });
     const first = born(test, 1);
@@ -235,7 +239,7 @@ describe("a process", () => {
     expect(born(test, 1)).toBe(second);
   });
 
-  test("is not answered for what an earlier boot of it still says", () => {
+  test("gets no response to late messages from its earlier boot", () => {
     const { connect, create, ping, notified } = createTest();
     connect(1, ["view"], { boot: 50 });
     create(viewEvent(0));
@@ -248,7 +252,7 @@ describe("a process", () => {
 });
 
 describe("the node directory", () => {
-  test("has the address of each process that registered, by role and id", () => {
+  test("lists the address of each registered process by role and id", () => {
     const { connect, state } = createTest();
     connect(7, [], { role: "engine", id: 2 });
     connect(8, [], { role: "storage", id: 1 });
@@ -262,7 +266,7 @@ describe("the node directory", () => {
     });
   });
 
-  test("that somebody has read is not changed by who registers later", () => {
+  test("is not changed by later registrations once it has been sent", () => {
     const { connect, look, ping, tick, state } = createTest();
     const expectKept = (words: readonly string[], version?: number): void => {
       const { directory } = state;

@@ -1,4 +1,4 @@
-/** Who plays which part, as fault plans ask. */
+/** Tests the selectors, such as `primary`, that fault plans use to pick processes. */
 
 import { describe, expect, test } from "vitest";
 import { createDeployment, START_UP_NANOS } from "../../../../models/boki/deployment/cluster.ts";
@@ -11,7 +11,7 @@ import {
 import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import { MILLISECOND } from "../../../../sim/units.ts";
 
-/** A deployment of two physical logs that moves on to a view of other sequencers after 50 ms. */
+/** Returns a deployment with two physical logs that changes to other sequencers after 50 ms. */
 function deploy() {
   return createDeployment({
     seed: 1,
@@ -29,8 +29,8 @@ function deploy() {
 
 const PARTS = ["primary", "backups", "primary of log 2", "backups of log 2", "primary of log 3"];
 
-describe("a part", () => {
-  test("is read by its name", () => {
+describe("a role selector", () => {
+  test("is parsed from its name", () => {
     expect(readPart("primary")).toEqual({ part: "primary", log: 1 });
     expect(readPart("backups of log 12")).toEqual({ part: "backups", log: 12 });
     expect(readPart("nodes")).toEqual({ part: "nodes", log: 1 });
@@ -38,7 +38,7 @@ describe("a part", () => {
       expect(readPart(other)).toBe(undefined);
   });
 
-  test("is played by nobody before the first view, and by whom the latest view has from then on", () => {
+  test("matches nothing before the first view, and then follows the latest view", () => {
     const deployment = deploy();
     const { simulation } = deployment;
     const names = (part: string) =>
@@ -61,12 +61,12 @@ describe("a part", () => {
       ["sequencer-1", "sequencer-4"],
       [],
     ]);
-    // The controller forgets; ZooKeeper's log does not.
+    // The controller loses its state in a crash, but ZooKeeper's log survives.
     simulation.crash(simulation.addressOf("controller"));
     expect(names("primary")).toEqual(["sequencer-4"]);
   });
 
-  test("may be a group: all nodes, or all processes but ZooKeeper and who is no part of the system", () => {
+  test("can match all nodes, or all processes except ZooKeeper, the operator and clients", () => {
     const deployment = deploy();
     const roles = (part: string) => [
       ...new Set(playersOf(part, deployment).map((each) => deployment.simulation.processes[each]!.role)),
@@ -76,7 +76,7 @@ describe("a part", () => {
     expect(roles("processes")).toEqual(["controller", "gateway", "sequencer", "storage", "engine", "worker"]);
   });
 
-  test("looking does not change the run", () => {
+  test("is resolved without changing the run", () => {
     const digestWith = (look: boolean): string => {
       const deployment = deploy();
       deployment.simulation.start();
@@ -89,7 +89,7 @@ describe("a part", () => {
     expect(digestWith(true)).toBe(digestWith(false));
   });
 
-  test("that does not exist is a mistake of the program", () => {
+  test("that does not exist throws an error", () => {
     expect(() => playersOf("king", deploy())).toThrow('Boki has no part "king"');
   });
 });

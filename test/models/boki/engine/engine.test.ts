@@ -7,7 +7,7 @@ import { cutsOf, engineAt, ids, recordOf, storageAt } from "../nodes.ts";
 import { CALL, dispatch, engineNode, GATEWAY, installed, LOG, REMOTE, WORKERS } from "./node.ts";
 
 describe("an append", () => {
-  test("goes to every storage node of the engine's set under the engine's next number", () => {
+  test("is sent to every storage node of the engine's shard with the next localid", () => {
     const node = installed(2, {}, { storages: ids(4), userlogReplicas: 2 });
     node.append(7);
     node.append(8);
@@ -22,20 +22,20 @@ describe("an append", () => {
     });
   });
 
-  test("is discarded at once when the engine has no view", () => {
+  test("is discarded immediately if the engine has no view", () => {
     const node = engineNode(1);
     node.append(7);
     expect(node.results()).toMatchObject([{ client: 7, outcome: "discarded" }]);
   });
 
-  test("is discarded at once by an engine that is not in the view", () => {
+  test("is discarded immediately by an engine that is not in the view", () => {
     const node = installed(4);
     node.append(7);
     expect(node.results()).toMatchObject([{ client: 7, outcome: "discarded" }]);
     expect(node.progress()).toBe(0);
   });
 
-  test("is answered with its place when the metalog orders it, and raises the call's progress to behind the entry", () => {
+  test("returns its seqnum when the metalog orders it, and raises the call's progress past the entry", () => {
     const node = installed(2);
     node.append(7);
     node.append(8);
@@ -52,7 +52,7 @@ describe("an append", () => {
     expect(node.progress()).toBe(join(LOG, 2));
   });
 
-  test("is answered once, though its entry comes twice and out of order", () => {
+  test("is answered once, even if its entry arrives twice and out of order", () => {
     const node = installed(2);
     node.append(7);
     node.append(8);
@@ -68,7 +68,7 @@ describe("an append", () => {
     expect(node.results().map(({ client }) => client)).toEqual([7, 8]);
   });
 
-  test("is in the cache before its answer leaves, so a read right behind it finds it there", () => {
+  test("is cached before it is acknowledged, so an immediate read hits the cache", () => {
     const node = installed(1);
     node.append(7);
     const record = takeKind(node.out, "replicate")[0]!.message.record;
@@ -80,7 +80,7 @@ describe("an append", () => {
     expect(node.out.counters.get("engineCache.hit")).toBe(1);
   });
 
-  test("of a call that is not known is answered as cancelled, and counted", () => {
+  test("of an unknown call is answered with cancelled, and counted", () => {
     const node = installed(1);
     node.append(7, 4_711);
     expect(takeSent(node.out)).toMatchObject([
@@ -89,7 +89,7 @@ describe("an append", () => {
     expect(node.out.counters.get("engine.unknownCall")).toBe(1);
   });
 
-  test("of a call that is not known gets no answer in the release (P18)", () => {
+  test("of an unknown call gets no response in the released code (P18)", () => {
     const node = installed(1, { defects: defectsOf(["P18"]) });
     node.append(7, 4_711);
     expect(takeSent(node.out)).toEqual([]);
@@ -97,13 +97,13 @@ describe("an append", () => {
   });
 });
 
-describe("a call's progress", () => {
+describe("a call's metalog progress", () => {
   const [first, second] = cutsOf(LOG, [
     [1, 0, 0],
     [0, 1, 0],
   ]) as [CutEntry, CutEntry];
 
-  test("is never lowered by a result that reflects less", () => {
+  test("is never lowered by a result with older progress", () => {
     const node = installed(1, {}, REMOTE);
     node.read(1);
     node.read(2);
@@ -124,7 +124,7 @@ describe("a call's progress", () => {
     ]);
   });
 
-  test("holds the next read back until the local index has reached it", () => {
+  test("delays the next read until the local index has reached it", () => {
     const node = installed(1);
     node.append(7);
     const { record } = takeKind(node.out, "replicate")[0]!.message;
@@ -139,7 +139,7 @@ describe("a call's progress", () => {
   test.each([
     { name: "flows back", defects: NO_DEFECTS, learned: 2 },
     { name: "does not flow back in the release (P15)", defects: defectsOf(["P15"]), learned: 1 },
-  ])("is what its child starts with, and what the child learns $name", ({ defects, learned }) => {
+  ])("is inherited by a nested call, and the nested call's progress $name", ({ defects, learned }) => {
     const node = installed(1, { defects });
     node.append(7);
     const own = takeKind(node.out, "replicate")[0]!.message.record;
@@ -177,7 +177,7 @@ describe("a call's progress", () => {
     expect(node.progress(child)).toBeUndefined();
   });
 
-  test("of a call from outside starts at nothing, whatever calls before it have seen", () => {
+  test("starts at 0 for an external call, regardless of earlier calls", () => {
     const node = installed(1);
     node.append(7);
     node.metalog(first);
@@ -187,7 +187,7 @@ describe("a call's progress", () => {
 });
 
 describe("calls", () => {
-  test("wait for a worker in the order they came, and their output goes to the gateway", () => {
+  test("queue for a worker in FIFO order, and their output goes to the gateway", () => {
     const node = installed(1);
     for (const call of [1_001, 1_002, 1_003, 1_004]) dispatch(node, call);
     expect(takeKind(node.out, "call").map(({ message }) => message.call)).toEqual([1_001, 1_002]);

@@ -1,4 +1,4 @@
-/** An engine under test: one machine with recorded effects, and short words for what is said to it. */
+/** A test harness for one engine: records its effects and provides helpers that send it messages. */
 
 import { engine } from "../../../../models/boki/engine/engine.ts";
 import type { EngineConfig, EngineState } from "../../../../models/boki/engine/state.ts";
@@ -24,7 +24,7 @@ import { directoryOf, engineAt, sequencerAt, storageAt, told, viewWith, ZOOKEEPE
 export type MessageOf<Kind> = Extract<BokiMessage, { kind: Kind }>;
 
 export const LOG = logspaceId(0, 1);
-/** The log of the view behind that. */
+/** The physical log of the following view. */
 export const NEXT_LOG = logspaceId(1, 1);
 export const GATEWAY = 50;
 export const WORKERS = [61, 62, 63];
@@ -39,15 +39,15 @@ export interface EngineNode {
   readonly view: View;
   receive(from: number, message: BokiMessage): void;
   expire(timer: TimerName): void;
-  /** ZooKeeper tells of something. */
+  /** Delivers ZooKeeper events. */
   tell(...events: ZooKeeperEvent[]): void;
   install(view: View): void;
   freeze(viewId?: number): void;
-  /** Ends a view whose log has the entries. */
+  /** Freezes and finalizes a view whose log has these entries. */
   finalize(entries: readonly CutEntry[], changes?: Partial<FinalLog>): void;
-  /** Time passes until the repair tick, if it is set. */
+  /** Advances time to the repair tick, if the timer is set. */
   repair(): void;
-  /** Progress of a call. */
+  /** Returns a call's metalog progress. */
   progress(call?: CallId): number | undefined;
   append(data: number, call?: CallId): void;
   read(
@@ -55,7 +55,7 @@ export interface EngineNode {
     query?: { direction?: ReadDirection; tag?: number; seqnum?: number; call?: CallId },
   ): void;
   metalog(entry: CutEntry): void;
-  /** What one storage node says of newly ordered records. */
+  /** Builds the index data that one storage node sends for newly ordered records. */
   announce(positions: readonly number[], records: readonly LogRecord[], logspace?: number): void;
   results(): MessageOf<"opResult">[];
 }
@@ -141,7 +141,7 @@ export function dispatch(node: EngineNode, call: CallId): void {
   node.receive(GATEWAY, { kind: "dispatch", call, logBook: 1, input: { program: "p", args: null } });
 }
 
-/** An engine in a view, with a call running. */
+/** Returns an engine that has installed a view and is running a call. */
 export function installed(
   id = 1,
   changes: Partial<EngineConfig> = {},
@@ -152,7 +152,7 @@ export function installed(
   return node;
 }
 
-/** A read of engine 1 as it is put to an index. */
+/** Builds a query from engine 1. */
 export function queryOf(changes: Partial<ReadQuery> = {}): ReadQuery {
   return {
     direction: "prev",
@@ -171,5 +171,5 @@ export function queryOf(changes: Partial<ReadQuery> = {}): ReadQuery {
   };
 }
 
-/** Three engines, of which only the second and third have the index. */
+/** Three engines, of which only the second and third are index replicas. */
 export const REMOTE: Partial<ViewSpec> = { engines: [2, 3, 1], indexReplicas: 2 };

@@ -27,7 +27,7 @@ describe("a read", () => {
   const record = recordOf(3, 0, { tags: [5] });
   const [entry] = cutsOf(LOG, [[0, 0, 1]]) as [CutEntry];
 
-  /** An engine whose index has one record, of engine 3, that is not in its cache. */
+  /** Returns an engine whose index has one record of engine 3, which is not in its cache. */
   function indexed(changes: Partial<EngineConfig> = {}, spec: Partial<ViewSpec> = {}): EngineNode {
     const node = installed(1, changes, spec);
     node.metalog(entry);
@@ -49,7 +49,7 @@ describe("a read", () => {
     };
   }
 
-  test("that the local index finds and the cache does not have is sent to the storage nodes by turns", () => {
+  test("that hits the local index but misses the cache goes to the storage nodes round-robin", () => {
     const node = indexed();
     for (const client of [1, 2, 3, 4]) node.read(client);
     const sent = takeKind(node.out, "readAt");
@@ -63,7 +63,7 @@ describe("a read", () => {
     });
   });
 
-  test("passes over storage nodes whose address is not known, three tries in all", () => {
+  test("skips storage nodes with an unknown address, for up to three attempts", () => {
     const node = indexed();
     node.state.session.directory = {
       ...node.state.session.directory!,
@@ -77,7 +77,7 @@ describe("a read", () => {
   test.each([
     { name: "a storage node", changes: {}, missing: "storage" },
     { name: "an index", changes: { remoteIndexShare: 1 }, missing: "engine" },
-  ])("that cannot reach $name waits, and ends as lost in the release", ({ changes, missing }) => {
+  ])("that cannot reach $name waits, but fails with dataLost in the released code", ({ changes, missing }) => {
     for (const defects of [NO_DEFECTS, defectsOf(["P9"])]) {
       const node = indexed({ ...changes, defects });
       const known = node.state.session.directory!;
@@ -95,7 +95,7 @@ describe("a read", () => {
     }
   });
 
-  test("without a result is asked again, of the next node in turn, until its worker has ceased to wait", () => {
+  test("without a result is retried on the next node until the operation times out", () => {
     const node = indexed();
     node.read(1);
     const asked: number[] = takeKind(node.out, "readAt").map(({ to }) => to);
@@ -111,20 +111,20 @@ describe("a read", () => {
     expect(node.out.timers.has("repair")).toBe(false);
   });
 
-  test("is never asked again in the release (P9)", () => {
+  test("is never retried in the released code (P9)", () => {
     const node = indexed({ defects: defectsOf(["P9"]) });
     node.read(1);
     expect(node.out.timers.has("repair")).toBe(false);
   });
 
-  test("ends with the first answer in the release, even if that is that nobody can know (P9)", () => {
+  test("completes with the first response in the released code, even if it is notHere (P9)", () => {
     const node = indexed({ defects: defectsOf(["P9"]) });
     node.read(1);
     node.receive(storageAt(1), resultFor(0, { outcome: "notHere", record: undefined }));
     expect(node.results()).toMatchObject([{ client: 1, outcome: "dataLost" }]);
   });
 
-  test("goes to the next node at once when one has lost its memory, three times over", () => {
+  test("is retried immediately on the next node after notHere, up to three times", () => {
     const node = indexed();
     node.read(1);
     const asked: number[] = [];
@@ -137,7 +137,7 @@ describe("a read", () => {
     expect(takeKind(node.out, "readAt").map(({ to }) => to)).toEqual([storageAt(2)]);
   });
 
-  test("of a record that was collected meanwhile ends as trimmed, and shows the call nothing", () => {
+  test("of a garbage-collected record returns trimmed and does not raise the call's progress", () => {
     const node = indexed();
     node.read(1);
     takeSent(node.out);
@@ -146,7 +146,7 @@ describe("a read", () => {
     expect(node.progress()).toBe(0);
   });
 
-  test("is answered to its worker when the storage node's result is here, and the record is cached", () => {
+  test("completes when the storage node's result arrives, and caches the record", () => {
     const node = indexed();
     node.read(1);
     takeSent(node.out);
@@ -159,7 +159,7 @@ describe("a read", () => {
     expect(node.results()).toMatchObject([{ client: 2, outcome: "ok", record, aux: { data: 6 } }]);
   });
 
-  test("goes to storage again without a cache", () => {
+  test("goes to storage every time if the cache is disabled", () => {
     const node = indexed({ cache: false });
     for (const [op, client] of [1, 2].entries()) {
       node.read(client);
@@ -168,7 +168,7 @@ describe("a read", () => {
     }
   });
 
-  test("of a lost record ends as that, and shows the call nothing", () => {
+  test("of a lost record returns dataLost and does not raise the call's progress", () => {
     const node = indexed();
     node.read(1);
     takeSent(node.out);
@@ -177,7 +177,7 @@ describe("a read", () => {
     expect(node.progress()).toBe(0);
   });
 
-  test("whose result comes twice is answered once; the other is counted", () => {
+  test("with a duplicate result is answered once, and the duplicate is counted", () => {
     const node = indexed();
     node.read(1);
     takeSent(node.out);
@@ -187,7 +187,7 @@ describe("a read", () => {
     expect(node.out.counters.get("engine.unknownRead")).toBe(1);
   });
 
-  test("without a match ends empty, and shows the call where the index stands", () => {
+  test("without a match returns empty and raises the call's progress to the index's position", () => {
     const node = indexed();
     node.read(1, { tag: 99 });
     expect(node.results()).toMatchObject([{ client: 1, outcome: "empty", record: undefined }]);
@@ -204,7 +204,7 @@ describe("a read", () => {
     expect(node.state.reads.count).toBe(0);
   });
 
-  test("carries what its call had seen when the read began", () => {
+  test("carries the progress that its call had when the read began", () => {
     const node = installed(1, {}, REMOTE);
     node.read(1);
     const context = node.state.contexts.get(CALL)!;
@@ -217,10 +217,10 @@ describe("a read", () => {
   });
 });
 
-describe("a read whose index is elsewhere", () => {
+describe("a read through a remote index", () => {
   const record = recordOf(1, 0);
 
-  test("is sent to the engines of the index set by turns", () => {
+  test("is sent to the index replicas round-robin", () => {
     const node = installed(1, {}, REMOTE);
     for (const client of [1, 2, 3]) node.read(client);
     const sent = takeKind(node.out, "remoteRead");
@@ -229,14 +229,14 @@ describe("a read whose index is elsewhere", () => {
     expect(node.out.counters.get("readIndex.remote")).toBe(3);
   });
 
-  test("leaves this engine out of its turns", () => {
+  test("is never sent to its own engine", () => {
     const forced = { remoteIndexShare: 1 };
     const node = installed(2, forced);
     for (const client of [1, 2, 3, 4]) node.read(client);
     expect(takeKind(node.out, "remoteRead").map(({ to }) => to)).toEqual([1, 3, 1, 3].map(engineAt));
   });
 
-  test("is answered from the index engine's cache to the engine that asked", () => {
+  test("is answered from the index replica's cache", () => {
     const node = installed(2, {}, REMOTE);
     node.append(7);
     const own = takeKind(node.out, "replicate")[0]!.message.record;
@@ -249,7 +249,7 @@ describe("a read whose index is elsewhere", () => {
     ]);
   });
 
-  test("is passed by the index engine to a storage node, which is to answer the engine that asked", () => {
+  test("is forwarded to a storage node, which answers the origin engine directly", () => {
     const node = installed(2, {}, REMOTE);
     // Shard 2 is engine 1.
     node.metalog(cutsOf(LOG, [[0, 0, 1]])[0]!);
@@ -270,7 +270,7 @@ describe("a read whose index is elsewhere", () => {
 });
 
 describe("a blocking read", () => {
-  test("ends empty at its limit by a timer", () => {
+  test("returns empty when its timer expires", () => {
     const node = installed(1);
     node.out.now = 1_000;
     node.read(1, { direction: "nextBlock", seqnum: 0 });
@@ -281,7 +281,7 @@ describe("a blocking read", () => {
     expect(node.results()).toMatchObject([{ client: 1, outcome: "empty" }]);
   });
 
-  test("that begins while another blocks has a limit of its own", () => {
+  test("that starts while another is blocked has its own deadline", () => {
     const node = installed(1);
     node.read(1, { direction: "nextBlock", seqnum: 0 });
     node.out.now = MILLISECOND;
@@ -295,7 +295,7 @@ describe("a blocking read", () => {
     expect(node.results().map(({ client }) => client)).toEqual([2]);
   });
 
-  test("that had to wait for the index first has its limit from when it began to block", () => {
+  test("that first waited for the index counts its limit from when it blocked", () => {
     const node = installed(1);
     node.append(7);
     const { record } = takeKind(node.out, "replicate")[0]!.message;
@@ -317,11 +317,11 @@ describe("a blocking read", () => {
   });
 });
 
-describe("aux data", () => {
+describe("auxiliary data", () => {
   const aux = { data: 3, sizeBytes: 40 };
   const seqnum = join(LOG, 0);
 
-  /** An engine that has appended one record and knows it is ordered. */
+  /** Returns an engine that has appended one record and seen it ordered. */
   function appended(changes: Partial<EngineConfig> = {}): EngineNode {
     const node = installed(1, changes);
     node.append(7);
@@ -352,7 +352,7 @@ describe("aux data", () => {
     });
   }
 
-  test("is answered at once, cached, and sent to the record's storage nodes", () => {
+  test("is acknowledged immediately, cached, and sent to the record's storage nodes", () => {
     const node = appended();
     const before = node.progress();
     expect(setAux(node)).toEqual([1, 2, 3].map(storageAt));
@@ -361,13 +361,13 @@ describe("aux data", () => {
     expect(node.results()).toMatchObject([{ client: 9, aux }]);
   });
 
-  test("stays here when propagation is off, or the record is not in the cache", () => {
+  test("is not propagated if propagation is disabled or the record is not cached", () => {
     expect(setAux(appended({ propagateAuxData: false }))).toEqual([]);
     expect(setAux(appended(), join(LOG, 77))).toEqual([]);
     expect(setAux(appended({ cache: false }))).toEqual([]);
   });
 
-  test("is an entry of the cache beside its record, and may push it out", () => {
+  test("is a separate cache entry and can evict its record", () => {
     for (const [cacheEntriesMax, both] of [
       [2, true],
       [1, false],
@@ -379,8 +379,8 @@ describe("aux data", () => {
     }
   });
 
-  test("is left out of a result that would be too large with it", () => {
-    // The record has 100 bytes and a tag of 8, a result 500 at most.
+  test("is omitted from a result that would be too large", () => {
+    // The record has 100 bytes plus 8 for its tag, and a result may have at most 500.
     for (const [sizeBytes, fits] of [
       [392, true],
       [393, false],

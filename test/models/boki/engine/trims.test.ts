@@ -7,7 +7,7 @@ import { CALL, installed, LOG, WORKERS } from "./node.ts";
 
 const TRIM = { kind: "trim", call: CALL, client: 4, tag: 2, seqnum: join(LOG, 30) } as const;
 
-/** An engine whose worker has asked for a trim. */
+/** Returns an engine whose worker has requested a trim. */
 function trimming() {
   const node = installed(1);
   node.receive(WORKERS[0]!, TRIM);
@@ -15,7 +15,7 @@ function trimming() {
 }
 
 describe("a trim", () => {
-  test("goes to the primary, and its worker hears when it is in the metalog", () => {
+  test("is sent to the primary, and completes when it is committed", () => {
     const node = trimming();
     expect(takeSent(node.out)).toEqual([
       {
@@ -36,14 +36,14 @@ describe("a trim", () => {
     expect(node.out.counters.get("engine.unknownTrim")).toBe(1);
   });
 
-  test("that the primary refuses fails, and shows its call nothing", () => {
+  test("that the primary rejects fails and does not raise the call's progress", () => {
     const node = trimming();
     node.receive(sequencerAt(1), { kind: "trimResult", op: 0, done: false, progress: join(LOG, 8) });
     expect(node.results()).toMatchObject([{ client: 4, outcome: "trimFailed" }]);
     expect(node.progress()).toBe(0);
   });
 
-  test("ends the process of an engine as released (P21), but not in the design with trims (P20)", () => {
+  test("aborts the engine in the released code (P21), but not in the later design (P20)", () => {
     for (const [defects, aborts] of [
       [defectsOf(["P21"]), true],
       [defectsOf(["P20", "P21"]), false],
@@ -54,21 +54,21 @@ describe("a trim", () => {
     }
   });
 
-  test("fails at once in a view that is frozen", () => {
+  test("fails immediately in a frozen view", () => {
     const node = installed(1);
     node.freeze();
     node.receive(WORKERS[0]!, TRIM);
     expect(node.results()).toMatchObject([{ client: 4, outcome: "trimFailed" }]);
   });
 
-  test("fails at the end of its view", () => {
+  test("fails when its view is finalized", () => {
     const node = trimming();
     node.finalize([]);
     expect(node.results()).toMatchObject([{ client: 4, outcome: "trimFailed" }]);
     expect(node.state.trims.size).toBe(0);
   });
 
-  test("is sent again when there is no answer from one look to the next", () => {
+  test("is retransmitted if it is still pending at the second repair tick", () => {
     const node = trimming();
     const [first] = takeKind(node.out, "trimRequest");
     node.repair();

@@ -1,4 +1,6 @@
-/** An engine from view to view: appends at the end of one, reads that go on into older ones, lives that a view does not count on. */
+/**
+ * Tests an engine across view changes: pending appends, reads that continue into older views, and restarts.
+ */
 
 import { describe, expect, test } from "vitest";
 import type { EngineConfig } from "../../../../models/boki/engine/state.ts";
@@ -24,7 +26,7 @@ import {
   WORKERS,
 } from "./node.ts";
 
-/** Of two entries, each orders one record of engine 1. */
+/** Two entries, each of which orders one record of engine 1. */
 const [FIRST, SECOND] = cutsOf(LOG, [
   [1, 0, 0],
   [1, 0, 0],
@@ -38,12 +40,12 @@ function published(...ids: DefectId[]): Partial<EngineConfig> {
   return { defects: defectsOf(ids) };
 }
 
-/** Which appends ended how, since the last time. */
+/** Returns the outcomes of the appends that have completed since the previous check. */
 function ends(node: EngineNode): [number, string][] {
   return node.results().map(({ client, outcome }) => [client, outcome]);
 }
 
-/** Who came to the end of which log, and where. */
+/** Returns which components finalized which log, and at which position. */
 function ended(node: EngineNode): unknown[] {
   return observed(node).flatMap((each) => (each.kind === "ended" ? [[each.role, each.position]] : []));
 }
@@ -53,7 +55,7 @@ function observed({ out }: EngineNode): Observation[] {
 }
 
 describe("a frozen view", () => {
-  test("takes no appends, and leaves those that are open", () => {
+  test("accepts no new appends, and leaves pending appends waiting", () => {
     const node = installed(1);
     node.append(7);
     node.freeze();
@@ -64,14 +66,14 @@ describe("a frozen view", () => {
     expect(ends(node)).toEqual([[7, "ok"]]);
   });
 
-  test("is read on", () => {
+  test("still serves reads", () => {
     const node = installed(1);
     node.freeze();
     node.read(9);
     expect(ends(node)).toEqual([[9, "empty"]]);
   });
 
-  test("takes appends to its end, by the change that is no bug", () => {
+  test("accepts appends until finalization under the harmless mutation activeUntilFinalize", () => {
     const node = installed(1, { mutation: Mutation.activeUntilFinalize });
     node.freeze();
     node.append(7);
@@ -80,8 +82,8 @@ describe("a frozen view", () => {
   });
 });
 
-describe("the end of a view", () => {
-  test("completes what the tail orders, discards the rest, and says how it ended", () => {
+describe("finalizing a view", () => {
+  test("completes the appends that the tail orders, discards the rest, and reports the final position", () => {
     const node = installed(1);
     for (const data of [7, 8, 9]) node.append(data);
     const records = takeKind(node.out, "replicate").map(({ message }) => message.record);
@@ -97,7 +99,7 @@ describe("the end of a view", () => {
     expect(ended(node)).toEqual([["producer", 2]]);
     const outcomes = observed(node).flatMap((each) => (each.kind === "appendDone" ? [each.outcome] : []));
     expect(outcomes).toEqual(["ok", "ok", "discarded"]);
-    // The index lacks what the storage nodes announce at the end.
+    // The index still lacks the index data that the storage nodes send at finalization.
     node.announce([0, 1], [records[0]!, records[3]!]);
     expect(ended(node)).toEqual([
       ["producer", 2],
@@ -105,7 +107,7 @@ describe("the end of a view", () => {
     ]);
   });
 
-  test("comes again only to those who are behind", () => {
+  test("applies the tail only to components that are behind", () => {
     const node = installed(1);
     node.append(7);
     node.finalize([], { final: 1 });
@@ -121,7 +123,7 @@ describe("the end of a view", () => {
     expect(ended(node)).toEqual([["producer", 1]]);
   });
 
-  test("asks the sequencers of the log in turn for what the tail lacks", () => {
+  test("fetches entries older than the tail from the log's sequencers, round-robin", () => {
     const node = installed(1);
     node.finalize([], { final: 1 });
     const asked: number[] = [];
@@ -132,7 +134,7 @@ describe("the end of a view", () => {
     expect(asked).toEqual([1, 2, 3].map(sequencerAt));
   });
 
-  test("is fatal in the release for who is behind (P6)", () => {
+  test("aborts an engine that is behind in the released code (P6)", () => {
     const node = installed(1, published("P6"));
     node.append(7);
     node.finalize([], { final: 1 });
@@ -142,7 +144,7 @@ describe("the end of a view", () => {
     expect(takeSent(node.out)).toEqual([]);
   });
 
-  test("does not come in slips: before the tail, or not at all when there", () => {
+  test("is incorrect under the mutations failsBeforeTail and finalizeSkippedWhenThere", () => {
     const early = installed(1, { mutation: Mutation.failsBeforeTail });
     early.append(7);
     early.finalize([FIRST]);
@@ -156,7 +158,7 @@ describe("the end of a view", () => {
 });
 
 describe("the next view", () => {
-  test("takes appends again, numbered from 0, and drops entries of the one before", () => {
+  test("accepts appends again, numbered from 0, and drops entries of the previous view", () => {
     const node = installed(1);
     node.append(7);
     node.freeze();
@@ -174,7 +176,7 @@ describe("the next view", () => {
     expect(ends(node)).toEqual([[9, "ok"]]);
   });
 
-  test("numbers on in the slip, and is entered a phase early in another", () => {
+  test("keeps the old counter under one mutation, and starts a phase early under another", () => {
     const carried = installed(1, { mutation: Mutation.countersCarriedOver });
     carried.append(7);
     carried.finalize([]);
@@ -189,7 +191,7 @@ describe("the next view", () => {
     expect(ends(early)).toEqual([]);
   });
 
-  test("takes index data of the one before, however late", () => {
+  test("still accepts late index data of the previous view", () => {
     for (const [mutation, complete] of [
       [Mutation.none, true],
       [Mutation.pastIndexDataDropped, false],
@@ -204,8 +206,11 @@ describe("the next view", () => {
   });
 });
 
-describe("an engine that has booted anew", () => {
-  /** Engine 1, told at once of a view that counts on an earlier life of it, and of what came after. */
+describe("a restarted engine", () => {
+  /**
+   * Returns engine 1 after it has read a view that lists its earlier incarnation, and the events that
+   * followed.
+   */
   function reborn(...later: ("freeze" | "finalize")[]): EngineNode {
     return rebornWith({}, ...later);
   }
@@ -223,7 +228,7 @@ describe("an engine that has booted anew", () => {
     return node;
   }
 
-  test("takes no part in a view that counts on an earlier life, whatever becomes of it", () => {
+  test("does not participate in a view that lists its earlier incarnation", () => {
     for (const node of [reborn(), reborn("freeze", "finalize")]) {
       node.append(7);
       expect(ends(node)).toEqual([[7, "discarded"]]);
@@ -234,12 +239,12 @@ describe("an engine that has booted anew", () => {
     }
   });
 
-  test("is taken for the one it was in the release: its appends hang, and its reads find nothing (P8)", () => {
+  test("is treated as the same member in the released code, so its appends hang and its reads find nothing (P8)", () => {
     const node = rebornWith({ defects: defectsOf(["P8", "P9"]) });
     dispatch(node, CALL);
     node.append(7);
     expect(takeKind(node.out, "replicate")).toHaveLength(3);
-    // The log goes on behind what the earlier life has had ordered.
+    // The log continues after the records that the earlier incarnation appended.
     const [, second] = cutsOf(LOG, [
       [1, 0, 0],
       [1, 0, 0],
@@ -250,7 +255,7 @@ describe("an engine that has booted anew", () => {
     expect(ends(node)).toEqual([[8, "empty"]]);
   });
 
-  test("passes a query to an index it lost on to who may have it, and says when all were asked that nobody knows", () => {
+  test("forwards a query for a lost index to the next replica, and returns notHere after the last one", () => {
     const node = reborn();
     const query = queryOf({ origin: 2 });
     node.receive(engineAt(2), { kind: "remoteRead", query });
@@ -266,22 +271,25 @@ describe("an engine that has booted anew", () => {
     ]);
   });
 
-  test("is a member of the next view that counts on it", () => {
+  test("is a member of the next view that lists its incarnation", () => {
     const node = reborn("freeze", "finalize");
     node.install(nextView());
     node.append(7);
     expect(takeKind(node.out, "replicate")).toHaveLength(3);
   });
 
-  test("tells its workers, and counts from where no earlier life has", () => {
+  test("notifies its workers, and uses operation numbers that no earlier incarnation used", () => {
     const node = engineNode(1);
     expect(node.state.idleWorkers.length + 1).toBe(WORKERS.length);
     expect(node.state.nextOp).toBe(0);
   });
 });
 
-describe("a read over several views", () => {
-  /** Records 0 of view 0 and 1, if any, of engine 1. Both views have ended logs and full indexes but for what is left out. */
+describe("a read across views", () => {
+  /**
+   * Sets up views 0 and 1, each with at most one record of engine 1. The indexes are complete unless the test
+   * omits data.
+   */
   function twoViews(
     { older = true, newer = true, announced = true } = {},
     changes: Partial<EngineConfig> = {},
@@ -302,7 +310,7 @@ describe("a read over several views", () => {
   }
   const asked = (node: EngineNode) => takeKind(node.out, "readAt").map(({ message }) => message.seqnum);
 
-  test("backwards goes on into the older view when the newer has nothing", () => {
+  test("backwards continues into the older view if the newer one has no match", () => {
     const node = twoViews({ newer: false });
     node.read(1, { seqnum: SEQNUM_MAX });
     expect(asked(node)).toEqual([join(LOG, 0)]);
@@ -311,7 +319,7 @@ describe("a read over several views", () => {
     expect(asked(full)).toEqual([join(NEXT_LOG, 0)]);
   });
 
-  test("forwards prefers the older view's match, and falls back on the newer's", () => {
+  test("forwards prefers the older view's match, and otherwise returns the newer view's", () => {
     const both = twoViews();
     both.read(1, { direction: "next", seqnum: 0 });
     expect(asked(both)).toEqual([join(LOG, 0)]);
@@ -323,7 +331,7 @@ describe("a read over several views", () => {
     expect(asked(slip)).toEqual([join(NEXT_LOG, 0)]);
   });
 
-  test("shows its call where the index asked first stood", () => {
+  test("returns the position of the first index as its progress", () => {
     const node = twoViews();
     node.read(1, { seqnum: join(LOG, 5), tag: 9 });
     expect(ends(node)).toEqual([[1, "empty"]]);
@@ -338,7 +346,7 @@ describe("a read over several views", () => {
     expect(asked(node)).toEqual([join(LOG, 0)]);
   });
 
-  test("does not wait in the release (P3) or by the slip, waits for ever in the release (P1)", () => {
+  test("does not wait under P3 or the mutation, and waits forever under P1", () => {
     for (const changes of [published("P3"), { mutation: Mutation.continuationBeforeComplete }]) {
       const hasty = twoViews({ newer: false, announced: false }, changes);
       hasty.read(1, { seqnum: SEQNUM_MAX });
@@ -347,7 +355,7 @@ describe("a read over several views", () => {
     const stuck = twoViews({ newer: false }, published("P1"));
     stuck.read(1, { seqnum: SEQNUM_MAX });
     expect(takeSent(stuck.out)).toEqual([]);
-    // Nor does it help that the index is completed after the end of the view.
+    // It also keeps waiting if the index completes after the view is finalized.
     const late = twoViews({ newer: false, announced: false }, published("P1"));
     late.read(1, { seqnum: SEQNUM_MAX });
     late.announce([0], [recordOf(1, 0)]);
@@ -355,7 +363,7 @@ describe("a read over several views", () => {
     expect(takeSent(late.out)).toEqual([]);
   });
 
-  test("asks the storage nodes that the record's own view has", () => {
+  test("reads from the storage nodes of the record's own view", () => {
     const storages = { storages: [4, 5, 6] };
     const node = twoViews({}, {}, storages);
     node.read(1, { seqnum: join(LOG, 0) });
@@ -367,7 +375,7 @@ describe("a read over several views", () => {
     expect(takeKind(node.out, "readAt").map(({ to }) => to)).toEqual([storageAt(1), storageAt(4)]);
   });
 
-  test("goes on at another engine, which is told that it does not begin there", () => {
+  test("is marked as a continuation when it moves to another engine", () => {
     const node = installed(1, {}, { engines: [2, 3, 1], indexReplicas: 2 });
     node.finalize([]);
     node.install(nextView());
@@ -378,7 +386,7 @@ describe("a read over several views", () => {
     ]);
   });
 
-  test("that has gone on is fatal to the index of the release, and to any by the slip (P2)", () => {
+  test("aborts the index replica that treats a continuation as a new read (P2, or the mutation)", () => {
     const onward = queryOf({ origin: 2, progress: join(NEXT_LOG, 3), initial: false });
     const node = twoViews({}, published("P2"));
     node.receive(engineAt(2), { kind: "remoteRead", query: onward });
@@ -388,7 +396,7 @@ describe("a read over several views", () => {
     expect(slip.state.aborted).toContain("has seen view 1");
   });
 
-  test("whose way into the older view is closed is turned back; the release says nothing (P19)", () => {
+  test("returns notHere if the older view's index is unreachable, but gets no response in the released code (P19)", () => {
     for (const [changes, answers] of [
       [{}, ["notHere"]],
       [published("P19"), []],
@@ -408,7 +416,7 @@ describe("a read over several views", () => {
     }
   });
 
-  test("is answered on the way as well, by the slip", () => {
+  test("is also answered before it continues, under the mutation foundAndEmptyBoth", () => {
     const node = twoViews({ newer: false }, { mutation: Mutation.foundAndEmptyBoth });
     node.read(1, { seqnum: SEQNUM_MAX });
     expect(takeSent(node.out).map(({ message }) => message.kind)).toEqual(["readAt", "opResult"]);
@@ -416,7 +424,7 @@ describe("a read over several views", () => {
 });
 
 describe("a read from a newer view", () => {
-  test("is held by an engine that has not heard of that view", () => {
+  test("is held by an engine that has not installed that view", () => {
     const node = installed(1);
     node.finalize([]);
     takeSent(node.out);
@@ -439,7 +447,7 @@ describe("a blocking read", () => {
   }
   const own = (counter: number): LogRecord => recordOf(1, counter);
 
-  test("of a view that has ended is put to the next, and woken there", () => {
+  test("in a finalized view moves to the next view and is woken there", () => {
     const node = blocking();
     node.finalize([]);
     node.install(nextView());
@@ -449,7 +457,7 @@ describe("a blocking read", () => {
     expect(takeKind(node.out, "readAt")).toMatchObject([{ message: { seqnum: join(NEXT_LOG, 0), op: 0 } }]);
   });
 
-  test("of a view that has ended finds there what the tail brings late", () => {
+  test("in a finalized view still finds records that the tail orders late", () => {
     const node = blocking();
     node.finalize([FIRST]);
     node.install(nextView());
@@ -458,7 +466,7 @@ describe("a blocking read", () => {
     expect(takeKind(node.out, "readAt")).toMatchObject([{ message: { seqnum: join(LOG, 0) } }]);
   });
 
-  test("is forgotten at the end of a view in the release (P4)", () => {
+  test("is forgotten at finalization in the released code (P4)", () => {
     const node = blocking(published("P4"));
     node.finalize([]);
     node.install(nextView());
@@ -466,7 +474,7 @@ describe("a blocking read", () => {
     expect(node.out.timers.has(LOG)).toBe(false);
   });
 
-  test("reaches its limit in the release when the index advances (P4)", () => {
+  test("expires only when the index advances in the released code (P4)", () => {
     const node = blocking(published("P4"));
     node.out.now = 2 * LIMIT_NANOS;
     node.metalog(cutsOf(LOG, [[0, 1, 0]])[0]!);
@@ -474,7 +482,7 @@ describe("a blocking read", () => {
     expect(ends(node)).toEqual([[1, "empty"]]);
   });
 
-  test("from an older view looks there first, then blocks in the newest", () => {
+  test("that starts in an older view searches it first, then blocks in the newest view", () => {
     const node = installed(1);
     node.finalize([FIRST]);
     node.install(nextView());
@@ -489,7 +497,7 @@ describe("a blocking read", () => {
     expect(ends(node)).toEqual([[1, "empty"]]);
   });
 
-  test("from an older view does not block in the release (P17)", () => {
+  test("that starts in an older view does not block in the released code (P17)", () => {
     const node = installed(1, published("P17"));
     node.finalize([]);
     node.install(nextView());
@@ -499,7 +507,7 @@ describe("a blocking read", () => {
   });
 });
 
-describe("a read of a call that has seen a later view than this engine", () => {
+describe("a read whose call has seen a later view than the engine", () => {
   test.each([
     { name: "is held until that view", defects: defectsOf([]), again: 0 },
     { name: "is registered twice in the release (P13)", defects: defectsOf(["P13"]), again: 1 },
@@ -515,8 +523,8 @@ describe("a read of a call that has seen a later view than this engine", () => {
   });
 });
 
-describe("what is overdue", () => {
-  test("is looked after only while something is open", () => {
+describe("the repair tick", () => {
+  test("is set only while work is pending", () => {
     const node = installed(1);
     expect(node.out.timers.has("repair")).toBe(false);
     node.append(7);
@@ -528,7 +536,7 @@ describe("what is overdue", () => {
     expect(node.out.timers.has("repair")).toBe(false);
   });
 
-  test("is sent again: an append that was open at the look before, and its entry is asked for", () => {
+  test("retransmits an append that was pending at the previous tick, and fetches its entry", () => {
     const node = installed(1);
     node.append(7);
     takeSent(node.out);
@@ -546,7 +554,7 @@ describe("what is overdue", () => {
     });
   });
 
-  test("are the oldest of many appends, 64 at a time", () => {
+  test("retransmits at most the 64 oldest appends at a time", () => {
     const node = installed(1);
     for (let data = 0; data < 100; data++) node.append(data);
     node.repair();
@@ -556,7 +564,7 @@ describe("what is overdue", () => {
     expect(new Set(again)).toEqual(new Set(Array.from({ length: 64 }, (_, data) => data)));
   });
 
-  test("are entries behind a gap: they are asked for until it is closed", () => {
+  test("fetches missing entries until a gap is closed", () => {
     const node = installed(2);
     node.metalog(SECOND);
     node.repair();
@@ -570,7 +578,7 @@ describe("what is overdue", () => {
     expect(takeKind(node.out, "metalogFetch")).toEqual([]);
   });
 
-  test("are records that no storage node has announced: those of each shard are asked of its nodes in turn", () => {
+  test("fetches missing index data from each shard's storage nodes, round-robin", () => {
     const node = installed(2);
     node.metalog(cutsOf(LOG, [[2, 0, 1]])[0]!);
     node.announce([0], [recordOf(1, 0)]);
@@ -587,7 +595,7 @@ describe("what is overdue", () => {
     );
   });
 
-  test("is never looked after in the release (P9)", () => {
+  test("never runs in the released code (P9)", () => {
     const node = installed(1, published("P9"));
     node.append(7);
     node.metalog(SECOND);
@@ -598,11 +606,11 @@ describe("what is overdue", () => {
 describe("calls", () => {
   const callOf = (call: number): BokiMessage => ({ kind: "callDone", call, output: 1 });
 
-  test("whose worker has booted are lost, and the next one in line gets the worker", () => {
+  test("are lost when their worker restarts, and the next queued call gets the worker", () => {
     const node = installed(1);
     for (const call of [1_001, 1_002, 1_003]) dispatch(node, call);
     takeSent(node.out);
-    // The first call has the last worker of the list.
+    // The first call runs on the last worker of the list.
     const worker = node.state.contexts.get(CALL)!.worker!;
     node.receive(worker, { kind: "workerStarted" });
     expect(takeSent(node.out)).toMatchObject([
@@ -615,17 +623,17 @@ describe("calls", () => {
     expect(node.state.idleWorkers).toEqual([worker]);
   });
 
-  test("whose worker has booted are fatal to the engine of the release (P8)", () => {
+  test("abort the engine when their worker restarts, in the released code (P8)", () => {
     const node = installed(1, published("P8"));
     node.receive(node.state.contexts.get(CALL)!.worker!, { kind: "workerStarted" });
     expect(node.state.aborted).toContain("exited");
   });
 
-  test("are lost when ZooKeeper has taken the engine for dead; its workers are free then", () => {
+  test("are lost when the engine's ZooKeeper session expires, which frees the workers", () => {
     const node = installed(1);
     for (const call of [1_001, 1_002, 1_003]) dispatch(node, call);
     takeSent(node.out);
-    // What is late for an earlier boot says nothing of this one.
+    // A late expiry for an earlier boot must not affect this one.
     node.receive(0, { kind: "zkExpired", boot: -1 });
     expect(takeSent(node.out)).toEqual([]);
     node.receive(0, { kind: "zkExpired", boot: 0 });
@@ -640,7 +648,7 @@ describe("calls", () => {
     expect(ends(node)).toEqual([[7, "cancelled"]]);
   });
 
-  test("that are given twice run once", () => {
+  test("that are dispatched twice run once", () => {
     const node = installed(1);
     node.state.contexts.get(CALL)!.progress = 5;
     dispatch(node, CALL);

@@ -1,6 +1,6 @@
 /**
- * A slice of what `npm run mutations` does at length: the campaign finds bugs that are switched on, raises no alarm at the protocol
- * as designed nor at changes that keep its promises, and reaches every situation it has a mark for.
+ * A short version of `npm run mutations`. The fuzzer must find injected bugs, report nothing for the correct
+ * protocol or for harmless mutations, and reach every coverage mark.
  */
 
 import { beforeAll, describe, expect, test } from "vitest";
@@ -23,16 +23,16 @@ describe("the protocol as designed", () => {
     ({ failed, marks } = runBatch(DESIGNED, 0, RUNS));
   });
 
-  test("breaks nothing in a short campaign", () => {
+  test("violates no invariant in a short campaign", () => {
     expect(failed.map(({ run, first }) => `run ${run}: ${describeFailure(first)}`)).toEqual([]);
   });
 
-  test("reaches every situation that there is a mark for", () => {
+  test("reaches every coverage mark", () => {
     expect(Object.keys(MARKS).filter((name) => !Object.hasOwn(marks, name))).toEqual([]);
   });
 });
 
-describe("a change that keeps every promise raises no alarm", () => {
+describe("a harmless mutation causes no violation", () => {
   const changes = Object.entries(MUTATIONS).filter(([, { breaks }]) => breaks.length === 0);
   test.each(changes)("%s", (mutation) => {
     const { failed } = runBatch({ ...DESIGNED, mutation }, 0, 60);
@@ -40,7 +40,7 @@ describe("a change that keeps every promise raises no alarm", () => {
   });
 });
 
-describe("a bug is found, breaks what it is expected to break, and is made small", () => {
+describe("an injected bug is found, violates the expected invariant, and is shrunk", () => {
   const bugs = [
     "cutUsesMax",
     "propagatesOnCreation",
@@ -66,7 +66,7 @@ describe("a bug is found, breaks what it is expected to break, and is made small
   });
 });
 
-test("a blocking read that is answered empty without having waited breaks L2 (P17)", () => {
+test("a blocking read that returns empty without waiting violates L2 (P17)", () => {
   const { found } = hunt({
     campaign: { ...DESIGNED, seed: 3, given: { defects: ["P17"] } },
     runs: 20,

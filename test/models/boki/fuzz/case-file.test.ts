@@ -1,4 +1,4 @@
-/** A case as a file: written and read it is the same case; what is wrong with one is said with its place. */
+/** Tests that case files round-trip, and that errors in them are reported with their location. */
 
 import { describe, expect, test } from "vitest";
 import { isCaseText } from "../../../../scenarios/cases/case-text.ts";
@@ -13,7 +13,7 @@ import {
 
 const VERDICT = simulateCase(EMPTY_CASE);
 
-test("every drawn case is read back as it was written", () => {
+test("every generated case is read back unchanged", () => {
   for (let run = 0; run < 100; run++) {
     const subject = generateCase({ seed: 1, mutation: run % 60, defects: ["P3", "P20"] }, run);
     const text = formatCase(subject, VERDICT, ["A heading.", "", "With # signs, and more."]);
@@ -24,18 +24,18 @@ test("every drawn case is read back as it was written", () => {
   }
 });
 
-test("a case of nothing is a few words", () => {
+test("an empty case is written without its defaults", () => {
   const text = formatCase(EMPTY_CASE, VERDICT, ["Nothing."]);
   expect(text).toMatch(
     /^# Nothing\.\n\nformat: bokisim-case-2\ncase: \{ system: boki, seed: 1 \}\nexpected: /,
   );
 });
 
-test("a scenario is no case", () => {
+test("a scenario is not accepted as a case", () => {
   expect(isCaseText("name: x\nworkload: []\n")).toBe(false);
 });
 
-describe("a mistake in a case file is shown at its place", () => {
+describe("an error in a case file is reported with its location", () => {
   const problemsOf = (text: string): string => {
     try {
       parseCase(text, "my.yaml");

@@ -1,10 +1,10 @@
-/** What counts as lost for good, and how much of it a case may lose. */
+/** Tests which faults count as permanent loss of state, and how many of them the fault budget allows. */
 
 import { describe, expect, test } from "vitest";
 import { type Case, EMPTY_CASE, isWithinBudget } from "../../../../scenarios/systems/boki/released-cases.ts";
 import type { DiskRule, Fault } from "../../../../sim/faults/fault.ts";
 
-/** Three of each role, everything on three replicas: two storage nodes may lose what they hold. */
+/** Three nodes of each role with three replicas of everything, so two storage nodes may lose their state. */
 function within(faults: readonly Fault[], changes: Partial<Case> = {}): boolean {
   const timed = faults.map((fault) => ({ atNanos: 0, fault }));
   return isWithinBudget({ ...EMPTY_CASE, faults: { timed }, ...changes });
@@ -16,11 +16,11 @@ const crashes = (...names: string[]): Fault[] =>
   names.map((name) => ({ kind: "crash", of: { names: [name] }, wholeHost: true }));
 const JOURNAL: Partial<Case> = { boki: { journal: true } };
 
-describe("of three storage nodes that hold a record", () => {
+describe("among three storage replicas", () => {
   test.each<[string, DiskRule]>([
     ["spoil writes", { corruptShare: 0.1 }],
     ["forget writes", { unsyncedLossShare: 1 }],
-  ])("two disks may %s, with a journal as without, and three may not", (_, rule) => {
+  ])("two disks may %s, with or without a journal, but three may not", (_, rule) => {
     for (const changes of [{}, JOURNAL]) {
       expect(within(disks(2, rule), changes)).toBe(true);
       expect(within(disks(3, rule), changes)).toBe(false);
@@ -34,15 +34,15 @@ describe("of three storage nodes that hold a record", () => {
     ["refuse writes", { writeErrorShare: 1 }],
     ["fail to read", { readErrorShare: 1 }],
     ["tear what nobody counts on", { tornShare: 1 }],
-  ])("all disks may be such that they %s", (_, rule) => {
+  ])("any number of disks is within the budget if they %s", (_, rule) => {
     expect(within(disks(3, rule))).toBe(true);
   });
 
-  test("none may put writes where others were: nobody would notice", () => {
+  test("no disk may misdirect writes, because that goes undetected", () => {
     expect(within(disks(1, { misdirectedShare: 0.1 }))).toBe(false);
   });
 
-  test("those that crash count with those whose disks spoil writes, unless a journal keeps what they had", () => {
+  test("crashed nodes count together with damaged disks, unless the journal is enabled", () => {
     const spoilt = disks(2, { corruptShare: 1 });
     expect(within([...spoilt, ...crashes("storage-2")])).toBe(true);
     expect(within([...spoilt, ...crashes("storage-3")])).toBe(false);
@@ -50,7 +50,7 @@ describe("of three storage nodes that hold a record", () => {
   });
 });
 
-test("what comes again and again counts like what comes once", () => {
+test("a recurring fault counts the same as a single fault", () => {
   const repeated = crashes("sequencer-1", "sequencer-2").map((fault) => ({
     fromNanos: 0,
     everyNanos: { kind: "constant", value: 1 } as const,

@@ -1,4 +1,7 @@
-/** What a campaign draws: the same for a seed and a run number, possible, varied, and within what the protocol promises. */
+/**
+ * Tests that generated cases are deterministic for a seed and run number, valid, varied, and mostly within
+ * the fault budget.
+ */
 
 import { describe, expect, test } from "vitest";
 import type { Operation } from "../../../../models/boki/fuzz/case.ts";
@@ -36,19 +39,19 @@ const FAULT_KINDS_ALL: readonly FaultKind[] = [
 const kindsOf = (operations: readonly Operation[]): string[] =>
   operations.flatMap((each) => ("operations" in each ? [each.op, ...kindsOf(each.operations)] : [each.op]));
 
-describe("a run of a campaign", () => {
-  test("is drawn the same whatever was drawn before it", () => {
+describe("a generated case", () => {
+  test("does not depend on the cases generated before it", () => {
     expect(generateCase(CAMPAIGN, 17)).toEqual(CASES[17]);
     expect(generateCase({ ...CAMPAIGN, seed: 2 }, 17)).not.toEqual(CASES[17]);
   });
 
-  test("has the same cluster, workload and faults whichever bug is on", () => {
+  test("has the same cluster, workload and faults for every injected bug", () => {
     const { mutation, defects, ...rest } = generateCase({ ...CAMPAIGN, mutation: 35, defects: ["P3"] }, 5);
     const { mutation: _, defects: _defects, ...plain } = CASES[5]!;
     expect([mutation, defects, rest]).toEqual([35, ["P3"], plain]);
   });
 
-  test("is plain data: text and back changes nothing", () => {
+  test("is plain data that survives a round trip through text", () => {
     for (const subject of CASES) expect(JSON.parse(JSON.stringify(subject))).toEqual(subject);
   });
 
@@ -58,7 +61,7 @@ describe("a run of a campaign", () => {
       expect(() => parseCase(formatCase(subject, verdict, []), "case.yaml")).not.toThrow();
   });
 
-  test("takes the deployment of a scenario when one is given", () => {
+  test("uses a scenario's deployment if one is given", () => {
     const base = { cluster: { engines: 4 }, boki: { indexReplicas: 2 }, network: {} };
     const subject = generateCase({ ...CAMPAIGN, base }, 3);
     expect(subject).toMatchObject(base);
@@ -66,8 +69,8 @@ describe("a run of a campaign", () => {
   });
 });
 
-describe("the runs of a campaign together", () => {
-  test("leave out kinds of operations in most runs, and have each kind in many", () => {
+describe("the cases of a campaign", () => {
+  test("usually omit some kinds of operation, and often include each kind", () => {
     const kinds = ["readNext", "readPrev", "checkTail", "readNextBlock", "setAuxData", "all", "invoke"];
     for (const kind of kinds) {
       const having = share(({ calls }) => calls.some(({ operations }) => kindsOf(operations).includes(kind)));
@@ -81,7 +84,7 @@ describe("the runs of a campaign together", () => {
     expect(share(({ shuffleTies }) => shuffleTies)).toBeLessThan(0.6);
   });
 
-  test("stay within what the protocol promises to survive, nearly always", () => {
+  test("nearly always stay within the fault budget", () => {
     expect(share(isWithinBudget)).toBeGreaterThan(0.95);
     expect(share(isWithinBudget)).toBeLessThan(1);
   });
@@ -93,7 +96,7 @@ describe("the runs of a campaign together", () => {
     expect(hasFaults(generateCase({ ...CAMPAIGN, calm: true }, 1).faults)).toBe(false);
   });
 
-  test("do all to links and disks that can be done to them, but for writes that nobody would notice under another key", () => {
+  test("include every link and disk fault except misdirected writes", () => {
     const rulesOf = (wanted: "link" | "disk") =>
       CASES.flatMap(faultsOf).flatMap((fault) => (fault.kind === wanted ? Object.keys(fault.rule) : []));
     expect([...new Set(rulesOf("link"))].sort()).toEqual(
@@ -113,12 +116,12 @@ describe("the runs of a campaign together", () => {
     );
   });
 
-  test("have faults that come again and again, in some runs", () => {
+  test("sometimes have recurring faults", () => {
     expect(share(({ faults }) => faults.repeated !== undefined)).toBeGreaterThan(0.1);
     expect(share(({ faults }) => faults.repeated !== undefined)).toBeLessThan(0.4);
   });
 
-  test("take CPU time in some runs, and have slow processors and lines only there", () => {
+  test("sometimes have CPU costs, and have slow CPUs and links only then", () => {
     expect(share(({ costs }) => costs)).toBeGreaterThan(0.1);
     expect(share(({ costs }) => costs)).toBeLessThan(0.2);
     const needsCosts = (fault: Fault): boolean =>
@@ -126,7 +129,7 @@ describe("the runs of a campaign together", () => {
     expect(CASES.filter((subject) => !subject.costs && faultsOf(subject).some(needsCosts))).toEqual([]);
   });
 
-  test("pull the plug while a disk tears writes or forgets them", () => {
+  test("cut the power while a disk tears or loses writes", () => {
     for (const { faults } of CASES) {
       for (const { fault } of faults.timed) {
         if (fault.kind !== "disk" || !("tornShare" in fault.rule || "unsyncedLossShare" in fault.rule))
@@ -139,7 +142,7 @@ describe("the runs of a campaign together", () => {
     }
   });
 
-  test("lose some nodes for good, and leave enough for a view", () => {
+  test("lose some nodes permanently, but leave enough for a view", () => {
     expect(share(({ staysDown }) => staysDown.length > 0)).toBeGreaterThan(0.02);
     expect(
       CASES.filter(
@@ -154,7 +157,7 @@ describe("the runs of a campaign together", () => {
     }
   });
 
-  test("have some 150 operations", () => {
+  test("have about 150 operations", () => {
     const operations = CASES.reduce((sum, subject) => sum + sizeOf(subject).operations, 0) / CASES.length;
     expect(operations).toBeGreaterThan(100);
     expect(operations).toBeLessThan(200);

@@ -1,4 +1,4 @@
-/** One case: the same every time, watched by every checker, judged by whether it settles. */
+/** Tests running one case: it is deterministic, runs all checkers, and fails if it does not finish. */
 
 import { describe, expect, test } from "vitest";
 import { EMPTY_LOG_CASE, type LogCase } from "../../../../models/boki/fuzz/case.ts";
@@ -27,13 +27,13 @@ const READ_BACK: LogCase = {
 };
 
 describe("the space-time diagram of a case", () => {
-  test("ends where something was broken, and is of the same run", () => {
+  test("ends at the violation and shows the same run", () => {
     const subject = { ...READ_BACK, mutation: "readPrevStrict" };
     const { digest, failures } = runCase(subject);
     const { messages, operations, marks, ...diagram } = caseDiagram(LOG, subject, "case.yaml")!;
     expect(diagram.digest).toBe(digest);
     expect(marks).toEqual([{ name: failures[0]!.name, atNanos: failures[0]!.atNanos, broken: true }]);
-    // What shows it, and what it is about.
+    // The diagram includes the message that exposes the violation and the messages that led to it.
     const marked = operations.filter(({ broken }) => broken).map(({ name, outcome }) => [name, outcome]);
     expect(marked).toEqual([
       ["append", "ok"],
@@ -43,8 +43,8 @@ describe("the space-time diagram of a case", () => {
     for (const { sentNanos } of messages) expect(sentNanos).toBeLessThanOrEqual(diagram.untilNanos);
   });
 
-  test("has what never got an answer", () => {
-    // As released, nobody asks a second time for what was damaged on its way; and the function is patient.
+  test("shows the request that never got a response", () => {
+    // The released code never retransmits a corrupted message, and the operation does not time out.
     const { case: subject } = openCase(
       `
 case:
@@ -69,7 +69,7 @@ case:
     expect(read).toMatchObject({ outcome: "open", broken: true, untilNanos });
   });
 
-  test("is small for every case that a campaign draws, whatever broke in it", () => {
+  test("stays small for every generated case, whatever the violation", () => {
     for (let run = 0; run < 40; run++) {
       const diagram = caseDiagram(
         LOG,
@@ -82,19 +82,19 @@ case:
     }
   });
 
-  test("is none where nothing was sent", () => {
+  test("is omitted if no message was sent", () => {
     expect(caseDiagram(LOG, EMPTY_LOG_CASE, "case.yaml")?.messages ?? []).toEqual([]);
   });
 });
 
 describe("a case", () => {
-  test("that is well breaks nothing, and says how long it took to settle", () => {
+  test("without a bug has no violation, and reports how long it took to finish", () => {
     const { failures, settledNanos } = runCase(READ_BACK);
     expect(failures).toEqual([]);
     expect(settledNanos).toBeLessThan(10 * MILLISECOND);
   });
 
-  test("takes the same course every time, and another one under another seed", () => {
+  test("is deterministic, and differs for another seed", () => {
     for (let run = 0; run < 10; run++) {
       const subject = drawCase(LOG, CAMPAIGN, run);
       const verdict = runCase(subject);
@@ -103,7 +103,7 @@ describe("a case", () => {
     }
   });
 
-  test("with a mutation breaks what the mutation breaks, with the time on the case's own clock", () => {
+  test("with a mutation violates the expected invariant, at a time counted from the end of the start-up", () => {
     const { failures, counts } = runCase({ ...READ_BACK, mutation: "readPrevStrict" });
     expect(Object.keys(counts).sort()).toEqual(["H2", "R1", "R2"]);
     expect(failures[0]).toMatchObject({ name: "R1" });
@@ -111,7 +111,7 @@ describe("a case", () => {
     expect(failures[0]!.message).toMatch(/returns nothing/);
   });
 
-  test("that never finishes breaks L1", () => {
+  test("that never finishes violates L1", () => {
     const { failures, settledNanos } = runCase({
       ...READ_BACK,
       mutation: "dirtyClearedUnsent",
@@ -121,14 +121,14 @@ describe("a case", () => {
     expect(settledNanos).toBeUndefined();
   });
 
-  test("with shuffled ties is another run", () => {
+  test("with shuffled ties runs differently", () => {
     const shuffled = runCase({ ...READ_BACK, shuffleTies: true });
     expect(shuffled.failures).toEqual([]);
     expect(shuffled.digest).not.toBe(runCase(READ_BACK).digest);
   });
 });
 
-test("a program's children know what their parent knows, and tell it what they learn", () => {
+test("a nested call inherits the seqnums that its parent has seen, and returns those that it sees", () => {
   const nested: LogCase = {
     ...EMPTY_LOG_CASE,
     mutation: "readPrevStrict",
@@ -143,6 +143,6 @@ test("a program's children know what their parent knows, and tell it what they l
       },
     ],
   };
-  // The read asks for the child's record: exactly at a record the mutation misses it.
+  // The read starts exactly at the child's record, which the mutation then skips.
   expect(Object.keys(runCase(nested).counts)).toContain("R1");
 });

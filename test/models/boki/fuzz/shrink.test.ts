@@ -1,4 +1,4 @@
-/** A failing case is made small and still fails, in the same way. */
+/** Tests that a failing case shrinks to a smaller one with the same failure. */
 
 import { describe, expect, test } from "vitest";
 import { EMPTY_LOG_CASE, type LogCase, namesIn } from "../../../../models/boki/fuzz/case.ts";
@@ -33,7 +33,7 @@ describe("shrinking", () => {
     ["evictsUnflushed", "D3"],
     ["progressOverwrites", "M1"],
     ["blockingOnlyOnArrival", "L2"],
-  ] as const)("%s, which breaks %s, comes down to a handful of operations", (mutation, name) => {
+  ] as const)("%s, which violates %s, shrinks to a few operations", (mutation, name) => {
     const subject = firstFailing(mutation, name);
     const shrunk = shrinkCase(subject, name, { attempts: 1_000 });
     expect(shrunk.verdict.counts[name]).toBeGreaterThan(0);
@@ -42,13 +42,13 @@ describe("shrinking", () => {
     expect(sizeOf(shrunk.case).nodes).toBeLessThanOrEqual(sizeOf(subject).nodes);
   });
 
-  test("spends no more runs than it may", () => {
+  test("stays within its budget of runs", () => {
     const subject = firstFailing("readPrevStrict", "R1");
     expect(shrinkCase(subject, "R1", { attempts: 12 }).attempts).toBeLessThanOrEqual(12);
   });
 });
 
-test("no pass makes a case larger, whatever is taken", () => {
+test("no pass makes a case larger, whichever candidates are accepted", () => {
   for (let run = 0; run < 30; run++) {
     const subject = drawCase(LOG, CAMPAIGN, run);
     const size = sizeOf(subject);
@@ -68,7 +68,7 @@ test("no pass makes a case larger, whatever is taken", () => {
   }
 });
 
-test("of a list with one thing that matters, that thing is left", () => {
+test("a list with one relevant element shrinks to that element", () => {
   const subject: LogCase = {
     ...EMPTY_LOG_CASE,
     mutation: "indexWithoutDedup",
@@ -84,7 +84,7 @@ test("of a list with one thing that matters, that thing is left", () => {
 });
 
 describe("faults", () => {
-  /** Makes a case small as long as something is true of it, without running it. */
+  /** Shrinks a case while a predicate holds, without running the case. */
   function reduced(subject: LogCase, fails: (of: LogCase) => boolean): LogCase {
     let best = subject;
     const tried = new Set<string>();
@@ -108,7 +108,7 @@ describe("faults", () => {
   const faultsOf = ({ faults }: LogCase) => [...faults.timed, ...(faults.repeated ?? [])];
   const DRAWN = Array.from({ length: 300 }, (_, run) => drawCase(LOG, { ...CAMPAIGN, seed: 5 }, run));
 
-  test("that come again and again come once if that does, with the number they had", () => {
+  test("that recur become a single occurrence, with the same number, if that suffices", () => {
     const subject = DRAWN.find(({ faults }) =>
       faults.repeated?.some(({ fault }) => fault.kind === "pause" && fault.of.names!.length > 1),
     )!;
@@ -125,7 +125,7 @@ describe("faults", () => {
     ]);
   });
 
-  test("that have to come again and again are left so", () => {
+  test("that must recur stay recurring", () => {
     const subject = DRAWN.find(({ faults }) => (faults.repeated?.length ?? 0) > 1)!;
     const { faults } = reduced(subject, (of) => (of.faults.repeated?.length ?? 0) > 0);
     expect(faults.timed).toEqual([]);
@@ -133,7 +133,7 @@ describe("faults", () => {
     expect(faults.repeated![0]).toMatchObject({ fromNanos: 0, everyNanos: { kind: "constant" } });
   });
 
-  test("of disks spoil everything if that does", () => {
+  test("of disks affect every write if the case still fails", () => {
     const isSpoiling = (of: LogCase) =>
       faultsOf(of).some(({ fault }) => fault.kind === "disk" && fault.rule.corruptShare !== undefined);
     const subject = DRAWN.find(isSpoiling)!;
@@ -142,7 +142,7 @@ describe("faults", () => {
     expect(left!.fault).toMatchObject({ kind: "disk", rule: { corruptShare: 1 } });
   });
 
-  test("strike only who is there, whatever nodes are left out", () => {
+  test("target only nodes that remain in the shrunk cluster", () => {
     for (const subject of DRAWN.slice(0, 60)) {
       const least = Math.max(1, faultsOf(subject).length - 1);
       const small = reduced(subject, (of) => faultsOf(of).length >= least || sizeOf(subject).faults < 2);

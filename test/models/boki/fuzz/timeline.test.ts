@@ -8,12 +8,12 @@ import { tellCase } from "../../../../scenarios/cases/timeline.ts";
 
 function timelineOfRun(subject: LogCase): readonly Happening[] {
   const { verdict, timeline } = tellCase(LOG, subject);
-  // Being watched changes nothing.
+  // Recording the timeline does not change the run.
   expect(verdict).toEqual(runCase(LOG, subject));
   return timeline;
 }
 
-describe("what happened in a case", () => {
+describe("the timeline of a case", () => {
   const subject: LogCase = {
     ...EMPTY_LOG_CASE,
     population: { engines: 1 },
@@ -41,7 +41,7 @@ describe("what happened in a case", () => {
     healNanos: 25_000_000,
   };
 
-  test("is told in order of time: operations with their results, faults, orders of the operator", () => {
+  test("lists operations with their results, faults and operator commands in time order", () => {
     const told = timelineOfRun(subject).map(({ who, what, result }) => [who, what, result]);
     expect(told).toEqual([
       ["worker-1.2", "append [2, 5] in LogBook 3", "0000000100000000"],
@@ -55,7 +55,7 @@ describe("what happened in a case", () => {
     ]);
   });
 
-  test("has times from the moment the cluster is up, of a period both", () => {
+  test("counts times from the end of the start-up, and gives both ends of a period", () => {
     const timeline = timelineOfRun(subject);
     expect(timeline[0]!.fromNanos).toBeGreaterThan(1_000_000);
     for (const { fromNanos, untilNanos } of timeline.slice(0, 7))
@@ -66,7 +66,7 @@ describe("what happened in a case", () => {
     ]);
   });
 
-  test("is cut where a case was not made small, and that is said", () => {
+  test("is truncated, with a note, if the case was not shrunk", () => {
     const one: Happening = { fromNanos: 1_500_000, untilNanos: undefined, who: "a", what: "b", result: "c" };
     const lines = renderTimeline(new Array(75).fill(one)).split("\n");
     expect(lines).toHaveLength(62);

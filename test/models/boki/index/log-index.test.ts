@@ -25,7 +25,7 @@ function recordOf(counter: number, tags: readonly number[] = [], logBook = 1): L
   return { localid: join(ENGINE, counter), logBook, tags, dataBytes: 100, data: counter };
 }
 
-/** Entries of one shard, with as many records as given. */
+/** Returns entries for one shard that order the given numbers of records. */
 function cuts(...totals: number[]): CutEntry[] {
   let starts = vectorOfZeros(1);
   let seqnum = 0;
@@ -73,7 +73,7 @@ function createTest() {
   };
 }
 
-/** Positions of the records that answers found; undefined for one that found none. */
+/** Returns the position of the record that each result found, or undefined for an empty result. */
 function positionsOf(answers: readonly Answer[]): (number | undefined)[] {
   return answers.map(({ found }) => found && found.seqnum - join(LOGSPACE, 0));
 }
@@ -83,7 +83,7 @@ function shown(index: IndexState): number[] {
 }
 
 describe("the index", () => {
-  test("advances by whole cuts: when every record of a cut is known, and not before", () => {
+  test("advances by whole cuts, once it has the data of every record in the cut", () => {
     const { index, data, cut } = createTest();
     const [first, second] = cuts(2, 3) as [CutEntry, CutEntry];
     cut(first);
@@ -97,7 +97,7 @@ describe("the index", () => {
     expect(shown(index)).toEqual([2, 5]);
   });
 
-  test("does not show records of which it knows before their entry comes", () => {
+  test("hides records whose index data arrives before their entry", () => {
     const { index, data, cut } = createTest();
     data(0, 1);
     expect(positionsOf([lookUp(index, queryOf())])).toEqual([undefined]);
@@ -105,7 +105,7 @@ describe("the index", () => {
     expect(positionsOf([lookUp(index, queryOf())])).toEqual([0]);
   });
 
-  test("takes entries and records in any order, and ends at the same place", () => {
+  test("reaches the same state for any order of entries and index data", () => {
     const [first, second, third] = cuts(1, 2, 1) as [CutEntry, CutEntry, CutEntry];
     const { index, data, cut } = createTest();
     data(3);
@@ -120,7 +120,7 @@ describe("the index", () => {
     expect(index.received.count).toBe(0);
   });
 
-  test("takes the copies of a record's replicas once, early, late and in between", () => {
+  test("ignores duplicate index data from other replicas, whenever it arrives", () => {
     const { index, data, cut } = createTest();
     data(0, 1);
     data(0, 1);
@@ -132,7 +132,7 @@ describe("the index", () => {
     expect(shown(index)).toEqual([1, 2]);
   });
 
-  test("names the engine whose shard holds a record, and the metalog position it shows", () => {
+  test("returns the engine whose shard holds a record, and its own metalog position", () => {
     const { index, data, cut } = createTest();
     data(0);
     cut(cuts(1)[0]!);
@@ -143,8 +143,8 @@ describe("the index", () => {
   });
 });
 
-describe("a read whose caller has seen more than the index", () => {
-  test("waits until the index has reached that", () => {
+describe("a read whose progress is ahead of the index", () => {
+  test("waits until the index has caught up", () => {
     const { ask, data, cut, out } = createTest();
     const [first, second] = cuts(1, 1) as [CutEntry, CutEntry];
     expect(ask({ progress: join(LOGSPACE, 2), direction: "prev", seqnum: SEQNUM_MAX })).toEqual([]);
@@ -155,12 +155,12 @@ describe("a read whose caller has seen more than the index", () => {
     expect(positionsOf(data(1))).toEqual([1]);
   });
 
-  test("is answered at once when what it has seen is of another view", () => {
+  test("is answered immediately if its progress is from another view", () => {
     const { ask } = createTest();
     expect(ask({ progress: join(logspaceId(1, 1), 7) })).toHaveLength(1);
   });
 
-  test("waits for its match after that, if it blocks", () => {
+  test("then waits for a match, if it is a blocking read", () => {
     const { ask, index, data, cut } = createTest();
     const [first, second] = cuts(1, 1) as [CutEntry, CutEntry];
     const seqnum = join(LOGSPACE, 1);
@@ -176,14 +176,14 @@ describe("a read whose caller has seen more than the index", () => {
 });
 
 describe("a blocking read", () => {
-  test("is answered at once by what is there", () => {
+  test("is answered immediately if a match exists", () => {
     const { ask, data, cut } = createTest();
     data(0);
     cut(cuts(1)[0]!);
     expect(positionsOf(ask({ direction: "nextBlock" }))).toEqual([0]);
   });
 
-  test("stays through advances that bring no match, and is looked at with every message", () => {
+  test("stays blocked through advances without a match, and is re-evaluated on every message", () => {
     const { ask, index, out, cut } = createTest();
     const [first, second] = cuts(1, 1) as [CutEntry, CutEntry];
     ask({ direction: "nextBlock", tag: 9, seqnum: join(LOGSPACE, 0) });
@@ -194,7 +194,7 @@ describe("a blocking read", () => {
     expect(positionsOf(takeIndexData(index, [1], [recordOf(1, [8, 9])], out))).toEqual([1]);
   });
 
-  test("does not wait behind the view: nothing can appear there in it", () => {
+  test("does not block if it starts in a later view", () => {
     const { ask, index } = createTest();
     expect(positionsOf(ask({ direction: "nextBlock", seqnum: SEQNUM_MAX }))).toEqual([undefined]);
     expect(positionsOf(ask({ direction: "nextBlock", seqnum: join(logspaceId(3, 1), 0) }))).toEqual([
@@ -205,7 +205,7 @@ describe("a blocking read", () => {
     expect(index.blocked).toHaveLength(1);
   });
 
-  test("ends with nothing at its limit, each at its own", () => {
+  test("returns empty at its own deadline", () => {
     const { ask, index, out } = createTest();
     expect(nextExpiryNanos(index, 100)).toBeUndefined();
     out.now = 1_000;
@@ -221,7 +221,7 @@ describe("a blocking read", () => {
   });
 });
 
-describe("what a read finds", () => {
+describe("the result of a read", () => {
   interface Written {
     readonly logBook: number;
     readonly tags: readonly number[];
@@ -243,7 +243,7 @@ describe("what a read finds", () => {
     ),
   });
 
-  /** The log written down as a list, and read by looking at each. */
+  /** A naive oracle that scans the log as a list. */
   function reference(written: readonly Written[], { direction, logBook, tag, seqnum }: ReadQuery) {
     const matching = written.flatMap((record, position) =>
       record.logBook === logBook && (tag === 0 || record.tags.includes(tag)) ? [position] : [],
@@ -261,7 +261,7 @@ describe("what a read finds", () => {
     return index;
   }
 
-  test("is the nearest record of the LogBook with the tag, bound included, in either direction", () => {
+  test("is the LogBook's nearest record with the tag, inclusive, in either direction", () => {
     fc.assert(
       fc.property(log, fc.array(query, { minLength: 1, maxLength: 20, size: "max" }), (written, queries) => {
         const out = fakeEffects();

@@ -1,6 +1,6 @@
 /**
- * A LogBook's indexes over several views, read as one log: whatever was appended, trimmed and asked, a read that goes from view to
- * view finds what a plain list of all records would show.
+ * Tests a LogBook's indexes across several views. For any appends, trims and queries, a read across views
+ * must return the same result as a scan of one list of all records.
  */
 
 import fc from "fast-check";
@@ -25,7 +25,10 @@ import { type FakeEffects, fakeEffects } from "../fake-effects.ts";
 
 const ENGINE = 4;
 
-/** What happens to the LogBook, in order: a record with tags, or a trim of a tag that reaches so many places back. */
+/**
+ * One step of a LogBook's history: a record with tags, or a trim of a tag whose bound lies a given number of
+ * records back.
+ */
 type Happening =
   | { readonly tags: readonly number[] }
   | { readonly trimmedTag: number; readonly back: number };
@@ -35,12 +38,12 @@ interface Known {
   readonly tags: readonly number[];
 }
 
-/** The log of a view; a LogBook moves from log to log. */
+/** The physical log of a view. The LogBook moves to another log in each view. */
 function logOf(view: number): number {
   return logspaceId(view, 1 + ((view * 2) % 3));
 }
 
-/** All views of a run: their indexes, and beside them the plain list and what was given up. */
+/** The indexes of all views of a run, with the oracle's list of records and its trim bounds. */
 function build(views: readonly (readonly Happening[])[], out: FakeEffects, mutation = 0) {
   const known: Known[] = [];
   const bounds = new Map<number, number>();
@@ -70,7 +73,7 @@ function build(views: readonly (readonly Happening[])[], out: FakeEffects, mutat
         position++;
         entries.push(entry);
       } else {
-        // Some reach back into older views, some beyond what there is.
+        // Some trims reach back into older views, and some reach beyond the newest record.
         const target = known[known.length - each.back]?.seqnum ?? join(logspace, position + 3);
         const trim = { engine: ENGINE, op: 0, logBook: 1, tag: each.trimmedTag, seqnum: target };
         const bound = Math.min(target, join(logspace, position));
@@ -87,7 +90,7 @@ function build(views: readonly (readonly Happening[])[], out: FakeEffects, mutat
   return { indexes, known, bounds };
 }
 
-/** Takes a read from the newest view to where it ends. */
+/** Runs a read from the newest view, following continuations until it has a result. */
 function walk(indexes: readonly IndexState[], asked: ReadQuery, out: FakeEffects): Answer {
   let query: ReadQuery = asked;
   for (;;) {
@@ -120,8 +123,8 @@ const question = fc.record({
   atEnd: fc.boolean(),
 });
 
-describe("a read from view to view", () => {
-  test("finds what a list of all records shows, without what has been given up", () => {
+describe("a read across views", () => {
+  test("returns the same result as a scan of all untrimmed records", () => {
     fc.assert(
       fc.property(
         views,
@@ -169,24 +172,24 @@ describe("a trim", () => {
     return found && positionOf(found.seqnum);
   };
 
-  test("takes effect in the order of the metalog: behind a cut whose records are not known, not yet", () => {
+  test("takes effect in metalog order, so it waits for an earlier cut's index data", () => {
     expect(newest().first()).toBe(2);
     expect(newest(Mutation.none, true).first()).toBe(2);
   });
 
-  test("takes effect early and in full by the slip", () => {
+  test("takes effect early and uncapped under the mutation trimBoundEarly", () => {
     expect(newest(Mutation.trimBoundEarly, true).first()).toBeUndefined();
   });
 
-  test("gives up no more than the index shows by then", () => {
+  test("does not hide records that are ordered after it", () => {
     const out = fakeEffects();
     const { indexes } = build([[...records(2), { trimmedTag: 0, back: 0 }, ...records(1)]], out);
     expect(first(indexes[0]!)).toBe(2);
   });
 });
 
-describe("the end of an index", () => {
-  test("comes when all is indexed that the tail orders, and frees the reads from newer views", () => {
+describe("finalizing an index", () => {
+  test("completes once the tail's records are indexed, and then releases reads from newer views", () => {
     const out = fakeEffects();
     const index = createIndex(logOf(0), ENGINE, new SharedLists(), Mutation.none, NO_DEFECTS);
     const onward = queryOf({
@@ -205,7 +208,7 @@ describe("the end of an index", () => {
     expect(index.complete).toBe(true);
   });
 
-  test("releases whatever waits in the release, finished or not (P3)", () => {
+  test("releases all waiting reads in the released code, even if the index is incomplete (P3)", () => {
     const out = fakeEffects();
     const index = createIndex(logOf(0), ENGINE, new SharedLists(), Mutation.none, defectsOf(["P3"]));
     ask(index, queryOf({ logspace: logOf(0), initial: false, progress: join(logOf(1), 3) }), out);

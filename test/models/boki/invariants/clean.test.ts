@@ -1,6 +1,6 @@
 /**
- * No false alarms: the protocol as designed breaks no invariant, whatever the cluster, the timing and the operations; nor
- * does a change of it that keeps its promises. And looking changes nothing.
+ * Tests that the checkers have no false positives. Neither the correct protocol nor a harmless mutation
+ * violates an invariant, for any cluster, timing and operations. Checking also does not change the run.
  */
 
 import fc from "fast-check";
@@ -17,7 +17,7 @@ function messages({ invariants }: Run): string[] {
   return invariants.violations.map(({ invariant, message }) => `${invariant}: ${message}`);
 }
 
-describe("the protocol as designed breaks no invariant", () => {
+describe("the protocol as designed violates no invariant", () => {
   test.each(NAMES)("%s", (name) => {
     for (let seed = 1; seed <= 5; seed++) expect(messages(run(scenario(name, { seed })))).toEqual([]);
   });
@@ -31,9 +31,9 @@ describe("the protocol as designed breaks no invariant", () => {
   );
 });
 
-describe("a change that keeps the promises breaks no invariant", () => {
+describe("a harmless mutation violates no invariant", () => {
   const changes = [Mutation.acknowledgesTwice, Mutation.propagatesToAll, Mutation.oneReplicaAnnounces];
-  test.each(changes)("change %i", (mutation) => {
+  test.each(changes)("mutation %i", (mutation) => {
     for (const name of NAMES) {
       const { abort, ...rest } = run(scenario(name, { mutation }));
       expect([abort, ...messages({ abort, ...rest })]).toEqual([undefined]);
@@ -41,7 +41,7 @@ describe("a change that keeps the promises breaks no invariant", () => {
   });
 });
 
-describe("observing changes nothing", () => {
+describe("checking does not change the run", () => {
   test.each(NAMES)("%s", (name) => {
     const [observed, unobserved] = [true, false].map((check) => run(scenario(name, { check })).deployment);
     expect(observed!.simulation.digest.toString()).toBe(unobserved!.simulation.digest.toString());
@@ -49,7 +49,7 @@ describe("observing changes nothing", () => {
   });
 });
 
-test("no generated deployment breaks an invariant", () => {
+test("no generated deployment violates an invariant", () => {
   fc.assert(
     fc.property(generatedSetup, (setup) => {
       expect(messages(run(setup))).toEqual([]);

@@ -1,4 +1,4 @@
-/** Bugs that the invariants found in the roles, each as the small run that showed it. */
+/** Regression tests for bugs in the roles that the invariants detected. */
 
 import { expect, test } from "vitest";
 import { Mutation } from "../../../../models/boki/protocol/mutations.ts";
@@ -7,8 +7,9 @@ import { brokenBy, run } from "../deployment.ts";
 import { callsOf } from "../programs.ts";
 import { scenario } from "../scenarios.ts";
 
-test("a blocking read that first had to wait for the index reaches its limit like any other", () => {
-  // Right behind its own append, the read waits until the index shows that; only then it blocks. Nobody else appends.
+test("a blocking read that first waited for the index still expires at its limit", () => {
+  // The read follows the call's own append, so it waits for the index before it blocks. No other call
+  // appends.
   const calls = callsOf("appendAndWait", { tag: 1 }, { count: 1 });
   const result = run({ calls, boki: { blockingReadLimitNanos: 2 * MILLISECOND }, nanos: 20 * MILLISECOND });
   expect(brokenBy(result)).toEqual([]);
@@ -19,7 +20,7 @@ test("a blocking read that first had to wait for the index reaches its limit lik
   expect(read?.maxNanos).toBeLessThan(4 * MILLISECOND);
 });
 
-test("a log whose records were all collected before it retired goes on taking trims", () => {
+test("a log whose records were all collected before it was retired still accepts trims", () => {
   const name = "views that end while the log is trimmed";
   const result = run(scenario(name, { seed: 4, mutation: Mutation.frozenPrimaryCommits }));
   expect(result.abort).toBeUndefined();

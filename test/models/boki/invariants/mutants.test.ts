@@ -1,8 +1,9 @@
 /**
- * Every invariant can fire: for each mutation, a scenario that brings it out and invariants it breaks there. The same
- * scenarios without a mutation break none (invariants-clean.test.ts, invariants-views-clean.test.ts).
+ * Tests that every invariant can fail. Each mutation has a scenario that exposes it, and a list of the
+ * invariants that it must violate. The same scenarios pass without a mutation (clean.test.ts,
+ * views-clean.test.ts).
  *
- * What a mutation breaks may take a rare order of messages, so a few seeds are tried.
+ * Some violations need a rare message order, so several seeds are tried.
  */
 
 import { describe, expect, test } from "vitest";
@@ -96,7 +97,7 @@ const MUTANTS: {
 
 const SEEDS_MAX = 8;
 
-/** What a mutation breaks, over as many seeds as it takes to see all that is expected. */
+/** Returns the invariants that a mutation violates, trying seeds until all the expected ones have failed. */
 function brokenWith(mutation: MutationName, name: ScenarioName, expected: readonly InvariantName[]) {
   const broken = new Set<InvariantName>();
   for (let seed = 1; seed <= SEEDS_MAX && !expected.every((each) => broken.has(each)); seed++) {
@@ -106,15 +107,15 @@ function brokenWith(mutation: MutationName, name: ScenarioName, expected: readon
   return [...broken];
 }
 
-describe("a mutation is noticed", () => {
+describe("a mutation is detected", () => {
   for (const [mutation, [name, ...expected]] of Object.entries(MUTANTS)) {
-    test(`${mutation} breaks ${expected.join(", ")}`, () => {
+    test(`${mutation} violates ${expected.join(", ")}`, () => {
       expect(brokenWith(mutation as MutationName, name, expected)).toEqual(expect.arrayContaining(expected));
     });
   }
 });
 
-test("what a trim gave up is shown to the function that asked for it, when a result takes back what its call has seen", () => {
+test("a function sees records that it trimmed if a result lowers its call's progress", () => {
   const setup = scenario("trims beside reads, messages overtake each other", {
     mutation: Mutation.progressNotMax,
   });
@@ -122,31 +123,33 @@ test("what a trim gave up is shown to the function that asked for it, when a res
   expect(shown.some(({ message }) => message.includes("the call had given up everything below"))).toBe(true);
 });
 
-test("a function goes on without what its nested call has seen, with defect P15 of the release", () => {
+test("a function misses records that its nested call has seen, with defect P15", () => {
   const broken = brokenBy(run({ calls: callsOf("adopt", { rounds: 12, tag: 1 }), defects: ["P15"] }));
   expect(broken).toEqual(["H2"]);
 });
 
-test("a read that is given up looks empty, with defect P16 of the release", () => {
+test("a cancelled read looks empty, with defect P16", () => {
   const setup = scenario("an engine with an index dies");
   const boki = { ...setup.boki, operationTimeoutNanos: 2 * MILLISECOND };
   expect(brokenBy(run({ ...setup, boki, defects: ["P16"] }))).toContain("H2");
 });
 
-/** S2: whoever is at the wrong place in the end stops, unless it is the defect itself that lets it go on. */
+/**
+ * A node at the wrong final position normally aborts before it can violate S2. Defect P14 lets it continue.
+ */
 const BROKEN_BY_DEFECTS: readonly InvariantName[] = ["S2"];
 
-test("a sequencer that keeps entries that the seal dropped breaks S2, with defect P14 of the release", () => {
+test("a sequencer that keeps entries that the seal dropped violates S2, with defect P14", () => {
   expect(brokenBy(run(scenario(PRIMARY_LAST, { defects: ["P14"] })))).toEqual(BROKEN_BY_DEFECTS);
 });
 
-test("every invariant is broken by some mutation or defect", () => {
+test("every invariant is violated by some mutation or defect", () => {
   const broken = new Set(Object.values(MUTANTS).flatMap(([, ...expected]) => expected));
   for (const each of BROKEN_BY_DEFECTS) broken.add(each);
   expect([...broken].sort()).toEqual(Object.keys(INVARIANTS).sort());
 });
 
-test("a violation says who did what, and what was expected", () => {
+test("a violation names the node, the actual value and the expected value", () => {
   const { invariants } = run(scenario("children that read", { mutation: Mutation.childStartsAtZero }));
   const violation = invariants.violations.find(({ invariant }) => invariant === "R4");
   expect(violation?.message).toMatch(
@@ -154,7 +157,7 @@ test("a violation says who did what, and what was expected", () => {
   );
 });
 
-test("of an invariant broken all the time, the first violations are kept and all are counted", () => {
+test("if an invariant is violated repeatedly, the first violations are kept and all are counted", () => {
   const { invariants } = run(scenario(WITHOUT_PAUSES, { mutation: Mutation.indexWithoutDedup }));
   expect(invariants.violations.filter(({ invariant }) => invariant === "I1")).toHaveLength(20);
   expect(invariants.counts.get("I1")).toBeGreaterThan(20);

@@ -1,4 +1,4 @@
-/** What the checkers say of what functions were given, told to them operation by operation. */
+/** Tests the black-box session checks by feeding them observations directly. */
 
 import { describe, expect, test } from "vitest";
 import type { Inspected } from "../../../../models/boki/invariants/context.ts";
@@ -9,18 +9,18 @@ type Of<Kind> = Extract<Observation, { kind: Kind }>;
 type Told = readonly [worker: number, Observation];
 
 const BOOK = 7;
-/** Workers run a call each: worker 1 runs call 1. */
+/** Each worker runs one call: worker 1 runs call 1. */
 const ALICE = 1;
 const BOB = 2;
 
-/** Which checks of functions are broken after these observations, and how. */
+/** Returns the violations that these observations cause, with their messages. */
 function brokenBy(...observations: readonly (readonly Told[])[]): string[] {
   const invariants = createInvariants({ inspected: () => ({}) as Inspected, blockingReadLimitNanos: 1 });
   for (const [at, observation] of observations.flat()) invariants.observe(at, observation as never, 0);
   return invariants.violations.map(({ invariant, message }) => `${invariant}: ${message}`);
 }
 
-/** The rules that are broken, each once. */
+/** Returns the distinct invariants that these observations violate. */
 function rulesOf(...observations: readonly (readonly Told[])[]): string[] {
   return [...new Set(brokenBy(...observations).map((each) => each.slice(0, 2)))];
 }
@@ -35,7 +35,7 @@ function appended(worker: number, data: number, seqnum: number, request = ++requ
   return [worker, { kind: "appendReturned", call: worker, request, data, outcome: "ok", seqnum }];
 }
 
-/** An append from its beginning to its end; its record's data is a hundred times its seqnum, unless said otherwise. */
+/** The observations of one complete append. By default, its data is 100 times its seqnum. */
 function appends(worker: number, seqnum: number, tags: readonly number[] = [], data = 100 * seqnum): Told[] {
   return [begins(data, tags), appended(worker, data, seqnum)];
 }
@@ -74,7 +74,7 @@ function invoked(worker: number, child: number): Told[] {
   return [[worker, { kind: "invokeReturned", call: worker, request: requests, child }]];
 }
 
-test("functions that see what one log would show them break nothing", () => {
+test("results that are consistent with one log cause no violation", () => {
   const all = [
     appends(ALICE, 10, [1]),
     appends(BOB, 20, [2, 2]),
@@ -90,19 +90,19 @@ test("functions that see what one log would show them break nothing", () => {
   expect(brokenBy(...all)).toEqual([]);
 });
 
-describe("H1: a function is shown only what was appended", () => {
-  test("not a record that nobody began to append", () => {
+describe("H1: a function sees only records that were appended", () => {
+  test("rejects a record that no function appended", () => {
     expect(brokenBy(reads(BOB, "readNext", 0, { found: 10 }))).toEqual([
       "H1: readNext of call 2 from 0000000000000000 in LogBook 7 returns a record with the data of append 1000, which no function has begun",
     ]);
   });
 
-  test("not one of another LogBook", () => {
+  test("rejects a record of another LogBook", () => {
     const broken = brokenBy([begins(1_000, [], 8)], reads(BOB, "readNext", 0, { found: 10 }));
     expect(broken[0]).toMatch(/^H1: .* which was begun in LogBook 8$/);
   });
 
-  test("not with other tags; to name a tag twice is no other", () => {
+  test("rejects changed tags, but allows a repeated tag", () => {
     const [alike, other] = [[3, 4, 3], [3]].map((tags) =>
       brokenBy(appends(ALICE, 10, tags), reads(BOB, "readNext", 0, { found: 10, tags: [3, 4] })),
     );
@@ -110,13 +110,13 @@ describe("H1: a function is shown only what was appended", () => {
     expect(other![0]).toMatch(/^H1: .* with tags \[3, 4\]; it was begun with \[3\]$/);
   });
 
-  test("not without the record", () => {
+  test("rejects a result without its record", () => {
     const [[worker, read]] = reads(BOB, "readNext", 0, { found: 10 }) as [Told];
     const bare = { ...read, record: undefined } as Observation;
     expect(brokenBy(appends(ALICE, 10), [[worker, bare]])[0]).toMatch(/^H1: .* without its record$/);
   });
 
-  test("not what was discarded, whichever is seen first", () => {
+  test("rejects a discarded record, whichever is observed first", () => {
     const request = ++requests;
     const discarded: Told = [
       ALICE,
@@ -129,27 +129,27 @@ describe("H1: a function is shown only what was appended", () => {
     ]);
   });
 
-  test("not a record at two seqnums, nor two records at one", () => {
+  test("rejects one record at two seqnums, and two records at one seqnum", () => {
     const twice = brokenBy(appends(ALICE, 10), reads(BOB, "readNext", 11, { found: 20, data: 1_000 }));
     expect(twice[0]).toMatch(/^H1: .* it was met at 000000000000000a before$/);
     const both = brokenBy(appends(ALICE, 10), appends(BOB, 10, [], 55));
     expect(both[0]).toMatch(/^H1: .* where that of append 1000 was met before$/);
   });
 
-  test("an append of unknown outcome may be met, and then has its place", () => {
+  test("allows the record of an append with an unknown outcome, and then fixes its seqnum", () => {
     const met = [[begins(1_000)], reads(BOB, "readNext", 0, { found: 10 })];
     expect(brokenBy(...met)).toEqual([]);
     expect(rulesOf(...met, reads(BOB, "readNext", 20, { found: 20, data: 1_000 }))).toEqual(["H1"]);
   });
 
-  test("data that a program gave to several appends may be at several seqnums", () => {
+  test("allows data that several appends share to appear at several seqnums", () => {
     const all = [appends(ALICE, 10, [], 5), appends(ALICE, 20, [], 5)];
     expect(brokenBy(...all, reads(BOB, "readNext", 11, { found: 20, data: 5 }))).toEqual([]);
   });
 });
 
 describe("O3: the order agrees with real time", () => {
-  test("an append is behind what had returned when it was begun", () => {
+  test("an append is ordered after those that returned before it began", () => {
     expect(brokenBy(appends(ALICE, 10), appends(BOB, 5))).toEqual([
       "O3: an append of call 2 returns, with the record of append 500 at 0000000000000005, which was begun when 000000000000000a of LogBook 7 had been met",
     ]);
@@ -161,15 +161,15 @@ describe("O3: the order agrees with real time", () => {
     );
   });
 
-  test("an append of unknown outcome is held to it when its record is read", () => {
+  test("an append with an unknown outcome is checked when its record is read", () => {
     expect(rulesOf(appends(ALICE, 10), [begins(500)], reads(BOB, "readNext", 0, { found: 5 }))).toEqual([
       "O3",
     ]);
   });
 });
 
-describe("H2: a call is shown no less than it has been shown", () => {
-  test("its own append, by a read from either side and by the tail", () => {
+describe("H2: a call never sees less than it has seen", () => {
+  test("it sees its own append, in both read directions and with checkTail", () => {
     const own = appends(ALICE, 10, [1]);
     expect(brokenBy(own, reads(ALICE, "readPrev", 10, { tag: 1 }))).toEqual([
       "H2: readPrev of call 1 from 000000000000000a in LogBook 7 with tag 1 returns nothing and passes over 000000000000000a; the call had been shown 000000000000000a",
@@ -180,30 +180,30 @@ describe("H2: a call is shown no less than it has been shown", () => {
     expect(brokenBy(own, reads(BOB, "checkTail", Number.MAX_SAFE_INTEGER))).toEqual([]);
   });
 
-  test("what it has read, and all that others have met in front of that", () => {
+  test("it sees the records that it has read, and all earlier records that other calls have seen", () => {
     const all = [appends(ALICE, 10, [1]), appends(ALICE, 20), reads(BOB, "readNext", 11, { found: 20 })];
     expect(rulesOf(...all, reads(BOB, "readPrev", 15, { tag: 1 }))).toEqual(["H2"]);
     expect(rulesOf(...all, reads(BOB, "checkTail", 30, { found: 10, tags: [1] }))).toEqual(["H2"]);
   });
 
-  test("what returned while a read was under way does not bind the read", () => {
+  test("a read need not reflect results that returned while it was in flight", () => {
     const request = ++requests;
     const beside = [begins(1_000), appended(ALICE, 1_000, 10, request)];
     expect(brokenBy(beside, reads(ALICE, "checkTail", 30, { request }))).toEqual([]);
     expect(rulesOf(beside, reads(ALICE, "checkTail", 30))).toEqual(["H2"]);
   });
 
-  test("a nested call begins with what its caller had been shown", () => {
+  test("a nested call sees what its caller had seen", () => {
     expect(rulesOf(appends(1, 10), invokes(1, 2), reads(2, "checkTail", 30))).toEqual(["H2"]);
   });
 
-  test("a caller goes on with what its nested call has been shown", () => {
+  test("a caller sees what its nested call has seen", () => {
     const inside = [invokes(1, 2), appends(2, 10)];
     expect(brokenBy(...inside, reads(1, "checkTail", 30, { request: requests }))).toEqual([]);
     expect(rulesOf(...inside, invoked(1, 2), reads(1, "checkTail", 30))).toEqual(["H2"]);
   });
 
-  test("a worker's next call begins with nothing", () => {
+  test("a worker's next call inherits nothing", () => {
     const next: Told[] = reads(1, "checkTail", 30).map(([at, read]) => [
       at,
       { ...read, call: 9 } as Observation,
@@ -211,22 +211,22 @@ describe("H2: a call is shown no less than it has been shown", () => {
     expect(brokenBy(appends(1, 10), next)).toEqual([]);
   });
 
-  test("what a trim may have given up need not be shown, also when nobody knows whether it took place", () => {
+  test("a read may miss records that a trim covers, even if the trim's outcome is unknown", () => {
     const begun: Told = [BOB, { kind: "trimBegun", logBook: BOOK, tag: 1, seqnum: 11 }];
     const [own, read] = [appends(ALICE, 10, [1]), reads(ALICE, "readNext", 0, { tag: 1 })];
     expect(brokenBy(own, [begun], read)).toEqual([]);
-    // The trim was of that tag only.
+    // The trim covered only that tag.
     expect(rulesOf(own, [begun], reads(ALICE, "readNext", 0))).toEqual(["H2"]);
   });
 });
 
-describe("H3: a read is answered with what it asked for", () => {
-  test("on its side", () => {
+describe("H3: a read returns what it requested", () => {
+  test("in the requested direction", () => {
     expect(rulesOf(appends(ALICE, 10), reads(BOB, "readNext", 11, { found: 10 }))).toEqual(["H3"]);
     expect(rulesOf(appends(ALICE, 10), reads(BOB, "readPrev", 9, { found: 10 }))).toEqual(["H3"]);
   });
 
-  test("with its tag", () => {
+  test("with the requested tag", () => {
     const broken = brokenBy(
       appends(ALICE, 10, [1]),
       reads(BOB, "readNext", 0, { tag: 2, found: 10, tags: [1] }),
@@ -234,16 +234,16 @@ describe("H3: a read is answered with what it asked for", () => {
     expect(broken[0]).toMatch(/^H3: .* 000000000000000a, without the tag$/);
   });
 
-  test("and passes over no record that anybody has met", () => {
+  test("and skips no record that any call has seen", () => {
     const broken = brokenBy(appends(ALICE, 10), appends(ALICE, 20), reads(BOB, "readNext", 0, { found: 20 }));
     expect(broken[0]).toMatch(/^H3: .* 0000000000000014 and passes over 000000000000000a; it had been met$/);
   });
 });
 
-describe("T1: a call is not shown what it has given up", () => {
+describe("T1: a call does not see records that it has trimmed", () => {
   const both = () => [...appends(ALICE, 10, [1]), ...appends(ALICE, 20, [1])];
 
-  test("of all tags", () => {
+  test("after a trim of all tags", () => {
     expect(brokenBy(both(), trims(ALICE, 15), reads(ALICE, "readNext", 0, { found: 10, tags: [1] }))).toEqual(
       [
         "T1: readNext of call 1 from 0000000000000000 in LogBook 7 returns 000000000000000a; the call had given up everything below 000000000000000f",
@@ -251,24 +251,24 @@ describe("T1: a call is not shown what it has given up", () => {
     );
   });
 
-  test("of one tag, to readers of that", () => {
+  test("after a trim of one tag, in reads of that tag", () => {
     const seen = (tag: number) => reads(ALICE, "readPrev", 12, { tag, found: 10, tags: [1] });
     expect(rulesOf(both(), trims(ALICE, 15, 1), seen(1))).toEqual(["T1"]);
     expect(brokenBy(both(), trims(ALICE, 15, 1), seen(0))).toEqual([]);
   });
 
-  test("what came behind all it had been shown may be spared", () => {
+  test("records newer than any that it had seen may survive the trim", () => {
     const read = reads(ALICE, "readNext", 21, { found: 30 });
     expect(brokenBy(both(), trims(ALICE, 99), appends(BOB, 30), read)).toEqual([]);
   });
 
-  test("its nested calls are not either, and those of others may be", () => {
+  test("the trim also binds its nested calls, but not other calls", () => {
     const seen = (worker: number) => reads(worker, "readNext", 0, { found: 10, tags: [1] });
     expect(rulesOf(both(), trims(1, 15), invokes(1, 2), seen(2))).toEqual(["T1"]);
     expect(brokenBy(both(), trims(1, 15), seen(2))).toEqual([]);
   });
 
-  test("nothing is given up that nobody trimmed", () => {
+  test("no record is reported as trimmed without a trim", () => {
     expect(rulesOf(both(), reads(BOB, "readNext", 0, { outcome: "trimmed" }))).toEqual(["T1"]);
     expect(brokenBy(both(), trims(ALICE, 15), reads(BOB, "readNext", 0, { outcome: "trimmed" }))).toEqual([]);
   });

@@ -1,4 +1,7 @@
-/** No false alarms where views end: the scenarios of view-scenarios.ts without a bug, and with changes that keep the promises. */
+/**
+ * Tests that view changes cause no false positives: runs view-scenarios.ts without a bug and with the
+ * harmless mutations.
+ */
 
 import { describe, expect, test } from "vitest";
 import { MUTATIONS } from "../../../../models/boki/protocol/mutations.ts";
@@ -12,13 +15,13 @@ function messages({ invariants }: Run): string[] {
   return invariants.violations.map(({ invariant, message }) => `${invariant}: ${message}`);
 }
 
-describe("the protocol as designed breaks no invariant", () => {
+describe("the protocol as designed violates no invariant", () => {
   test.each(NAMES)("%s", (name) => {
     for (let seed = 1; seed <= 3; seed++) expect(messages(run(scenario(name, { seed })))).toEqual([]);
   });
 });
 
-describe("a change that keeps the promises breaks no invariant", () => {
+describe("a harmless mutation violates no invariant", () => {
   const changes = Object.entries(MUTATIONS).filter(([, { breaks }]) => breaks.length === 0);
   test.each(changes)("%s", (_, { number: mutation }) => {
     for (const name of NAMES) {
@@ -28,7 +31,7 @@ describe("a change that keeps the promises breaks no invariant", () => {
   });
 });
 
-describe("observing changes nothing", () => {
+describe("checking does not change the run", () => {
   test.each(NAMES)("%s", (name) => {
     const [observed, unobserved] = [true, false].map((check) => run(scenario(name, { check })).deployment);
     expect(observed!.simulation.digest.toString()).toBe(unobserved!.simulation.digest.toString());

@@ -1,4 +1,4 @@
-/** What the checkers say of the ends of views, told to them observation by observation. */
+/** Tests the view change checks by feeding them observations directly. */
 
 import { expect, test } from "vitest";
 import type { Inspected } from "../../../../models/boki/invariants/context.ts";
@@ -23,7 +23,7 @@ function finalize(final: number): ViewEvent {
   return { topic: "view", phase: "finalize", viewId: 0, logs: [{ logspace: LOG, final, tail: [] }] };
 }
 
-/** A cluster in which every process lives its first life and no state can be seen. */
+/** A stub cluster in which no process has restarted and no state is visible. */
 const BLIND = {
   simulation: {
     processes: new Proxy([], { get: () => ({ boots: 1 }) }),
@@ -34,7 +34,9 @@ const BLIND = {
   storages: [],
 } as unknown as Inspected;
 
-/** What is broken after these observations, each by the process that made it. */
+/**
+ * Returns the violations that these observations cause. Each observation comes with the process that made it.
+ */
 function brokenBy(observations: readonly [number, Observation][]): string[] {
   const invariants = createInvariants({ inspected: () => BLIND, blockingReadLimitNanos: 1 });
   observations.forEach(([at, observation], i) => {
@@ -61,7 +63,7 @@ function issues(engine: number, counter: number, logspace = LOG): [number, Obser
   return [engineAt(engine), { kind: "appendIssued", engine, logspace, record, call: 1 }];
 }
 
-/** An append that a function waits for: without it, its record would be one that nobody asked for. */
+/** The start of an append. Without it, the checkers would report a record that no function appended. */
 function begins(engine: number, counter: number): [number, Observation] {
   const { logBook, data, tags } = recordOf(engine, counter);
   return [engineAt(engine), { kind: "appendBegun", logBook, data, tags }];
@@ -71,7 +73,7 @@ const STARTED = [hears(1, NEW), hears(2, NEW), hears(3, NEW)];
 const APPENDS = [1, 2, 3].flatMap((engine) => [begins(engine, 0), issues(engine, 0)]);
 const COMMITTED = [cuts(FIRST, 0), applies("backup", 2, FIRST), applies("storage", 1, FIRST)];
 
-test("a view that begins, works and ends breaks nothing", () => {
+test("a view that is installed, used and finalized causes no violation", () => {
   const ends: [number, Observation] = [
     storageAt(1),
     { kind: "ended", role: "storage", node: 1, log: { logspace: LOG, final: 1, tail: [] }, position: 1 },
@@ -80,7 +82,7 @@ test("a view that begins, works and ends breaks nothing", () => {
   expect(brokenBy([...STARTED, ...APPENDS, ...COMMITTED, ...over])).toEqual([]);
 });
 
-test("an entry that had an effect and lies behind the final position breaks S1, whichever comes first", () => {
+test("an applied entry at or after the final position violates S1, whichever is observed first", () => {
   const two = [...COMMITTED, cuts(SECOND, 1), applies("backup", 2, SECOND)];
   const before = brokenBy([
     ...STARTED,
@@ -104,7 +106,7 @@ test("an entry that had an effect and lies behind the final position breaks S1, 
   ]);
 });
 
-test("an entry that the seal dropped may stay with a sequencer, and its cut never was", () => {
+test("a sequencer may keep an entry that the seal dropped, and the entry's cut is rolled back", () => {
   const dropped = [...COMMITTED, cuts(SECOND, 1), hears(1, FREEZE), hears(1, finalize(1))];
   const ends: [number, Observation] = [
     sequencerAt(1),
@@ -113,7 +115,7 @@ test("an entry that the seal dropped may stay with a sequencer, and its cut neve
   expect(brokenBy([...STARTED, ...APPENDS, ...dropped, ends, cuts(THIRD, 2)])).toEqual([]);
 });
 
-test("a node that ends elsewhere than at the final position breaks S2", () => {
+test("a node that finishes at another position than the final one violates S2", () => {
   const ends: [number, Observation] = [
     storageAt(1),
     { kind: "ended", role: "storage", node: 1, log: { logspace: LOG, final: 1, tail: [] }, position: 0 },
@@ -129,7 +131,7 @@ test("a node that ends elsewhere than at the final position breaks S2", () => {
   expect(broken).toEqual(["S2: the storage of node 1 ends log 1 at position 0; the final position is 1"]);
 });
 
-test("a node that hears of things out of order, or leaves one out, breaks S3", () => {
+test("a node that sees view events out of order, or skips one, violates S3", () => {
   expect(brokenBy([hears(1, NEW), hears(1, finalize(0))])).toEqual([
     "S3: engine 1 hears of finalize of view 0; the last it heard of is new of view 0",
   ]);
@@ -139,7 +141,7 @@ test("a node that hears of things out of order, or leaves one out, breaks S3", (
   expect(brokenBy([hears(1, FREEZE)])[0]).toMatch(/the last it heard of is nothing$/);
 });
 
-test("an append that is taken into a view that has ended breaks S3", () => {
+test("an append in a finalized view violates S3", () => {
   const broken = brokenBy([
     hears(1, NEW),
     hears(1, FREEZE),
@@ -150,7 +152,7 @@ test("an append that is taken into a view that has ended breaks S3", () => {
   expect(broken).toEqual(["S3: engine 1 takes record 0 into view 0, after finalize of view 0"]);
 });
 
-test("an append that was discarded and is in the log breaks D2; one whose cut was dropped does not", () => {
+test("a discarded append violates D2 if it is in the log, but not if its cut was dropped", () => {
   const record = recordOf(1, 0);
   const discarded: [number, Observation] = [
     engineAt(1),
@@ -172,7 +174,7 @@ test("an append that was discarded and is in the log breaks D2; one whose cut wa
   expect(brokenBy([...STARTED, ...APPENDS, cuts(FIRST, 0), ...over(0)])).toEqual([]);
 });
 
-test("a process that gives up breaks L1", () => {
+test("a process that aborts violates L1", () => {
   const reason = "it is behind";
   const gaveUp: [number, Observation] = [storageAt(1), { kind: "aborted", role: "storage", node: 1, reason }];
   expect(brokenBy([gaveUp])).toEqual(["L1: storage 1 gives up: it is behind"]);

@@ -15,7 +15,7 @@ import { Mutation } from "../../../../models/boki/protocol/mutations.ts";
 const SHARDS = 5;
 const LOGSPACE = logspaceId(1, 1);
 
-/** A metalog in order: per entry, how many records of each shard. */
+/** Generates a metalog: for each entry, the number of records in each shard. */
 function metalogOf(deltasOfEntries: readonly (readonly number[])[]): CutEntry[] {
   let starts = vectorOfZeros(SHARDS);
   let seqnum = 0;
@@ -38,7 +38,7 @@ const metalog: fc.Arbitrary<CutEntry[]> = fc
   )
   .map(metalogOf);
 
-/** The elements in any order, some of them twice. */
+/** Generates the elements in any order, with some duplicates. */
 function delivered(entries: readonly CutEntry[]): fc.Arbitrary<CutEntry[]> {
   return fc
     .subarray([...entries])
@@ -48,7 +48,7 @@ function delivered(entries: readonly CutEntry[]): fc.Arbitrary<CutEntry[]> {
 }
 
 describe("a full applier", () => {
-  test("applies each entry once and in order, however they arrive and how often", () => {
+  test("applies each entry once and in order, despite reordering and duplicates", () => {
     fc.assert(
       fc.property(
         metalog.chain((entries) => fc.tuple(fc.constant(entries), delivered(entries))),
@@ -65,7 +65,7 @@ describe("a full applier", () => {
     );
   });
 
-  test("stops in front of a gap, and goes on behind it when the gap closes", () => {
+  test("stops at a gap, and continues when the gap is filled", () => {
     const [first, second, third] = metalogOf([
       [1, 0, 0, 0, 0],
       [0, 2, 0, 0, 0],
@@ -89,7 +89,7 @@ describe("a lite applier", () => {
   const concerns = (entry: CutEntry, shards: readonly number[]) =>
     shards.some((shard) => indexInEntry(entry, shard) >= 0);
 
-  test("that is sent only what concerns its shards applies all of it, once and in order", () => {
+  test("that receives only the entries for its shards applies each once and in order", () => {
     fc.assert(
       fc.property(
         fc
@@ -111,7 +111,7 @@ describe("a lite applier", () => {
     );
   });
 
-  test("ends at the same progress whether it is sent what concerns it or everything", () => {
+  test("reaches the same progress whether it receives only its entries or all of them", () => {
     fc.assert(
       fc.property(
         fc
@@ -139,7 +139,7 @@ describe("a lite applier", () => {
     );
   });
 
-  test("holds an entry back until its shards stand where the entry says they start", () => {
+  test("buffers an entry until its shards have reached the entry's starts", () => {
     const [first, , third] = metalogOf([
       [0, 2, 0, 0, 0],
       [3, 0, 0, 0, 0],
@@ -151,12 +151,12 @@ describe("a lite applier", () => {
     provide(state, third, apply);
     expect(applied).toEqual([]);
     provide(state, first, apply);
-    // The entry between them orders nothing of shard 1, and need not come.
+    // The entry between them orders no record of shard 1, so it is not needed.
     expect(applied).toEqual([0, 2]);
     expect(state).toMatchObject({ metalogPosition: 3, seqnumPosition: 7, progress: [3] });
   });
 
-  test("ignores an entry that it has passed over", () => {
+  test("ignores an entry that it has skipped", () => {
     const [first, second, third] = metalogOf([
       [0, 2, 0, 0, 0],
       [3, 0, 0, 0, 0],
@@ -172,7 +172,7 @@ describe("a lite applier", () => {
   });
 });
 
-describe("an applier that is sent the same entries in any order ends in the same state", () => {
+describe("an applier reaches the same state for any order of the same entries", () => {
   test.each(["full", "lite"] as const)("%s", (mode) => {
     const shards = mode === "lite" ? [1, 3] : [];
     fc.assert(
@@ -191,7 +191,7 @@ describe("an applier that is sent the same entries in any order ends in the same
   });
 });
 
-/** The metalog with a trim in front of each entry at one of `places`, positions and all. */
+/** Inserts a trim before the entry at each of `places`, and renumbers the positions. */
 function withTrims(entries: readonly CutEntry[], places: readonly number[]): CutEntry[] {
   const result: CutEntry[] = [];
   entries.forEach((entry, i) => {
@@ -207,7 +207,7 @@ function trimBefore({ startSeqnum, starts }: CutEntry, position: number): CutEnt
 }
 
 describe("a trim in the metalog", () => {
-  test("changes nothing about which cuts a lite applier applies, in any order of arrival", () => {
+  test("does not change which cuts a lite applier applies, in any order of arrival", () => {
     fc.assert(
       fc.property(
         metalog
@@ -233,7 +233,7 @@ describe("a trim in the metalog", () => {
   ]) as [CutEntry, CutEntry];
   const end = { logspace: LOGSPACE, final: 2, tail: [first, trimBefore(second, 1)] };
 
-  test("in front of the end of a log is moved over like a cut", () => {
+  test("just before the final position advances the applier like a cut", () => {
     const state = createApplier(LOGSPACE, "lite", [0], Mutation.none);
     provide(state, first, () => {});
     expect(finish(state, end, () => {})).toBe("reached");
@@ -245,13 +245,13 @@ describe("a trim in the metalog", () => {
     ["lite", "P20", Mutation.none, true, "behind"],
     ["full", "the slip", Mutation.liteIgnoresTrim, false, "reached"],
     ["full", "P20", Mutation.none, true, "reached"],
-  ])("leaves a %s applier under %s where it stands: %s", (mode, _, mutation, liteIgnoresTrim, standing) => {
+  ])("with a %s applier under %s ends as: %s", (mode, _, mutation, liteIgnoresTrim, standing) => {
     const state = createApplier(LOGSPACE, mode, [0], mutation, liteIgnoresTrim);
     expect(finish(state, end, () => {})).toBe(standing);
   });
 });
 
-describe("the end of a log", () => {
+describe("applying the sealed tail", () => {
   const entries = metalogOf([
     [1, 0, 0, 0, 0],
     [0, 2, 0, 0, 0],
@@ -273,25 +273,25 @@ describe("the end of a log", () => {
     ["behind", 0, ends(3, 1), []],
     ["oneAhead", 3, ends(2), []],
     ["tooFarAhead", 4, ends(2), []],
-  ] as const)("finds an applier %s that stands at %i", (standing, position, end, expected) => {
+  ] as const)("reports %s for an applier at position %i", (standing, position, end, expected) => {
     const applied: number[] = [];
     expect(finish(applierAt(position), end, (entry) => applied.push(entry.position))).toBe(standing);
     expect(applied).toEqual(expected);
   });
 
-  test("finds a lite applier there by entries that order nothing of its shards", () => {
+  test("brings a lite applier to the final position through entries of other shards", () => {
     const state = createApplier(LOGSPACE, "lite", [3], Mutation.none);
     expect(finish(state, ends(4, 3), () => {})).toBe("reached");
   });
 
-  test("keeps what is behind a gap for the entries that are asked for", () => {
+  test("buffers the entries after a gap until the missing ones are fetched", () => {
     const state = applierAt(0);
     finish(state, ends(3, 1), () => {});
     provide(state, entries[0]!, () => {});
     expect(state.metalogPosition).toBe(3);
   });
 
-  test("is applied once more under the slip that does not look what is there", () => {
+  test("applies entries twice under the mutation tailWithoutDuplicateCheck", () => {
     const applied: number[] = [];
     const state = applierAt(2, Mutation.tailWithoutDuplicateCheck);
     finish(state, ends(3), (entry) => applied.push(entry.position));

@@ -13,10 +13,10 @@ import {
 } from "../../../../models/boki/metalog/window.ts";
 import { cutsOf } from "../nodes.ts";
 
-/** Entries enough that a window has dropped its oldest. */
+/** Enough entries to make a window drop its oldest ones. */
 const MANY = cutsOf(1, new Array<readonly number[]>(16_600).fill([1]));
 
-test("a window holds what a list of entries would, and drops only the oldest", () => {
+test("a window holds the same entries as a list, except for the oldest", () => {
   const window = metalogWindow();
   const list: CutEntry[] = [];
   for (const entry of MANY) {
@@ -30,7 +30,7 @@ test("a window holds what a list of entries would, and drops only the oldest", (
   expect(entryAt(window, window.end)).toBeUndefined();
 });
 
-test("a window from which the end was dropped goes on from there", () => {
+test("a window can be extended after its newest entries were dropped", () => {
   fc.assert(
     fc.property(
       fc.nat(200),

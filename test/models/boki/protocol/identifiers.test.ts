@@ -23,13 +23,13 @@ function seqnumOf([v, s, p]: readonly [number, number, number]): number {
   return join(logspaceId(v, s), p);
 }
 
-/** The same seqnum in 64 bits, as the real system has it: 16 of view, 16 of sequencer, 32 of position. */
+/** Returns the real system's 64-bit seqnum: 16 bits of view, 16 of sequencer and 32 of position. */
 function wideSeqnum([v, s, p]: readonly [number, number, number]): bigint {
   return (BigInt(v) << 48n) | (BigInt(s) << 32n) | BigInt(p);
 }
 
 describe("a seqnum", () => {
-  test("gives back the view, the sequencer and the position it was made of", () => {
+  test("decodes to the view, sequencer and position that it was built from", () => {
     fc.assert(
       fc.property(parts, ([v, s, p]) => {
         const seqnum = seqnumOf([v, s, p]);
@@ -41,7 +41,7 @@ describe("a seqnum", () => {
     );
   });
 
-  test("compares as a number as the 64 bits of the real system do", () => {
+  test("sorts in the same order as the real system's 64-bit value", () => {
     fc.assert(
       fc.property(parts, parts, (a, b) => {
         expect(seqnumOf(a) < seqnumOf(b)).toBe(wideSeqnum(a) < wideSeqnum(b));
@@ -50,7 +50,7 @@ describe("a seqnum", () => {
     );
   });
 
-  test("prints as the 16 digits of the real system", () => {
+  test("is formatted as the real system's 16 hexadecimal digits", () => {
     expect(formatSeqnum(seqnumOf([1, 2, 255]))).toBe("00010002000000ff");
     fc.assert(
       fc.property(parts, (each) => {
@@ -59,7 +59,7 @@ describe("a seqnum", () => {
     );
   });
 
-  test("is never above where a read of the tail begins", () => {
+  test("never exceeds the seqnum that checkTail starts from", () => {
     expect(seqnumOf([2_047, 1_023, 2 ** 32 - 1])).toBe(SEQNUM_MAX);
   });
 });
@@ -68,13 +68,13 @@ describe("a logspace", () => {
   test.each([
     [2_048, 0],
     [0, 1_024],
-  ])("of view %i and sequencer %i does not fit and is refused", (v, s) => {
+  ])("of view %i and sequencer %i does not fit and is rejected", (v, s) => {
     expect(() => logspaceId(v, s)).toThrow(RangeError);
   });
 });
 
 describe("the hash of a LogBook", () => {
-  test("is an unsigned integer of 32 bits that depends on the seed", () => {
+  test("is an unsigned 32-bit integer that depends on the seed", () => {
     fc.assert(
       fc.property(position, fc.integer(), (logBook, seed) => {
         const hash = hashLogBook(logBook, seed);
@@ -93,14 +93,14 @@ describe("the hash of a LogBook", () => {
 });
 
 describe("the key of a seqnum", () => {
-  /** Around the bounds of those that are small. Sequencers count from 1. */
+  /** Values near the limits of the small keys. Sequencer ids start at 1. */
   const near = fc.tuple(
     fc.constantFrom(0, 1),
     fc.integer({ min: 1, max: 9 }),
     fc.constantFrom(0, 1, 2 ** 27 - 1, 2 ** 27, 2 ** 28, 2 ** 32 - 1),
   );
 
-  test("is that of no other record", () => {
+  test("is unique", () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(near, near, parts), { minLength: 50 }), (all) => {
         const seqnums = all.filter(([, its]) => its > 0).map(seqnumOf);
@@ -109,7 +109,7 @@ describe("the key of a seqnum", () => {
     );
   });
 
-  test("fits 31 bits for a hundred million records of the first logs", () => {
+  test("fits in 31 bits for the first 100 million records of the first logs", () => {
     expect(keyOf(seqnumOf([0, 7, 1e8]))).toBeLessThan(2 ** 30);
   });
 });

@@ -6,7 +6,7 @@ import { run } from "../deployment.ts";
 
 const INTERVAL = 300 * MICROSECOND;
 
-test("the clocks of nodes differ by up to a thousandth, each the same in every run of a seed", () => {
+test("node clocks drift by up to 0.1%, deterministically for a seed", () => {
   const drifts = Array.from({ length: 1_000 }, (_, i) => driftOf(7, `storage-${i}`));
   expect(Math.min(...drifts)).toBeGreaterThanOrEqual(-1_000);
   expect(Math.max(...drifts)).toBeLessThanOrEqual(1_000);
@@ -15,7 +15,7 @@ test("the clocks of nodes differ by up to a thousandth, each the same in every r
   expect(byClock(-500, INTERVAL)).toBe(INTERVAL - 150);
 });
 
-test("what an append waits for the cuts does not depend on where the timers stood when a run began", () => {
+test("the mean wait for cuts does not depend on the timers' initial phases", () => {
   const writers: WorkloadConfig = {
     name: "writers",
     arrival: { kind: "closedLoop", clients: 4, think: { kind: "exponential", mean: 2 * MILLISECOND } },

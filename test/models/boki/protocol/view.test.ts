@@ -3,8 +3,8 @@ import { describe, expect, test } from "vitest";
 import { backupsOf, createView, isMember, logspaceOfLogBook } from "../../../../models/boki/protocol/view.ts";
 import { birthOf, ids, sequencerAt, viewSpec, viewWith } from "../nodes.ts";
 
-describe("what follows from a view's lists", () => {
-  test("goes by position in them, not by node id", () => {
+describe("a view's assignment of roles", () => {
+  test("depends on list position, not on node id", () => {
     const view = viewWith({
       sequencers: [7, 3, 5],
       physicalLogs: 2,
@@ -29,7 +29,7 @@ describe("what follows from a view's lists", () => {
     ]);
   });
 
-  test("deals storage nodes by the number of storage nodes and indexes by the number of engines", () => {
+  test("wraps storage sets around the storage list, and index sets around the engine list", () => {
     const view = viewWith({ engines: ids(5), storages: ids(4), userlogReplicas: 3, indexReplicas: 2 });
     expect(view.storageSets).toEqual([
       [1, 2, 3],
@@ -45,7 +45,7 @@ describe("what follows from a view's lists", () => {
     ]);
   });
 
-  test("gives a sequencer those that follow it as backups, around the end of the list", () => {
+  test("makes the following sequencers a sequencer's backups, wrapping around", () => {
     const view = viewWith({ sequencers: [4, 2, 9, 1], metalogReplicas: 3 });
     expect(ids(4).map((_, position) => backupsOf(view, position))).toEqual([
       [2, 9],
@@ -55,7 +55,7 @@ describe("what follows from a view's lists", () => {
     ]);
   });
 
-  test("has each engine among the sources of the nodes of its set and of no others, in list order", () => {
+  test("lists an engine as a source of exactly its storage nodes, in list order", () => {
     fc.assert(
       fc.property(
         fc.shuffledSubarray(ids(9), { minLength: 1 }),
@@ -76,7 +76,7 @@ describe("what follows from a view's lists", () => {
     );
   });
 
-  test("loads the storage nodes alike, give or take one engine", () => {
+  test("balances the storage nodes to within one engine", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 3, max: 12 }), (engines, storages) => {
         const view = viewWith({
@@ -91,7 +91,7 @@ describe("what follows from a view's lists", () => {
     );
   });
 
-  test("has as many different nodes for a metalog and for an index as it asks for", () => {
+  test("places the replicas of a metalog and of an index on distinct nodes", () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 7 }),
@@ -112,14 +112,14 @@ describe("what follows from a view's lists", () => {
 });
 
 describe("a LogBook", () => {
-  test("belongs to one of the active physical logs, always the same in a view", () => {
+  test("maps to one active physical log, which is fixed within a view", () => {
     const view = viewWith({ physicalLogs: 3, hashTokens: [2, 1, 3, 2, 1] });
     const logs = ids(1_000).map((logBook) => logspaceOfLogBook(view, logBook));
     expect(new Set(logs)).toEqual(new Set(view.logspaces));
     expect(ids(1_000).map((logBook) => logspaceOfLogBook(view, logBook))).toEqual(logs);
   });
 
-  test("may belong to another one when the tokens are dealt anew", () => {
+  test("may map to another physical log when the tokens are reassigned", () => {
     const before = viewWith({ physicalLogs: 2, hashTokens: [1, 2] });
     const after = viewWith({ physicalLogs: 2, hashTokens: [2, 1] });
     expect(logspaceOfLogBook(after, 1)).not.toBe(logspaceOfLogBook(before, 1));
@@ -127,7 +127,7 @@ describe("a LogBook", () => {
 });
 
 describe("a member", () => {
-  test("is the node in the life that the view counts on, and in no other", () => {
+  test("is only the incarnation of the node that the view lists", () => {
     const view = viewWith({ sequencers: [3, 1, 2] });
     const birth = birthOf(sequencerAt(1));
     expect(isMember(view, "sequencers", 1, birth)).toBe(true);

@@ -8,7 +8,7 @@ import { fakeEffects } from "../fake-effects.ts";
 
 const LOGSPACE = logspaceId(0, 1);
 
-/** Entries that order one record of the only shard each. */
+/** Entries that each order one record of the only shard. */
 function entries(count: number): CutEntry[] {
   let starts = vectorOfZeros(1);
   return Array.from({ length: count }, (_, position) => {
@@ -25,12 +25,12 @@ function createTest() {
 }
 
 describe("a metalog backup", () => {
-  test("acknowledges the position behind each entry that arrives in order", () => {
+  test("acknowledges the position after each entry that arrives in order", () => {
     const { take } = createTest();
     expect(entries(3).map(take)).toEqual([1, 2, 3]);
   });
 
-  test("acknowledges nothing beyond a gap, and everything once it closes", () => {
+  test("acknowledges nothing after a gap until the gap is filled", () => {
     const { take, backup } = createTest();
     const [first, second, third, fourth] = entries(4) as [CutEntry, CutEntry, CutEntry, CutEntry];
     expect(take(first)).toBe(1);
@@ -40,7 +40,7 @@ describe("a metalog backup", () => {
     expect(newest(backup.window, 3)).toEqual([second, third, fourth]);
   });
 
-  test("acknowledges a duplicate of what it has again, and nothing of what waits", () => {
+  test("acknowledges a duplicate of an applied entry again, but not of a buffered entry", () => {
     const { take, out } = createTest();
     const [first, second, third] = entries(3) as [CutEntry, CutEntry, CutEntry];
     take(first);
@@ -51,7 +51,7 @@ describe("a metalog backup", () => {
     expect(out.observed.filter(({ kind }) => kind === "applied")).toHaveLength(3);
   });
 
-  test("comes to the end of its log by the tail, or by what it asks for", () => {
+  test("reaches the final position through the tail or through fetched entries", () => {
     const { take, backup, out } = createTest();
     const all = entries(6);
     take(all[0]!);

@@ -21,7 +21,7 @@ import { type FakeEffects, fakeEffects, takeSent } from "../fake-effects.ts";
 
 const LOGSPACE = logspaceId(0, 1);
 
-/** Engines are not in the order of their ids, and storage nodes hold for some engines each. */
+/** A view whose engines are not in id order, and in which each storage node stores only some shards. */
 const SPEC: ViewSpec = {
   viewId: 0,
   metalogReplicas: 3,
@@ -37,7 +37,7 @@ const SPEC: ViewSpec = {
 };
 // Sets: engines 4 and 3 are stored on 1 and 2, engines 1 and 2 on 3 and 4. The index is on engine 4.
 
-/** Addresses are 100, 200 and 300 and the node's id. */
+/** A node's address is its id plus 100, 200 or 300, depending on its role. */
 const DIRECTORY: Directory = {
   version: 1,
   gateway: [],
@@ -66,7 +66,7 @@ function createTest(spec: Partial<ViewSpec> = {}, defects: Defects = NO_DEFECTS)
   };
 }
 
-/** Engines and storage nodes that were sent a committed entry. */
+/** Returns the engines and storage nodes that were sent a committed entry. */
 function targets(out: FakeEffects): number[] {
   return out.sent
     .filter(({ message }) => message.kind === "metalogs")
@@ -79,7 +79,7 @@ function newest(primary: PrimaryState): CutEntry {
 }
 
 describe("a cut", () => {
-  test("orders of each shard what all its replicas hold", () => {
+  test("orders the records that all replicas of a shard hold", () => {
     const { primary, report, cut } = createTest();
     report(1, [5, 2]);
     expect(primary.dirty.size).toBe(0);
@@ -89,7 +89,7 @@ describe("a cut", () => {
     expect(newest(primary)).toMatchObject({ shards: [0, 2], deltas: [3, 2], firsts: [0, 3], total: 5 });
   });
 
-  test("is not made of what only some replicas hold", () => {
+  test("does not order records that only some replicas hold", () => {
     const { primary, report, cut, out } = createTest();
     report(1, [5, 2]);
     cut();
@@ -97,7 +97,7 @@ describe("a cut", () => {
     expect(out.sent).toEqual([]);
   });
 
-  test("orders only what earlier cuts have not", () => {
+  test("orders only records that earlier cuts did not", () => {
     const { primary, report, cut, acknowledge } = createTest();
     report(1, [5, 2]);
     report(2, [3, 4]);
@@ -115,7 +115,7 @@ describe("a cut", () => {
     });
   });
 
-  test("takes in what was reported after its shard had something to order", () => {
+  test("includes progress reported after the shard became dirty", () => {
     const { primary, report, cut } = createTest();
     report(1, [1, 0]);
     report(2, [1, 0]);
@@ -125,7 +125,7 @@ describe("a cut", () => {
     expect(newest(primary)).toMatchObject({ shards: [0], deltas: [6] });
   });
 
-  test("ignores reports that are older than what is known", () => {
+  test("ignores stale progress reports", () => {
     const { primary, report, cut } = createTest();
     report(1, [5, 2]);
     report(2, [5, 2]);
@@ -141,7 +141,7 @@ describe("a cut", () => {
     expect(primary.stored).toEqual([]);
   });
 
-  test("lists shards in the order of the engine list, whatever the order of the reports and ids", () => {
+  test("lists shards in engine-list order, regardless of report order and ids", () => {
     const { primary, report, cut } = createTest();
     report(4, [7, 1]);
     report(3, [7, 1]);
@@ -156,7 +156,7 @@ describe("a cut", () => {
     });
   });
 
-  test("leaves the entries before it as they were", () => {
+  test("does not modify earlier entries", () => {
     const { primary, report, cut, acknowledge } = createTest();
     report(1, [2, 0]);
     report(2, [2, 0]);
@@ -169,7 +169,7 @@ describe("a cut", () => {
     expect(entryAt(primary.window, 0)).toEqual(first);
   });
 
-  test("is made of something: without new records there is none", () => {
+  test("is not made if there are no new records", () => {
     const { primary, report, cut, acknowledge, out } = createTest();
     report(1, [1, 0]);
     report(2, [1, 0]);
@@ -190,7 +190,7 @@ describe("a cut", () => {
     expect(out.sent[0]!.message).toEqual({ kind: "metalogReplicate", entry: newest(primary) });
   });
 
-  test("costs work, and bytes, for every shard of the view", () => {
+  test("costs CPU time and bytes for every shard of the view", () => {
     const { primary, report, cut, out } = createTest();
     report(1, [1, 0]);
     report(2, [1, 0]);
@@ -199,7 +199,7 @@ describe("a cut", () => {
     expect(entryBytes(newest(primary))).toBe(20 + 4 * 5);
   });
 
-  test("waits for the one before it to be committed", () => {
+  test("waits for the previous cut to commit", () => {
     const { primary, report, cut, acknowledge } = createTest();
     expect(mayCut(primary)).toBe(true);
     report(1, [1, 0]);
@@ -225,7 +225,7 @@ describe("commit", () => {
     report(1, [1, 0]);
     report(2, [1, 0]);
     cut();
-    // The last backup of the list first: which of them it is does not matter.
+    // Start with the last backup, to show that any backup counts.
     const backups = [...primary.backups].reverse();
     for (let i = 0; i < backups.length; i++) {
       acknowledge(backups[i]!, 1);
@@ -234,7 +234,7 @@ describe("commit", () => {
     }
   });
 
-  test("counts a backup once however often it acknowledges, and nobody else", () => {
+  test("counts each backup once, and ignores other sequencers", () => {
     const { primary, report, cut, acknowledge } = createTest({ metalogReplicas: 5 });
     report(1, [1, 0]);
     report(2, [1, 0]);
@@ -248,7 +248,7 @@ describe("commit", () => {
     expect(primary.replicatedPosition).toBe(1);
   });
 
-  test("does not go back when an older acknowledgement comes late", () => {
+  test("ignores a late, older acknowledgement", () => {
     const { primary, report, cut, acknowledge } = createTest();
     for (const count of [1, 2]) {
       report(1, [count, 0]);
@@ -261,7 +261,7 @@ describe("commit", () => {
     expect(primary.replicatedPosition).toBe(2);
   });
 
-  test("sends the entry once to the engines with new records, those of the index, and the shards' storages", () => {
+  test("sends the entry once to the engines with new records, the index replicas and the shards' storage nodes", () => {
     const { report, cut, acknowledge, out } = createTest();
     report(3, [0, 2]);
     report(4, [0, 2]);
@@ -274,7 +274,7 @@ describe("commit", () => {
     expect(targets(out)).toEqual([102, 104, 203, 204]);
   });
 
-  test("sends an engine that has new records and the index one copy", () => {
+  test("sends one copy to an engine that has new records and is an index replica", () => {
     const { report, cut, acknowledge, out } = createTest();
     report(1, [1, 0]);
     report(2, [1, 0]);
@@ -284,7 +284,7 @@ describe("commit", () => {
     expect(targets(out)).toEqual([104, 201, 202]);
   });
 
-  test("passes over nodes that the directory does not know", () => {
+  test("skips nodes that are not in the directory", () => {
     const { primary, report, out } = createTest();
     const known: Directory = { ...DIRECTORY, storage: [undefined, 201], sequencer: [undefined, 301, 302] };
     report(1, [1, 0]);
@@ -296,7 +296,7 @@ describe("commit", () => {
     expect(targets(out)).toEqual([104, 201]);
   });
 
-  test("needs nobody when there is no backup; the release waits for ever", () => {
+  test("is immediate without backups, but never happens in the released code", () => {
     for (const [defects, expected] of [
       [NO_DEFECTS, [104, 201, 202]],
       [defectsOf(["P5"]), []],
@@ -310,8 +310,8 @@ describe("commit", () => {
   });
 });
 
-describe("a backup that has said nothing since the last look", () => {
-  test("is sent again what it lacks, and only what was there at that look", () => {
+describe("a backup that has acknowledged nothing since the previous repair tick", () => {
+  test("is sent its missing entries again, if it was already behind at that tick", () => {
     const { primary, report, cut, acknowledge, out } = createTest();
     report(1, [1, 0]);
     report(2, [1, 0]);
@@ -334,7 +334,7 @@ describe("a backup that has said nothing since the last look", () => {
 describe("a trim", () => {
   const what = { engine: 3, op: 9, logBook: 1, tag: 0, seqnum: 5 };
 
-  test("is an entry at once that orders nothing, beside a cut that is not committed", () => {
+  test("becomes an entry immediately, even while a cut is uncommitted", () => {
     const { primary, report, cut, out } = createTest();
     report(1, [1, 0]);
     report(2, [1, 0]);
@@ -345,7 +345,7 @@ describe("a trim", () => {
     expect(mayCut(primary)).toBe(false);
   });
 
-  test("waits when as many entries are uncommitted as a report carries, and so does a cut", () => {
+  test("waits, like a cut, while the uncommitted entries would fill a seal report", () => {
     const { primary, out } = createTest();
     for (let op = 1; op <= SEAL_TAIL_ENTRIES + 2; op++) trim(primary, { ...what, op }, DIRECTORY, out);
     trim(primary, { ...what, op: SEAL_TAIL_ENTRIES + 2 }, DIRECTORY, out);
@@ -354,18 +354,18 @@ describe("a trim", () => {
     takeMetalogProgress(primary, primary.backups[0]!, 1, DIRECTORY, out);
     expect(primary.metalogPosition).toBe(SEAL_TAIL_ENTRIES + 1);
     takeMetalogProgress(primary, primary.backups[0]!, SEAL_TAIL_ENTRIES + 1, DIRECTORY, out);
-    // The request that came twice while it waited makes one entry.
+    // The request that was duplicated while it was queued creates only one entry.
     expect(primary.metalogPosition).toBe(SEAL_TAIL_ENTRIES + 2);
     expect(mayCut(primary)).toBe(true);
   });
 
-  test("does not keep the next cut waiting", () => {
+  test("does not delay the next cut", () => {
     const { primary, out } = createTest();
     trim(primary, what, DIRECTORY, out);
     expect(mayCut(primary)).toBe(true);
   });
 
-  test("goes to the index and to every storage node when it is committed, and its engine hears of it", () => {
+  test("is sent to the index replicas and all storage nodes on commit, and acknowledged to its engine", () => {
     const { primary, acknowledge, out } = createTest();
     trim(primary, what, DIRECTORY, out);
     takeSent(out);

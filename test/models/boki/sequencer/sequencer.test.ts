@@ -93,7 +93,7 @@ function reportAll(node: Node, counts: readonly number[]): void {
   for (const storage of [1, 2, 3]) node.receive(storageAt(storage), progress(storage, counts));
 }
 
-/** A primary that has made so many cuts of a record each, of which all but the last are committed. */
+/** Returns a primary that has made the given number of one-record cuts. All but the last are committed. */
 function primaryWith(cuts: number, changes: Partial<SequencerConfig> = {}): Node {
   const node = sequencerNode(1, changes);
   node.install();
@@ -139,7 +139,7 @@ describe("a sequencer node", () => {
     ]);
   });
 
-  test("becomes primary of its own log if that is active, and backup of those in front of it in the list", () => {
+  test("becomes primary of its own log if that is active, and backup of the preceding sequencers' logs", () => {
     const view = viewWith({ sequencers: [1, 2, 3, 4], physicalLogs: 2, metalogReplicas: 3 });
     const parts = [1, 2, 3, 4].map((id) => {
       const node = sequencerNode(id);
@@ -154,7 +154,7 @@ describe("a sequencer node", () => {
     ]);
   });
 
-  test("takes no part in a view that counts on another life of it", () => {
+  test("does not participate in a view that lists another of its incarnations", () => {
     const { births } = viewWith();
     const node = sequencerNode(1);
     node.install(viewWith({ births: { ...births, sequencers: [7, 8, 9] } }));
@@ -163,7 +163,7 @@ describe("a sequencer node", () => {
     expect(takeKind(node.out, "zkCreate")).toEqual([]);
   });
 
-  test("cuts at the ticks of a clock that first ticks a second after the node's start", () => {
+  test("cuts on periodic ticks that begin one second after the node starts", () => {
     const node = sequencerNode(1);
     node.install();
     expect(node.out.timers.size).toBe(0);
@@ -176,7 +176,7 @@ describe("a sequencer node", () => {
     expect(takeKind(node.out, "metalogReplicate")).toHaveLength(2);
   });
 
-  test("makes no cut at a tick at which the last entry is not committed, counts it, and cuts at the next", () => {
+  test("skips and counts a tick while the previous cut is uncommitted, and cuts at the next tick", () => {
     const node = primaryWith(1);
     reportAll(node, [2, 0, 0]);
     node.out.timers.clear();
@@ -192,7 +192,7 @@ describe("a sequencer node", () => {
     expect(node.out.counters.get("sequencer.cut")).toBe(2);
   });
 
-  test("does nothing at a tick without anything to order", () => {
+  test("does nothing at a tick with no records to order", () => {
     const node = sequencerNode(1);
     node.tick();
     node.install();
@@ -201,7 +201,7 @@ describe("a sequencer node", () => {
     expect(node.out.counters.size).toBe(0);
   });
 
-  test("acknowledges an entry as backup to the primary that sent it", () => {
+  test("as a backup, acknowledges an entry to the primary that sent it", () => {
     const node = sequencerNode(2);
     node.install();
     node.receive(sequencerAt(1), { kind: "metalogReplicate", entry: ENTRIES[1]! });
@@ -210,7 +210,7 @@ describe("a sequencer node", () => {
     expect(takeSent(node.out)).toEqual([{ to: sequencerAt(1), message: acknowledges(2, 2) }]);
   });
 
-  test("holds what belongs to a view it has not installed, and handles it right after the installation", () => {
+  test("holds messages for a future view, and handles them when it installs the view", () => {
     const node = sequencerNode(1);
     reportAll(node, [1, 0, 0]);
     node.receive(storageAt(1), progress(1, [1, 0, 0], logspaceId(1, 1)));
@@ -220,7 +220,7 @@ describe("a sequencer node", () => {
     expect(node.out.timers.has("globalCut")).toBe(true);
   });
 
-  test("ignores what belongs to a log it has no part in", () => {
+  test("ignores messages for a log that it does not replicate", () => {
     const node = sequencerNode(2);
     node.install();
     node.receive(storageAt(1), progress(1, [1, 0, 0]));
@@ -229,7 +229,7 @@ describe("a sequencer node", () => {
     expect(node.out.timers.size).toBe(0);
   });
 
-  test("refuses a message that is none of its business", () => {
+  test("throws on an unexpected message", () => {
     const node = sequencerNode(1);
     expect(() => node.receive(storageAt(1), { kind: "zkList", boot: 0, seen: 0, version: 0 })).toThrow(
       "does not take zkList",
@@ -238,7 +238,7 @@ describe("a sequencer node", () => {
 });
 
 describe("a frozen sequencer", () => {
-  test("reports its newest entries, as primary the uncommitted one as well", () => {
+  test("reports its newest entries, including a primary's uncommitted entry", () => {
     const primary = primaryWith(3, { sealTailEntries: 2 });
     primary.freeze();
     expect(reportOf(primary)).toEqual([1, 2]);
@@ -247,7 +247,7 @@ describe("a frozen sequencer", () => {
     expect(reportOf(backup)).toEqual([0, 1]);
   });
 
-  test("makes no cut, takes no entry and counts no acknowledgement", () => {
+  test("makes no cut, stores no entry and counts no acknowledgement", () => {
     const primary = primaryWith(1);
     reportAll(primary, [2, 0, 0]);
     primary.freeze();
@@ -266,7 +266,7 @@ describe("a frozen sequencer", () => {
   test.each([
     ["frozenPrimaryCuts", "metalogReplicate"],
     ["frozenPrimaryCommits", "metalogs"],
-  ] as const)("goes on with %s", (name, kind) => {
+  ] as const)("keeps working under the mutation %s", (name, kind) => {
     const primary = primaryWith(1, { mutation: Mutation[name] });
     primary.freeze();
     takeSent(primary.out);
@@ -278,7 +278,7 @@ describe("a frozen sequencer", () => {
     expect((kind === "metalogs" ? committed : made).length).toBeGreaterThan(0);
   });
 
-  test("takes entries with frozenBackupAcks, and leaves its newest out with reportOmitsNewest", () => {
+  test("stores entries under frozenBackupAcks, and omits its newest entry under reportOmitsNewest", () => {
     const backup = backupWith(ENTRIES.slice(0, 1), { mutation: Mutation.frozenBackupAcks });
     backup.freeze();
     takeSent(backup.out);
@@ -290,10 +290,10 @@ describe("a frozen sequencer", () => {
   });
 });
 
-describe("at the end of a view a sequencer", () => {
+describe("when a view is finalized, a sequencer", () => {
   const released = (...ids: DefectId[]) => ({ defects: defectsOf(ids) });
 
-  test("stands at the final position", () => {
+  test("is at the final position", () => {
     const primary = primaryWith(2);
     primary.freeze();
     primary.finalize(2);
@@ -304,7 +304,7 @@ describe("at the end of a view a sequencer", () => {
     expect(endsOf(backup)).toEqual([["backup", 3]]);
   });
 
-  test("gives up the entry that the seal dropped; as released it keeps it", () => {
+  test("discards the entry that the seal dropped, but keeps it in the released code", () => {
     for (const [changes, position] of [
       [{}, 1],
       [released("P14"), 2],
@@ -316,7 +316,7 @@ describe("at the end of a view a sequencer", () => {
     }
   });
 
-  test("gives up any number of trims, but gives up itself if two cuts were dropped", () => {
+  test("discards any number of dropped trims, but aborts if two cuts were dropped", () => {
     const primary = primaryWith(1);
     const trim = { engine: 1, op: 1, logBook: 1, tag: 0, seqnum: 0 };
     for (let i = 0; i < 3; i++) primary.receive(engineAt(1), { kind: "trimRequest", logspace: LOG, trim });
@@ -329,7 +329,7 @@ describe("at the end of a view a sequencer", () => {
     expect(broken.state.aborted).toBe("primary of log 1 is 2 entries ahead of its end");
   });
 
-  test("asks the other sequencers in turn for what the tail does not have; as released it gives up", () => {
+  test("fetches entries older than the tail from the other sequencers, but aborts in the released code", () => {
     const backup = backupWith([]);
     backup.freeze();
     takeSent(backup.out);
@@ -352,7 +352,7 @@ describe("at the end of a view a sequencer", () => {
   });
 });
 
-describe("who asks a sequencer for entries", () => {
+describe("a request for entries", () => {
   const fetch: BokiMessage = { kind: "metalogFetch", logspace: LOG, from: 0 };
   const answered = (node: Node) => {
     node.receive(engineAt(1), fetch);
@@ -361,7 +361,7 @@ describe("who asks a sequencer for entries", () => {
     );
   };
 
-  test("gets committed ones from the primary, and none from a backup before the view's end", () => {
+  test("gets committed entries from the primary, and none from a backup before finalization", () => {
     expect(answered(primaryWith(3))).toEqual([[0, 1]]);
     const backup = backupWith(ENTRIES);
     expect(answered(backup)).toEqual([]);
@@ -372,8 +372,8 @@ describe("who asks a sequencer for entries", () => {
   });
 });
 
-describe("a backup that said nothing for a while", () => {
-  test("is sent again what it lacks; as released it is not", () => {
+describe("a backup that stops acknowledging", () => {
+  test("is sent its missing entries again, except in the released code", () => {
     for (const [ids, expected] of [
       [[], 1],
       [["P9"], 0],
@@ -397,7 +397,7 @@ describe("a trim", () => {
   const trim = { engine: 2, op: 5, logBook: 1, tag: 0, seqnum: 3 };
   const request: BokiMessage = { kind: "trimRequest", logspace: LOG, trim };
 
-  test("becomes an entry, and its engine hears when it is committed", () => {
+  test("becomes an entry, and is acknowledged to its engine on commit", () => {
     const primary = primaryWith(0);
     primary.receive(engineAt(2), request);
     expect(takeKind(primary.out, "metalogReplicate").map(({ message }) => message.entry.trim)).toEqual([
@@ -413,7 +413,7 @@ describe("a trim", () => {
     ]);
   });
 
-  test("is refused by who is not its log's primary, and once the view is frozen", () => {
+  test("is rejected by a sequencer that is not the log's primary, or once the view is frozen", () => {
     const refused = { kind: "trimResult", op: 5, done: false, progress: 0 };
     const backup = backupWith([]);
     backup.receive(engineAt(2), request);

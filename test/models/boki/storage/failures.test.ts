@@ -1,4 +1,4 @@
-/** Whole deployments whose storage nodes or their disks fail, with all invariants checked. */
+/** Tests complete deployments in which storage nodes or their disks fail, with all invariants checked. */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -7,7 +7,10 @@ import { MILLISECOND, type Nanos } from "../../../../sim/units.ts";
 import { brokenBy, type Run, run, type Setup } from "../deployment.ts";
 import { callsOf } from "../programs.ts";
 
-/** Calls that do everything at random over two physical logs, with records that leave memory soon. */
+/**
+ * Runs calls with random operations on two physical logs, with a small memory limit so that records are
+ * evicted early.
+ */
 function setup(changes: Partial<Setup> = {}): Setup {
   const args = { rounds: 60, tags: 3, depth: 1, pauseNanos: 4 * MILLISECOND };
   return {
@@ -44,7 +47,7 @@ const POWER: Fault = { kind: "crash", of: { role: "storage" }, wholeHost: true }
 describe("a power failure of all storage nodes", () => {
   const broken = (changes: Partial<Setup>) => brokenBy(run(setup({ ...strikes(POWER), ...changes })));
 
-  test("loses nothing with a journal, whenever it strikes", () => {
+  test("loses no record with a journal, whenever it occurs", () => {
     let recovered = 0;
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 1_000_000 }), (seed) => {
@@ -73,17 +76,17 @@ describe("a disk of one storage node that", () => {
     ["corrupts some records", { corruptShare: 0.3 }, "storage.damagedRead"],
     ["only promises some writes", { unsyncedLossShare: 0.3 }, "databaseCache.hit"],
   ];
-  test.each(disks)("%s loses and misplaces nothing", (_, rule, counter) => {
+  test.each(disks)("%s causes no lost or misplaced record", (_, rule, counter) => {
     const fault: Fault = { kind: "disk", of: { names: ["storage-2"] }, rule };
-    // The journal's syncs make the database durable as well: what is not cannot fail to be read.
-    // With this seed each of these faults meets a read or a write.
+    // Journal syncs also make the database durable, and only reads of durable data can fail. With this seed,
+    // each of these faults affects a read or a write.
     const result = run(setup({ seed: 8, ...strikes(fault, 300 * MILLISECOND), boki: { journal: true } }));
     expect(result.invariants.violations).toEqual([]);
     expect(counted(result, counter)).toBeGreaterThan(0);
   });
 });
 
-test("disks that fail, a journal and nodes that boot anew give the same run in checked mode", () => {
+test("disk faults and restarts with a journal give the same run in checked mode", () => {
   const faults = {
     timed: [
       {

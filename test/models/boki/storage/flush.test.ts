@@ -11,9 +11,10 @@ function outcomes(node: StorageNode) {
   return takeKind(node.out, "readResult").map(({ message }) => message.outcome);
 }
 
-describe("the table of a log", () => {
-  test("is made within milliseconds of its view; what is ordered before waits for it", () => {
-    // Phases of the local cut and the flush, then the fourth of the possible lengths.
+describe("a log's database table", () => {
+  test("is created a few milliseconds after the view is installed, and the flush waits for it", () => {
+    // The scripted choices are the phases of the local cut and the flush, and then the fourth possible
+    // creation time.
     const node = storageNode(1, {}, [0, 0, 3]);
     node.install();
     expect(node.out.timers.get("tables 0")).toEqual({ afterNanos: 4 * MILLISECOND });
@@ -25,7 +26,7 @@ describe("the table of a log", () => {
     expect(node.out.disk.get(`log ${LOG}`)!.size).toBe(2);
   });
 
-  test("is not waited for as released: what is flushed before is dropped and counts as written", () => {
+  test("is not awaited in the released code, which drops early writes and counts them as persisted", () => {
     const node = storageNode(1, { maxLiveRecords: 1, defects: defectsOf(["P7"]) });
     node.install();
     order(node, 2);
@@ -39,8 +40,8 @@ describe("the table of a log", () => {
   });
 });
 
-describe("a disk that refuses writes", () => {
-  test("leaves them to the next flush, and in memory until then", () => {
+describe("a disk that fails writes", () => {
+  test("leaves the records in memory for the next flush", () => {
     const node = installed({ maxLiveRecords: 1 });
     order(node, 3);
     node.out.diskFull = true;
@@ -54,7 +55,7 @@ describe("a disk that refuses writes", () => {
     expect(node.out.counters.get("storage.writeRefused")).toBe(2);
   });
 
-  test("keeps an ended log in memory", () => {
+  test("keeps a finalized log in memory", () => {
     const node = installed();
     order(node, 1);
     node.out.diskFull = true;
@@ -68,7 +69,7 @@ describe("a disk that refuses writes", () => {
 });
 
 test.each(Object.values(DAMAGED))(
-  "a record that the disk gives back as $damage is left to other nodes",
+  "a record that the disk returns as $damage is answered with notHere",
   (damaged) => {
     const node = installed({ maxLiveRecords: 0 });
     order(node, 1);
@@ -96,7 +97,7 @@ describe("when the flush cannot keep up", () => {
     return node;
   }
 
-  test("progress is withheld, until the database has caught up to the target", () => {
+  test("progress is withheld until the backlog has dropped to the target", () => {
     const node = overloaded();
     expect(takeSent(node.out)).toEqual([]);
     expect(node.out.counters.get("storage.progressWithheld")).toBe(1);
@@ -106,14 +107,14 @@ describe("when the flush cannot keep up", () => {
     expect(takeKind(node.out, "shardProgress").map(({ message }) => message.counts)).toEqual([[5, 0, 0]]);
   });
 
-  test("records that are not ordered do not count: they could never be ordered otherwise", () => {
+  test("unordered records do not count toward the backlog, since they could then never be ordered", () => {
     const node = installed(limits);
     node.hold(...[0, 1, 2, 3, 4, 5].map((counter) => recordOf(1, counter)));
     node.expire(LOCAL_CUT);
     expect(takeKind(node.out, "shardProgress")).toHaveLength(1);
   });
 
-  test("it goes on reporting, as released", () => {
+  test("the released code keeps reporting progress", () => {
     const node = overloaded(defectsOf(["P12"]));
     expect(takeKind(node.out, "shardProgress")).toHaveLength(1);
   });

@@ -17,7 +17,7 @@ function reported(node: StorageNode): readonly number[] | undefined {
 }
 
 describe("with a journal a record", () => {
-  test("counts once it is durable", () => {
+  test("counts toward progress once it is durable", () => {
     const node = installed(JOURNAL);
     node.hold(recordOf(1, 0));
     expect([...node.out.disk.get(`journal ${LOG}`)!.values()]).toEqual([recordOf(1, 0)]);
@@ -28,7 +28,7 @@ describe("with a journal a record", () => {
     expect(node.out.observed.filter(({ kind }) => kind === "stored")).toHaveLength(1);
   });
 
-  test("that comes while a sync is under way becomes durable with the next", () => {
+  test("that arrives during a sync becomes durable with the next sync", () => {
     const node = installed(JOURNAL);
     node.hold(recordOf(1, 0));
     node.hold(recordOf(1, 1), recordOf(2, 0));
@@ -39,7 +39,7 @@ describe("with a journal a record", () => {
     expect(node.out.timers.has(SYNC)).toBe(false);
   });
 
-  test("is looked after by the repair tick from then on", () => {
+  test("is covered by the repair tick once it is durable", () => {
     const node = installed(JOURNAL);
     node.hold(recordOf(1, 0));
     node.expire(REPAIR);
@@ -48,7 +48,7 @@ describe("with a journal a record", () => {
     expect(node.out.timers.has(REPAIR)).toBe(true);
   });
 
-  test("that the disk refuses is not here, until it is sent again", () => {
+  test("whose write fails is dropped until it is retransmitted", () => {
     const node = installed(JOURNAL);
     node.out.diskFull = true;
     node.hold(recordOf(1, 0));
@@ -67,7 +67,7 @@ describe("with a journal a record", () => {
     expect(node.out.disk.size).toBe(0);
   });
 
-  test("counts at once, as released", () => {
+  test("counts immediately in the released code", () => {
     const node = installed({ ...JOURNAL, defects: defectsOf(["P11"]) });
     node.hold(recordOf(1, 0));
     expect(reported(node)).toEqual([1, 0, 0]);
@@ -75,10 +75,10 @@ describe("with a journal a record", () => {
   });
 });
 
-describe("a node that boots with its journal", () => {
+describe("a node that restarts with its journal", () => {
   const births = { ...viewSpec().births, storages: [1, 2, 3] };
 
-  /** Boots with the disk of another life, in a view that counts on that. */
+  /** Boots a node with an earlier incarnation's disk, in a view that lists that incarnation. */
   function reborn(before: StorageNode, changes = JOURNAL): StorageNode {
     const node = storageNode(1, changes, [], before.out.disk);
     node.install(viewWith({ births }));
@@ -86,7 +86,7 @@ describe("a node that boots with its journal", () => {
     return node;
   }
 
-  /** Two records in the database, two more in the journal alone; all are ordered. */
+  /** Four ordered records: two are in the database, and two only in the journal. */
   function crashed(): StorageNode {
     const before = installed(JOURNAL);
     order(before, 2);
@@ -101,7 +101,7 @@ describe("a node that boots with its journal", () => {
     return takeKind(node.out, "readResult").map(({ message }) => message.outcome);
   }
 
-  test("has its records again when the view has ended", () => {
+  test("recovers its records when the view is finalized", () => {
     const node = reborn(crashed());
     expect(outcomesOf(node, 4)).toEqual(["ok", "ok", "notHere", "notHere"]);
     node.finalize(singles(4));
@@ -110,7 +110,7 @@ describe("a node that boots with its journal", () => {
     expect(node.out.timers.has(REPAIR)).toBe(false);
   });
 
-  test("asks the sequencers for entries that the tail lacks, from where its database is complete", () => {
+  test("fetches the entries between its checkpoint and the tail from the sequencers", () => {
     const node = reborn(crashed());
     node.finalize(singles(4), { tail: singles(4).slice(3) });
     node.expire(REPAIR);
@@ -130,7 +130,7 @@ describe("a node that boots with its journal", () => {
     expect(outcomesOf(node, 4)).toEqual(["ok", "ok", "ok", "ok"]);
   });
 
-  test("puts records of several shards where the entry says", () => {
+  test("recovers records of several shards to the positions that the entry gives", () => {
     const before = installed(JOURNAL);
     before.hold(recordOf(3, 0), recordOf(1, 0), recordOf(2, 0));
     const node = reborn(before);
@@ -142,7 +142,7 @@ describe("a node that boots with its journal", () => {
     ]);
   });
 
-  test("asks nobody about a log that it had come to the end of", () => {
+  test("fetches nothing for a log that it had completed", () => {
     const before = installed(JOURNAL);
     order(before, 1);
     before.finalize(singles(1));
@@ -153,7 +153,7 @@ describe("a node that boots with its journal", () => {
     expect(node.out.timers.has(REPAIR)).toBe(false);
   });
 
-  test("gives up asking when the sequencers have forgotten the log", () => {
+  test("stops fetching once the sequencers no longer keep the log", () => {
     const node = reborn(crashed());
     node.finalize(singles(4), { tail: [] });
     for (let viewId = 1; viewId <= METALOG_VIEWS_KEPT; viewId++) node.install(viewWith({ viewId }));
@@ -163,7 +163,7 @@ describe("a node that boots with its journal", () => {
     expect(node.state.recoveries.size).toBe(0);
   });
 
-  test("goes on later where its disk fails to read or to take a record for a while", () => {
+  test("resumes recovery after a temporary read or write failure", () => {
     const node = reborn(crashed());
     const journal = node.out.disk.get(`journal ${LOG}`)!;
     const kept = journal.get(recordOf(1, 2).localid);
@@ -184,7 +184,7 @@ describe("a node that boots with its journal", () => {
     expect(node.state.recoveries.size).toBe(0);
   });
 
-  test("passes over what its disk has spoilt for good", () => {
+  test("skips records that are permanently corrupted", () => {
     const node = reborn(crashed());
     node.out.disk.get(`journal ${LOG}`)!.set(recordOf(1, 2).localid, DAMAGED.corrupt);
     node.finalize(singles(4));
@@ -192,7 +192,7 @@ describe("a node that boots with its journal", () => {
     expect(node.state.recoveries.size).toBe(0);
   });
 
-  test("has only its database without one", () => {
+  test("has only its database if the journal is disabled", () => {
     const node = reborn(crashed(), { journal: false });
     node.finalize(singles(4));
     expect(outcomesOf(node, 4)).toEqual(["ok", "ok", "notHere", "notHere"]);

@@ -1,4 +1,4 @@
-/** A storage node under test: one machine with recorded effects, and short words for what is said to it. */
+/** A test harness for one storage node: records its effects and provides helpers that send it messages. */
 
 import type { CutEntry } from "../../../../models/boki/metalog/entry.ts";
 import { NO_DEFECTS } from "../../../../models/boki/protocol/defects.ts";
@@ -28,7 +28,7 @@ import {
 } from "../nodes.ts";
 
 export const LOG = logspaceId(0, 1);
-/** The log of the view behind that. */
+/** The physical log of the following view. */
 export const NEXT_LOG = logspaceId(1, 1);
 export const CUT_NANOS = 300 * MICROSECOND;
 export const REPAIR_NANOS = 20 * MILLISECOND;
@@ -37,14 +37,14 @@ export interface StorageNode {
   readonly state: StorageState;
   readonly out: FakeEffects;
   receive(from: number, message: BokiMessage): void;
-  /** A timer that is set expires. */
+  /** Fires a timer that is set. */
   expire(timer: TimerName): void;
-  /** ZooKeeper tells of something. */
+  /** Delivers ZooKeeper events. */
   tell(...events: ZooKeeperEvent[]): void;
   install(view?: View): void;
-  /** Ends a view whose log has the entries. */
+  /** Freezes and finalizes a view whose log has these entries. */
   finalize(entries: readonly CutEntry[], changes?: Partial<FinalLog>): void;
-  /** The tables of all views are there. */
+  /** Completes the creation of all views' database tables. */
   makeTables(): void;
   hold(...records: LogRecord[]): void;
   metalog(...entries: CutEntry[]): void;
@@ -57,7 +57,7 @@ export function storageNode(
   choices: number[] = [],
   disk: FakeEffects["disk"] = new Map(),
 ): StorageNode {
-  // The first choice is when the session pings.
+  // The first scripted choice sets the phase of the session's ping.
   const out = fakeEffects({ self: storageAt(id), choices: [0, ...choices] });
   for (const [table, rows] of disk) out.disk.set(table, new Map(rows));
   const config: StorageConfig = {
@@ -123,7 +123,7 @@ export function storageNode(
   return node;
 }
 
-/** A storage node in a view whose tables are there. */
+/** Returns a storage node that has installed a view and created its tables. */
 export function installed(changes: Partial<StorageConfig> = {}, spec: Partial<ViewSpec> = {}): StorageNode {
   const node = storageNode(1, changes);
   node.install(viewWith(spec));
@@ -132,7 +132,7 @@ export function installed(changes: Partial<StorageConfig> = {}, spec: Partial<Vi
   return node;
 }
 
-/** Cuts of one record of engine 1 each. */
+/** Returns cuts that each order one record of engine 1. */
 export function singles(count: number, logspace: LogspaceId = LOG): CutEntry[] {
   return cutsOf(
     logspace,
@@ -140,7 +140,7 @@ export function singles(count: number, logspace: LogspaceId = LOG): CutEntry[] {
   );
 }
 
-/** Has a node order one record of engine 1 after the other, from the first on. */
+/** Makes a node store and order records of engine 1 one at a time, starting with the first. */
 export function order(node: StorageNode, count: number): void {
   for (let i = 0; i < count; i++) node.hold(recordOf(1, i));
   node.metalog(...singles(count));

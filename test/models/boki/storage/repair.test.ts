@@ -6,7 +6,7 @@ import { takeKind, takeSent } from "../fake-effects.ts";
 import { cutsOf, engineAt, recordOf, sequencerAt } from "../nodes.ts";
 import { installed, LOG, order, REPAIR_NANOS, type StorageNode, singles } from "./node.ts";
 
-/** A node that has reported a record and hears nothing of it. */
+/** Returns a node that has reported a record but has not received its entry. */
 function unheard(changes: Partial<StorageConfig> = {}): StorageNode {
   const node = installed(changes);
   node.hold(recordOf(1, 0));
@@ -16,7 +16,7 @@ function unheard(changes: Partial<StorageConfig> = {}): StorageNode {
 }
 
 describe("the repair tick of a storage node", () => {
-  test("is set while something is open, and looks only after what was open at the look before", () => {
+  test("is set while work is pending, and acts only on work that was pending at the previous tick", () => {
     const node = unheard();
     expect(node.out.timers.get(REPAIR)).toEqual({ afterNanos: REPAIR_NANOS });
     node.expire(REPAIR);
@@ -25,7 +25,7 @@ describe("the repair tick of a storage node", () => {
     expect(node.out.timers.has(REPAIR)).toBe(true);
   });
 
-  test("ends when everything is ordered", () => {
+  test("stops when all records are ordered", () => {
     const node = unheard();
     node.metalog(...singles(1));
     takeSent(node.out);
@@ -34,7 +34,7 @@ describe("the repair tick of a storage node", () => {
     expect(node.out.timers.has(REPAIR)).toBe(false);
   });
 
-  test("has the progress reported again, and asks the primary whether the records are ordered by now", () => {
+  test("repeats the progress report and fetches entries from the primary", () => {
     const node = unheard();
     node.expire(REPAIR);
     node.expire(REPAIR);
@@ -45,7 +45,7 @@ describe("the repair tick of a storage node", () => {
     expect(takeKind(node.out, "shardProgress").map(({ message }) => message.counts)).toEqual([[1, 0, 0]]);
   });
 
-  test("leaves shards alone whose records come to be ordered", () => {
+  test("does nothing for shards whose records are being ordered", () => {
     const node = unheard();
     node.expire(REPAIR);
     node.metalog(...singles(1));
@@ -55,7 +55,7 @@ describe("the repair tick of a storage node", () => {
     expect(takeKind(node.out, "metalogFetch")).toEqual([]);
   });
 
-  test("asks for the entries in front of one that came too early", () => {
+  test("fetches the entries before one that arrived out of order", () => {
     const node = installed();
     node.hold(recordOf(1, 0), recordOf(1, 1));
     node.metalog(singles(2)[1]!);
@@ -68,7 +68,7 @@ describe("the repair tick of a storage node", () => {
     expect(takeKind(node.out, "indexData")[0]!.message.positions).toEqual([0, 1]);
   });
 
-  test("asks for the entry that a parked read waits for, and on until it has come", () => {
+  test("keeps fetching the entry that a parked read waits for until it arrives", () => {
     const node = installed({}, { userlogReplicas: 1 });
     const entries = cutsOf(LOG, [
       [0, 1, 0],
@@ -94,14 +94,14 @@ describe("the repair tick of a storage node", () => {
     expect(takeKind(node.out, "readResult").map(({ message }) => message.outcome)).toEqual(["ok"]);
   });
 
-  test("is never set, as released", () => {
+  test("is never set in the released code", () => {
     const node = unheard({ defects: defectsOf(["P9"]) });
     node.readAt(7);
     expect(node.out.timers.has(REPAIR)).toBe(false);
   });
 });
 
-describe("an index engine that lacks records", () => {
+describe("an index replica that lacks index data", () => {
   const fetch = (from: number, end: number): BokiMessage => ({
     kind: "indexFetch",
     logspace: LOG,
@@ -109,7 +109,7 @@ describe("an index engine that lacks records", () => {
     end,
   });
 
-  test("is told again of those that are ordered here, from memory or from the database", () => {
+  test("is sent the data of ordered records again, from memory or from the database", () => {
     const node = installed({ maxLiveRecords: 1 });
     order(node, 2);
     node.expire(FLUSH);
@@ -131,7 +131,7 @@ describe("an index engine that lacks records", () => {
     ]);
   });
 
-  test("is not answered by who has none of them", () => {
+  test("gets no response from a node that has none of the records", () => {
     const node = installed();
     node.receive(engineAt(2), fetch(0, 9));
     expect(takeSent(node.out)).toEqual([]);

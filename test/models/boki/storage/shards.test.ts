@@ -21,7 +21,7 @@ import { viewWith } from "../nodes.ts";
 
 const LOGSPACE = logspaceId(0, 1);
 const MEMORY: DatabaseMemory = { databaseCacheBytes: 1_000_000, pageCacheBytes: 1_000_000 };
-/** Shards 0 and 2, engines 7 and 9, are stored on storage node 1; shard 1, engine 8, is not. */
+/** Storage node 1 stores shards 0 and 2 (engines 7 and 9), but not shard 1 (engine 8). */
 const VIEW = viewWith({ userlogReplicas: 1, engines: [7, 8, 9], storages: [1, 2] });
 const OPTIONS: LogStorageOptions = { mutation: Mutation.none, defects: NO_DEFECTS, journal: false };
 
@@ -45,7 +45,7 @@ function createTest() {
     log,
     hold: (engine: number, ...counters: number[]) =>
       counters.map((counter) => holdRecord(log, recordOf(engine, counter), out)),
-    /** The metalog's next entry. */
+    /** Returns the metalog's next entry. */
     next(shards: number[], deltas: number[]): CutEntry {
       const entry = cutEntry(LOGSPACE, position++, seqnum, starts, shards, deltas, 3);
       starts = vectorPlus(starts, shards, deltas);
@@ -63,7 +63,7 @@ function readOf(position: number, op = position): ParkedRead {
   return { seqnum: join(LOGSPACE, position), origin: 7, op, progress: 0 };
 }
 
-/** A node that holds and has ordered `count` records of engine 7. */
+/** Returns a node that has stored and ordered `count` records of engine 7. */
 function createOrdered(count: number) {
   const storage = createTest();
   storage.hold(7, ...Array.from({ length: count }, (_, i) => i));
@@ -71,8 +71,8 @@ function createOrdered(count: number) {
   return storage;
 }
 
-describe("progress of a shard", () => {
-  test("is the length of the prefix without a gap", () => {
+describe("the progress of a shard", () => {
+  test("is the length of its gap-free prefix", () => {
     const { hold, log } = createTest();
     expect(hold(7, 0, 2, 3)).toEqual([true, false, false]);
     expect(progressVector(log)).toEqual([1, 0]);
@@ -80,7 +80,7 @@ describe("progress of a shard", () => {
     expect(progressVector(log)).toEqual([4, 0]);
   });
 
-  test("does not change by a duplicate, held or ordered", () => {
+  test("is unchanged by a duplicate of a stored or ordered record", () => {
     const { hold, log, order, next } = createTest();
     hold(9, 0, 1);
     expect(hold(9, 1)).toEqual([false]);
@@ -90,13 +90,13 @@ describe("progress of a shard", () => {
     expect(log.unordered.count).toBe(0);
   });
 
-  test("has no place for a shard stored elsewhere", () => {
+  test("is not tracked for a shard stored elsewhere", () => {
     const { hold, log } = createTest();
     expect(hold(8, 0)).toEqual([false]);
     expect(progressVector(log)).toEqual([0, 0]);
   });
 
-  test("is reported as a copy: later records do not change a report that is under way", () => {
+  test("is reported as a copy, so later records do not change a report in flight", () => {
     const { hold, log } = createTest();
     hold(7, 0);
     const reported = progressVector(log);
@@ -106,7 +106,7 @@ describe("progress of a shard", () => {
 });
 
 describe("an entry", () => {
-  test("gives the records held here their places, and counts the others' too", () => {
+  test("assigns positions to this node's records, accounting for the other shards", () => {
     const { hold, order, next } = createTest();
     hold(7, 0, 1);
     hold(9, 0);
@@ -115,7 +115,7 @@ describe("an entry", () => {
     expect(records.map(({ data }) => data)).toEqual([7_000, 7_001, 9_000]);
   });
 
-  test("that comes too early is applied with the one it waits for", () => {
+  test("that arrives out of order is applied after the missing entry", () => {
     const { hold, order, next } = createTest();
     hold(7, 0, 1);
     const [first, second] = [next([0], [1]), next([0, 1], [1, 1])];
@@ -124,7 +124,7 @@ describe("an entry", () => {
     expect(order(first).positions).toEqual([]);
   });
 
-  test("that orders a record which is not here is counted", () => {
+  test("that orders a missing record is counted", () => {
     const { order, next, out } = createTest();
     expect(order(next([0], [1])).positions).toEqual([]);
     expect(out.counters.get("storage.orderedButMissing")).toBe(1);
@@ -132,13 +132,13 @@ describe("an entry", () => {
 });
 
 describe("a read", () => {
-  test("of what is ordered and in memory is answered from there", () => {
+  test("of a live record is served from memory", () => {
     const { read, out } = createOrdered(2);
     expect(read(1)).toEqual({ kind: "found", record: recordOf(7, 1) });
     expect(out.worked.size).toBe(0);
   });
 
-  test("of what is not ordered yet is parked, and answered when it is", () => {
+  test("of an unordered position is parked until the record is ordered", () => {
     const { log, read, hold, order, next, out } = createOrdered(1);
     expect(read(1)).toEqual({ kind: "parked" });
     expect(readAt(log, readOf(1, 50), MEMORY, out)).toEqual({ kind: "parked" });
@@ -152,7 +152,7 @@ describe("a read", () => {
     expect(takeMisdirected(log)).toEqual([]);
   });
 
-  test("that waits for a record which turns out to be stored elsewhere is given back", () => {
+  test("that is parked on a record stored elsewhere is returned as misdirected", () => {
     const { log, read, hold, order, next } = createOrdered(1);
     read(2);
     hold(7, 1);
@@ -168,7 +168,7 @@ describe("a read", () => {
     expect(read(1)).toEqual({ kind: "lost" });
   });
 
-  test("of what has left memory costs a read of the database", () => {
+  test("of an evicted record costs a database read", () => {
     const { log, read, out } = createOrdered(3);
     flush(log, out);
     evict(log, 1, out);
@@ -178,11 +178,11 @@ describe("a read", () => {
     expect(out.counters.get("databaseCache.hit")).toBe(1);
   });
 
-  test("goes to the system where the database's cache does not go back as far, and to the disk where that has not kept it either", () => {
+  test("falls back from the block cache to the page cache, and then to the disk", () => {
     const { log, read, out } = createOrdered(10);
     flush(log, out);
     evict(log, 0, out);
-    // Records of 100 bytes: the newest 3 are cached, and the system has the newest 5.
+    // Records have 100 bytes. The block cache holds the newest 3, and the page cache the newest 5.
     const memory = { databaseCacheBytes: 300, pageCacheBytes: 500 };
     const workFor = (position: number) => {
       out.worked.clear();
@@ -196,13 +196,13 @@ describe("a read", () => {
 });
 
 describe("memory", () => {
-  test("keeps what the database lacks, however much there is", () => {
+  test("keeps all unflushed records, however many there are", () => {
     const { log, out } = createOrdered(5);
     evict(log, 2, out);
     expect(log.live.size).toBe(5);
   });
 
-  test("drops the oldest of what is flushed, down to the limit", () => {
+  test("evicts the oldest flushed records down to the limit", () => {
     const { log, out, read, hold, order, next } = createOrdered(5);
     expect(flush(log, out)).toBe(5);
     hold(7, 5, 6);
@@ -216,7 +216,7 @@ describe("memory", () => {
     }
   });
 
-  test("is flushed once: a second flush writes only what is new", () => {
+  test("is flushed once, so a second flush writes only new records", () => {
     const { log, out, hold, order, next } = createOrdered(3);
     expect(flush(log, out)).toBe(3);
     expect(flush(log, out)).toBe(0);

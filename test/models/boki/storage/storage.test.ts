@@ -9,7 +9,7 @@ import { cutsOf, engineAt, recordOf, sequencerAt } from "../nodes.ts";
 import { CUT_NANOS, installed, LOG, order, storageNode } from "./node.ts";
 
 describe("a storage node's local cut", () => {
-  test("tells the primary what it holds of each engine, at the next tick of the node's own clock", () => {
+  test("sends the progress vector to the primary at the node's next tick", () => {
     const node = storageNode(1, {}, [77]);
     node.install();
     takeSent(node.out);
@@ -24,7 +24,7 @@ describe("a storage node's local cut", () => {
     ]);
   });
 
-  test("is silent when nothing has changed since the last", () => {
+  test("sends nothing if the progress has not changed", () => {
     const node = installed();
     node.hold(recordOf(1, 0));
     node.expire(LOCAL_CUT);
@@ -33,7 +33,7 @@ describe("a storage node's local cut", () => {
     expect(node.out.timers.has(LOCAL_CUT)).toBe(false);
   });
 
-  test("reports each log to the primary of its own", () => {
+  test("reports each log to that log's primary", () => {
     const node = installed({}, { physicalLogs: 2 });
     node.receive(engineAt(1), { kind: "replicate", logspace: 2, record: recordOf(1, 0) });
     node.hold(recordOf(2, 0));
@@ -44,7 +44,7 @@ describe("a storage node's local cut", () => {
     ]);
   });
 
-  test("drops a record of an engine that does not store here", () => {
+  test("drops a record of a shard that the node does not store", () => {
     // Engine 2 is stored on node 2 alone.
     const node = installed({}, { userlogReplicas: 1 });
     node.hold(recordOf(2, 0));
@@ -53,8 +53,8 @@ describe("a storage node's local cut", () => {
   });
 });
 
-describe("an entry that orders records here", () => {
-  test("has them announced to every engine of the index set, in one message each", () => {
+describe("an entry that orders this node's records", () => {
+  test("causes one index data message to each index replica", () => {
     const node = installed({}, { engines: [5, 3, 4], indexReplicas: 2 });
     node.hold(recordOf(5, 0, { tags: [1, 2] }), recordOf(4, 0, { tags: [3] }));
     node.receive(sequencerAt(1), { kind: "metalogs", entry: cutsOf(LOG, [[1, 0, 1]])[0]! });
@@ -63,7 +63,7 @@ describe("an entry that orders records here", () => {
     expect(announced[0]!.message).toMatchObject({ logspace: LOG, positions: [0, 1], tagCount: 3 });
   });
 
-  test("has the flush thread write them to the database at its next tick, once", () => {
+  test("causes the flush thread to write them once, at its next tick", () => {
     const node = installed();
     order(node, 2);
     expect(node.out.timers.get(FLUSH)).toEqual({
@@ -76,7 +76,7 @@ describe("an entry that orders records here", () => {
     expect([...node.out.disk.get(`log ${LOG}`)!.keys()]).toEqual([0, 1]);
   });
 
-  test("that orders nothing here changes nothing", () => {
+  test("has no effect if it orders only other shards", () => {
     const node = installed({}, { userlogReplicas: 1 });
     node.receive(sequencerAt(1), { kind: "metalogs", entry: cutsOf(LOG, [[0, 1, 0]])[0]! });
     expect(takeSent(node.out)).toEqual([]);
@@ -84,7 +84,7 @@ describe("an entry that orders records here", () => {
   });
 });
 
-describe("a read by seqnum is answered to the engine whose worker asked", () => {
+describe("a read by seqnum is answered to the origin engine", () => {
   const readAt = (position: number, origin = 3): BokiMessage => ({
     kind: "readAt",
     seqnum: join(LOG, position),
@@ -114,7 +114,7 @@ describe("a read by seqnum is answered to the engine whose worker asked", () => 
     ]);
   });
 
-  test("from the database once the record has left memory", () => {
+  test("from the database once the record is evicted", () => {
     const node = installed({ maxLiveRecords: 1 });
     order(node, 3);
     expect(node.state.logs.get(LOG)!.live.size).toBe(3);
@@ -129,7 +129,7 @@ describe("a read by seqnum is answered to the engine whose worker asked", () => 
     expect(node.out.worked.get("databaseRead")).toBe(1);
   });
 
-  test("when its entry has come, every one that waits for it", () => {
+  test("when its entry arrives, for every read parked on it", () => {
     const node = installed();
     node.hold(recordOf(1, 0));
     node.receive(engineAt(2), readAt(0, 2));
@@ -142,7 +142,7 @@ describe("a read by seqnum is answered to the engine whose worker asked", () => 
     ]);
   });
 
-  test("with the news that the record is lost, when it was sent to a node that does not store it", () => {
+  test("with dataLost if it was sent to a node that does not store the record", () => {
     const node = installed({}, { userlogReplicas: 1 });
     const [other, own] = cutsOf(LOG, [
       [0, 1, 0],
@@ -150,7 +150,7 @@ describe("a read by seqnum is answered to the engine whose worker asked", () => 
     ]);
     node.hold(recordOf(1, 0));
     node.receive(engineAt(2), readAt(0));
-    // The node is not sent the first entry, and learns of it by the second.
+    // The node does not receive the first entry, and infers it from the second.
     expect(other!.position).toBe(0);
     node.receive(sequencerAt(1), { kind: "metalogs", entry: own! });
     expect(takeKind(node.out, "readResult").map(({ message }) => message.outcome)).toEqual(["dataLost"]);
@@ -158,7 +158,7 @@ describe("a read by seqnum is answered to the engine whose worker asked", () => 
   });
 });
 
-describe("aux data at a storage node", () => {
+describe("auxiliary data at a storage node", () => {
   function readBack(sizesBytes: readonly number[], changes: Partial<StorageConfig> = {}): unknown {
     const node = installed(changes);
     order(node, 1);
@@ -171,21 +171,21 @@ describe("aux data at a storage node", () => {
     return takeKind(node.out, "readResult")[0]!.message.aux;
   }
 
-  test("comes with the record, the latest of what was attached", () => {
+  test("is returned with its record, and the latest value wins", () => {
     expect(readBack([10, 20])).toEqual({ data: 1, sizeBytes: 20 });
   });
 
-  test("is left out when record and aux data together are too large", () => {
-    // The record has 100 bytes, a result 500 at most.
+  test("is omitted if the result would be too large", () => {
+    // The record has 100 bytes, and a result may have at most 500.
     expect(readBack([400])).toEqual({ data: 0, sizeBytes: 400 });
     expect(readBack([401])).toBeUndefined();
   });
 
-  test("is forgotten when there is no room for it", () => {
+  test("is evicted when the cache is full", () => {
     expect(readBack([300], { auxCacheBytes: 200 })).toBeUndefined();
   });
 
-  test("is kept for no more records than the cache has entries, however small it is", () => {
+  test("is limited by the cache's number of entries, regardless of size", () => {
     const node = installed({ cacheEntriesMax: 2 });
     order(node, 3);
     const seqnums = [0, 1, 2].map((position) => join(LOG, position));
@@ -198,7 +198,7 @@ describe("aux data at a storage node", () => {
     expect(kept).toEqual([undefined, 1, 2]);
   });
 
-  test("is taken before there is a view", () => {
+  test("is accepted before the first view", () => {
     const node = storageNode();
     node.receive(engineAt(1), { kind: "storeAux", seqnum: 1, aux: { data: 1, sizeBytes: 1 } });
     expect(node.state.held).toEqual([]);
@@ -206,7 +206,7 @@ describe("aux data at a storage node", () => {
 });
 
 describe("before the view is installed", () => {
-  test("records, entries and reads are held, and handled in their order right after", () => {
+  test("records, entries and reads are held, and then handled in order", () => {
     const node = storageNode();
     node.hold(recordOf(1, 0));
     node.receive(sequencerAt(1), { kind: "metalogs", entry: cutsOf(LOG, [[1, 0, 0]])[0]! });
@@ -222,7 +222,7 @@ describe("before the view is installed", () => {
     expect(node.state.held).toEqual([]);
   });
 
-  test("what belongs to a later view still is held on", () => {
+  test("messages for an even later view stay held", () => {
     const node = storageNode();
     const logspace = logspaceId(1, 1);
     node.receive(engineAt(1), { kind: "replicate", logspace, record: recordOf(1, 0) });

@@ -14,14 +14,14 @@ import { takeKind, takeSent } from "../fake-effects.ts";
 import { engineAt, recordOf, sequencerAt, viewWith } from "../nodes.ts";
 import { installed, LOG, NEXT_LOG, order, type StorageNode, singles } from "./node.ts";
 
-/** A trim of LogBook 1 behind `count` cuts of one record of engine 1 each. */
+/** Returns a trim of LogBook 1 that follows `count` one-record cuts of engine 1. */
 function trimAfter(count: number, seqnum: Seqnum, tag: Tag = TAG_ALL, logspace: LogspaceId = LOG): CutEntry {
   const starts = vectorPlus(vectorOfZeros(3), [0], [count]);
   const entry = cutEntry(logspace, count, count, starts, [], [], 3);
   return { ...entry, trim: { engine: 1, op: 1, logBook: 1, tag, seqnum } };
 }
 
-/** A node with `count` records of LogBook 1 in its database, of which those below `position` are trimmed. */
+/** Returns a node with `count` records of LogBook 1 in its database, trimmed below `position`. */
 function trimmed(count: number, position: number, tag?: Tag): StorageNode {
   const node = installed();
   order(node, count);
@@ -37,8 +37,8 @@ function outcomesOf(node: StorageNode, count: number): string[] {
   return takeKind(node.out, "readResult").map(({ message }) => message.outcome);
 }
 
-describe("what a trim of a whole LogBook gives up", () => {
-  test("is collected every 100 ms, and reads of it are told so", () => {
+describe("garbage collection after a trim of a whole LogBook", () => {
+  test("runs every 100 ms, after which reads return trimmed", () => {
     const node = trimmed(4, 3);
     expect(node.out.timers.get(COLLECT)).toMatchObject({ periodNanos: 100 * MILLISECOND });
     expect(outcomesOf(node, 4)).toEqual(["ok", "ok", "ok", "ok"]);
@@ -49,7 +49,7 @@ describe("what a trim of a whole LogBook gives up", () => {
     expect(node.out.timers.has(COLLECT)).toBe(false);
   });
 
-  test("leaves memory, live or not", () => {
+  test("removes the records from memory", () => {
     const node = trimmed(4, 4);
     node.expire(COLLECT);
     const log = node.state.logs.get(LOG)!;
@@ -59,7 +59,7 @@ describe("what a trim of a whole LogBook gives up", () => {
     expect(new Set(rows).size).toBe(1);
   });
 
-  test("does not include what is ordered behind the trim, whatever seqnum it names", () => {
+  test("spares records ordered after the trim, whatever its bound", () => {
     const node = installed();
     node.hold(recordOf(1, 0), recordOf(1, 1));
     const [first] = singles(1);
@@ -71,7 +71,7 @@ describe("what a trim of a whole LogBook gives up", () => {
     expect(outcomesOf(node, 2)).toEqual(["trimmed", "ok"]);
   });
 
-  test("does not include other LogBooks", () => {
+  test("spares other LogBooks", () => {
     const node = installed();
     node.hold(recordOf(1, 0), recordOf(1, 1, { logBook: 2 }), recordOf(1, 2));
     node.metalog(...singles(3), trimAfter(3, join(LOG, 3)));
@@ -80,7 +80,7 @@ describe("what a trim of a whole LogBook gives up", () => {
     expect(outcomesOf(node, 3)).toEqual(["trimmed", "ok", "trimmed"]);
   });
 
-  test("is not collected before it is in the database", () => {
+  test("waits until a record is in the database", () => {
     const node = installed();
     order(node, 2);
     node.metalog(trimAfter(2, join(LOG, 2)));
@@ -91,7 +91,7 @@ describe("what a trim of a whole LogBook gives up", () => {
     expect(outcomesOf(node, 2)).toEqual(["trimmed", "trimmed"]);
   });
 
-  test("is tried again when the disk refuses", () => {
+  test("is retried after a failed disk write", () => {
     const node = trimmed(2, 2);
     node.out.diskFull = true;
     node.expire(COLLECT);
@@ -101,7 +101,7 @@ describe("what a trim of a whole LogBook gives up", () => {
     expect(outcomesOf(node, 2)).toEqual(["trimmed", "trimmed"]);
   });
 
-  test("is collected as well if the trim comes before cuts that it is behind", () => {
+  test("also works if the trim arrives before the cuts that precede it", () => {
     const node = installed();
     node.hold(recordOf(1, 0), recordOf(1, 1));
     const [first, second] = singles(2);
@@ -116,7 +116,7 @@ describe("what a trim of a whole LogBook gives up", () => {
     expect(node.out.timers.has(COLLECT)).toBe(false);
   });
 
-  test("goes on being collected as later trims reach further", () => {
+  test("continues when later trims raise the bound", () => {
     const node = trimmed(6, 2);
     node.expire(COLLECT);
     node.metalog({ ...trimAfter(6, join(LOG, 5)), position: 7 });
@@ -125,7 +125,7 @@ describe("what a trim of a whole LogBook gives up", () => {
     expect(outcomesOf(node, 6)).toEqual(["trimmed", "trimmed", "trimmed", "trimmed", "trimmed", "ok"]);
   });
 
-  test("may be in logs of past views, in memory no more", () => {
+  test("covers retired logs of earlier views", () => {
     const node = installed();
     order(node, 2);
     node.finalize(singles(2));
@@ -137,7 +137,7 @@ describe("what a trim of a whole LogBook gives up", () => {
     expect(node.out.timers.has(COLLECT)).toBe(false);
   });
 
-  test("is known from the tail of a log as well", () => {
+  test("also runs for a trim in the sealed tail", () => {
     const node = installed();
     order(node, 2);
     node.expire(FLUSH);
@@ -147,7 +147,7 @@ describe("what a trim of a whole LogBook gives up", () => {
     expect(outcomesOf(node, 2)).toEqual(["trimmed", "trimmed"]);
   });
 
-  test("is still announced to an index that lacks it", () => {
+  test("keeps the index data for an index replica that lacks it", () => {
     const node = installed();
     node.hold(recordOf(1, 0, { tags: [7, 8] }), recordOf(1, 1));
     node.metalog(...singles(2), trimAfter(2, join(LOG, 1)));
@@ -162,7 +162,7 @@ describe("what a trim of a whole LogBook gives up", () => {
     });
   });
 
-  test("has a bounded number of marks at hand to share, however many tags there are", () => {
+  test("caches a bounded number of tombstones, however many tags there are", () => {
     const node = installed({ maxLiveRecords: 1_000 });
     for (let i = 0; i < 600; i++) node.hold(recordOf(1, i, { tags: [i + 1] }));
     node.metalog(...singles(600), trimAfter(600, join(LOG, 600)));
@@ -173,13 +173,13 @@ describe("what a trim of a whole LogBook gives up", () => {
   });
 });
 
-test("a trim of one tag leaves all records where they are", () => {
+test("a trim of one tag collects no records", () => {
   const node = trimmed(2, 2, 5);
   expect(node.out.timers.has(COLLECT)).toBe(false);
   expect(outcomesOf(node, 2)).toEqual(["ok", "ok"]);
 });
 
-test("memory does not grow with a log that is trimmed as it grows", () => {
+test("memory stays bounded if a log is trimmed as it grows", () => {
   const node = installed({ maxLiveRecords: 10_000 });
   const [rounds, perRound] = [20, 1_000];
   let starts = vectorOfZeros(3);

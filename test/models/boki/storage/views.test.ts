@@ -24,8 +24,8 @@ function results(node: StorageNode) {
   return takeKind(node.out, "readResult").map(({ message }) => message);
 }
 
-describe("at a freeze a storage node", () => {
-  test("goes on storing, ordering and reporting", () => {
+describe("after a freeze, a storage node", () => {
+  test("keeps storing, ordering and reporting", () => {
     const node = installed();
     node.tell({ topic: "view", phase: "freeze", viewId: 0 });
     node.hold(recordOf(1, 0));
@@ -36,8 +36,8 @@ describe("at a freeze a storage node", () => {
   });
 });
 
-describe("at the end of a view a storage node", () => {
-  test("orders what the tail orders, announces it, and answers who waits for it", () => {
+describe("when a view is finalized, a storage node", () => {
+  test("applies the tail, sends its index data, and answers the parked reads", () => {
     const node = installed();
     node.hold(recordOf(1, 0), recordOf(1, 1));
     node.readAt(1);
@@ -50,7 +50,7 @@ describe("at the end of a view a storage node", () => {
     expect(endedAt(node)).toEqual([2]);
   });
 
-  test("announces only what it had not ordered before", () => {
+  test("sends index data only for newly ordered records", () => {
     const node = installed();
     order(node, 1);
     node.hold(recordOf(1, 1));
@@ -59,14 +59,14 @@ describe("at the end of a view a storage node", () => {
     expect(takeKind(node.out, "indexData").map(({ message }) => message.positions)).toEqual([[1], [1], [1]]);
   });
 
-  test("orders a second time what the tail repeats, under the slip that does not look", () => {
+  test("orders records twice under the mutation tailWithoutDuplicateCheck", () => {
     const node = installed({ mutation: Mutation.tailWithoutDuplicateCheck });
     order(node, 1);
     node.finalize(singles(1));
     expect(node.out.counters.get("storage.orderedButMissing")).toBe(1);
   });
 
-  test("gives up what was not ordered, and reports nothing any more", () => {
+  test("discards unordered records and stops reporting", () => {
     const node = installed();
     node.hold(recordOf(1, 0));
     node.finalize([]);
@@ -77,7 +77,7 @@ describe("at the end of a view a storage node", () => {
     expect(takeSent(node.out)).toEqual([]);
   });
 
-  test("answers reads that wait for what will never come", () => {
+  test("answers reads parked on positions that will never be ordered", () => {
     const node = installed();
     node.readAt(5);
     node.finalize([]);
@@ -88,14 +88,14 @@ describe("at the end of a view a storage node", () => {
     ]);
   });
 
-  test("comes to the end of logs it has heard nothing of", () => {
+  test("finalizes logs for which it received no message", () => {
     const node = installed({}, { userlogReplicas: 1 });
     node.finalize(cutsOf(LOG, [[0, 1, 0]]));
     expect(endedAt(node)).toEqual([1]);
     expect(takeSent(node.out)).toEqual([]);
   });
 
-  test("does nothing, under the slip, if it is there already", () => {
+  test("does nothing at the final position under the mutation finalizeSkippedWhenThere", () => {
     const node = installed({ mutation: Mutation.finalizeSkippedWhenThere });
     order(node, 1);
     node.readAt(7);
@@ -105,7 +105,7 @@ describe("at the end of a view a storage node", () => {
     expect(endedAt(node)).toEqual([]);
   });
 
-  test("gives up for good when it has applied what never became part of the log", () => {
+  test("aborts if it has applied an entry that the seal dropped", () => {
     const node = installed();
     order(node, 2);
     node.finalize(singles(1));
@@ -113,7 +113,7 @@ describe("at the end of a view a storage node", () => {
   });
 });
 
-describe("a storage node that the tail does not bring to the end", () => {
+describe("a storage node that is still behind after the tail", () => {
   const entries = singles(3);
 
   function behind(defects = NO_DEFECTS): StorageNode {
@@ -129,7 +129,7 @@ describe("a storage node that the tail does not bring to the end", () => {
       entries: entries.slice(from, end),
     });
 
-  test("asks the sequencers of the log in turn, until it is there", () => {
+  test("fetches from the log's sequencers round-robin until it has caught up", () => {
     const node = behind();
     node.expire("repair");
     node.expire("repair");
@@ -148,7 +148,7 @@ describe("a storage node that the tail does not bring to the end", () => {
     expect(node.out.timers.has("repair")).toBe(false);
   });
 
-  test("asks on at once when an answer does not suffice", () => {
+  test("fetches again immediately if a response is not enough", () => {
     const node = installed();
     node.hold(recordOf(1, 0), recordOf(1, 1), recordOf(1, 2));
     node.finalize(entries, { tail: [] });
@@ -159,7 +159,7 @@ describe("a storage node that the tail does not bring to the end", () => {
     expect(endedAt(node)).toEqual([3]);
   });
 
-  test("does so in later views as well, and keeps the records until then", () => {
+  test("keeps its records and continues fetching in later views", () => {
     const node = behind();
     node.install(NEXT_VIEW);
     takeSent(node.out);
@@ -169,15 +169,15 @@ describe("a storage node that the tail does not bring to the end", () => {
     expect(endedAt(node)).toEqual([3]);
   });
 
-  test("gives up for good, as released", () => {
+  test("aborts in the released code", () => {
     const node = behind(defectsOf(["P6"]));
     expect(node.state.aborted).toBe(`storage of log ${LOG} is at 0, the end is at 3`);
     expect(takeKind(node.out, "metalogFetch")).toEqual([]);
   });
 });
 
-describe("messages of a view", () => {
-  test("that is past are dropped, but for reads", () => {
+describe("messages", () => {
+  test("of an earlier view are dropped, except reads", () => {
     const node = installed();
     order(node, 1);
     node.hold(recordOf(1, 1));
@@ -191,7 +191,7 @@ describe("messages of a view", () => {
     expect(node.state.logs.has(NEXT_LOG)).toBe(false);
   });
 
-  test("that is past are filed in the current one, under the slip", () => {
+  test("of an earlier view are stored in the current view under the mutation oldReplicateAccepted", () => {
     const node = installed({ mutation: Mutation.oldReplicateAccepted });
     node.finalize([]);
     node.install(NEXT_VIEW);
@@ -199,7 +199,7 @@ describe("messages of a view", () => {
     expect(node.state.logs.get(NEXT_LOG)!.counts).toEqual([1, 0, 0]);
   });
 
-  test("that is yet to come are lost, under the slip", () => {
+  test("of a future view are lost under the mutation futureDropped", () => {
     const node = installed({ mutation: Mutation.futureDropped });
     node.receive(engineAt(1), { kind: "replicate", logspace: NEXT_LOG, record: recordOf(1, 0) });
     node.finalize([]);
@@ -207,7 +207,7 @@ describe("messages of a view", () => {
     expect(node.state.logs.has(NEXT_LOG)).toBe(false);
   });
 
-  test("count from the beginning again", () => {
+  test("of a new view are counted from 0 again", () => {
     const node = installed();
     order(node, 2);
     node.finalize(singles(2));
@@ -221,7 +221,7 @@ describe("messages of a view", () => {
     });
   });
 
-  test("are announced to the index set of that view", () => {
+  test("of a new view send index data to that view's index replicas", () => {
     const node = installed({}, { indexReplicas: 1, engines: [3, 2, 1] });
     node.hold(recordOf(3, 0));
     const [entry] = cutsOf(LOG, [[1, 0, 0]]);
@@ -233,8 +233,8 @@ describe("messages of a view", () => {
   });
 });
 
-describe("a log that has ended and is in the database altogether", () => {
-  test("leaves memory, and is read from the database", () => {
+describe("a finalized, fully flushed log", () => {
+  test("is removed from memory and read from the database", () => {
     const node = installed();
     order(node, 3);
     node.finalize(singles(3));
@@ -254,7 +254,7 @@ describe("a log that has ended and is in the database altogether", () => {
     expect(node.out.worked.get("databaseRead")).toBe(3);
   });
 
-  test("leaves it even if nothing was left to flush at its end", () => {
+  test("is removed from memory even if it was flushed before finalization", () => {
     const node = installed();
     order(node, 1);
     node.expire(FLUSH);
@@ -263,7 +263,7 @@ describe("a log that has ended and is in the database altogether", () => {
     expect(node.state.logs.get(LOG)!.retired).toBe(true);
   });
 
-  test("never does, as released", () => {
+  test("stays in memory in the released code", () => {
     const node = installed(only("P1"));
     order(node, 1);
     node.finalize(singles(1));
@@ -272,17 +272,17 @@ describe("a log that has ended and is in the database altogether", () => {
   });
 });
 
-describe("a storage node that has booted anew", () => {
+describe("a restarted storage node", () => {
   function reborn(before: StorageNode): StorageNode {
     const node = storageNode(1, {}, [], before.out.disk);
-    // The view counts on another life than the one that ZooKeeper now tells of it.
+    // The view lists a different incarnation from the one that ZooKeeper has just assigned.
     const births = { ...viewSpec().births, storages: [1, 2, 3] };
     node.install(viewWith({ births }));
     takeSent(node.out);
     return node;
   }
 
-  test("answers reads of what its disk has; of what it has not, it says that it cannot know", () => {
+  test("serves the records on its disk, and returns notHere for the others", () => {
     const before = installed();
     order(before, 2);
     before.expire(FLUSH);
@@ -295,7 +295,7 @@ describe("a storage node that has booted anew", () => {
     ]);
   });
 
-  test("takes no part in the view, and comes to no end of it", () => {
+  test("does not participate in the view or finalize it", () => {
     const node = reborn(installed());
     node.hold(recordOf(1, 0));
     node.metalog(...singles(1));
@@ -305,7 +305,7 @@ describe("a storage node that has booted anew", () => {
     expect(endedAt(node)).toEqual([]);
   });
 
-  test("is a member of the next view that counts on it", () => {
+  test("is a member of the next view that lists its incarnation", () => {
     const node = reborn(installed());
     node.finalize([]);
     node.install(NEXT_VIEW);
@@ -315,13 +315,13 @@ describe("a storage node that has booted anew", () => {
   });
 });
 
-test("a storage node says of a read of a log that it has no part in that it cannot know", () => {
+test("a storage node returns notHere for a log in which it does not participate", () => {
   const node = installed();
   node.receive(engineAt(2), { kind: "readAt", seqnum: join(7, 0), origin: 2, op: 1, progress: 0 });
   expect(results(node).map(({ outcome }) => outcome)).toEqual(["notHere"]);
 });
 
-describe("whatever arrives, in any order, twice or not at all before the end", () => {
+describe("despite reordered, duplicated and lost messages", () => {
   const rows = fc.array(
     fc
       .array(fc.integer({ min: 0, max: 2 }), { minLength: 3, maxLength: 3 })
@@ -344,7 +344,7 @@ describe("whatever arrives, in any order, twice or not at all before the end", (
     });
   });
 
-  /** Sequencers answer, two entries at a time, and repair ticks pass, until the node asks for nothing any more. */
+  /** Answers fetches two entries at a time and fires repair ticks, until the node stops fetching. */
   function catchUp(node: StorageNode, entries: readonly CutEntry[]): void {
     for (let round = 0; round < 100; round++) {
       const asked = takeKind(node.out, "metalogFetch");
@@ -359,12 +359,13 @@ describe("whatever arrives, in any order, twice or not at all before the end", (
     throw new Error("the node goes on asking");
   }
 
-  test("a storage node ends at the final position, with every record of its shards in its place", () => {
+  test("a storage node reaches the final position with every record of its shards correctly ordered", () => {
     fc.assert(
       fc.property(histories, ({ entries, records, arriving, tail, userlogReplicas, flushes }) => {
         const node = installed({ maxLiveRecords: 2 }, { userlogReplicas });
         const isHere = ({ localid }: LogRecord) => userlogReplicas === 3 || highOf(localid) === 1;
-        // A cut orders only what is here: records come before all entries, in an order of their own.
+        // A cut orders only stored records, so all records arrive before the entries, in an independent
+        // order.
         node.hold(...records.filter(isHere));
         for (const entry of arriving) {
           node.metalog(entry);
