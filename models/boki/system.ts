@@ -53,7 +53,8 @@ export const boki: FuzzTarget<LogCase, BokiScenario> = {
   start: startBoki,
   measuredOperations: ({ workloads }) => [...new Set(workloads.flatMap(measuredBy))],
   offeredLoad({ workloads }, operation) {
-    // Looping clients also measure operations that their mix does not name, so any workload may be the source.
+    // Looping clients also measure operations that their mix does not name, so any workload may be the
+    // source.
     const own = workloads.filter((each) => measuredBy(each).includes(operation));
     return (own.length > 0 ? own : workloads).map((each) => loadOf(each));
   },

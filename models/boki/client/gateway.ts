@@ -14,7 +14,7 @@ import { firstNumber } from "../../system/first-number.ts";
 import { onlineOf } from "../control/membership.ts";
 import type { BokiConfig } from "../protocol/config.ts";
 import { join } from "../protocol/identifiers.ts";
-import type { Birth } from "../protocol/incarnations.ts";
+import type { Incarnation } from "../protocol/incarnations.ts";
 import { birthAt } from "../protocol/incarnations.ts";
 import type { BokiMessage, CallId, NodeConfig } from "../protocol/messages.ts";
 import { isMember, type View } from "../protocol/view.ts";
@@ -30,7 +30,7 @@ interface OpenCall {
   readonly request: number;
   /** The engine that runs the call, and that engine's incarnation at dispatch. */
   readonly engine: Address;
-  readonly birth: Birth | undefined;
+  readonly birth: Incarnation | undefined;
 }
 
 export interface GatewayState {
@@ -82,7 +82,7 @@ export const gateway: Machine<GatewayConfig, GatewayState, BokiMessage> = {
           },
           out,
         );
-        if (message.kind === "zkEvents" || message.kind === "zkListed") followDirectory(state, out);
+        if (message.kind === "zkEvents" || message.kind === "zkListed") updateEngines(state, out);
         return;
       case "request":
         if (state.engines.length === 0) state.early.push({ from, message });
@@ -108,7 +108,7 @@ export const gateway: Machine<GatewayConfig, GatewayState, BokiMessage> = {
   },
 };
 
-function followDirectory(state: GatewayState, out: Effects<BokiMessage>): void {
+function updateEngines(state: GatewayState, out: Effects<BokiMessage>): void {
   const { session, view } = state;
   if (session.directory === undefined) return;
   const { engine, births } = session.directory;
@@ -122,14 +122,14 @@ function followDirectory(state: GatewayState, out: Effects<BokiMessage>): void {
       : isMember(view, "engines", id, birthAt(births, engine[id]!));
   });
   state.engines = (members.length > 0 ? members : online).map((id) => engine[id]!);
-  reportLost(state, out);
+  failLostCalls(state, out);
   if (state.engines.length === 0) return;
   for (const { from, message } of state.early) dispatch(state, from, message, out);
   state.early = [];
 }
 
 /** Fails the calls whose engine has left or restarted. The released code leaves their clients waiting. */
-function reportLost(state: GatewayState, out: Effects<BokiMessage>): void {
+function failLostCalls(state: GatewayState, out: Effects<BokiMessage>): void {
   if (state.config.defects.noFailureDetection) return;
   const { engine: engines, births } = state.session.directory!;
   for (const [call, { client, request, engine, birth }] of [...state.calls]) {

@@ -14,7 +14,7 @@ import { type LogBookId, type Seqnum, TAG_ALL, type Tag } from "../protocol/iden
 import type { LogResult } from "./log-api.ts";
 
 /** The fields of a recorded invocation that a history line needs. */
-interface Asked {
+interface Invocation {
   readonly logBook: LogBookId;
   readonly tag?: Tag;
   readonly tags?: readonly Tag[];
@@ -44,31 +44,31 @@ export function* historyLines(
   startNanos: Nanos,
   nameOf: (process: number) => string,
 ): Generator<string> {
-  const endings = new Map<OperationId, HistoryEvent>();
-  for (const event of events) if (event.type !== "invoke") endings.set(event.operation, event);
+  const completions = new Map<OperationId, HistoryEvent>();
+  for (const event of events) if (event.type !== "invoke") completions.set(event.operation, event);
   for (const { type, operation, name, process, timeNanos, value } of events) {
     if (type !== "invoke" || NAMES[name] === undefined) continue;
-    const asked = value as Asked;
-    const ending = endings.get(operation);
+    const invocation = value as Invocation;
+    const ending = completions.get(operation);
     yield JSON.stringify({
       process: nameOf(process),
       operation: NAMES[name],
-      key: asked.logBook,
-      input: inputOf(name, asked),
+      key: invocation.logBook,
+      input: inputOf(name, invocation),
       invokedNanos: timeNanos - startNanos,
-      ...endingOf(name, ending, startNanos),
+      ...completionOf(name, ending, startNanos),
     });
   }
 }
 
-function inputOf(name: string, { tag, tags, seqnum, data }: Asked): object {
+function inputOf(name: string, { tag, tags, seqnum, data }: Invocation): object {
   if (name === "append") return { data, tags };
   const ofTag = tag === TAG_ALL ? {} : { tag };
   return name === "checkTail" ? ofTag : { seqnum, ...ofTag };
 }
 
 /** An operation that never completed may still take effect, so its outcome is `unknown`. */
-function endingOf(name: string, ending: HistoryEvent | undefined, startNanos: Nanos): object {
+function completionOf(name: string, ending: HistoryEvent | undefined, startNanos: Nanos): object {
   const outcome = (ending?.type ?? "unknown") as Outcome;
   if (ending === undefined || outcome === "unknown") return { outcome: "unknown" };
   const returnedNanos = ending.timeNanos - startNanos;

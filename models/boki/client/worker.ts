@@ -122,11 +122,15 @@ export function createWorker(
     const { call, logBook, program } = of;
     const run: ProgramRun<unknown, RequestResult> = { id: state.nextRun++, args, results: [] };
     state.call = { call, logBook, program, run, results: [], missing: 0, several: false };
-    follow(state, startProgram(programOf(program), run, out.programs), out);
+    runUntilBlocked(state, startProgram(programOf(program), run, out.programs), out);
   }
 
   /** Executes the program's requests until one has to wait for a response or the program ends. */
-  function follow(state: WorkerState, first: Progress<LogRequest, ProgramEnd>, out: WorkerEffects): void {
+  function runUntilBlocked(
+    state: WorkerState,
+    first: Progress<LogRequest, ProgramEnd>,
+    out: WorkerEffects,
+  ): void {
     let progress = first;
     for (;;) {
       const running = state.call!;
@@ -180,11 +184,11 @@ export function createWorker(
     running.missing--;
     if (running.missing > 0) return;
     const all = running.results as RequestResult[];
-    follow(state, resume(state, running.several ? [...all] : all[0]!, out), out);
+    runUntilBlocked(state, resume(state, running.several ? [...all] : all[0]!, out), out);
   }
 
   /** Abandons the running call without an output. Its operations in flight may or may not take effect. */
-  function giveUp(state: WorkerState, out: WorkerEffects): void {
+  function abandonCall(state: WorkerState, out: WorkerEffects): void {
     if (state.call === undefined) return;
     for (const { measured } of removeAll(state.open)) out.complete(measured, "unknown");
     out.cancelTimer(WAKE);
@@ -193,7 +197,7 @@ export function createWorker(
     out.count("worker.callGivenUp");
   }
 
-  function takeResult(
+  function handleResult(
     state: WorkerState,
     message: Extract<EngineToWorker, { kind: "opResult" }>,
     out: WorkerEffects,
@@ -205,7 +209,7 @@ export function createWorker(
       return;
     }
     if (outcome === "cancelled") {
-      giveUp(state, out);
+      abandonCall(state, out);
       return;
     }
     if (outcome === "discarded" && open.attempt < RETRY_SLEEPS.length) {
@@ -213,10 +217,10 @@ export function createWorker(
       open.attempt++;
       return;
     }
-    end(state, client, open, { outcome, seqnum, record, aux }, progress, out);
+    completeOperation(state, client, open, { outcome, seqnum, record, aux }, progress, out);
   }
 
-  function end(
+  function completeOperation(
     state: WorkerState,
     client: number,
     open: OpenOperation,
@@ -233,7 +237,7 @@ export function createWorker(
   }
 
   /** Times out the overdue operations, and sets the timer again if others are still in flight. */
-  function endOverdue(state: WorkerState, out: WorkerEffects): void {
+  function timeOutOperations(state: WorkerState, out: WorkerEffects): void {
     const { operationTimeoutNanos, defects } = state.config;
     state.timeoutArmed = false;
     for (const client of numbersOf(state.open)) {
@@ -244,7 +248,14 @@ export function createWorker(
       if (!canTimeOut(request, defects) || out.now - begunNanos < operationTimeoutNanos) continue;
       let outcome: LogResult["outcome"] = "timedOut";
       if (defects.cancelledReadLooksEmpty && isRead(request)) outcome = "empty";
-      end(state, client, open, { outcome, seqnum: 0, record: undefined, aux: undefined }, 0, out);
+      completeOperation(
+        state,
+        client,
+        open,
+        { outcome, seqnum: 0, record: undefined, aux: undefined },
+        0,
+        out,
+      );
     }
     if (numbersOf(state.open).some((client) => canTimeOut(find(state.open, client)!.request, defects)))
       armTimeout(state, out);
@@ -281,12 +292,12 @@ export function createWorker(
             out.count("worker.callAgain");
             return;
           }
-          giveUp(state, out);
+          abandonCall(state, out);
           begin(state, { ...message, program: message.input.program }, message.input.args, out);
           return;
 
         case "opResult":
-          takeResult(state, message, out);
+          handleResult(state, message, out);
           return;
 
         case "invokeResult": {
@@ -304,7 +315,7 @@ export function createWorker(
         }
 
         case "engineStarted":
-          giveUp(state, out);
+          abandonCall(state, out);
           return;
 
         default:
@@ -318,7 +329,7 @@ export function createWorker(
         return;
       }
       if (timer === TIMEOUT) {
-        endOverdue(state, out);
+        timeOutOperations(state, out);
         return;
       }
       const client = Number(String(timer).slice("retry ".length));
@@ -337,10 +348,10 @@ export function createWorker(
       return;
     }
     const client = state.nextClient++;
-    const refused = isRefused(request, appendBytesMax, auxBytesMax);
+    const isInvalid = isRefused(request, appendBytesMax, auxBytesMax);
     const data = request.op === "append" ? join(out.self, client) : 0;
     const measured = out.begin(request.op, describeOperation(request, call, logBook, data));
-    if (refused) {
+    if (isInvalid) {
       const result: LogResult = { outcome: "badArguments", seqnum: 0, record: undefined, aux: undefined };
       out.complete(measured, "failed", result);
       running.results[slot] = result;

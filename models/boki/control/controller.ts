@@ -100,8 +100,8 @@ export const controller: Machine<ControllerConfig, ControllerState, BokiMessage>
       case "zkEvents":
       case "zkCreated":
       case "zkExpired":
-        if (message.kind === "zkCreated") takeConfirmation(state, message);
-        takeZooKeeper(state.session, message, (event) => follow(state, event, out), out);
+        if (message.kind === "zkCreated") handleConfirmation(state, message);
+        takeZooKeeper(state.session, message, (event) => applyEvent(state, event, out), out);
         decide(state, out);
         return;
       default:
@@ -118,13 +118,13 @@ export const controller: Machine<ControllerConfig, ControllerState, BokiMessage>
  * Enters `finalizing` as soon as ZooKeeper confirms the `finalize` event, so the next view follows without a
  * read-back.
  */
-function takeConfirmation(
+function handleConfirmation(
   state: ControllerState,
   { boot, request }: Extract<BokiMessage, { kind: "zkCreated" }>,
 ): void {
   const { session, view, phase } = state;
   if (boot !== session.boot || phase !== "sealing") return;
-  const name = endOf(view!.viewId);
+  const name = finalizeName(view!.viewId);
   if (session.open.some((each) => each.request <= request && each.name === name)) state.phase = "finalizing";
 }
 
@@ -132,7 +132,7 @@ function takeConfirmation(
  * Applies one event of ZooKeeper's log to the state. It takes no action, because a restarted controller
  * replays old events.
  */
-function follow(state: ControllerState, event: ZooKeeperEvent, out: ControllerEffects): void {
+function applyEvent(state: ControllerState, event: ZooKeeperEvent, out: ControllerEffects): void {
   switch (event.topic) {
     case "node":
       return;
@@ -146,7 +146,7 @@ function follow(state: ControllerState, event: ZooKeeperEvent, out: ControllerEf
       }
       return;
     case "seal":
-      takeReport(state, event, out);
+      recordSealReport(state, event, out);
       return;
     case "view":
       switch (event.phase) {
@@ -190,7 +190,7 @@ function decide(state: ControllerState, out: ControllerEffects): void {
       return;
     }
     case "sealing":
-      if (state.seals.every((seal) => isSealed(state, seal))) publishEnd(state, out);
+      if (state.seals.every((seal) => isSealed(state, seal))) publishFinalize(state, out);
       return;
     case "finalizing": {
       if (state.published === viewName(state.view!.viewId + 1)) return;
@@ -261,7 +261,7 @@ function specOf(
     storages: ids(storages),
     births: { sequencers: births(sequencers), engines: births(engines), storages: births(storages) },
     hashSeed: HASH_SEED,
-    hashTokens: dealTokens(state, ids(sequencers).slice(0, physicalLogs), out),
+    hashTokens: assignTokens(state, ids(sequencers).slice(0, physicalLogs), out),
   };
 }
 
@@ -281,10 +281,10 @@ function publish(state: ControllerState, event: ZooKeeperEvent, name: string, ou
   create(state.session, event, name, out);
 }
 
-// ---- Sealing -------------------------------------------------------------------------------------------------------
+// ---- Sealing ----------------------------------------------------------------------------------------------
 
 /** Records a sequencer's seal report, if it belongs to the view that is being sealed. */
-function takeReport(state: ControllerState, report: SealReport, out: ControllerEffects): void {
+function recordSealReport(state: ControllerState, report: SealReport, out: ControllerEffects): void {
   if (state.config.mutation === Mutation.earlierReportCounted) report = relabelledAsCurrent(state, report);
   const { viewId, sequencer, logs } = report;
   if (state.phase !== "sealing" || viewId !== state.view?.viewId) {
@@ -306,17 +306,17 @@ function isSealed(state: ControllerState, seal: Seal): boolean {
   return seal.reports.length >= quorum;
 }
 
-function publishEnd(state: ControllerState, out: ControllerEffects): void {
+function publishFinalize(state: ControllerState, out: ControllerEffects): void {
   const { viewId } = state.view!;
-  const logs = state.seals.map((seal) => finalOf(seal, state.config.mutation));
-  const name = endOf(viewId);
+  const logs = state.seals.map((seal) => mergeSealReports(seal, state.config.mutation));
+  const name = finalizeName(viewId);
   if (state.published === name) return;
   out.observe?.({ kind: "sealed", viewId, logs } satisfies Observation);
   publish(state, { topic: "view", phase: "finalize", viewId, logs }, name, out);
 }
 
 /** Returns the name under which a view's `finalize` event is published. */
-function endOf(viewId: ViewId): string {
+function finalizeName(viewId: ViewId): string {
   return `finalize ${viewId}`;
 }
 
@@ -324,7 +324,7 @@ function endOf(viewId: ViewId): string {
  * Merges a log's seal reports. The tail is the union of the reported entries, and the final position follows
  * the last of them.
  */
-function finalOf({ logspace, reports }: Seal, mutation: number): FinalLog {
+function mergeSealReports({ logspace, reports }: Seal, mutation: number): FinalLog {
   const byPosition = new Map<number, MetalogEntry>();
   if (mutation === Mutation.tailOfFirstReport) reports = reports.slice(0, 1);
   for (const { tail } of reports) for (const entry of tail) byPosition.set(entry.position, entry);
@@ -338,7 +338,7 @@ function finalOf({ logspace, reports }: Seal, mutation: number): FinalLog {
 // ---- Random choices ---------------------------------------------------------------------------------------
 
 /** Assigns the hash tokens to the primaries round-robin, then shuffles them. */
-function dealTokens(
+function assignTokens(
   { config, view }: ControllerState,
   primaries: readonly NodeId[],
   out: ControllerEffects,

@@ -6,7 +6,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { NodeId } from "../protocol/identifiers.ts";
-import type { Birth } from "../protocol/incarnations.ts";
+import type { Incarnation } from "../protocol/incarnations.ts";
 import { birthAt } from "../protocol/incarnations.ts";
 import type { Directory } from "../protocol/messages.ts";
 import type { View } from "../protocol/view.ts";
@@ -14,7 +14,7 @@ import type { View } from "../protocol/view.ts";
 /** One incarnation of a node. */
 export interface Member {
   readonly id: NodeId;
-  readonly birth: Birth;
+  readonly birth: Incarnation;
 }
 
 export interface Members {
@@ -50,20 +50,20 @@ export function nextMembers(
   directory: Directory,
   sizes: ViewSizes,
   sequencers: readonly NodeId[] | undefined,
-  asTheyAre = false,
+  keepsOffline = false,
 ): Members & { readonly changed: boolean } {
   const next = (
     ids: readonly NodeId[],
-    births: readonly Birth[],
+    births: readonly Incarnation[],
     online: readonly Member[],
     size: number,
   ) => {
     const before = ids.map((id, i) => ({ id, birth: births[i]! }));
-    if (asTheyAre) return before;
-    const lives = new Map(online.map(({ id, birth }) => [id, birth]));
-    const stays = before.filter(({ id, birth }) => lives.get(id) === birth);
-    for (const { id } of stays) lives.delete(id);
-    const others = online.filter(({ id }) => lives.has(id));
+    if (keepsOffline) return before;
+    const incarnations = new Map(online.map(({ id, birth }) => [id, birth]));
+    const stays = before.filter(({ id, birth }) => incarnations.get(id) === birth);
+    for (const { id } of stays) incarnations.delete(id);
+    const others = online.filter(({ id }) => incarnations.has(id));
     return [...stays, ...others].slice(0, Math.max(size, 0));
   };
   const online = {
@@ -87,7 +87,11 @@ export function nextMembers(
   return { sequencers: chosen, engines, storages, changed };
 }
 
-function differs(members: readonly Member[], ids: readonly NodeId[], births: readonly Birth[]): boolean {
+function differs(
+  members: readonly Member[],
+  ids: readonly NodeId[],
+  births: readonly Incarnation[],
+): boolean {
   return (
     members.length !== ids.length || members.some(({ id, birth }, i) => ids[i] !== id || births[i] !== birth)
   );

@@ -14,8 +14,8 @@
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import type { NodeId } from "../protocol/identifiers.ts";
-import type { Birth } from "../protocol/incarnations.ts";
-import { withBirth } from "../protocol/incarnations.ts";
+import type { Incarnation } from "../protocol/incarnations.ts";
+import { withIncarnation } from "../protocol/incarnations.ts";
 import type { BokiMessage, Boot, Directory, Role, Topic, ZooKeeperEvent } from "../protocol/messages.ts";
 
 export interface ZooKeeperConfig {
@@ -27,7 +27,7 @@ interface Session {
   readonly id: NodeId;
   readonly topics: readonly Topic[];
   readonly boot: Boot;
-  readonly birth: Birth;
+  readonly birth: Incarnation;
   /** Whether the watch is set. It is not set between a notification and the session's next list request. */
   watching: boolean;
   heardNanos: Nanos;
@@ -70,7 +70,7 @@ const TICK_NANOS: Nanos = 2 * SECOND;
 /** A session timeout is at least two ticks, so the model shortens the tick for shorter timeouts. */
 const TICKS_PER_SESSION_MIN = 2;
 /** If a tick is late by more than this fraction of the session timeout, ZooKeeper itself was paused. */
-const LATE_SHARE = 1 / 8;
+const LATE_FRACTION = 1 / 8;
 
 export const zooKeeper: Machine<ZooKeeperConfig, ZooKeeperState, BokiMessage> = {
   start(config, out) {
@@ -124,7 +124,7 @@ export const zooKeeper: Machine<ZooKeeperConfig, ZooKeeperState, BokiMessage> = 
       case "zkPing":
         // If the session is behind, a notification or response may have been lost. A redundant notification
         // is harmless.
-        if (lacks(state, session, message)) notify(state, from, session, out);
+        if (isBehind(state, session, message)) notify(state, from, session, out);
         return;
       case "zkList": {
         if (!session.watching) state.watchers++;
@@ -153,9 +153,9 @@ export const zooKeeper: Machine<ZooKeeperConfig, ZooKeeperState, BokiMessage> = 
     const everyNanos = tickNanos(state.config);
     // ZooKeeper could not receive pings while it was paused, so it renews all sessions instead of expiring
     // them.
-    const stoodStill = out.now > state.checkDueNanos + sessionTimeoutNanos * LATE_SHARE;
+    const wasPaused = out.now > state.checkDueNanos + sessionTimeoutNanos * LATE_FRACTION;
     for (const [address, session] of state.sessions) {
-      if (stoodStill) session.heardNanos = out.now;
+      if (wasPaused) session.heardNanos = out.now;
       else if (out.now - session.heardNanos >= sessionTimeoutNanos) expire(state, address, session, out);
     }
     state.checkDueNanos = out.now + everyNanos;
@@ -213,12 +213,12 @@ function expire(state: ZooKeeperState, address: Address, session: Session, out: 
   if (session.role !== undefined) changeDirectory(state, session, address, undefined, out);
 }
 
-/** Adds a node to the directory, or removes the node if `incarnation` is undefined. */
+/** Adds a node to the directory, or removes the node if `birth` is undefined. */
 function changeDirectory(
   state: ZooKeeperState,
   { role, id }: Session,
   address: Address,
-  birth: Birth | undefined,
+  birth: Incarnation | undefined,
   out: ZooKeeperEffects,
 ): void {
   const { directory } = state;
@@ -231,7 +231,7 @@ function changeDirectory(
   // Fill the gaps explicitly, because a copy of a sparse array is not equal to the original.
   while (ofRole.length < id) ofRole.push(undefined);
   ofRole[id] = birth === undefined ? undefined : address;
-  const births = withBirth(directory.births, address, birth);
+  const births = withIncarnation(directory.births, address, birth);
   state.directory = { ...addresses, births, version: directory.version + 1 };
   notifyWatching(state, "node", out);
 }
@@ -270,7 +270,7 @@ interface Seen {
   readonly version: number;
 }
 
-function lacks(state: ZooKeeperState, session: Session, { seen, version }: Seen): boolean {
+function isBehind(state: ZooKeeperState, session: Session, { seen, version }: Seen): boolean {
   return lacksDirectory(state, session, version) || hasEvents(state, session, seen);
 }
 

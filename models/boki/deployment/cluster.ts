@@ -49,7 +49,7 @@ import { createLogRouting, ROLE_WORKER } from "./network.ts";
 export const START_UP_NANOS: Nanos = SECOND + 200 * MILLISECOND;
 
 /** A client's timeout for a call with one operation, as a multiple of the operation timeout. */
-const GIVE_UP_TIMEOUTS = 2;
+const CALL_TIMEOUT_FACTOR = 2;
 
 export interface DeploymentConfig {
   readonly seed: number | string;
@@ -235,7 +235,7 @@ function addDeployment(
         gateway: gatewayAddress,
         workload,
         readyNanos: START_UP_NANOS,
-        giveUpNanos: defects.noTimeouts ? undefined : GIVE_UP_TIMEOUTS * boki.operationTimeoutNanos,
+        giveUpNanos: defects.noTimeouts ? undefined : CALL_TIMEOUT_FACTOR * boki.operationTimeoutNanos,
         programs: { once: PROGRAM_ONCE, loop: PROGRAM_LOOP },
       },
       host: host(`client-${workload.name}`),

@@ -216,7 +216,7 @@ function sendNanos(costs: Costs, message: BokiMessage): Nanos {
       return costs.pipeWrite;
     case "opResult":
       return (
-        (1 - KERNEL_SHARE) * costs.pipeWrite +
+        (1 - KERNEL_FRACTION) * costs.pipeWrite +
         costs.kernelWorker +
         costs.perByte * (sizeBytes(message) - PIPE_BYTES)
       );
@@ -240,9 +240,9 @@ const FLUSH_POOL = 2;
  * to parse and dispatch the message. Writes to the engine's pipes also go to a kernel thread, because they
  * may block.
  */
-const KERNEL_SHARE = 2 / 3;
+const KERNEL_FRACTION = 2 / 3;
 /** The kernel thread performs one of the three copies of each byte. */
-const KERNEL_SHARE_OF_BYTES = 1 / 3;
+const KERNEL_FRACTION_OF_BYTES = 1 / 3;
 
 function kernelNanos(costs: Costs, message: BokiMessage): Nanos {
   switch (message.kind) {
@@ -253,14 +253,16 @@ function kernelNanos(costs: Costs, message: BokiMessage): Nanos {
     case "invoke":
     case "callDone":
     case "workerStarted":
-      return KERNEL_SHARE * costs.pipeRead;
+      return KERNEL_FRACTION * costs.pipeRead;
     // The ZooKeeper client library reads these messages without io_uring.
     case "zkEvents":
     case "zkCreated":
     case "zkExpired":
       return 0;
     default:
-      return KERNEL_SHARE * costs.tcpReceive + KERNEL_SHARE_OF_BYTES * costs.perByte * sizeBytes(message);
+      return (
+        KERNEL_FRACTION * costs.tcpReceive + KERNEL_FRACTION_OF_BYTES * costs.perByte * sizeBytes(message)
+      );
   }
 }
 
@@ -276,7 +278,8 @@ function serverCosts(costs: Costs, receive: (message: BokiMessage) => Nanos): Co
       return Math.max(0, receive(message) - readNanos) + (readNanos > 0 ? costs.kernelWorker : 0);
     }),
     writeNanos: () => Math.round(costs.tcpSend),
-    writerNanos: (message) => (message.kind === "opResult" ? Math.round(KERNEL_SHARE * costs.pipeWrite) : 0),
+    writerNanos: (message) =>
+      message.kind === "opResult" ? Math.round(KERNEL_FRACTION * costs.pipeWrite) : 0,
     readNanos: (message) => Math.round(kernelNanos(costs, message)),
   };
 }
@@ -289,14 +292,14 @@ function nodeCosts(costs: Costs, receive: (message: BokiMessage) => Nanos): Cost
     workNanos: (kind, amount) => Math.round((costs[kind as CostName] ?? 0) * amount),
     sizeBytes,
     pool: (message: BokiMessage | undefined, timer: TimerName | undefined) => {
-      if (message !== undefined) return isZooKeepers(message) ? ZOOKEEPER_POOL : 0;
+      if (message !== undefined) return isFromZooKeeper(message) ? ZOOKEEPER_POOL : 0;
       if (timer === PING) return ZOOKEEPER_POOL;
       return timer === FLUSH || timer === COLLECT ? FLUSH_POOL : 0;
     },
   };
 }
 
-function isZooKeepers({ kind }: BokiMessage): boolean {
+function isFromZooKeeper({ kind }: BokiMessage): boolean {
   switch (kind) {
     case "zkNotified":
     case "zkListed":

@@ -1,7 +1,7 @@
 /**
- * Boki's log as a part of another system: ZooKeeper, the controller, sequencers, storage nodes and engines, with
- * the hosts, threads, links and costs that they have in cluster.ts. There is no gateway. The other system supplies
- * the function workers.
+ * Boki's log as a part of another system: ZooKeeper, the controller, sequencers, storage nodes and engines,
+ * with the hosts, threads, links and costs that they have in cluster.ts. There is no gateway. The other
+ * system supplies the function workers.
  */
 
 import type { Address, CostModel, Tagged } from "../../../sim/machine.ts";
@@ -94,7 +94,10 @@ const PIPE_MESSAGES: ReadonlySet<string> = new Set<BokiMessage["kind"]>([
   "opResult",
 ]);
 
-/** Returns a worker's costs: those of Boki's worker library for messages on its pipe, and `others` for the rest. */
+/**
+ * Returns a worker's costs: those of Boki's worker library for messages on its pipe, and `others` for the
+ * rest.
+ */
 export function embeddedWorkerCosts(others: CostModel): CostModel {
   const pipe = workerCosts(COSTS) as CostModel;
   const modelOf = ({ kind }: Tagged): CostModel => (PIPE_MESSAGES.has(kind) ? pipe : others);

@@ -41,7 +41,7 @@ export function readPart(part: string): Part | undefined {
  * Roles that a fault can select only by name. ZooKeeper stands for a fault-tolerant ensemble, and the
  * operator and clients are outside the system.
  */
-const SPARED: ReadonlySet<string> = new Set(["zookeeper", "operator", "client"]);
+const SELECTED_ONLY_BY_NAME: ReadonlySet<string> = new Set(["zookeeper", "operator", "client"]);
 
 /**
  * Returns the processes that a selector matches now. `primary` and `backups` follow the view's order, and
@@ -56,7 +56,9 @@ export function playersOf(
   const { simulation, engines, storages, sequencers } = deployment;
   if (wanted.part === "nodes") return [...sequencers, ...storages, ...engines];
   if (wanted.part === "processes") {
-    return simulation.processes.filter(({ role }) => !SPARED.has(role)).map(({ address }) => address);
+    return simulation.processes
+      .filter(({ role }) => !SELECTED_ONLY_BY_NAME.has(role))
+      .map(({ address }) => address);
   }
   const view = latestView(deployment);
   // The primary of physical log k is the k-th sequencer of the view.

@@ -26,12 +26,12 @@ import {
   orderAppends,
   orderTail,
   type ProducerState,
-  takePending,
+  removePending,
 } from "./producer.ts";
-import { answerPlainly, armRepair, cacheRecord, type EngineEffects, type EngineState } from "./state.ts";
+import { armRepair, cacheRecord, type EngineEffects, type EngineState, replyWithoutRecord } from "./state.ts";
 
 /** The maximum number of records retransmitted per log at one repair tick. */
-const RESENT_MAX = 64;
+const RETRANSMIT_MAX = 64;
 
 export function startAppend(
   state: EngineState,
@@ -44,7 +44,7 @@ export function startAppend(
   if (context === undefined) return;
   const { view } = state;
   if (view === undefined || !state.active) {
-    answerPlainly(worker, client, "discarded", out);
+    replyWithoutRecord(worker, client, "discarded", out);
     return;
   }
   const logspace = logspaceOfLogBook(view, context.logBook);
@@ -84,7 +84,7 @@ function producerOf(state: EngineState, logspace: LogspaceId): ProducerState {
  * Applies a metalog entry and completes the appends that it orders. Each record is cached before its worker
  * gets the result.
  */
-export function doneAppends(state: EngineState, entry: MetalogEntry, out: EngineEffects): void {
+export function applyEntryToProducer(state: EngineState, entry: MetalogEntry, out: EngineEffects): void {
   const producer = state.producers.get(entry.logspace);
   if (producer === undefined) return;
   completeAppends(state, producer, orderAppends(producer, entry, out), out);
@@ -92,7 +92,7 @@ export function doneAppends(state: EngineState, entry: MetalogEntry, out: Engine
   // The entry may be the last one that was missing from a finalized log. If more are missing, the caller
   // fetches them, once per message.
   if (end !== undefined && !complete && applier.metalogPosition >= end.final)
-    endAppends(state, producer, end, out);
+    finalizeProducer(state, producer, end, out);
 }
 
 function completeAppends(
@@ -138,7 +138,7 @@ function completeAppends(
  * Finalizes a producer: completes the appends that the sealed tail orders and discards the rest. If the tail
  * does not reach back far enough, it fetches the missing entries first.
  */
-export function endAppends(
+export function finalizeProducer(
   state: EngineState,
   producer: ProducerState,
   end: FinalLog,
@@ -157,7 +157,11 @@ export function endAppends(
     return;
   }
   if (standing !== "there" && standing !== "reached") {
-    abort(state, `the producer of log ${logspace} is at position ${position}, but the final position is ${end.final}`, out);
+    abort(
+      state,
+      `the producer of log ${logspace} is at position ${position}, but the final position is ${end.final}`,
+      out,
+    );
     return;
   }
   producer.complete = true;
@@ -167,7 +171,7 @@ export function endAppends(
 
 function discardAppends(state: EngineState, producer: ProducerState, out: EngineEffects): void {
   const { logspace } = producer.applier;
-  for (const { worker, client, call, record } of takePending(producer)) {
+  for (const { worker, client, call, record } of removePending(producer)) {
     out.observe?.({
       kind: "appendDone",
       engine: state.config.id,
@@ -179,11 +183,11 @@ function discardAppends(state: EngineState, producer: ProducerState, out: Engine
       progress: 0,
     } satisfies Observation);
     out.count("engine.appendDiscarded");
-    answerPlainly(worker, client, "discarded", out);
+    replyWithoutRecord(worker, client, "discarded", out);
   }
 }
 
-// ---- Catching up ---------------------------------------------------------------------------------------------------
+// ---- Catching up ------------------------------------------------------------------------------------------
 
 /**
  * Retransmits the appends that were already pending at the previous repair tick, and fetches metalog entries,
@@ -195,7 +199,7 @@ export function repairAppends(state: EngineState, producer: ProducerState, out: 
   let resent = 0;
   for (const counter of numbersOf(pending)) {
     // The counters are in ascending order, so the oldest appends come first.
-    if (counter >= lastLook || resent === RESENT_MAX) break;
+    if (counter >= lastLook || resent === RETRANSMIT_MAX) break;
     resent++;
     if (end !== undefined) continue;
     out.count("engine.recordSentAgain");

@@ -22,12 +22,12 @@ import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 import { abort } from "../protocol/view-gate.ts";
 import {
-  answerPlainly,
   type CallContext,
   type EngineConfig,
   type EngineEffects,
   type EngineState,
   type QueuedCall,
+  replyWithoutRecord,
 } from "./state.ts";
 
 type MessageOf<Kind> = Extract<BokiMessage, { kind: Kind }>;
@@ -151,7 +151,7 @@ export function openExternalCall(
   logBook: LogBookId,
   out: EngineEffects,
 ): void {
-  openContext(state, { ...OF_RUNTIME, call, logBook, parent: undefined, progress: 0 }, undefined, out);
+  openContext(state, { ...RUNTIME_CALL, call, logBook, parent: undefined, progress: 0 }, undefined, out);
 }
 
 /**
@@ -170,7 +170,7 @@ export function openNestedCall(
   const { logBook } = context;
   const parent = async ? undefined : parentCall;
   const progress = progressForChild(state, context);
-  openContext(state, { ...OF_RUNTIME, call, logBook, parent, progress }, parentCall, out);
+  openContext(state, { ...RUNTIME_CALL, call, logBook, parent, progress }, parentCall, out);
   return true;
 }
 
@@ -184,7 +184,7 @@ export function closeCall(state: EngineState, call: CallId, out: EngineEffects):
  * Handles a worker's restart: fails the call that it was running. The outcome of that call's operations is
  * unknown.
  */
-export function takeWorkerStarted(state: EngineState, worker: Address, out: EngineEffects): void {
+export function handleWorkerStarted(state: EngineState, worker: Address, out: EngineEffects): void {
   for (const context of state.contexts.values()) {
     if (context.worker !== worker) continue;
     if (state.config.defects.noFailureDetection) return void abortOnWorkerExit(state, context, out);
@@ -201,7 +201,7 @@ export function takeWorkerStarted(state: EngineState, worker: Address, out: Engi
  * Drops all calls after the engine's ZooKeeper session has expired, because the gateway reports them to their
  * clients as lost. Later operations of these calls are answered with `cancelled`.
  */
-export function loseCalls(state: EngineState, out: EngineEffects): void {
+export function dropCalls(state: EngineState, out: EngineEffects): void {
   if (state.config.defects.noFailureDetection) return;
   for (const { call, client, replyTo } of [...state.contexts.values()]) {
     // Calls that a function runtime runs survive the expiry.
@@ -213,16 +213,16 @@ export function loseCalls(state: EngineState, out: EngineEffects): void {
   }
   state.queuedCalls = [];
   state.idleWorkers = [...state.config.workers];
-  greetWorkers(state.config, out);
+  resetWorkers(state.config, out);
 }
 
 /** Tells the workers that the engine has no calls, so that they abandon any that they are running. */
-export function greetWorkers({ workers }: EngineConfig, out: EngineEffects): void {
+export function resetWorkers({ workers }: EngineConfig, out: EngineEffects): void {
   for (const worker of workers) out.send(worker, { kind: "engineStarted" });
 }
 
 /** The context fields that do not apply to a call run by a function runtime. */
-const OF_RUNTIME = { replyTo: undefined, client: undefined, worker: undefined };
+const RUNTIME_CALL = { replyTo: undefined, client: undefined, worker: undefined };
 
 /** The output of a call whose outcome is unknown. */
 const LOST = { error: "lost" };
@@ -242,7 +242,7 @@ export function contextOf(
   if (context !== undefined) return context;
   unknownCall(out);
   if (state.config.defects.unknownCallNotAnswered) return undefined;
-  answerPlainly(worker, client, "cancelled", out);
+  replyWithoutRecord(worker, client, "cancelled", out);
   return undefined;
 }
 

@@ -11,41 +11,47 @@
 import type { Machine } from "../../../sim/machine.ts";
 import { createInFlight } from "../../../sim/structures/in-flight.ts";
 import { lru } from "../../../sim/structures/lru.ts";
-import { endIndex, takeCut, takeIndexData } from "../index/log-index.ts";
+import { addIndexData, applyEntryToIndex, finalizeIndex } from "../index/log-index.ts";
 import type { MetalogEntry } from "../metalog/entry.ts";
 import { type LogspaceId, viewOf, viewOfJoined } from "../protocol/identifiers.ts";
 import type { BokiMessage, FinalLog } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
 import type { View } from "../protocol/view.ts";
-import { abort, beforeAnyView, followZooKeeper, holdsFor, takeHeld } from "../protocol/view-gate.ts";
+import {
+  abort,
+  beforeAnyView,
+  followZooKeeper,
+  holdIfFutureView,
+  releaseHeld,
+} from "../protocol/view-gate.ts";
 import { PING, ping } from "../protocol/zookeeper-session.ts";
-import { doneAppends, endAppends, lacksEntries, startAppend } from "./appends.ts";
+import { applyEntryToProducer, finalizeProducer, lacksEntries, startAppend } from "./appends.ts";
 import { setAux } from "./aux-data.ts";
 import {
+  dropCalls,
   endCall,
-  greetWorkers,
-  loseCalls,
+  handleWorkerStarted,
+  resetWorkers,
   startExternalCall,
   startNestedCall,
-  takeWorkerStarted,
 } from "./dispatch.ts";
 import { fetchEntries } from "./fetch.ts";
-import { expireReads, putBlockedToCurrentView, takeRemoteRead, updateIndex } from "./index-service.ts";
-import { releaseHeldReads, startRead, takeReadResult } from "./reads.ts";
+import { expireReads, handleRemoteRead, moveBlockedToCurrentView, updateIndex } from "./index-service.ts";
+import { handleReadResult, releaseHeldReads, startRead } from "./reads.ts";
 import { repair } from "./repair.ts";
 import {
   type EngineConfig,
   type EngineEffects,
   type EngineState,
   indexOf,
+  participatesIn,
   REPAIR,
-  takesPart,
 } from "./state.ts";
-import { failTrims, startTrim, takeTrimResult } from "./trims.ts";
+import { failTrims, handleTrimResult, startTrim } from "./trims.ts";
 
 export const engine: Machine<EngineConfig, EngineState, BokiMessage> = {
   start(config, out) {
-    greetWorkers(config, out);
+    resetWorkers(config, out);
     return {
       ...beforeAnyView("engine", config, out),
       config,
@@ -76,7 +82,7 @@ export const engine: Machine<EngineConfig, EngineState, BokiMessage> = {
       case "zkEvents":
       case "zkCreated":
       case "zkExpired":
-        if (message.kind === "zkExpired" && message.boot === state.session.boot) loseCalls(state, out);
+        if (message.kind === "zkExpired" && message.boot === state.session.boot) dropCalls(state, out);
         followZooKeeper(
           state,
           message,
@@ -99,7 +105,7 @@ export const engine: Machine<EngineConfig, EngineState, BokiMessage> = {
       case "callDone":
         return endCall(state, from, message, out);
       case "workerStarted":
-        return takeWorkerStarted(state, from, out);
+        return handleWorkerStarted(state, from, out);
 
       case "append":
         return startAppend(state, from, message, out);
@@ -112,37 +118,37 @@ export const engine: Machine<EngineConfig, EngineState, BokiMessage> = {
 
       case "metalogs": {
         const view = viewOf(message.entry.logspace);
-        if (holdsFor(state, view, from, message, mutation)) return;
-        if (view === state.view!.viewId) takeEntry(state, message.entry, out);
+        if (holdIfFutureView(state, view, from, message, mutation)) return;
+        if (view === state.view!.viewId) applyEntry(state, message.entry, out);
         return;
       }
       case "metalogFetched": {
         const { logspace } = message;
         const before = entriesApplied(state, logspace);
-        for (const entry of message.entries) takeEntry(state, entry, out);
+        for (const entry of message.entries) applyEntry(state, entry, out);
         // If the response brought no new entry, the next fetch waits for the repair timer.
-        if (entriesApplied(state, logspace) > before) fetchOn(state, logspace, out);
+        if (entriesApplied(state, logspace) > before) fetchMore(state, logspace, out);
         return;
       }
       case "indexData": {
         const { logspace, positions, records } = message;
         const view = viewOf(logspace);
-        if (holdsFor(state, view, from, message, mutation)) return;
+        if (holdIfFutureView(state, view, from, message, mutation)) return;
         if (mutation === Mutation.pastIndexDataDropped && view < state.view!.viewId) return;
-        return updateIndex(state, logspace, (index) => takeIndexData(index, positions, records, out), out);
+        return updateIndex(state, logspace, (index) => addIndexData(index, positions, records, out), out);
       }
       case "remoteRead": {
         // A query that continues from a newer view may have to return to that view, so both views must be
         // installed.
         const { logspace, progress } = message.query;
         const newest = Math.max(viewOf(logspace), viewOfJoined(progress));
-        if (holdsFor(state, newest, from, message, mutation)) return;
-        return takeRemoteRead(state, message.query, out);
+        if (holdIfFutureView(state, newest, from, message, mutation)) return;
+        return handleRemoteRead(state, message.query, out);
       }
       case "readResult":
-        return takeReadResult(state, message, out);
+        return handleReadResult(state, message, out);
       case "trimResult":
-        return takeTrimResult(state, message, out);
+        return handleTrimResult(state, message, out);
 
       default:
         throw new Error(`an engine received an unexpected message: ${message.kind}`);
@@ -161,16 +167,16 @@ export const engine: Machine<EngineConfig, EngineState, BokiMessage> = {
  * Applies a committed entry to the producer and then to the index, so an append is acknowledged before it is
  * readable.
  */
-function takeEntry(state: EngineState, entry: MetalogEntry, out: EngineEffects): void {
-  doneAppends(state, entry, out);
-  updateIndex(state, entry.logspace, (index) => takeCut(index, entry, out), out);
+function applyEntry(state: EngineState, entry: MetalogEntry, out: EngineEffects): void {
+  applyEntryToProducer(state, entry, out);
+  updateIndex(state, entry.logspace, (index) => applyEntryToIndex(index, entry, out), out);
 }
 
 /**
  * After a fetch response, immediately fetches the next batch if the index or the producer still lacks
  * entries.
  */
-function fetchOn(state: EngineState, logspace: LogspaceId, out: EngineEffects): void {
+function fetchMore(state: EngineState, logspace: LogspaceId, out: EngineEffects): void {
   const producer = state.producers.get(logspace);
   const index = state.indexes.get(logspace);
   if (index !== undefined && !index.complete) {
@@ -188,19 +194,19 @@ function entriesApplied(state: EngineState, logspace: LogspaceId): number {
   return producer + (state.indexes.get(logspace)?.applier.metalogPosition ?? 0);
 }
 
-// ---- Views ---------------------------------------------------------------------------------------------------------
+// ---- Views ------------------------------------------------------------------------------------------------
 
 function installView(state: EngineState, view: View, out: EngineEffects): void {
-  state.active = takesPart(state, view);
+  state.active = participatesIn(state, view);
   for (const [logspace, { complete }] of state.producers) {
     if (complete && viewOf(logspace) < view.viewId - 1) state.producers.delete(logspace);
   }
-  for (const { from, message } of takeHeld(state, view.viewId, out))
+  for (const { from, message } of releaseHeld(state, view.viewId, out))
     engine.receive(state, from, message, out);
   releaseHeldReads(state, out);
   for (const [logspace, index] of state.indexes) {
     if (viewOf(logspace) < view.viewId && index.blocked.length > 0)
-      putBlockedToCurrentView(state, index, out);
+      moveBlockedToCurrentView(state, index, out);
   }
 }
 
@@ -210,27 +216,31 @@ function finalizeView(state: EngineState, view: View, logs: readonly FinalLog[],
   if (state.config.mutation === Mutation.activeAtFinalize) state.active = true;
   for (const log of logs) {
     const producer = state.producers.get(log.logspace);
-    if (producer !== undefined) endAppends(state, producer, log, out);
-    endIndexOf(state, log, out);
+    if (producer !== undefined) finalizeProducer(state, producer, log, out);
+    finalizeLocalIndex(state, log, out);
     if (state.aborted !== undefined) return;
   }
   failTrims(state, view.viewId, out);
 }
 
-function endIndexOf(state: EngineState, log: FinalLog, out: EngineEffects): void {
+function finalizeLocalIndex(state: EngineState, log: FinalLog, out: EngineEffects): void {
   const { logspace } = log;
   if (indexOf(state, logspace) === undefined) return;
   updateIndex(
     state,
     logspace,
     (index) => {
-      const { standing, answers } = endIndex(index, log, out);
+      const { standing, answers } = finalizeIndex(index, log, out);
       const { metalogPosition } = index.applier;
       let canCatchUp = standing === "behind";
       if (state.config.defects.noFetchAtFinalize) canCatchUp = false;
       if (canCatchUp) fetchEntries(state, logspace, metalogPosition, out);
       else if (standing !== "there" && standing !== "reached")
-        abort(state, `the index of log ${logspace} is at position ${metalogPosition}, but the final position is ${log.final}`, out);
+        abort(
+          state,
+          `the index of log ${logspace} is at position ${metalogPosition}, but the final position is ${log.final}`,
+          out,
+        );
       return answers;
     },
     out,

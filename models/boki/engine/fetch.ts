@@ -8,7 +8,7 @@ import type { IndexState } from "../index/state.ts";
 import { type LogspaceId, sequencerOf, viewOf } from "../protocol/identifiers.ts";
 import { backupsOf } from "../protocol/view.ts";
 import { directoryOf } from "../protocol/view-gate.ts";
-import { armRepair, type EngineEffects, type EngineState, takeTurn } from "./state.ts";
+import { armRepair, type EngineEffects, type EngineState, nextRoundRobin } from "./state.ts";
 
 /** The maximum number of metalog entries whose index data is requested at one repair tick. */
 const ENTRIES_MAX = 64;
@@ -29,7 +29,7 @@ export function fetchEntries(
   let node = primary;
   if (view.viewId !== state.view!.viewId || state.phase === "finalized") {
     const holders = [primary, ...backupsOf(view, view.sequencerPositions.get(primary) ?? 0)];
-    node = holders[takeTurn(state, `entries ${logspace}`, holders.length)]!;
+    node = holders[nextRoundRobin(state, `entries ${logspace}`, holders.length)]!;
   }
   const address = directoryOf(state)?.sequencer[node];
   if (address === undefined) return;
@@ -41,7 +41,7 @@ export function fetchEntries(
  * Requests the index data that the oldest unindexed entries lack. Each shard's storage nodes are used
  * round-robin.
  */
-export function fetchRecords(state: EngineState, index: IndexState, out: EngineEffects): void {
+export function fetchIndexData(state: EngineState, index: IndexState, out: EngineEffects): void {
   const { logspace } = index.applier;
   const view = state.views.get(viewOf(logspace))!;
   for (const entry of index.cuts.slice(0, ENTRIES_MAX)) {
@@ -51,7 +51,7 @@ export function fetchRecords(state: EngineState, index: IndexState, out: EngineE
       while (from < end && (from < index.dataPosition || has(index.received, from))) from++;
       if (from === end) return;
       const set = view.storageSets[shard]!;
-      const node = set[takeTurn(state, `records ${view.viewId}.${shard}`, set.length)]!;
+      const node = set[nextRoundRobin(state, `records ${view.viewId}.${shard}`, set.length)]!;
       const address = directoryOf(state)?.storage[node];
       if (address === undefined) return;
       out.count("engine.recordsAskedFor");

@@ -10,7 +10,13 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import { lruGet, lruPeek } from "../../../sim/structures/lru.ts";
-import { type Answer, ask, expireBlocked, nextExpiryNanos, takeBlocked } from "../index/reads.ts";
+import {
+  expireBlocked,
+  nextExpiryNanos,
+  type QueryResult,
+  removeBlocked,
+  submitQuery,
+} from "../index/reads.ts";
 import type { IndexState } from "../index/state.ts";
 import { highOf, join, type LogspaceId, type Seqnum, viewOf, viewOfJoined } from "../protocol/identifiers.ts";
 import type { AuxData, FoundRecord, LogRecord, ReadQuery } from "../protocol/messages.ts";
@@ -26,36 +32,41 @@ import {
   type EngineState,
   indexOf,
   indexSetOf,
-  takeTurn,
+  nextRoundRobin,
 } from "./state.ts";
 
 /** The number of attempts to pick a node. A node whose address is unknown uses up one attempt. */
 const TRIES = 3;
 
 /** Runs a query against a local index and routes the result. */
-export function askIndex(state: EngineState, index: IndexState, query: ReadQuery, out: EngineEffects): void {
+export function queryLocalIndex(
+  state: EngineState,
+  index: IndexState,
+  query: ReadQuery,
+  out: EngineEffects,
+): void {
   const { logspace } = index.applier;
   if (query.initial && viewOfJoined(query.progress) > viewOf(logspace)) {
     const reason = `a read that starts in view ${viewOf(logspace)} has progress from the later view ${viewOfJoined(query.progress)}`;
     abort(state, reason, out);
     return;
   }
-  serve(state, ask(index, query, out), out);
+  serve(state, submitQuery(index, query, out), out);
   if (isBehind(index)) armRepair(state, out);
   if (index.blocked.length === 0) return;
-  if (viewOf(logspace) < state.view!.viewId) putBlockedToCurrentView(state, index, out);
+  if (viewOf(logspace) < state.view!.viewId) moveBlockedToCurrentView(state, index, out);
   else armExpiry(state, index, out);
 }
 
 /** Handles a query that another engine has sent or forwarded. */
-export function takeRemoteRead(state: EngineState, query: ReadQuery, out: EngineEffects): void {
+export function handleRemoteRead(state: EngineState, query: ReadQuery, out: EngineEffects): void {
   const index = indexOf(state, query.logspace);
   if (index === undefined) {
-    passOn(state, query, out);
+    forwardToNextReplica(state, query, out);
     return;
   }
   if (state.config.defects.continuationTakenForInitial) query = { ...query, initial: true };
-  askIndex(state, index, query, out);
+  queryLocalIndex(state, index, query, out);
 }
 
 /**
@@ -63,7 +74,7 @@ export function takeRemoteRead(state: EngineState, query: ReadQuery, out: Engine
  * view. Restarting the read instead would rarely succeed across many views, since it would have to pick a
  * surviving replica in every one of them.
  */
-function passOn(state: EngineState, query: ReadQuery, out: EngineEffects): void {
+function forwardToNextReplica(state: EngineState, query: ReadQuery, out: EngineEffects): void {
   const { logspace, origin, op, passedOn } = query;
   const indexSet = indexSetOf(state.views.get(viewOf(logspace))!, logspace);
   const self = indexSet.indexOf(state.config.id);
@@ -85,7 +96,7 @@ function passOn(state: EngineState, query: ReadQuery, out: EngineEffects): void 
 export function updateIndex(
   state: EngineState,
   logspace: LogspaceId,
-  update: (index: IndexState) => Answer[],
+  update: (index: IndexState) => QueryResult[],
   out: EngineEffects,
 ): void {
   const index = indexOf(state, logspace);
@@ -116,15 +127,16 @@ export function isBehind({ complete, end, applier, cuts, received, waiting }: In
  * Routes each result of an index: continues the query in another view, or replies with the record or with
  * `empty`.
  */
-export function serve(state: EngineState, answers: readonly Answer[], out: EngineEffects): void {
+export function serve(state: EngineState, answers: readonly QueryResult[], out: EngineEffects): void {
   for (const answer of answers) {
-    if (answer.goesOn === undefined) respond(state, answer, out);
-    else goOn(state, answer, out);
-    if (state.config.mutation === Mutation.foundAndEmptyBoth && answer.goesOn) respond(state, answer, out);
+    if (answer.continuesIn === undefined) respond(state, answer, out);
+    else continueQuery(state, answer, out);
+    if (state.config.mutation === Mutation.foundAndEmptyBoth && answer.continuesIn)
+      respond(state, answer, out);
   }
 }
 
-function respond(state: EngineState, { query, found, progress }: Answer, out: EngineEffects): void {
+function respond(state: EngineState, { query, found, progress }: QueryResult, out: EngineEffects): void {
   if (found === undefined) deliver(state, query.origin, withoutRecord(query.op, "empty", 0, progress), out);
   else fetchRecord(state, query, found, progress, out);
 }
@@ -158,7 +170,7 @@ function storageOf(state: EngineState, { seqnum, engine }: FoundRecord): Address
   const set = view.storageSets[shard]!;
   const name = join(view.viewId, shard);
   for (let attempt = 0; attempt < TRIES; attempt++) {
-    const address = directoryOf(state)?.storage[set[takeTurn(state, name, set.length)]!];
+    const address = directoryOf(state)?.storage[set[nextRoundRobin(state, name, set.length)]!];
     if (address !== undefined) return address;
   }
   return undefined;
@@ -169,7 +181,7 @@ export function remoteIndex(state: EngineState, logspace: LogspaceId): Address |
   const view = state.views.get(viewOf(logspace))!;
   const indexSet = indexSetOf(view, logspace);
   for (let attempt = 0; attempt < TRIES && indexSet.length > 0; attempt++) {
-    const node = indexSet[takeTurn(state, `index ${logspace}`, indexSet.length)]!;
+    const node = indexSet[nextRoundRobin(state, `index ${logspace}`, indexSet.length)]!;
     if (node === state.config.id) continue;
     const address = directoryOf(state)?.engine[node];
     if (address !== undefined) return address;
@@ -186,9 +198,9 @@ function auxThatFits(state: EngineState, seqnum: Seqnum, record: LogRecord): Aux
 
 // ---- Reads across views -----------------------------------------------------------------------------------
 
-function goOn(
+function continueQuery(
   state: EngineState,
-  { query, found, progress, goesOn, bound }: Answer,
+  { query, found, progress, continuesIn: goesOn, bound }: QueryResult,
   out: EngineEffects,
 ): void {
   const { config } = state;
@@ -197,7 +209,7 @@ function goOn(
     // started.
     const logspace = highOf(progress);
     const seqnum = Math.max(query.seqnum, join(logspace, 0));
-    put(
+    sendQuery(
       state,
       { ...query, logspace, seqnum, progress, initial: true, foundBefore: undefined, bound, passedOn: 0 },
       out,
@@ -209,15 +221,15 @@ function goOn(
   const next = { ...query, logspace, progress, initial: false, foundBefore: found, bound, passedOn: 0 };
   if (config.mutation === Mutation.continuationIsInitial) next.initial = true;
   if (config.defects.olderBlockingReadDoesNotBlock && next.direction === "nextBlock") next.direction = "next";
-  put(state, next, out);
+  sendQuery(state, next, out);
 }
 
 /** Sends a query to the local index of its log, or to a remote one if there is none. */
-function put(state: EngineState, query: ReadQuery, out: EngineEffects): void {
+function sendQuery(state: EngineState, query: ReadQuery, out: EngineEffects): void {
   const index = indexOf(state, query.logspace);
   if (index !== undefined) {
     out.work("indexSearch", 1);
-    askIndex(state, index, query, out);
+    queryLocalIndex(state, index, query, out);
     return;
   }
   const target = remoteIndex(state, query.logspace);
@@ -230,13 +242,13 @@ function put(state: EngineState, query: ReadQuery, out: EngineEffects): void {
  * Moves the blocked reads of an older view's index to the current view, the only one in which a match can
  * still appear.
  */
-export function putBlockedToCurrentView(state: EngineState, index: IndexState, out: EngineEffects): void {
+export function moveBlockedToCurrentView(state: EngineState, index: IndexState, out: EngineEffects): void {
   if (state.config.defects.blockedReadForgotten) return;
   const view = state.view!;
-  for (const query of takeBlocked(index)) {
+  for (const query of removeBlocked(index)) {
     out.count("index.blockedReadMoved");
     const logspace = logspaceOfLogBook(view, query.logBook);
-    put(state, { ...query, logspace, initial: true, foundBefore: undefined, passedOn: 0 }, out);
+    sendQuery(state, { ...query, logspace, initial: true, foundBefore: undefined, passedOn: 0 }, out);
   }
 }
 

@@ -10,7 +10,7 @@ import { createInFlight, type InFlight, remove, removeAll } from "../../../sim/s
 import {
   type ApplierState,
   createApplier,
-  type FinalStanding,
+  type FinalizeStatus,
   finish,
   firstPosition,
   provide,
@@ -110,7 +110,7 @@ export function orderTail(
   state: ProducerState,
   end: FinalLog,
   out: Effects<BokiMessage>,
-): { readonly standing: FinalStanding; readonly ordered: readonly OrderedAppend[] } {
+): { readonly standing: FinalizeStatus; readonly ordered: readonly OrderedAppend[] } {
   const ordered: OrderedAppend[] = [];
   state.end = end;
   const standing = finish(state.applier, end, (applied) => placeAppends(state, applied, ordered, out));
@@ -149,6 +149,6 @@ function placeAppends(
 }
 
 /** Removes and returns the appends that were not ordered. */
-export function takePending(state: ProducerState): PendingAppend[] {
+export function removePending(state: ProducerState): PendingAppend[] {
   return removeAll(state.pending);
 }

@@ -14,14 +14,14 @@ import type { BokiMessage, ReadQuery } from "../protocol/messages.ts";
 import type { Observation } from "../protocol/observations.ts";
 import { logspaceOfLogBook } from "../protocol/view.ts";
 import { contextOf } from "./dispatch.ts";
-import { askIndex, remoteIndex } from "./index-service.ts";
+import { queryLocalIndex, remoteIndex } from "./index-service.ts";
 import { finishRead, type ReadResult, withoutRecord } from "./read-results.ts";
 import { armRepair, type EngineEffects, type EngineState, indexOf, type ReadOperation } from "./state.ts";
 
 /** The resolution of the random choice for `remoteIndexShare`, since `choose` returns integers. */
-const SHARE_STEPS = 1_000_000;
+const FRACTION_STEPS = 1_000_000;
 /** The number of immediate retries after a `notHere` result. Further retries wait for the retry timeout. */
-const TURNED_AWAY_MAX = 3;
+const IMMEDIATE_RETRIES_MAX = 3;
 
 export function startRead(
   state: EngineState,
@@ -59,7 +59,7 @@ export function startRead(
     seqnum,
     progress,
   } satisfies Observation);
-  putRead(state, op, out);
+  sendRead(state, op, out);
   if (!state.repairArmed && has(state.reads, op)) armRepair(state, out);
 }
 
@@ -67,7 +67,7 @@ export function startRead(
  * Sends a registered read to an index. If the caller has seen a view that this engine has not installed, the
  * read is held until then.
  */
-export function putRead(state: EngineState, op: number, out: EngineEffects): void {
+export function sendRead(state: EngineState, op: number, out: EngineEffects): void {
   const read = find(state.reads, op)!;
   const { direction, logBook, tag, seqnum, progress } = read;
   const { view, config } = state;
@@ -94,7 +94,7 @@ export function putRead(state: EngineState, op: number, out: EngineEffects): voi
   const index = indexOf(state, logspace);
   if (index !== undefined && !isForcedRemote(state, out)) {
     out.count("readIndex.local");
-    askIndex(state, index, query, out);
+    queryLocalIndex(state, index, query, out);
     return;
   }
   out.count("readIndex.remote");
@@ -105,7 +105,7 @@ export function putRead(state: EngineState, op: number, out: EngineEffects): voi
 
 function isForcedRemote(state: EngineState, out: EngineEffects): boolean {
   const { remoteIndexShare } = state.config;
-  return remoteIndexShare > 0 && out.choose(SHARE_STEPS) < remoteIndexShare * SHARE_STEPS;
+  return remoteIndexShare > 0 && out.choose(FRACTION_STEPS) < remoteIndexShare * FRACTION_STEPS;
 }
 
 /** Sends the held reads whose view is now installed. */
@@ -121,26 +121,26 @@ export function releaseHeldReads(state: EngineState, out: EngineEffects): void {
       continue;
     }
     if (state.config.defects.heldReadRegisteredTwice) registerAgain(state, op, out);
-    putRead(state, op, out);
+    sendRead(state, op, out);
   }
 }
 
 /** Handles a read result from another node. After `notHere`, the read is retried on the next node. */
-export function takeReadResult(state: EngineState, result: ReadResult, out: EngineEffects): void {
+export function handleReadResult(state: EngineState, result: ReadResult, out: EngineEffects): void {
   const read = find(state.reads, result.op);
-  const asksOn =
+  const shouldRetry =
     result.outcome === "notHere" &&
     read !== undefined &&
-    read.turnedAway < TURNED_AWAY_MAX &&
+    read.turnedAway < IMMEDIATE_RETRIES_MAX &&
     !state.heldReads.includes(result.op);
   if (state.config.defects.noRetransmission) return void finishRead(state, result, out);
-  if (!asksOn) {
+  if (!shouldRetry) {
     finishRead(state, result, out);
     return;
   }
   read.turnedAway++;
   out.count("engine.readTurnedAway");
-  putRead(state, result.op, out);
+  sendRead(state, result.op, out);
 }
 
 /** Retries or times out the overdue reads. Returns whether any read is still open. */
@@ -154,17 +154,17 @@ export function repairReads(state: EngineState, out: EngineEffects): boolean {
     if (timedOut) {
       // The worker has already timed out.
       finishRead(state, { ...withoutRecord(op, "empty"), outcome: "timedOut" }, out);
-    } else if (out.now - read.askedNanos >= patienceNanos(state, read) && !heldReads.includes(op)) {
+    } else if (out.now - read.askedNanos >= retryTimeoutNanos(state, read) && !heldReads.includes(op)) {
       out.count("engine.readAskedAgain");
       read.turnedAway = 0;
-      putRead(state, op, out);
+      sendRead(state, op, out);
     }
   }
   return state.reads.count > 0;
 }
 
 /** Returns the time after which a read is retried. For a blocking read, this includes the blocking limit. */
-function patienceNanos({ config }: EngineState, { direction }: ReadOperation): number {
+function retryTimeoutNanos({ config }: EngineState, { direction }: ReadOperation): number {
   const { readRetryNanos, blockingReadLimitNanos } = config;
   return direction === "nextBlock" ? readRetryNanos + blockingReadLimitNanos : readRetryNanos;
 }

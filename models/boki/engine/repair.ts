@@ -6,7 +6,7 @@
 
 import type { IndexState } from "../index/state.ts";
 import { repairAppends } from "./appends.ts";
-import { fetchEntries, fetchRecords } from "./fetch.ts";
+import { fetchEntries, fetchIndexData } from "./fetch.ts";
 import { isBehind } from "./index-service.ts";
 import { repairReads } from "./reads.ts";
 import { armRepair, type EngineEffects, type EngineState } from "./state.ts";
@@ -36,7 +36,7 @@ function repairIndex(state: EngineState, index: IndexState, out: EngineEffects):
   const { lastLook, applier, indexedMetalog, cuts } = index;
   const { metalogPosition, logspace } = applier;
   if (lastLook.indexedMetalog === indexedMetalog) {
-    if (cuts.length > 0) fetchRecords(state, index, out);
+    if (cuts.length > 0) fetchIndexData(state, index, out);
     if (lastLook.metalogPosition === metalogPosition) fetchEntries(state, logspace, metalogPosition, out);
   }
   index.lastLook = { metalogPosition, indexedMetalog };

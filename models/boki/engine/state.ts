@@ -149,13 +149,13 @@ export function indexOf(state: EngineState, logspace: LogspaceId): IndexState | 
   const { id, mutation, defects, sharedLists } = state.config;
   const view = state.views.get(viewOf(logspace));
   if (view === undefined || !indexSetOf(view, logspace).includes(id)) return undefined;
-  if (!takesPart(state, view)) return undefined;
+  if (!participatesIn(state, view)) return undefined;
   state.indexes.set(logspace, createIndex(logspace, id, sharedLists, mutation, defects));
   return state.indexes.get(logspace);
 }
 
 /** Whether this incarnation of the engine is a member of the view. The release ignores incarnations. */
-export function takesPart(state: EngineState, view: View): boolean {
+export function participatesIn(state: EngineState, view: View): boolean {
   const { id, defects } = state.config;
   let isMember = belongsTo(state, "engines", view);
   if (defects.noFailureDetection) isMember = view.enginePositions.has(id);
@@ -169,7 +169,7 @@ export function indexSetOf(view: View, logspace: LogspaceId): readonly NodeId[] 
 }
 
 /** Returns the next value in [0, count) of the round-robin sequence `name`. */
-export function takeTurn(state: EngineState, name: string | number, count: number): number {
+export function nextRoundRobin(state: EngineState, name: string | number, count: number): number {
   const turn = state.turns.get(name) ?? 0;
   state.turns.set(name, (turn + 1) % count);
   return turn % count;
@@ -202,7 +202,7 @@ export function armRepair(state: EngineState, out: EngineEffects): void {
 }
 
 /** Sends a worker a result without a record. */
-export function answerPlainly(
+export function replyWithoutRecord(
   worker: Address,
   client: number,
   outcome: OperationOutcome,

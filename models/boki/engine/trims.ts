@@ -11,10 +11,10 @@ import { logspaceOfLogBook } from "../protocol/view.ts";
 import { abort, directoryOf } from "../protocol/view-gate.ts";
 import { contextOf, raiseProgress } from "./dispatch.ts";
 import {
-  answerPlainly,
   armRepair,
   type EngineEffects,
   type EngineState,
+  replyWithoutRecord,
   type TrimOperation,
 } from "./state.ts";
 
@@ -33,7 +33,7 @@ export function startTrim(
   // The release has no trims. The later design, to which `liteIgnoresTrim` belongs, has them.
   if (defects.trimEndsProcess && !defects.liteIgnoresTrim) return void abortOnTrim(state, call, out);
   if (state.view === undefined || !state.active) {
-    answerPlainly(worker, client, "trimFailed", out);
+    replyWithoutRecord(worker, client, "trimFailed", out);
     return;
   }
   const { logBook } = context;
@@ -51,7 +51,7 @@ function request(state: EngineState, { logspace, trim }: TrimOperation, out: Eng
   if (address !== undefined) out.send(address, { kind: "trimRequest", logspace, trim });
 }
 
-export function takeTrimResult(
+export function handleTrimResult(
   state: EngineState,
   { op, done, progress }: MessageOf<"trimResult">,
   out: EngineEffects,
@@ -63,7 +63,7 @@ export function takeTrimResult(
   }
   state.trims.delete(op);
   const { worker, client, call } = operation;
-  answerPlainly(worker, client, done ? "ok" : "trimFailed", out, done ? progress : 0);
+  replyWithoutRecord(worker, client, done ? "ok" : "trimFailed", out, done ? progress : 0);
   if (done) raiseProgress(state, call, progress);
 }
 
@@ -72,7 +72,7 @@ export function failTrims(state: EngineState, view: ViewId, out: EngineEffects):
   for (const [op, { logspace, worker, client }] of [...state.trims]) {
     if (viewOf(logspace) > view) continue;
     state.trims.delete(op);
-    answerPlainly(worker, client, "trimFailed", out);
+    replyWithoutRecord(worker, client, "trimFailed", out);
   }
 }
 

@@ -27,7 +27,8 @@ export const caller: Machine<CallerConfig, CallerState, BokiMessage> = {
   },
 
   receive(state, _from, message) {
-    if (message.kind !== "reply") throw new Error(`the fuzz client received an unexpected message: ${message.kind}`);
+    if (message.kind !== "reply")
+      throw new Error(`the fuzz client received an unexpected message: ${message.kind}`);
     state.open.delete(message.request);
   },
 

@@ -16,10 +16,10 @@ import { createInvariants } from "../invariants/invariants.ts";
 import { CLUSTER_DEFAULTS } from "../protocol/config.ts";
 import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
-import { BODY, body } from "./body.ts";
 import { type CallerState, caller } from "./caller.ts";
 import { CASE_BOKI, CASE_CLUSTER, CASE_NETWORK, type CaseCluster, type LogCase } from "./case.ts";
 import { createMarks } from "./marks.ts";
+import { BODY, body } from "./program.ts";
 
 /**
  * An injected bug can cause a livelock, so the number of events is limited. A typical run has about 5,000.
@@ -31,7 +31,7 @@ const EVENTS_MAX = 200_000;
  */
 const EVENTS_WITH_COSTS_MAX = 600_000;
 /** The interval between checks of whether all operations have finished. */
-const LOOK_NANOS: Nanos = 2 * MILLISECOND;
+const POLL_NANOS: Nanos = 2 * MILLISECOND;
 /** The run continues for this long after the last reply, so that messages in flight reach every node. */
 const QUIET_NANOS: Nanos = 10 * MILLISECOND;
 /** In a run without faults or view changes, a blocking read must return within this time after a match. */
@@ -82,7 +82,7 @@ export function deploy(subject: LogCase, { wholeNanos, history, fail }: RunOfCas
     logBook,
     input: { program: BODY, args: { operations, known: [] } },
   }));
-  const asking = simulation.addProcess({
+  const client = simulation.addProcess({
     name: "caller",
     role: "client",
     machine: caller,
@@ -92,9 +92,9 @@ export function deploy(subject: LogCase, { wholeNanos, history, fail }: RunOfCas
     simulation,
     invariants,
     settleNanos,
-    lookNanos: LOOK_NANOS,
+    lookNanos: POLL_NANOS,
     resolve: (part) => playersOf(part, deployment),
-    hasSettled: () => (simulation.stateOf(asking) as CallerState).open.size === 0 && !isAwaited(simulation),
+    hasSettled: () => (simulation.stateOf(client) as CallerState).open.size === 0 && !isAwaited(simulation),
     lastNanos: (settledNanos) => settledNanos + QUIET_NANOS,
     marks(periods) {
       marks.finish(simulation.recorder.counts(), periods);

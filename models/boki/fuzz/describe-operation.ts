@@ -5,7 +5,7 @@ import type { LogResult } from "../client/log-api.ts";
 import { formatSeqnum, SEQNUM_MAX, type Seqnum, TAG_ALL, type Tag } from "../protocol/identifiers.ts";
 
 /** The fields that a worker records for an invocation. */
-interface Asked {
+interface Invocation {
   readonly logBook?: number;
   readonly tag?: Tag;
   readonly tags?: readonly Tag[];
@@ -16,14 +16,14 @@ interface Asked {
  * Describes an operation and its result. Returns undefined for an external call, since the timeline shows its
  * operations instead.
  */
-export function told({ name, value }: HistoryEvent, ended: HistoryEvent | undefined) {
-  const asked = value as Asked | undefined;
-  return asked?.logBook === undefined
+export function describeForTimeline({ name, value }: HistoryEvent, ended: HistoryEvent | undefined) {
+  const invocation = value as Invocation | undefined;
+  return invocation?.logBook === undefined
     ? undefined
-    : { what: describeAsked(name, asked), result: describeEnding(name, ended) };
+    : { what: describeInvocation(name, invocation), result: describeResult(name, ended) };
 }
 
-function describeAsked(name: string, { logBook, tag, tags, seqnum }: Asked): string {
+function describeInvocation(name: string, { logBook, tag, tags, seqnum }: Invocation): string {
   const where = ` in LogBook ${logBook}`;
   if (tags !== undefined) return `${name} [${tags.join(", ")}]${where}`;
   const place = seqnum === undefined || name === "checkTail" ? "" : ` from ${describePlace(seqnum)}`;
@@ -35,7 +35,7 @@ function describePlace(seqnum: Seqnum): string {
   return seqnum === SEQNUM_MAX ? "the end" : formatSeqnum(seqnum);
 }
 
-function describeEnding(name: string, ending: HistoryEvent | undefined): string {
+function describeResult(name: string, ending: HistoryEvent | undefined): string {
   if (ending === undefined) return "did not finish";
   if (ending.type === "unknown") return "outcome unknown";
   // The output of a nested call has no `outcome`.

@@ -94,7 +94,7 @@ function victimsOf({ faults, settings, staysDown }: LogCase): Victims {
     for (const name of namesOf(fault.of) ?? [""]) {
       // Only storage nodes have a journal, and it helps only if the node restarts.
       const remembers = journal && name.startsWith("storage-") && !staysDown.includes(name);
-      if (!losesMemory(fault, remembers)) continue;
+      if (!losesState(fault, remembers)) continue;
       if (name.startsWith("sequencer-")) sequencers.add(name);
       else if (name.startsWith("storage-")) storages.add(name);
       else if (name.startsWith("engine-")) engines.add(name);
@@ -111,7 +111,7 @@ function namesOf({ names, role, part }: Selector): readonly string[] | undefined
   return names !== undefined && role === undefined && part === undefined ? names : undefined;
 }
 
-function losesMemory(fault: Fault, journal: boolean): boolean {
+function losesState(fault: Fault, journal: boolean): boolean {
   switch (fault.kind) {
     case "crash":
       return !(journal && fault.disk !== "lost");

@@ -14,10 +14,10 @@ import {
   type Place,
 } from "./case.ts";
 import { deploy } from "./deploy.ts";
-import { told } from "./describe-operation.ts";
-import { drawParts } from "./draw.ts";
+import { describeForTimeline } from "./describe-operation.ts";
 import { isWithinBudget } from "./fault-budget.ts";
-import { fromScenario } from "./given.ts";
+import { fromScenario } from "./from-scenario.ts";
+import { drawParts } from "./generate.ts";
 import { MARKS } from "./marks.ts";
 import { drawLost, risksOf } from "./risks.ts";
 
@@ -42,12 +42,13 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
   }),
 
   validate(subject) {
-    const { settings } = mended(subject);
+    const { settings } = normalize(subject);
     return JSON.stringify(settings) === JSON.stringify(subject.settings)
       ? undefined
       : {
           path: ["population"],
-          message: "each role needs at least as many nodes as it has replicas; add nodes or lower the replica count",
+          message:
+            "each role needs at least as many nodes as it has replicas; add nodes or lower the replica count",
         };
   },
 
@@ -61,7 +62,7 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
   // result.
   clearLoss: new Set(["L1", "L2", "D1", "S2", "abort"]),
   deploy,
-  describe: told,
+  describe: describeForTimeline,
   ordersIn: ({ reconfigurations }) =>
     reconfigurations.map(({ atNanos }) => ({
       fromNanos: atNanos,
@@ -76,7 +77,7 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
   ),
   lists: ["reconfigurations", "requests"],
   namesIn,
-  mended,
+  mended: normalize,
   simpler: {
     logBook: () => [1],
     tags: (tags: readonly number[]) => [[], tags.slice(1)],
@@ -94,7 +95,7 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
  * Makes a case valid: caps replica counts at the node counts, and disables forced remote reads if there is
  * only one index replica.
  */
-function mended(subject: LogCase): LogCase {
+function normalize(subject: LogCase): LogCase {
   const cluster = { ...CASE_CLUSTER, ...subject.population };
   const boki = { ...CASE_BOKI, ...subject.settings };
   const settings: Record<string, unknown> = { ...subject.settings };

@@ -241,10 +241,10 @@ export function createMarks(cluster: CaseCluster): Marks {
       for (const { fault, struck } of faults) {
         if (fault.kind === "partition") mark("partitioned");
         if (fault.kind !== "crash") continue;
-        const strikes = (role: string): boolean => struck.some((name) => name.startsWith(`${role}-`));
-        if (strikes("sequencer")) mark("crashedSequencer");
-        if (strikes("storage")) mark("crashedStorage");
-        if (strikes("engine")) mark("crashedEngine");
+        const hits = (role: string): boolean => struck.some((name) => name.startsWith(`${role}-`));
+        if (hits("sequencer")) mark("crashedSequencer");
+        if (hits("storage")) mark("crashedStorage");
+        if (hits("engine")) mark("crashedEngine");
       }
     },
   };

@@ -11,15 +11,15 @@ import { CASE_BOKI, CASE_CLUSTER, type LogCase } from "./case.ts";
 import { budgetOf, leavesEnough } from "./fault-budget.ts";
 
 /** The fraction of cases in which one node more per role than the budget allows may lose its state. */
-const BEYOND = 0.1;
+const OVER_BUDGET_PROBABILITY = 0.1;
 /** The probability that a crashed node never restarts. */
-const LOST = 0.3;
+const STAYS_DOWN_PROBABILITY = 0.3;
 
 /**
  * All engines, storage nodes and sequencers. The gateway is excluded because the fuzzer tests the log, and
  * Boki does not guarantee that function calls are delivered.
  */
-const EVERYONE: Selector = { part: "nodes" };
+const ALL_NODES: Selector = { part: "nodes" };
 const ZOOKEEPER: Selector = { names: ["zookeeper"] };
 
 export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, Risk>> {
@@ -35,14 +35,14 @@ export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, R
 
   // Some cases exceed the budget, to check that the log then fails visibly instead of returning wrong
   // results.
-  const beyond = draw.chance(BEYOND) ? 1 : 0;
+  const beyond = draw.chance(OVER_BUDGET_PROBABILITY) ? 1 : 0;
   const budget = budgetOf(subject);
   /** The storage nodes whose disks may corrupt or lose writes. */
-  const spoilt = draw.some(storages, budget.storages + beyond);
-  const mortalSequencers = draw.some(sequencers, budget.sequencers + beyond);
+  const unreliableDisks = draw.some(storages, budget.storages + beyond);
+  const crashableSequencers = draw.some(sequencers, budget.sequencers + beyond);
   // With the journal, a crash loses no reported record, so any storage node may crash.
-  const mortalStorages = journal ? storages : spoilt;
-  const mortalEngines = draw.some(engines, budget.engines + beyond);
+  const crashableStorages = journal ? storages : unreliableDisks;
+  const crashableEngines = draw.some(engines, budget.engines + beyond);
 
   const crash = (names: readonly string[], how: (of: Selector) => object): Fault | undefined => {
     if (names.length === 0) return undefined;
@@ -52,7 +52,7 @@ export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, R
   const disk = (names: readonly string[], rule: () => DiskRule): Fault | undefined =>
     names.length === 0 ? undefined : { kind: "disk", of: one(draw, names), rule: rule() };
   const share = (): number => draw.pick([0.1, 0.5, 1]);
-  const others = (): Selector => (draw.chance(0.5) ? EVERYONE : several(draw, nodes));
+  const others = (): Selector => (draw.chance(0.5) ? ALL_NODES : several(draw, nodes));
   const { loss, duplication, delay, reordering, corruption, slowLine } = linkRisks(draw, () => {
     const to = others();
     return { of: several(draw, nodes), to };
@@ -61,18 +61,18 @@ export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, R
   const costed = (weight: number): number => (subject.costs ? weight : 0);
 
   return {
-    crashSequencer: { weight: 3, fault: () => crash(mortalSequencers, () => ({ wholeHost: true })) },
+    crashSequencer: { weight: 3, fault: () => crash(crashableSequencers, () => ({ wholeHost: true })) },
     crashStorage: {
       weight: 3,
       fault: () =>
-        crash(mortalStorages, (of) => {
-          const mayLoseDisk = !journal || of.names!.every((struck) => spoilt.includes(struck));
+        crash(crashableStorages, (of) => {
+          const mayLoseDisk = !journal || of.names!.every((struck) => unreliableDisks.includes(struck));
           const disk = mayLoseDisk ? draw.pick(["kept", "kept", "lost"] as const) : "kept";
           return { wholeHost: draw.chance(0.7), disk };
         }),
     },
     // The engine's workers either crash with the host, or keep running calls that the engine has forgotten.
-    crashEngine: { weight: 2, fault: () => crash(mortalEngines, () => ({ wholeHost: draw.chance(0.7) })) },
+    crashEngine: { weight: 2, fault: () => crash(crashableEngines, () => ({ wholeHost: draw.chance(0.7) })) },
     crashController: { weight: 1, fault: () => ({ kind: "crash", of: { names: ["controller"] } }) },
     pauseNode: { weight: 2, fault: () => ({ kind: "pause", of: several(draw, watched) }) },
     pauseZooKeeper: { weight: 1, fault: () => ({ kind: "pause", of: ZOOKEEPER }) },
@@ -81,8 +81,8 @@ export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, R
       fault() {
         const shape = draw.pick(["symmetric", "oneWay", "partial", "ring"] as const);
         return shape === "ring"
-          ? { kind: "partition", shape, of: EVERYONE }
-          : { kind: "partition", shape, of: several(draw, nodes), from: EVERYONE };
+          ? { kind: "partition", shape, of: ALL_NODES }
+          : { kind: "partition", shape, of: several(draw, nodes), from: ALL_NODES };
       },
     },
     partitionFromZooKeeper: {
@@ -122,16 +122,16 @@ export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, R
       fault: () => disk(storages, () => (draw.chance(0.5) ? { full: true } : { writeErrorShare: share() })),
     },
     failedReads: { weight: 1, fault: () => disk(storages, () => ({ readErrorShare: share() })) },
-    corruptedWrites: { weight: 2, fault: () => disk(spoilt, () => ({ corruptShare: share() })) },
+    corruptedWrites: { weight: 2, fault: () => disk(unreliableDisks, () => ({ corruptShare: share() })) },
     forgottenWrites: {
       weight: 1,
       losesPower: true,
-      fault: () => disk(spoilt, () => ({ unsyncedLossShare: share() })),
+      fault: () => disk(unreliableDisks, () => ({ unsyncedLossShare: share() })),
     },
     tornWrites: {
       weight: 1,
       losesPower: true,
-      fault: () => disk(mortalStorages, () => ({ tornShare: share() })),
+      fault: () => disk(crashableStorages, () => ({ tornShare: share() })),
     },
     clock: {
       weight: 1,
@@ -160,7 +160,12 @@ export function drawLost(draw: Draw, subject: LogCase, { timed, repeated }: Faul
   const staysDown: string[] = [];
   for (const { fault } of timed) {
     const name = fault.kind === "crash" ? fault.of.names?.[0] : undefined;
-    if (name === undefined || name === "controller" || staysDown.includes(name) || !draw.chance(LOST))
+    if (
+      name === undefined ||
+      name === "controller" ||
+      staysDown.includes(name) ||
+      !draw.chance(STAYS_DOWN_PROBABILITY)
+    )
       continue;
     // A journalled storage node is exempt from the crash budget only because it restarts.
     if (subject.settings.journal === true && name.startsWith("storage-")) continue;

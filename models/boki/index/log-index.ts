@@ -15,14 +15,14 @@ import type { Effects } from "../../../sim/machine.ts";
 import { get, growMap, set } from "../../../sim/structures/grow-map.ts";
 import { add, has, remove } from "../../../sim/structures/in-flight.ts";
 import { append } from "../../../sim/structures/int-list.ts";
-import { type FinalStanding, finish, provide } from "../metalog/applier.ts";
+import { type FinalizeStatus, finish, provide } from "../metalog/applier.ts";
 import type { MetalogEntry } from "../metalog/entry.ts";
 import { highOf, join, type LogBookId, TAG_ALL } from "../protocol/identifiers.ts";
 import type { BokiMessage, FinalLog, LogRecord } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 import {
-  type Answer,
+  type QueryResult,
   releaseBlocked,
   releaseContinuations,
   releaseEverything,
@@ -35,12 +35,12 @@ import { applyTrim } from "./trims.ts";
  * Adds index data from a storage node, ignoring duplicates from the other replicas. Returns the reads that
  * can now be answered.
  */
-export function takeIndexData(
+export function addIndexData(
   state: IndexState,
   positions: readonly number[],
   records: readonly LogRecord[],
   out: Effects<BokiMessage>,
-): Answer[] {
+): QueryResult[] {
   const { mutation } = state.applier;
   for (let i = 0; i < positions.length; i++) {
     const position = positions[i]!;
@@ -55,7 +55,11 @@ export function takeIndexData(
 }
 
 /** Applies a metalog entry. Returns the reads that can now be answered. */
-export function takeCut(state: IndexState, entry: MetalogEntry, out: Effects<BokiMessage>): Answer[] {
+export function applyEntryToIndex(
+  state: IndexState,
+  entry: MetalogEntry,
+  out: Effects<BokiMessage>,
+): QueryResult[] {
   provide(state.applier, entry, (applied) => queueEntry(state, applied, out));
   return advance(state, out);
 }
@@ -64,16 +68,16 @@ export function takeCut(state: IndexState, entry: MetalogEntry, out: Effects<Bok
  * Applies the sealed tail. Returns whether the index reached the final position, and the reads that can now
  * be answered.
  */
-export function endIndex(
+export function finalizeIndex(
   state: IndexState,
   end: FinalLog,
   out: Effects<BokiMessage>,
-): { readonly standing: FinalStanding; readonly answers: Answer[] } {
+): { readonly standing: FinalizeStatus; readonly answers: QueryResult[] } {
   const { applier } = state;
   if (applier.mutation === Mutation.finalizeSkippedWhenThere && isAt(state, end)) return skippedEnd();
   state.end = end;
   const standing = finish(applier, end, (applied) => queueEntry(state, applied, out));
-  const answers = [...advance(state, out), ...settleEnd(state, out)];
+  const answers = [...advance(state, out), ...completeIfFinal(state, out)];
   if (state.defects.releasesUnfinishedAtFinalize) answers.push(...releaseEverything(state, out));
   return { standing, answers };
 }
@@ -84,7 +88,7 @@ function queueEntry(state: IndexState, entry: MetalogEntry, out: Effects<BokiMes
   if (state.applier.mutation === Mutation.trimBoundEarly) trimImmediately(state, entry);
 }
 
-function advance(state: IndexState, out: Effects<BokiMessage>): Answer[] {
+function advance(state: IndexState, out: Effects<BokiMessage>): QueryResult[] {
   const { applier } = state;
   const before = state.indexedMetalog;
   if (applier.mutation === Mutation.indexPerRecord) indexPartialCuts(state);
@@ -104,7 +108,7 @@ function advance(state: IndexState, out: Effects<BokiMessage>): Answer[] {
     seqnumPosition: state.indexedSeqnum,
   } satisfies Observation);
   const answers = [...releaseBlocked(state, out), ...releaseWaiting(state, out)];
-  if (state.end !== undefined) answers.push(...settleEnd(state, out));
+  if (state.end !== undefined) answers.push(...completeIfFinal(state, out));
   return answers;
 }
 
@@ -112,7 +116,7 @@ function advance(state: IndexState, out: Effects<BokiMessage>): Answer[] {
  * Marks the index complete once it has reached the final position, and releases the queries that continue
  * from newer views.
  */
-function settleEnd(state: IndexState, out: Effects<BokiMessage>): Answer[] {
+function completeIfFinal(state: IndexState, out: Effects<BokiMessage>): QueryResult[] {
   const { end, engine, indexedMetalog } = state;
   if (end === undefined || state.complete || indexedMetalog !== end.final) return [];
   state.complete = true;
@@ -187,7 +191,7 @@ function bookOf(state: IndexState, logBook: LogBookId): BookIndex {
 
 const isAt = ({ applier }: IndexState, end: FinalLog): boolean => applier.metalogPosition === end.final;
 
-const skippedEnd = (): ReturnType<typeof endIndex> => ({ standing: "there", answers: [] });
+const skippedEnd = (): ReturnType<typeof finalizeIndex> => ({ standing: "there", answers: [] });
 
 /** Applies a trim in full before the index has reached it. */
 function trimImmediately(state: IndexState, { trim }: MetalogEntry): void {

@@ -25,11 +25,11 @@ import {
 import type { BokiMessage, FoundRecord, ReadDirection, ReadQuery } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
-import { type IndexState, isEnded } from "./state.ts";
+import { acceptsContinuations, type IndexState } from "./state.ts";
 import { boundOf } from "./trims.ts";
 
 /** The result of a query at one index. */
-export interface Answer {
+export interface QueryResult {
   readonly query: ReadQuery;
   /** The best match in this view and in the views searched before it. */
   readonly found: FoundRecord | undefined;
@@ -40,7 +40,7 @@ export interface Answer {
    * started, for a blocking read that found nothing in the older views. Undefined means that the result is
    * final.
    */
-  readonly goesOn: "older" | "newest" | undefined;
+  readonly continuesIn: "older" | "newest" | undefined;
   /** The highest trim bound in the views searched so far. Records below it are not returned. */
   readonly bound: Seqnum;
 }
@@ -49,9 +49,9 @@ export interface Answer {
  * Submits a query. Returns its result, or an empty list if it must wait for the index to advance or for a
  * match.
  */
-export function ask(state: IndexState, query: ReadQuery, out: Effects<BokiMessage>): Answer[] {
+export function submitQuery(state: IndexState, query: ReadQuery, out: Effects<BokiMessage>): QueryResult[] {
   if (!query.initial) {
-    if (isEnded(state)) return evaluate(state, query, out);
+    if (acceptsContinuations(state)) return evaluate(state, query, out);
     if (state.applier.mutation === Mutation.continuationBeforeComplete) return evaluate(state, query, out);
     out.count("index.continuationWaited");
     if (state.defects.finalizedNeverEntered && state.end !== undefined) return [];
@@ -76,11 +76,11 @@ function admittedPosition(state: IndexState): number {
   return position;
 }
 
-function evaluate(state: IndexState, query: ReadQuery, out: Effects<BokiMessage>): Answer[] {
+function evaluate(state: IndexState, query: ReadQuery, out: Effects<BokiMessage>): QueryResult[] {
   const answer = lookUp(state, query);
   // A query for a seqnum in a later view can never match in this view, so it does not block.
   const mayAppear = viewOfJoined(query.seqnum) <= viewOf(state.applier.logspace);
-  const isFinal = answer.found === undefined && answer.goesOn === undefined;
+  const isFinal = answer.found === undefined && answer.continuesIn === undefined;
   if (isFinal && query.direction === "nextBlock" && mayAppear) {
     state.blocked.push({ query, since: out.now });
     const { origin, op } = query;
@@ -91,7 +91,7 @@ function evaluate(state: IndexState, query: ReadQuery, out: Effects<BokiMessage>
 }
 
 /** Evaluates a query against the current index, without checking the reader's progress. */
-export function lookUp(state: IndexState, query: ReadQuery): Answer {
+export function lookUp(state: IndexState, query: ReadQuery): QueryResult {
   const { logspace, mutation } = state.applier;
   const { direction, initial, logBook, tag } = query;
   let progress = initial ? join(logspace, state.indexedMetalog) : query.progress;
@@ -107,11 +107,11 @@ export function lookUp(state: IndexState, query: ReadQuery): Answer {
     const hit = foundAt(state, position);
     if (hit !== undefined) {
       const found = hit.seqnum >= bound ? hit : undefined;
-      return { query, found, progress, goesOn: undefined, bound };
+      return { query, found, progress, continuesIn: undefined, bound };
     }
     // Views older than the trim bound's view are fully trimmed and need not be searched.
-    const goesOn = view > 0 && viewOfJoined(bound) < view ? "older" : undefined;
-    return { query, found: undefined, progress, goesOn, bound };
+    const continuesIn = view > 0 && viewOfJoined(bound) < view ? "older" : undefined;
+    return { query, found: undefined, progress, continuesIn, bound };
   }
 
   const from = Math.max(query.seqnum, bound);
@@ -120,9 +120,9 @@ export function lookUp(state: IndexState, query: ReadQuery): Answer {
   // A match in this view precedes any match from a newer view.
   let found = hit ?? query.foundBefore;
   if (mutation === Mutation.newerHitKept) found = query.foundBefore ?? hit;
-  if (viewOfJoined(from) < view) return { query, found, progress, goesOn: "older", bound };
+  if (viewOfJoined(from) < view) return { query, found, progress, continuesIn: "older", bound };
   const blocksAgain = direction === "nextBlock" && !initial && found === undefined;
-  return { query, found, progress, goesOn: blocksAgain ? "newest" : undefined, bound };
+  return { query, found, progress, continuesIn: blocksAgain ? "newest" : undefined, bound };
 }
 
 function foundAt(state: IndexState, position: number | undefined): FoundRecord | undefined {
@@ -154,10 +154,10 @@ function find(
 // ---- Releasing waiting reads ------------------------------------------------------------------------------
 
 /** Releases the blocking reads that now have a match. */
-export function releaseBlocked(state: IndexState, out: Effects<BokiMessage>): Answer[] {
+export function releaseBlocked(state: IndexState, out: Effects<BokiMessage>): QueryResult[] {
   if (state.blocked.length === 0) return [];
   if (state.applier.mutation === Mutation.blockingOnlyOnArrival) return [];
-  const answers: Answer[] = [];
+  const answers: QueryResult[] = [];
   const still: IndexState["blocked"] = [];
   for (const blocked of state.blocked) {
     const answer = lookUp(state, blocked.query);
@@ -172,19 +172,19 @@ export function releaseBlocked(state: IndexState, out: Effects<BokiMessage>): An
 }
 
 /** Releases the reads whose metalog progress the index has now reached. */
-export function releaseWaiting(state: IndexState, out: Effects<BokiMessage>): Answer[] {
+export function releaseWaiting(state: IndexState, out: Effects<BokiMessage>): QueryResult[] {
   if (state.waiting.size === 0) return [];
   return releaseUpTo(state, admittedPosition(state), out);
 }
 
 /** Releases all waiting reads and continuations, whether or not the index is ready for them (defect P3). */
-export function releaseEverything(state: IndexState, out: Effects<BokiMessage>): Answer[] {
+export function releaseEverything(state: IndexState, out: Effects<BokiMessage>): QueryResult[] {
   return [...releaseUpTo(state, Number.POSITIVE_INFINITY, out), ...releaseContinuations(state, out)];
 }
 
-function releaseUpTo(state: IndexState, limit: number, out: Effects<BokiMessage>): Answer[] {
+function releaseUpTo(state: IndexState, limit: number, out: Effects<BokiMessage>): QueryResult[] {
   const reached = [...state.waiting.keys()].filter((position) => position <= limit);
-  const answers: Answer[] = [];
+  const answers: QueryResult[] = [];
   for (const position of reached.sort((a, b) => a - b)) {
     for (const query of state.waiting.get(position)!) answers.push(...evaluate(state, query, out));
     state.waiting.delete(position);
@@ -193,14 +193,14 @@ function releaseUpTo(state: IndexState, limit: number, out: Effects<BokiMessage>
 }
 
 /** Releases the queries that continue from a newer view. */
-export function releaseContinuations(state: IndexState, out: Effects<BokiMessage>): Answer[] {
+export function releaseContinuations(state: IndexState, out: Effects<BokiMessage>): QueryResult[] {
   const { continuations } = state;
   state.continuations = [];
   return continuations.flatMap((query) => evaluate(state, query, out));
 }
 
 /** Completes the blocking reads whose limit has expired, with an empty result. */
-export function expireBlocked(state: IndexState, limitNanos: Nanos, nowNanos: Nanos): Answer[] {
+export function expireBlocked(state: IndexState, limitNanos: Nanos, nowNanos: Nanos): QueryResult[] {
   const expired = state.blocked.filter(({ since }) => nowNanos - since >= limitNanos);
   if (expired.length === 0) return [];
   state.blocked = state.blocked.filter(({ since }) => nowNanos - since < limitNanos);
@@ -213,7 +213,7 @@ export function nextExpiryNanos(state: IndexState, limitNanos: Nanos): Nanos | u
 }
 
 /** Removes and returns the blocking reads, so that they can move to another view. */
-export function takeBlocked(state: IndexState): ReadQuery[] {
+export function removeBlocked(state: IndexState): ReadQuery[] {
   const queries = state.blocked.map(({ query }) => query);
   state.blocked = [];
   return queries;

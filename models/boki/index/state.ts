@@ -90,7 +90,7 @@ export function createIndex(
 const ENGINE_OF = -1;
 
 /** Whether the index can no longer change, so that queries from newer views may search it. */
-export function isEnded({ complete, end, defects }: IndexState): boolean {
+export function acceptsContinuations({ complete, end, defects }: IndexState): boolean {
   let ended = complete;
   if (defects.releasesUnfinishedAtFinalize && end !== undefined) ended = true;
   if (defects.finalizedNeverEntered) ended = false;

@@ -18,10 +18,10 @@ export type Trims = Map<LogBookId, TrimBounds>;
  * Applies a trim. The bound is capped at `indexedEnd`, so a trim never hides records that are ordered after
  * it.
  */
-export function applyTrim(trims: Trims, { logBook, tag, seqnum }: Trim, shown: Seqnum): void {
+export function applyTrim(trims: Trims, { logBook, tag, seqnum }: Trim, indexedEnd: Seqnum): void {
   if (!trims.has(logBook)) trims.set(logBook, { all: 0, byTag: new Map() });
   const bounds = trims.get(logBook)!;
-  const bound = Math.min(seqnum, shown);
+  const bound = Math.min(seqnum, indexedEnd);
   if (tag === TAG_ALL) bounds.all = Math.max(bounds.all, bound);
   else bounds.byTag.set(tag, Math.max(bounds.byTag.get(tag) ?? 0, bound));
 }

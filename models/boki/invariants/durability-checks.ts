@@ -21,7 +21,7 @@ import { isMember } from "../protocol/view.ts";
 import { journalTable, type LogStorageState } from "../storage/shards.ts";
 import type { StorageState } from "../storage/state.ts";
 import type { CheckContext } from "./context.ts";
-import { describeRecord, isGivenUp, type LogReference, sameRecord, viewOfLog } from "./reference.ts";
+import { describeRecord, isTrimmed, type LogReference, sameRecord, viewOfLog } from "./reference.ts";
 
 type Of<Kind> = Extract<Observation, { kind: Kind }>;
 
@@ -36,7 +36,7 @@ export interface DurabilityChecks {
   /** Called when a cut assigns a record its position. */
   placed(nowNanos: Nanos, log: LogReference, position: number, record: LogRecord): void;
   /** Called when a seal drops the cut that had ordered a record. */
-  takenBack(record: LogRecord): void;
+  rolledBack(record: LogRecord): void;
   appendDone(observation: Of<"appendDone">, nowNanos: Nanos): void;
   appendReturned(observation: Of<"appendReturned">): void;
   evicted(observation: Of<"evicted">, nowNanos: Nanos): void;
@@ -100,16 +100,16 @@ export function createDurabilityChecks({ reference, violations, inspected }: Che
     log.records.forEach((record, position) => {
       if (record === undefined || log.acknowledged[position] === 0) return;
       const seqnum = join(log.logspace, position);
-      if (isGivenUp(reference, record.logBook, seqnum)) return;
+      if (isTrimmed(reference, record.logBook, seqnum)) return;
       const shard = view.enginePositions.get(highOf(record.localid))!;
-      let copies = 0;
+      let replicas = 0;
       for (const storage of view.storageSets[shard]!) {
         const state = states[view.storagePositions.get(storage)!]!;
         let found = readable(log, state.log, storage, position, record);
         if (found === undefined && !state.isSame && state.mayRecover)
           found = journalled(storage, log.logspace, record.localid);
         if (sameRecord(found, record)) {
-          copies++;
+          replicas++;
           continue;
         }
         if (found === undefined && (!state.isSame || isDamaged(storage, log.logspace, position))) continue;
@@ -119,7 +119,7 @@ export function createDurabilityChecks({ reference, violations, inspected }: Che
           `storage node ${storage} has ${describeRecord(found)} at seqnum ${formatSeqnum(seqnum)}, but ${describeRecord(record)} was acknowledged with that seqnum`,
         );
       }
-      if (copies > 0) return;
+      if (replicas > 0) return;
       violations.report(
         "D1",
         nowNanos,
@@ -146,7 +146,7 @@ export function createDurabilityChecks({ reference, violations, inspected }: Che
       );
     },
 
-    takenBack(record) {
+    rolledBack(record) {
       const append = open.get(record.data);
       if (append !== undefined) append.records--;
     },
@@ -182,7 +182,7 @@ export function createDurabilityChecks({ reference, violations, inspected }: Che
 
     evicted({ storage, seqnum }, nowNanos) {
       const record = reference.recordAt(seqnum);
-      if (record !== undefined && isGivenUp(reference, record.logBook, seqnum)) return;
+      if (record !== undefined && isTrimmed(reference, record.logBook, seqnum)) return;
       const found = databaseRecord(storage, highOf(seqnum), positionOf(seqnum));
       if (found !== undefined && sameRecord(found, record)) return;
       if (isDamaged(storage, highOf(seqnum), positionOf(seqnum))) return;

@@ -50,12 +50,12 @@ export interface IndexChecks {
   finish(nowNanos: Nanos): void;
 }
 
-const NOBODY = -1;
+const NO_PROCESS = -1;
 
 export function createIndexChecks({ reference, violations, inspected }: CheckContext): IndexChecks {
   const indexes = new Map<Address, Map<LogspaceId, Checked>>();
   /** The process whose advances are pending, and those advances. */
-  let advancing: Address = NOBODY;
+  let advancing: Address = NO_PROCESS;
   let advances: Checked[] = [];
 
   function checkedOf(address: Address, engine: NodeId, logspace: LogspaceId): Checked {
@@ -89,7 +89,7 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
     const log = reference.log(checked.logspace);
     const index = stateOf(checked);
     const end = endBefore(log, checked.metalogPosition);
-    const who = whoIs(checked);
+    const who = describeIndex(checked);
     // The engine has crashed since the advance, and lost its index.
     if (index === undefined && !isMemberStill(checked)) return;
     if (index === undefined || checked.seqnumPosition !== end || index.indexedSeqnum !== end) {
@@ -117,10 +117,10 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
     const { logBook, tags } = record;
     const expected = log.books.get(logBook)!;
     const found = get(index.books, logBook);
-    checkPlace(found?.all, expected.all, position, who, logBook, TAG_ALL, nowNanos);
+    checkOffset(found?.all, expected.all, position, who, logBook, TAG_ALL, nowNanos);
     for (const tag of tags) {
       const vector = found && get(found.byTag, tag);
-      checkPlace(vector, expected.byTag.get(tag)!, position, who, logBook, tag, nowNanos);
+      checkOffset(vector, expected.byTag.get(tag)!, position, who, logBook, tag, nowNanos);
     }
     const engine = highOf(record.localid);
     const foundEngine = position < index.engineOf.length ? at(index.engineOf, position) : undefined;
@@ -134,7 +134,7 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
   }
 
   /** Checks that a record has the same offset in an index vector as in the reference's vector. */
-  function checkPlace(
+  function checkOffset(
     vector: IntList | undefined,
     expected: IntList,
     position: number,
@@ -162,10 +162,10 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
   }
 
   function settle(address: Address, nowNanos: Nanos): void {
-    if (advancing === NOBODY || advancing === address) return;
+    if (advancing === NO_PROCESS || advancing === address) return;
     for (const checked of advances) checkAdvance(checked, nowNanos);
     advances = [];
-    advancing = NOBODY;
+    advancing = NO_PROCESS;
   }
 
   return {
@@ -180,23 +180,23 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
     settle,
 
     finish(nowNanos) {
-      settle(NOBODY, nowNanos);
+      settle(NO_PROCESS, nowNanos);
       /**
        * Index replicas share their vectors' storage. This counts the elements of each store that were already
        * compared.
        */
       const compared = new Map<IntStore, number>();
       for (const ofEngine of indexes.values()) {
-        for (const checked of ofEngine.values()) checkWhole(checked, compared, nowNanos);
+        for (const checked of ofEngine.values()) checkEntireIndex(checked, compared, nowNanos);
       }
     },
   };
 
-  function checkWhole(checked: Checked, compared: Map<IntStore, number>, nowNanos: Nanos): void {
+  function checkEntireIndex(checked: Checked, compared: Map<IntStore, number>, nowNanos: Nanos): void {
     const log = reference.log(checked.logspace);
     const index = stateOf(checked);
     if (index === undefined) return;
-    const who = whoIs(checked);
+    const who = describeIndex(checked);
     const end = endBefore(log, index.indexedMetalog);
     const compare = (vector: IntList | undefined, expected: IntList | undefined, name: () => string) => {
       const length = expected === undefined ? 0 : lowerBound(expected, end);
@@ -245,7 +245,7 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
   }
 }
 
-function whoIs({ engine, logspace }: Checked): string {
+function describeIndex({ engine, logspace }: Checked): string {
   return `the index of engine ${engine} for log ${logspace}`;
 }
 

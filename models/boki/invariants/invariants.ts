@@ -79,7 +79,7 @@ export function createLogChecker(violations: Violations, options: InvariantOptio
     for (const final of event.logs) {
       views.logEnded(final, nowNanos);
       metalog.ended(final);
-      reference.end(final, durability.takenBack);
+      reference.end(final, durability.rolledBack);
     }
   }
 

@@ -27,7 +27,7 @@ import type { Observation } from "../protocol/observations.ts";
 import { logspaceOfLogBook } from "../protocol/view.ts";
 import type { CheckContext } from "./context.ts";
 import type { OpenRead, OpenReads } from "./open-reads.ts";
-import { describeQuestion } from "./read-checks.ts";
+import { describeRead } from "./read-checks.ts";
 import { answerOf, entryOf, seconds } from "./reference.ts";
 
 type Of<Kind> = Extract<Observation, { kind: Kind }>;
@@ -93,7 +93,7 @@ export function createLivenessChecks(
     violations.report(
       "L2",
       nowNanos,
-      `${describeQuestion(started, started.engine)} ${done ? "was" : "has been"} blocked for ${seconds(waitedNanos)}; the limit is ${seconds(blockingReadLimitNanos)}`,
+      `${describeRead(started, started.engine)} ${done ? "was" : "has been"} blocked for ${seconds(waitedNanos)}; the limit is ${seconds(blockingReadLimitNanos)}`,
     );
   }
 
@@ -107,7 +107,7 @@ export function createLivenessChecks(
     violations.report(
       "L2",
       nowNanos,
-      `${describeQuestion(started, started.engine)} returned no record without waiting for one`,
+      `${describeRead(started, started.engine)} returned no record without waiting for one`,
     );
   }
 
@@ -118,7 +118,7 @@ export function createLivenessChecks(
     violations.report(
       "L2",
       nowNanos,
-      `${describeQuestion(started, started.engine)} ${done ? "returned" : "has not returned"} ${seconds(sinceNanos)} after the index of engine ${read.blockedAt} had a match`,
+      `${describeRead(started, started.engine)} ${done ? "returned" : "has not returned"} ${seconds(sinceNanos)} after the index of engine ${read.blockedAt} had a match`,
     );
   }
 

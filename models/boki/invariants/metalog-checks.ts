@@ -27,7 +27,7 @@ type Of<Kind> = Extract<Observation, { kind: Kind }>;
  * The checker keeps this many of the newest entries in full. For older ones it keeps a hash, to check nodes
  * that lag further.
  */
-const WHOLE_ENTRIES = 512;
+const FULL_ENTRIES_KEPT = 512;
 
 interface MetalogRecord {
   readonly made: Map<number, CutEntry>;
@@ -101,12 +101,16 @@ export function createMetalogChecks({ reference, violations, inspected }: CheckC
       const delta = entry.deltas[i]!;
       if (!(delta > 0)) fail(`orders ${delta} records of the shard of engine ${view.engines[shard]!}`);
       if (entry.firsts[i] !== running)
-        fail(`starts the records of engine ${view.engines[shard]!} at position ${entry.firsts[i]}; expected ${running}`);
+        fail(
+          `starts the records of engine ${view.engines[shard]!} at position ${entry.firsts[i]}; expected ${running}`,
+        );
       running += delta;
     });
     const isEmpty = entry.total <= 0 && entry.trim === undefined;
     if (running - entry.startSeqnum !== entry.total || isEmpty)
-      fail(`has a total of ${entry.total} records, and its shards add up to ${running - entry.startSeqnum}; the two must be equal and positive`);
+      fail(
+        `has a total of ${entry.total} records, and its shards add up to ${running - entry.startSeqnum}; the two must be equal and positive`,
+      );
   }
 
   function checkStored(entry: CutEntry, view: View, nowNanos: Nanos): void {
@@ -190,10 +194,10 @@ export function createMetalogChecks({ reference, violations, inspected }: CheckC
       if (isCut) metalog.madeCuts = metalog.madeCount;
       metalog.made.set(position, entry);
       metalog.hashes.push(0);
-      const old = metalog.made.get(position - WHOLE_ENTRIES);
+      const old = metalog.made.get(position - FULL_ENTRIES_KEPT);
       if (old === undefined) return;
-      metalog.hashes[position - WHOLE_ENTRIES] = hashOf(old);
-      metalog.made.delete(position - WHOLE_ENTRIES);
+      metalog.hashes[position - FULL_ENTRIES_KEPT] = hashOf(old);
+      metalog.made.delete(position - FULL_ENTRIES_KEPT);
     },
 
     applied({ role, node, entry }, nowNanos) {

@@ -92,7 +92,10 @@ export function createOrderChecks({ reference, violations }: CheckContext): Orde
       const counter = positionOf(localid);
       const position = reference.shard(log, engine).positions[counter];
       if (position !== positionOf(seqnum)) {
-        const expected = position === undefined ? "none, because it is not ordered yet" : formatSeqnum(join(log.logspace, position));
+        const expected =
+          position === undefined
+            ? "none, because it is not ordered yet"
+            : formatSeqnum(join(log.logspace, position));
         violations.report(
           "O1",
           nowNanos,

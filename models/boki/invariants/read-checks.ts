@@ -29,7 +29,7 @@ import type { AuxData, CallId } from "../protocol/messages.ts";
 import type { Observation } from "../protocol/observations.ts";
 import type { CheckContext } from "./context.ts";
 import type { OpenRead, Session } from "./open-reads.ts";
-import { answerOf, boundAt, describeRecord, entryOf, logspaceIn, type Question } from "./reference.ts";
+import { answerOf, boundAt, describeRecord, entryOf, logspaceIn, type ReadParameters } from "./reference.ts";
 import type { InvariantName } from "./violations.ts";
 
 type Of<Kind> = Extract<Observation, { kind: Kind }>;
@@ -54,7 +54,7 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
   const sessionOf = (call: CallId): Readonly<Session> => sessions.get(call) ?? NOTHING_SEEN;
 
   /** Returns the minimum progress of a call that has seen this record. */
-  function shownBy(seqnum: Seqnum): MetalogProgress {
+  function progressAfter(seqnum: Seqnum): MetalogProgress {
     const log = reference.log(highOf(seqnum));
     return join(log.logspace, entryOf(log, positionOf(seqnum)) + 1);
   }
@@ -64,7 +64,7 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
    * undefined if they agree.
    */
   function checkAnswer(
-    question: Question,
+    question: ReadParameters,
     found: Seqnum | undefined,
     progress: MetalogProgress,
   ): { readonly rule: InvariantName; readonly wrong: string } | undefined {
@@ -96,8 +96,8 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
    * Returns the result at progress `seen` if `found` contradicts it. A read from an earlier position is a
    * violation only if its result is visibly stale.
    */
-  function showsLess(
-    question: Question,
+  function contradictedResult(
+    question: ReadParameters,
     found: Seqnum | undefined,
     seen: MetalogProgress,
   ): Seqnum | undefined {
@@ -131,7 +131,7 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
     appendDone({ call, outcome, seqnum }) {
       const session = sessions.get(call);
       if (session === undefined || outcome !== "ok") return;
-      session.own = Math.max(session.own, shownBy(seqnum));
+      session.own = Math.max(session.own, progressAfter(seqnum));
     },
 
     auxSet({ seqnum, aux }) {
@@ -148,7 +148,11 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
         violations.report("R2", nowNanos, message);
       }
       if (progress < read) {
-        violations.report("R3", nowNanos, `${start}, but the call had already seen ${describeProgress(read)}`);
+        violations.report(
+          "R3",
+          nowNanos,
+          `${start}, but the call had already seen ${describeProgress(read)}`,
+        );
       }
     },
 
@@ -156,7 +160,7 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
       if (outcome !== "ok" && outcome !== "empty") return;
       const { logBook, tag, call } = started;
       const found = outcome === "ok" ? seqnum : undefined;
-      const what = () => describeQuestion(started, engine);
+      const what = () => describeRead(started, engine);
 
       if (progress < started.progress) {
         violations.report(
@@ -169,15 +173,23 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
       if (wrong !== undefined) violations.report(wrong.rule, nowNanos, `${what()} returned ${wrong.wrong}`);
 
       if (record !== undefined && record.logBook !== logBook) {
-        violations.report("R6", nowNanos, `${what()} returned ${describeRecord(record)}, which belongs to another LogBook`);
+        violations.report(
+          "R6",
+          nowNanos,
+          `${what()} returned ${describeRecord(record)}, which belongs to another LogBook`,
+        );
       }
       if (record !== undefined && tag !== TAG_ALL && !record.tags.includes(tag)) {
-        violations.report("R1", nowNanos, `${what()} returned ${describeRecord(record)}, which lacks the tag`);
+        violations.report(
+          "R1",
+          nowNanos,
+          `${what()} returned ${describeRecord(record)}, which lacks the tag`,
+        );
       }
 
       // A correct result at or beyond the call's progress cannot violate R2 or R3.
       if (wrong !== undefined || progress < session.own || progress < session.read) {
-        const appended = showsLess(started, found, session.own);
+        const appended = contradictedResult(started, found, session.own);
         if (appended !== undefined) {
           violations.report(
             "R2",
@@ -185,7 +197,7 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
             `${what()} returned ${name(found)}; given the call's own appends, expected ${name(appended)}`,
           );
         }
-        const before = showsLess(started, found, session.read);
+        const before = contradictedResult(started, found, session.read);
         if (before !== undefined) {
           violations.report(
             "R3",
@@ -205,7 +217,7 @@ export function createReadChecks({ reference, violations }: CheckContext): ReadC
 
       const own = sessions.get(call);
       if (own === undefined) return;
-      own.read = Math.max(own.read, progress, found === undefined ? 0 : shownBy(found));
+      own.read = Math.max(own.read, progress, found === undefined ? 0 : progressAfter(found));
     },
   };
 }
@@ -222,7 +234,7 @@ function describeProgress(progress: MetalogProgress): string {
   return progress === 0 ? "0" : `${positionOf(progress)} of log ${highOf(progress)}`;
 }
 
-export function describeQuestion({ direction, logBook, tag, seqnum }: Question, engine: number): string {
+export function describeRead({ direction, logBook, tag, seqnum }: ReadParameters, engine: number): string {
   const which = tag === TAG_ALL ? "" : ` with tag ${tag}`;
   const operation = { next: "readNext", prev: "readPrev", nextBlock: "readNextBlock" }[direction];
   return `${operation} from ${formatSeqnum(seqnum)} in LogBook ${logBook}${which}, on engine ${engine},`;

@@ -173,7 +173,7 @@ export function createReference(): Reference {
   }
 
   /** Rolls back the newest record of a log. */
-  function takeBack(of: LogReference, each: (record: LogRecord) => void): void {
+  function rollBack(of: LogReference, each: (record: LogRecord) => void): void {
     const position = of.records.length - 1;
     const record = of.records.pop();
     of.acknowledged.pop();
@@ -252,7 +252,7 @@ export function createReference(): Reference {
       of.final = final;
       of.ends.length = Math.min(of.ends.length, final);
       const records = of.ends[of.ends.length - 1] ?? 0;
-      while (of.records.length > records) takeBack(of, each);
+      while (of.records.length > records) rollBack(of, each);
       const behind = join(logspace, final);
       for (const [logBook, trimmed] of trims) {
         const kept = trimmed.filter(({ progress }) => highOf(progress) !== logspace || progress <= behind);
@@ -292,7 +292,7 @@ export function entryOf(log: LogReference, position: number): number {
 }
 
 /** The parameters of a read that determine its result. */
-export interface Question {
+export interface ReadParameters {
   readonly direction: ReadDirection;
   readonly logBook: LogBookId;
   readonly tag: Tag;
@@ -302,7 +302,7 @@ export interface Question {
 /**
  * Evaluates a read on the first `end` records of one physical log. Returns the matching seqnum, or undefined.
  */
-function answerIn(log: LogReference, question: Question, end: number): Seqnum | undefined {
+function answerIn(log: LogReference, question: ReadParameters, end: number): Seqnum | undefined {
   const { direction, logBook, tag, seqnum } = question;
   const book = log.books.get(logBook);
   const positions = tag === TAG_ALL ? book?.all : book?.byTag.get(tag);
@@ -326,7 +326,7 @@ function answerIn(log: LogReference, question: Question, end: number): Seqnum | 
  */
 export function answerOf(
   reference: Reference,
-  question: Question,
+  question: ReadParameters,
   progress: MetalogProgress,
 ): Seqnum | undefined {
   const { direction, seqnum } = question;
@@ -350,7 +350,7 @@ export function answerOf(
 
 function answerInView(
   reference: Reference,
-  question: Question,
+  question: ReadParameters,
   viewId: ViewId,
   current: ViewId,
   progress: MetalogProgress,
@@ -363,7 +363,11 @@ function answerInView(
 }
 
 /** Returns the trim bound that applies to a read at a metalog progress. */
-export function boundAt(reference: Reference, { logBook, tag }: Question, progress: MetalogProgress): Seqnum {
+export function boundAt(
+  reference: Reference,
+  { logBook, tag }: ReadParameters,
+  progress: MetalogProgress,
+): Seqnum {
   let bound = 0;
   for (const trim of reference.trims(logBook)) {
     if (trim.progress <= progress && (trim.tag === TAG_ALL || trim.tag === tag)) {
@@ -374,7 +378,7 @@ export function boundAt(reference: Reference, { logBook, tag }: Question, progre
 }
 
 /** Whether a trim of the whole LogBook covers the record, so that storage nodes may have deleted it. */
-export function isGivenUp(reference: Reference, logBook: LogBookId, seqnum: Seqnum): boolean {
+export function isTrimmed(reference: Reference, logBook: LogBookId, seqnum: Seqnum): boolean {
   return reference.trims(logBook).some(({ tag, bound }) => tag === TAG_ALL && seqnum < bound);
 }
 

@@ -56,68 +56,68 @@ interface Append {
 interface Book {
   newest: Seqnum;
   /** The seqnums of the observed records by tag, in ascending order. Tag 0 lists all of them. */
-  readonly met: Map<Tag, Seqnum[]>;
+  readonly observed: Map<Tag, Seqnum[]>;
   /** By tag, the highest bound of any trim that has begun. Records below it may be missing. */
-  readonly mayBeGone: Map<Tag, Seqnum>;
+  readonly possibleTrimBounds: Map<Tag, Seqnum>;
 }
 
 /** The part of the log that a call has seen. It is immutable, so that sessions can share it. */
-interface Shown {
+interface Seen {
   readonly newest: Seqnum;
   /** By tag, the bound below which the call knows that records are trimmed. */
-  readonly gone: ReadonlyMap<Tag, Seqnum>;
+  readonly trimBounds: ReadonlyMap<Tag, Seqnum>;
 }
 
 /**
  * A running call. All operations of its current request are checked against `before`, which is what it had
  * seen before that request.
  */
-interface Session {
+interface CallSession {
   readonly call: CallId;
   request: number;
-  before: Shown;
-  shown: Shown;
+  before: Seen;
+  seen: Seen;
 }
 
 const NOTHING = -1;
-const NOTHING_SHOWN: Shown = { newest: NOTHING, gone: new Map() };
+const NOTHING_SEEN: Seen = { newest: NOTHING, trimBounds: new Map() };
 
 export function createSessionChecks({ violations }: Pick<CheckContext, "violations">): SessionChecks {
   const appends = new Map<number, Append>();
   const dataAt = new Map<Seqnum, number>();
   const books = new Map<LogBookId, Book>();
   /** The sessions of the running calls. */
-  const sessions = new Map<CallId, Session>();
+  const sessions = new Map<CallId, CallSession>();
   /** What each nested call has inherited and seen so far. An entry is kept until the caller resumes. */
-  const nested = new Map<CallId, Shown>();
+  const nested = new Map<CallId, Seen>();
 
   function bookOf(logBook: LogBookId): Book {
     let book = books.get(logBook);
     if (book === undefined) {
-      book = { newest: NOTHING, met: new Map([[TAG_ALL, []]]), mayBeGone: new Map() };
+      book = { newest: NOTHING, observed: new Map([[TAG_ALL, []]]), possibleTrimBounds: new Map() };
       books.set(logBook, book);
     }
     return book;
   }
 
   /** Returns a call's session. When a new request begins, all results received so far become its `before`. */
-  function sessionOf({ call, request }: { call: CallId; request: number }): Session {
+  function sessionOf({ call, request }: { call: CallId; request: number }): CallSession {
     let session = sessions.get(call);
     if (session === undefined) {
-      const shown = nested.get(call) ?? NOTHING_SHOWN;
-      session = { call, request, before: shown, shown };
+      const shown = nested.get(call) ?? NOTHING_SEEN;
+      session = { call, request, before: shown, seen: shown };
       sessions.set(call, session);
     }
     if (session.request !== request) {
       session.request = request;
-      session.before = session.shown;
+      session.before = session.seen;
     }
     return session;
   }
 
-  function show(session: Session, shown: Shown): void {
-    const merged = mergedOf(session.shown, shown);
-    session.shown = merged;
+  function addSeen(session: CallSession, shown: Seen): void {
+    const merged = mergedOf(session.seen, shown);
+    session.seen = merged;
     if (nested.has(session.call)) nested.set(session.call, merged);
   }
 
@@ -125,7 +125,13 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
    * Records that a call has seen an append's record at `seqnum`, and checks that against earlier
    * observations.
    */
-  function meet(append: Append, data: number, seqnum: Seqnum, nowNanos: Nanos, who: () => string): void {
+  function observeRecord(
+    append: Append,
+    data: number,
+    seqnum: Seqnum,
+    nowNanos: Nanos,
+    who: () => string,
+  ): void {
     const { logBook, tags, floor, ambiguous } = append;
     const other = dataAt.get(seqnum);
     if (other === data && (append.seqnum === seqnum || ambiguous)) return;
@@ -156,24 +162,24 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     dataAt.set(seqnum, data);
     const book = bookOf(logBook);
     if (seqnum > book.newest) book.newest = seqnum;
-    insert(book.met.get(TAG_ALL)!, seqnum);
+    insert(book.observed.get(TAG_ALL)!, seqnum);
     for (const tag of tags) {
-      const met = book.met.get(tag);
-      if (met === undefined) book.met.set(tag, [seqnum]);
+      const met = book.observed.get(tag);
+      if (met === undefined) book.observed.set(tag, [seqnum]);
       else insert(met, seqnum);
     }
   }
 
   /** Returns a record that the read skipped although some call has seen it and no trim covers it. */
-  function passedOver(
+  function skippedRecord(
     { logBook, op, tag, asked }: Of<"readReturned">,
     found: Seqnum | undefined,
     newest: Seqnum,
   ): Seqnum | undefined {
     const book = bookOf(logBook);
-    const met = book.met.get(tag);
+    const met = book.observed.get(tag);
     if (met === undefined) return undefined;
-    const gone = boundOf(book.mayBeGone, tag);
+    const gone = boundOf(book.possibleTrimBounds, tag);
     if (isForwards(op)) {
       const first = met[lowerBound(met, Math.max(asked, gone))];
       // A result reflects all records before it, so a skipped record counts even if this call has not seen
@@ -185,7 +191,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
   }
 
   /** Checks a returned record against its append and against the read's parameters. */
-  function checkRecord(observation: Of<"readReturned">, before: Shown, nowNanos: Nanos): void {
+  function checkRecord(observation: Of<"readReturned">, before: Seen, nowNanos: Nanos): void {
     const { logBook, op, tag, asked, seqnum, record } = observation;
     const who = () => describe(observation);
     if (record === undefined) {
@@ -209,7 +215,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     } else if (append.discarded && !append.ambiguous) {
       violations.report("H1", nowNanos, `${who()} the record of append ${record.data}, which was discarded`);
     } else {
-      meet(append, record.data, seqnum, nowNanos, who);
+      observeRecord(append, record.data, seqnum, nowNanos, who);
     }
     if (isForwards(op) ? seqnum < asked : seqnum > asked) {
       violations.report(
@@ -221,7 +227,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     if (tag !== TAG_ALL && !record.tags.includes(tag)) {
       violations.report("H3", nowNanos, `${who()} ${formatSeqnum(seqnum)}, which lacks the tag`);
     }
-    const gone = boundOf(before.gone, tag);
+    const gone = boundOf(before.trimBounds, tag);
     if (seqnum < gone) {
       violations.report(
         "T1",
@@ -248,8 +254,8 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     const session = sessionOf(observation);
     if (outcome === "ok") {
       const { newest } = session.before;
-      meet(append, data, seqnum, nowNanos, () => `an append of call ${observation.call} placed`);
-      show(session, { newest: Math.max(newest, seqnum), gone: NOTHING_SHOWN.gone });
+      observeRecord(append, data, seqnum, nowNanos, () => `an append of call ${observation.call} placed`);
+      addSeen(session, { newest: Math.max(newest, seqnum), trimBounds: NOTHING_SEEN.trimBounds });
       return;
     }
     if (outcome !== "discarded") return;
@@ -266,7 +272,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     const { outcome, seqnum, logBook } = observation;
     const session = sessionOf(observation);
     const { before } = session;
-    if (outcome === "trimmed" && bookOf(logBook).mayBeGone.size === 0) {
+    if (outcome === "trimmed" && bookOf(logBook).possibleTrimBounds.size === 0) {
       violations.report(
         "T1",
         nowNanos,
@@ -276,23 +282,25 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     if (outcome !== "ok" && outcome !== "empty") return;
     const found = outcome === "ok" ? seqnum : undefined;
     if (found !== undefined) checkRecord(observation, before, nowNanos);
-    const missing = passedOver(observation, found, before.newest);
+    const missing = skippedRecord(observation, found, before.newest);
     if (missing !== undefined) {
       const wasShown = missing <= before.newest;
-      const why = wasShown ? `this call had already seen ${formatSeqnum(before.newest)}` : "a call had already seen that record";
+      const why = wasShown
+        ? `this call had already seen ${formatSeqnum(before.newest)}`
+        : "a call had already seen that record";
       violations.report(
         wasShown ? "H2" : "H3",
         nowNanos,
         `${describe(observation)} ${found === undefined ? "nothing" : formatSeqnum(found)} and skipped ${formatSeqnum(missing)}; ${why}`,
       );
     }
-    if (found !== undefined && found > session.shown.newest) {
-      show(session, { newest: found, gone: NOTHING_SHOWN.gone });
+    if (found !== undefined && found > session.seen.newest) {
+      addSeen(session, { newest: found, trimBounds: NOTHING_SEEN.trimBounds });
     }
   }
 
   function trimBegun({ logBook, tag, seqnum }: Of<"trimBegun">): void {
-    const { mayBeGone } = bookOf(logBook);
+    const { possibleTrimBounds: mayBeGone } = bookOf(logBook);
     mayBeGone.set(tag, Math.max(mayBeGone.get(tag) ?? 0, seqnum));
   }
 
@@ -303,7 +311,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     // Records appended concurrently may be ordered after the trim, so only those that the call had seen are
     // certainly trimmed.
     const { newest } = session.before;
-    show(session, { newest, gone: new Map([[tag, Math.min(seqnum, newest + 1)]]) });
+    addSeen(session, { newest, trimBounds: new Map([[tag, Math.min(seqnum, newest + 1)]]) });
   }
 
   function invokeBegun(observation: Of<"invokeBegun">): void {
@@ -315,7 +323,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     const session = sessionOf(observation);
     const shown = nested.get(child);
     nested.delete(child);
-    if (shown !== undefined) show(session, shown);
+    if (shown !== undefined) addSeen(session, shown);
   }
   return {
     observe(observation, nowNanos) {
@@ -342,12 +350,13 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
   };
 }
 
-function mergedOf(one: Shown, other: Shown): Shown {
+function mergedOf(one: Seen, other: Seen): Seen {
   const newest = Math.max(one.newest, other.newest);
-  if (other.gone.size === 0 || other.gone === one.gone) return { newest, gone: one.gone };
-  const gone = new Map(one.gone);
-  for (const [tag, bound] of other.gone) gone.set(tag, Math.max(gone.get(tag) ?? 0, bound));
-  return { newest, gone };
+  if (other.trimBounds.size === 0 || other.trimBounds === one.trimBounds)
+    return { newest, trimBounds: one.trimBounds };
+  const gone = new Map(one.trimBounds);
+  for (const [tag, bound] of other.trimBounds) gone.set(tag, Math.max(gone.get(tag) ?? 0, bound));
+  return { newest, trimBounds: gone };
 }
 
 /** Returns the trim bound for reads of a tag: the higher of the LogBook's bound and the tag's bound. */

@@ -79,7 +79,7 @@ export function provide(
 }
 
 /** An applier's position relative to the log's final position, after it has applied the sealed tail. */
-export type FinalStanding =
+export type FinalizeStatus =
   /** It was already at the final position. */
   | "there"
   /** The tail brought it to the final position. */
@@ -99,7 +99,7 @@ export function finish(
   state: ApplierState,
   log: FinalLog,
   apply: (entry: MetalogEntry) => void,
-): FinalStanding {
+): FinalizeStatus {
   const { final, tail } = log;
   if (state.mutation === Mutation.tailWithoutDuplicateCheck) return applyWholeTail(state, log, apply);
   if (state.metalogPosition === final) return "there";
@@ -154,7 +154,7 @@ function applyWholeTail(
   state: ApplierState,
   log: FinalLog,
   apply: (entry: MetalogEntry) => void,
-): FinalStanding {
+): FinalizeStatus {
   for (const entry of log.tail) advance(state, entry, apply);
   return "reached";
 }

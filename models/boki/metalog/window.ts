@@ -64,7 +64,7 @@ export function cutsFrom(window: MetalogWindow, position: number): number {
 }
 
 /** Removes the entries at or after `final`. The seal dropped them, so no other node will ever apply them. */
-export function dropBehind(window: MetalogWindow, final: number): void {
+export function truncate(window: MetalogWindow, final: number): void {
   while (window.end > final) {
     window.end--;
     window.chunks.get(Math.floor(window.end / CHUNK))?.pop();

@@ -118,7 +118,9 @@ export const BOKI_SETTINGS = {
     { source: flag("slog_storage_max_live_entries"), min: 1 },
   ),
   engineCache: onOff(false, "Enable the record cache on each engine.", { source: "engine flag" }),
-  engineCacheBytes: size(1_024 * MEBIBYTE, "Capacity of each engine's record cache.", { source: "engine flag" }),
+  engineCacheBytes: size(1_024 * MEBIBYTE, "Capacity of each engine's record cache.", {
+    source: "engine flag",
+  }),
   cacheEntriesMax: count(
     1_048_576,
     "Maximum number of entries in the cache of an engine or storage node, regardless of their size. A record and its auxiliary data count separately.",
@@ -130,9 +132,13 @@ export const BOKI_SETTINGS = {
   storageAuxCacheBytes: size(1_024 * MEBIBYTE, "Capacity of each storage node's cache of auxiliary data.", {
     source: "storage node flag",
   }),
-  databaseCacheBytes: size(1_024 * MEBIBYTE, "Capacity of the database's block cache, per log and storage node.", {
-    source: "RocksDB configuration of the released code",
-  }),
+  databaseCacheBytes: size(
+    1_024 * MEBIBYTE,
+    "Capacity of the database's block cache, per log and storage node.",
+    {
+      source: "RocksDB configuration of the released code",
+    },
+  ),
   // 16 GiB of memory, minus 4 GiB for auxiliary data, 1 GiB for the block cache and 1 GiB for everything
   // else.
   pageCacheBytes: size(
@@ -148,17 +154,25 @@ export const BOKI_SETTINGS = {
   storageThreads: ioThreads("a storage node"),
   sequencerThreads: ioThreads("a sequencer"),
   gatewayThreads: ioThreads("the gateway"),
-  gatewayBalancing: oneOf(["roundRobin", "random"], "How the gateway chooses the engine for an external call.", {
-    source: "the paper's experiments; the released default is `random`",
-  }),
+  gatewayBalancing: oneOf(
+    ["roundRobin", "random"],
+    "How the gateway chooses the engine for an external call.",
+    {
+      source: "the paper's experiments; the released default is `random`",
+    },
+  ),
   connectionsPerPeer: count(8, "TCP connections per I/O thread and peer.", {
     source: "default of the released code",
     min: 1,
     max: 1_024,
   }),
-  remoteIndexShare: fraction(0, "Fraction of reads that use a remote index even if the engine has a local one.", {
-    source: "test flag of the released code",
-  }),
+  remoteIndexShare: fraction(
+    0,
+    "Fraction of reads that use a remote index even if the engine has a local one.",
+    {
+      source: "test flag of the released code",
+    },
+  ),
   zookeeperSessionTimeoutNanos: time(
     4 * SECOND,
     "ZooKeeper session timeout. A silent session expires at ZooKeeper's next tick. Ticks are 2 s apart, or half the timeout if that is shorter.",
@@ -194,10 +208,14 @@ export const BOKI_SETTINGS = {
     "Back-pressure threshold: a storage node withholds progress reports when more than this many records are unflushed.",
     { source: "the authors' later design", min: 1, max: 1e9 },
   ),
-  unflushedRecordsTarget: count(1_000, "A storage node under back-pressure resumes progress reports when at most this many records are unflushed.", {
-    source: "the authors' later design",
-    max: 1e9,
-  }),
+  unflushedRecordsTarget: count(
+    1_000,
+    "A storage node under back-pressure resumes progress reports when at most this many records are unflushed.",
+    {
+      source: "the authors' later design",
+      max: 1e9,
+    },
+  ),
   appendBytesMax: size(
     2_496,
     "Maximum size of an append, including 8 bytes per tag. A record larger than the default does not fit in a pipe message and goes through shared memory.",
@@ -223,9 +241,7 @@ export const NETWORK_SETTINGS = {
   zookeeperDelay: times(
     { kind: "lognormal", median: 900 * MICROSECOND, sigma: 0.6 },
     "One-way latency of a message to or from ZooKeeper. A change reaches a node after five messages: a notification, then round trips to list and to read.",
-    fitted(
-      "In the authors' logs, the median time from publishing a view to installing it is 6.6 ms.",
-    ),
+    fitted("In the authors' logs, the median time from publishing a view to installing it is 6.6 ms."),
   ),
   wakeLatency: MACHINES.wakeLatency,
   cpuJitter: MACHINES.cpuJitter,

@@ -42,7 +42,9 @@ export const TAG_INVALID: Tag = Number.MAX_SAFE_INTEGER;
 
 export function logspaceId(view: ViewId, sequencer: NodeId): LogspaceId {
   if (view >= VIEWS_MAX || sequencer >= SEQUENCERS) {
-    throw new RangeError(`view ${view} or sequencer ${sequencer} does not fit in a logspace id; the model supports ${VIEWS_MAX} views and sequencer ids below ${SEQUENCERS}`);
+    throw new RangeError(
+      `view ${view} or sequencer ${sequencer} does not fit in a logspace id; the model supports ${VIEWS_MAX} views and sequencer ids below ${SEQUENCERS}`,
+    );
   }
   return view * SEQUENCERS + sequencer;
 }

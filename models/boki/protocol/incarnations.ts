@@ -10,18 +10,24 @@ import type { Address } from "../../../sim/machine.ts";
  * Identifies one run of a process between restarts. ZooKeeper assigns the number at the first connection
  * after a boot. A view lists its members' incarnations, so a restarted node knows that it is no longer a
  * member.
+ *
+ * States and messages store an incarnation in a field named `birth`, a name that saved state dumps use.
  */
-export type Birth = number;
+export type Incarnation = number;
 
-export type Births = readonly (readonly (Birth | undefined)[] | undefined)[];
+export type Incarnations = readonly (readonly (Incarnation | undefined)[] | undefined)[];
 
 const ROW_LENGTH = 256;
 
-export function birthAt(births: Births, address: Address): Birth | undefined {
+export function birthAt(births: Incarnations, address: Address): Incarnation | undefined {
   return births[Math.floor(address / ROW_LENGTH)]?.[address % ROW_LENGTH];
 }
 
-export function withBirth(births: Births, address: Address, birth: Birth | undefined): Births {
+export function withIncarnation(
+  births: Incarnations,
+  address: Address,
+  birth: Incarnation | undefined,
+): Incarnations {
   const rows = [...births];
   const at = Math.floor(address / ROW_LENGTH);
   const row = [...(rows[at] ?? [])];

@@ -18,7 +18,7 @@ import type {
   Tag,
   ViewId,
 } from "./identifiers.ts";
-import type { Birth, Births } from "./incarnations.ts";
+import type { Incarnation, Incarnations } from "./incarnations.ts";
 import type { View } from "./view.ts";
 
 /** A log record. */
@@ -275,7 +275,7 @@ export interface Directory {
   readonly engine: readonly (Address | undefined)[];
   readonly sequencer: readonly (Address | undefined)[];
   readonly storage: readonly (Address | undefined)[];
-  readonly births: Births;
+  readonly births: Incarnations;
 }
 
 export type Topic = "node" | "view" | "command" | "seal";
@@ -329,7 +329,7 @@ export type Boot = number;
 
 export type ZooKeeperMessage =
   /**
-   * Opens a session, registers the process if it has a role, and declares the topics to watch. `incarnation`
+   * Opens a session, registers the process if it has a role, and declares the topics to watch. `birth`
    * is undefined after a boot.
    */
   | {
@@ -338,7 +338,7 @@ export type ZooKeeperMessage =
       readonly role: Role | undefined;
       readonly id: NodeId;
       readonly topics: readonly Topic[];
-      readonly birth: Birth | undefined;
+      readonly birth: Incarnation | undefined;
       /** The number of the last create request that ZooKeeper has confirmed. */
       readonly confirmed: number;
     }
@@ -360,7 +360,7 @@ export type ZooKeeperMessage =
   /** Confirms all of the session's create requests up to `request`. */
   | { readonly kind: "zkCreated"; readonly boot: Boot; readonly request: number }
   /** ZooKeeper to a session: a watched topic has changed. The notification consumes the watch. */
-  | { readonly kind: "zkNotified"; readonly boot: Boot; readonly birth: Birth }
+  | { readonly kind: "zkNotified"; readonly boot: Boot; readonly birth: Incarnation }
   /** Lists the changes to the session's topics from position `seen` on, and renews the watch. */
   | { readonly kind: "zkList"; readonly boot: Boot; readonly seen: number; readonly version: number }
   /**
@@ -385,7 +385,7 @@ export type ZooKeeperMessage =
   | {
       readonly kind: "zkEvents";
       readonly boot: Boot;
-      readonly birth: Birth;
+      readonly birth: Incarnation;
       readonly from: number;
       readonly upTo: number;
       readonly events: readonly ZooKeeperEvent[];

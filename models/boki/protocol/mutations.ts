@@ -1,8 +1,8 @@
 /**
  * Mutations: bugs that can be injected, one at a time, to prove that the checkers detect them
- * (docs/models/boki.md, "Mutations"). Number 0 is none. Numbers up to 60 come from the catalogue. Numbers from
- * 101 cover invariants that no catalogued bug violates alone. Numbers from 201 are harmless changes, which
- * the checkers must not report.
+ * (docs/models/boki.md, "Mutations"). Number 0 is none. Numbers up to 60 come from the catalogue. Numbers
+ * from 101 cover invariants that no catalogued bug violates alone. Numbers from 201 are harmless changes,
+ * which the checkers must not report.
  *
  * In a role file, a mutation is one line of the form `if (mutation === Mutation.name) ...`. The line either
  * overrides the result of the correct rule above it or skips a step, so deleting it leaves the correct

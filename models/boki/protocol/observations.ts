@@ -35,7 +35,7 @@ export type ApplierRole = "backup" | "producer" | "storage" | "index";
  * Identifies an operation's call and request. Operations that a function issues concurrently share one
  * request number.
  */
-interface AskedFor {
+interface IssuedBy {
   readonly call: CallId;
   readonly request: number;
 }
@@ -48,14 +48,14 @@ export type Observation =
       readonly data: number;
       readonly tags: readonly Tag[];
     }
-  | (AskedFor & {
+  | (IssuedBy & {
       readonly kind: "appendReturned";
       readonly data: number;
       readonly outcome: OperationOutcome;
       readonly seqnum: Seqnum;
     })
   /** A function receives the result of a read. `asked` is the seqnum that the read started from. */
-  | (AskedFor & {
+  | (IssuedBy & {
       readonly kind: "readReturned";
       readonly logBook: LogBookId;
       readonly op: "readNext" | "readPrev" | "checkTail" | "readNextBlock";
@@ -72,15 +72,15 @@ export type Observation =
       readonly tag: Tag;
       readonly seqnum: Seqnum;
     }
-  | (AskedFor & {
+  | (IssuedBy & {
       readonly kind: "trimReturned";
       readonly tag: Tag;
       readonly seqnum: Seqnum;
       readonly outcome: OperationOutcome;
     })
   /** A function starts a nested call, or receives its output. */
-  | (AskedFor & { readonly kind: "invokeBegun"; readonly child: CallId })
-  | (AskedFor & { readonly kind: "invokeReturned"; readonly child: CallId })
+  | (IssuedBy & { readonly kind: "invokeBegun"; readonly child: CallId })
+  | (IssuedBy & { readonly kind: "invokeReturned"; readonly child: CallId })
   /** An engine has assigned an append its localid and is sending it to the storage nodes. */
   | {
       readonly kind: "appendIssued";

@@ -123,7 +123,7 @@ function followEvent(
 }
 
 /** Holds a message if its view is not installed yet. Returns true if the message was held. */
-export function holdsFor(
+export function holdIfFutureView(
   gate: ViewGate,
   view: ViewId,
   from: Address,
@@ -137,7 +137,7 @@ export function holdsFor(
 }
 
 /** Removes and returns the messages held for a view, in arrival order. */
-export function takeHeld(gate: ViewGate, view: ViewId, out: Effects<BokiMessage>): Held[] {
+export function releaseHeld(gate: ViewGate, view: ViewId, out: Effects<BokiMessage>): Held[] {
   if (gate.held.length === 0) return [];
   const released = gate.held.filter((held) => held.view === view);
   if (released.length > 0) out.count(`${gate.role}.heldReleased`, released.length);

@@ -14,7 +14,7 @@ import {
   type NodeId,
   type ViewId,
 } from "./identifiers.ts";
-import type { Birth } from "./incarnations.ts";
+import type { Incarnation } from "./incarnations.ts";
 import { Mutation } from "./mutations.ts";
 
 /**
@@ -34,9 +34,9 @@ export interface ViewSpec {
   readonly storages: readonly NodeId[];
   /** The incarnation of each member, parallel to the lists of ids. */
   readonly births: {
-    readonly sequencers: readonly Birth[];
-    readonly engines: readonly Birth[];
-    readonly storages: readonly Birth[];
+    readonly sequencers: readonly Incarnation[];
+    readonly engines: readonly Incarnation[];
+    readonly storages: readonly Incarnation[];
   };
   readonly hashSeed: number;
   /** The ids of the primaries. A LogBook's hash selects one token, and thereby its physical log. */
@@ -67,7 +67,7 @@ export interface View extends ViewSpec {
 export function createView(spec: ViewSpec, mutation = 0): View {
   const { sequencers, engines, storages, userlogReplicas, indexReplicas } = spec;
   const storageSets = engines.map((_, position) =>
-    deal(storages, position * userlogReplicas, userlogReplicas),
+    sliceWrapping(storages, position * userlogReplicas, userlogReplicas),
   );
   const storagePositions = positionsOf(storages);
   const sourceEngines: number[][] = storages.map(() => []);
@@ -81,7 +81,9 @@ export function createView(spec: ViewSpec, mutation = 0): View {
     logspaces: sequencers.slice(0, spec.physicalLogs).map((sequencer) => logspaceId(spec.viewId, sequencer)),
     storageSets,
     sourceEngines,
-    indexSets: sequencers.map((_, position) => deal(indexEngines, position * indexReplicas, indexReplicas)),
+    indexSets: sequencers.map((_, position) =>
+      sliceWrapping(indexEngines, position * indexReplicas, indexReplicas),
+    ),
     enginePositions: positionsOf(engines),
     storagePositions,
     sequencerPositions: positionsOf(sequencers),
@@ -93,7 +95,7 @@ export function createView(spec: ViewSpec, mutation = 0): View {
  * around.
  */
 export function backupsOf(view: View, position: number): NodeId[] {
-  return deal(view.sequencers, position + 1, view.metalogReplicas - 1);
+  return sliceWrapping(view.sequencers, position + 1, view.metalogReplicas - 1);
 }
 
 /** Returns the physical log that holds a LogBook in this view. */
@@ -108,7 +110,12 @@ export type MemberRole = "sequencers" | "engines" | "storages";
  * Whether this incarnation of a node is a member of the view. A restarted node is not, because it has lost
  * its state.
  */
-export function isMember(view: View, role: MemberRole, node: NodeId, birth: Birth | undefined): boolean {
+export function isMember(
+  view: View,
+  role: MemberRole,
+  node: NodeId,
+  birth: Incarnation | undefined,
+): boolean {
   const positions = {
     sequencers: view.sequencerPositions,
     engines: view.enginePositions,
@@ -118,7 +125,7 @@ export function isMember(view: View, role: MemberRole, node: NodeId, birth: Birt
   return position !== undefined && view.births[role][position] === birth;
 }
 
-function deal(nodes: readonly NodeId[], from: number, count: number): NodeId[] {
+function sliceWrapping(nodes: readonly NodeId[], from: number, count: number): NodeId[] {
   return Array.from({ length: count }, (_, k) => nodes[(from + k) % nodes.length]!);
 }
 

@@ -12,7 +12,7 @@
 import type { Address, Effects } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { NodeId } from "./identifiers.ts";
-import type { Birth } from "./incarnations.ts";
+import type { Incarnation } from "./incarnations.ts";
 import type { BokiMessage, Boot, Directory, FromZooKeeper, Role, Topic, ZooKeeperEvent } from "./messages.ts";
 
 export interface ZooKeeperSession {
@@ -24,7 +24,7 @@ export interface ZooKeeperSession {
   /** Identifies this boot, so that late messages for an earlier boot are ignored. */
   readonly boot: Boot;
   /** The process's incarnation. It is undefined until ZooKeeper first responds. */
-  birth: Birth | undefined;
+  birth: Incarnation | undefined;
   /** The position in ZooKeeper's log before which all events have been read. */
   seen: number;
   /** The position before which all events have been read or requested. */
@@ -124,7 +124,7 @@ export function takeZooKeeper(
       return;
     case "zkListed": {
       const { directory, isNew, upTo } = message;
-      if (directory !== undefined) takeDirectory(session, directory, handle);
+      if (directory !== undefined) updateDirectory(session, directory, handle);
       if (isNew) read(session, session.asked, upTo, out);
       return;
     }
@@ -135,7 +135,7 @@ export function takeZooKeeper(
       if (isNext) session.seen = upTo;
       session.asked = Math.max(session.asked, session.seen);
       for (const event of events) {
-        if (event.topic === "node") takeDirectory(session, event.directory, handle);
+        if (event.topic === "node") updateDirectory(session, event.directory, handle);
         else if (isNext) handle(event);
       }
       // The response did not start at `seen`, because an earlier one was lost or overlapped it. Read the
@@ -146,7 +146,7 @@ export function takeZooKeeper(
   }
 }
 
-function takeDirectory(
+function updateDirectory(
   session: ZooKeeperSession,
   directory: Directory,
   handle: (event: ZooKeeperEvent) => void,

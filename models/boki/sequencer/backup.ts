@@ -8,7 +8,13 @@
  */
 
 import type { Effects } from "../../../sim/machine.ts";
-import { type ApplierState, createApplier, type FinalStanding, finish, provide } from "../metalog/applier.ts";
+import {
+  type ApplierState,
+  createApplier,
+  type FinalizeStatus,
+  finish,
+  provide,
+} from "../metalog/applier.ts";
 import type { MetalogEntry } from "../metalog/entry.ts";
 import { extend, type MetalogWindow, metalogWindow } from "../metalog/window.ts";
 import type { LogspaceId, NodeId } from "../protocol/identifiers.ts";
@@ -31,7 +37,7 @@ export function createBackup(logspace: LogspaceId, mutation: number): BackupStat
  * Stores an entry and returns the position to acknowledge, or undefined if the entry leaves a gap. A
  * duplicate is acknowledged again, because the primary retransmits when an acknowledgement is lost.
  */
-export function takeEntry(
+export function storeEntry(
   state: BackupState,
   self: NodeId,
   entry: MetalogEntry,
@@ -56,13 +62,13 @@ function hold(state: BackupState, self: NodeId, entry: MetalogEntry, out: Effect
  * Applies the fetched entries in `more` and then the sealed tail. Returns the backup's position relative to
  * the final position.
  */
-export function endBackup(
+export function applySealedTail(
   state: BackupState,
   self: NodeId,
   end: FinalLog,
   more: readonly MetalogEntry[],
   out: Effects<BokiMessage>,
-): FinalStanding {
+): FinalizeStatus {
   state.end = end;
   const apply = (entry: MetalogEntry) => hold(state, self, entry, out);
   for (const entry of more) if (entry.position < end.final) provide(state.applier, entry, apply);

@@ -110,7 +110,7 @@ export function createPrimary(
  * Applies a storage node's progress vector, which lists its source engines in order. Stale counts are
  * ignored.
  */
-export function takeShardProgress(
+export function handleShardProgress(
   state: PrimaryState,
   storage: NodeId,
   counts: readonly number[],
@@ -227,7 +227,7 @@ function replicate(
  * Handles a backup's acknowledgement of all entries before `position`. Commits and propagates the entries
  * that a quorum now holds.
  */
-export function takeMetalogProgress(
+export function handleAcknowledgement(
   state: PrimaryState,
   backup: NodeId,
   position: number,
@@ -258,7 +258,7 @@ export function resendToBackups(state: PrimaryState, directory: Directory, out: 
     const isStuck = position === lastLook.acked[i] && position < lastLook.metalogPosition;
     const address = directory.sequencer[backup];
     if (!isStuck || address === undefined) return;
-    for (const entry of slice(window, position, Math.min(metalogPosition, position + RESENT_MAX))) {
+    for (const entry of slice(window, position, Math.min(metalogPosition, position + RETRANSMIT_MAX))) {
       out.count("sequencer.entrySentAgain");
       out.send(address, { kind: "metalogReplicate", entry });
     }
@@ -267,7 +267,7 @@ export function resendToBackups(state: PrimaryState, directory: Directory, out: 
 }
 
 /** The maximum number of entries retransmitted to one backup at one repair tick. */
-const RESENT_MAX = 64;
+const RETRANSMIT_MAX = 64;
 
 function commit(
   state: PrimaryState,

@@ -11,7 +11,7 @@
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import type { MetalogEntry } from "../metalog/entry.ts";
-import { cutsFrom, dropBehind, type MetalogWindow, newest, oldest, slice } from "../metalog/window.ts";
+import { cutsFrom, type MetalogWindow, newest, oldest, slice, truncate } from "../metalog/window.ts";
 import { type LogspaceId, logspaceId, type NodeId, sequencerOf, viewOf } from "../protocol/identifiers.ts";
 import type { BokiMessage, FinalLog, NodeConfig, SealedLog } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
@@ -23,21 +23,21 @@ import {
   belongsTo,
   directoryOf,
   followZooKeeper,
-  holdsFor,
-  takeHeld,
+  holdIfFutureView,
+  releaseHeld,
   type ViewGate,
 } from "../protocol/view-gate.ts";
 import { create, PING, ping } from "../protocol/zookeeper-session.ts";
-import { type BackupState, createBackup, endBackup, takeEntry } from "./backup.ts";
+import { applySealedTail, type BackupState, createBackup, storeEntry } from "./backup.ts";
 import {
   createPrimary,
   cut,
+  handleAcknowledgement,
+  handleShardProgress,
   hasLaggards,
   mayCut,
   type PrimaryState,
   resendToBackups,
-  takeMetalogProgress,
-  takeShardProgress,
   trim,
 } from "./primary.ts";
 
@@ -101,20 +101,20 @@ export const sequencer: Machine<SequencerConfig, SequencerState, BokiMessage> = 
         return;
 
       case "shardProgress": {
-        if (holdsFor(state, viewOf(message.logspace), from, message, mutation)) return;
+        if (holdIfFutureView(state, viewOf(message.logspace), from, message, mutation)) return;
         const primary = state.primaries.get(message.logspace);
         if (primary === undefined || sealForbids(state, "cut", message.logspace)) return;
-        takeShardProgress(primary, message.storage, message.counts, out);
+        handleShardProgress(primary, message.storage, message.counts, out);
         if (primary.dirty.size > 0) armCut(state, out);
         return;
       }
 
       case "metalogReplicate": {
         const { logspace } = message.entry;
-        if (holdsFor(state, viewOf(logspace), from, message, mutation)) return;
+        if (holdIfFutureView(state, viewOf(logspace), from, message, mutation)) return;
         const backup = state.backups.get(logspace);
         if (backup === undefined || sealForbids(state, "acknowledge", logspace)) return;
-        const position = takeEntry(backup, id, message.entry, out);
+        const position = storeEntry(backup, id, message.entry, out);
         if (position === undefined) return;
         const ack = { kind: "metalogProgress", logspace, backup: id, position } as const;
         out.send(from, ack);
@@ -127,13 +127,13 @@ export const sequencer: Machine<SequencerConfig, SequencerState, BokiMessage> = 
         const directory = directoryOf(state);
         if (primary === undefined || directory === undefined) return;
         if (sealForbids(state, "commit", message.logspace)) return;
-        takeMetalogProgress(primary, message.backup, message.position, directory, out);
+        handleAcknowledgement(primary, message.backup, message.position, directory, out);
         return;
       }
 
       case "trimRequest": {
         const { logspace, trim: what } = message;
-        if (holdsFor(state, viewOf(logspace), from, message, mutation)) return;
+        if (holdIfFutureView(state, viewOf(logspace), from, message, mutation)) return;
         const primary = state.primaries.get(logspace);
         const directory = directoryOf(state);
         if (primary === undefined || directory === undefined || sealForbids(state, "trim", logspace)) {
@@ -150,7 +150,7 @@ export const sequencer: Machine<SequencerConfig, SequencerState, BokiMessage> = 
         return;
       case "metalogFetched": {
         const backup = state.backups.get(message.logspace);
-        if (backup?.end !== undefined) endLog(state, backup, backup.end, message.entries, out);
+        if (backup?.end !== undefined) finalizeBackup(state, backup, backup.end, message.entries, out);
         return;
       }
 
@@ -181,7 +181,7 @@ function sealForbids(state: SequencerState, step: Step, logspace: LogspaceId): b
   return frozen;
 }
 
-// ---- Ordering ------------------------------------------------------------------------------------------------------
+// ---- Ordering ---------------------------------------------------------------------------------------------
 
 function makeCut(state: SequencerState, out: Effects<BokiMessage>): void {
   const primary = currentPrimary(state);
@@ -216,7 +216,7 @@ function currentPrimary(state: SequencerState): PrimaryState | undefined {
   return view && state.primaries.get(logspaceId(view.viewId, config.id));
 }
 
-// ---- Views ---------------------------------------------------------------------------------------------------------
+// ---- Views ------------------------------------------------------------------------------------------------
 
 function installView(state: SequencerState, view: View, out: Effects<BokiMessage>): void {
   const { id, mutation } = state.config;
@@ -233,7 +233,7 @@ function installView(state: SequencerState, view: View, out: Effects<BokiMessage
         state.backups.set(logspace, createBackup(logspace, mutation));
     });
   }
-  for (const { from, message } of takeHeld(state, view.viewId, out))
+  for (const { from, message } of releaseHeld(state, view.viewId, out))
     sequencer.receive(state, from, message, out);
 }
 
@@ -268,13 +268,13 @@ function finalizeView(
   for (const log of logs) {
     const primary = state.primaries.get(log.logspace);
     const backup = state.backups.get(log.logspace);
-    if (primary !== undefined) endPrimary(state, primary, log, out);
-    else if (backup !== undefined) endLog(state, backup, log, [], out);
+    if (primary !== undefined) finalizePrimary(state, primary, log, out);
+    else if (backup !== undefined) finalizeBackup(state, backup, log, [], out);
   }
   if (view.viewId === state.view?.viewId) out.cancelTimer(CUT);
 }
 
-function endPrimary(
+function finalizePrimary(
   state: SequencerState,
   primary: PrimaryState,
   log: FinalLog,
@@ -294,7 +294,7 @@ function endPrimary(
 }
 
 /** Finalizes a backup. It is called again, with `more`, when fetched entries arrive. */
-function endLog(
+function finalizeBackup(
   state: SequencerState,
   backup: BackupState,
   log: FinalLog,
@@ -303,13 +303,17 @@ function endLog(
 ): void {
   const { id, defects } = state.config;
   const before = backup.applier.metalogPosition;
-  const standing = endBackup(backup, id, log, more, out);
+  const standing = applySealedTail(backup, id, log, more, out);
   const isAhead = standing === "oneAhead" || standing === "tooFarAhead";
   let isFatal = isAhead && cutsFrom(backup.window, log.final) > 1;
   if (defects.noFetchAtFinalize && standing === "behind") isFatal = true;
   if (isFatal) {
     const { metalogPosition } = backup.applier;
-    abort(state, `a backup of log ${log.logspace} is at position ${metalogPosition}, but the final position is ${log.final}`, out);
+    abort(
+      state,
+      `a backup of log ${log.logspace} is at position ${metalogPosition}, but the final position is ${log.final}`,
+      out,
+    );
     return;
   }
   if (standing === "behind") {
@@ -331,11 +335,11 @@ function discardUnsealed(
   final: number,
 ): void {
   if (state.config.defects.discardedEntryKept) return;
-  dropBehind(window, final);
+  truncate(window, final);
   replica.metalogPosition = final;
 }
 
-// ---- Catching up ---------------------------------------------------------------------------------------------------
+// ---- Catching up ------------------------------------------------------------------------------------------
 
 /**
  * Answers a fetch with committed entries. A backup can answer only after finalization, when it knows which

@@ -16,12 +16,12 @@ import { join, type LogspaceId } from "../protocol/identifiers.ts";
 import type { BokiMessage, LogRecord } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
 import { type Observation, recordBytes } from "../protocol/observations.ts";
-import { type CollectedRecord, type LogStorageState, orderedCount } from "./shards.ts";
+import { type LogStorageState, orderedCount, type Tombstone } from "./shards.ts";
 
 /** The database's contents at one position. */
 export type Row =
   | { readonly kind: "record"; readonly record: LogRecord }
-  | { readonly kind: "collected"; readonly collected: CollectedRecord }
+  | { readonly kind: "collected"; readonly collected: Tombstone }
   /** The stored value fails its checksum. */
   | { readonly kind: "damaged" }
   | { readonly kind: "nothing" };
@@ -36,7 +36,7 @@ export function rowAt(table: string, position: number, out: Effects<BokiMessage>
   const value = out.get(table, position);
   if (value === undefined) return { kind: "nothing" };
   if (damageOf(value) !== undefined) return { kind: "damaged" };
-  const collected = value as CollectedRecord;
+  const collected = value as Tombstone;
   return collected.kind === "collected"
     ? { kind: "collected", collected }
     : { kind: "record", record: value as LogRecord };

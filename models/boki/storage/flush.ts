@@ -11,7 +11,7 @@
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { type LogspaceId, type ViewId, viewOf } from "../protocol/identifiers.ts";
 import { evict, flush, retire } from "./database.ts";
-import { noteFlushed } from "./journal.ts";
+import { writeCheckpoint } from "./journal.ts";
 import { type LogStorageState, orderedCount } from "./shards.ts";
 import {
   isJournalled,
@@ -29,13 +29,13 @@ const TABLE_MILLISECONDS_MAX = 8;
 const TABLES = "tables ";
 
 /** Starts creating the database tables of a newly installed view. */
-export function makeTables(view: ViewId, out: StorageEffects): void {
+export function createTables(view: ViewId, out: StorageEffects): void {
   const afterNanos: Nanos = (1 + out.choose(TABLE_MILLISECONDS_MAX)) * MILLISECOND;
   out.setTimer(`${TABLES}${view}`, afterNanos);
 }
 
 /** If `timer` is a table timer, records that the view's tables exist and returns true. */
-export function tablesMade(state: StorageState, timer: string | number): boolean {
+export function handleTablesTimer(state: StorageState, timer: string | number): boolean {
   if (typeof timer !== "string" || !timer.startsWith(TABLES)) return false;
   state.tablesOf = Math.max(state.tablesOf, Number(timer.slice(TABLES.length)));
   return true;
@@ -58,7 +58,7 @@ export function flushLogs(state: StorageState, out: StorageEffects): void {
     if (defects.finalizedNeverEntered) hasEnded = false;
     if (!isFlushed) left.push(logspace);
     else if (hasEnded) retire(log, out);
-    if (isFlushed && isJournalled(state)) noteFlushed(log, out);
+    if (isFlushed && isJournalled(state)) writeCheckpoint(log, out);
   }
   state.unflushedLogs = [];
   for (const logspace of left) markUnflushed(state, logspace, out);

@@ -15,11 +15,11 @@ import { recordBytes } from "../protocol/observations.ts";
 import { forgetPositions, recordAt, tableOf } from "./database.ts";
 import {
   type BookPositions,
-  type CollectedRecord,
   fileUnderBook,
   journalTable,
   type LogStorageState,
   orderedCount,
+  type Tombstone,
 } from "./shards.ts";
 
 /** The size of the write for a deletion: a key without a value. */
@@ -30,7 +30,7 @@ const KEY_BYTES: Bytes = 16;
  */
 const COLLECTED_MIN = 1_024;
 /** The maximum number of tombstones per LogBook that are cached for reuse. */
-const MARKS_MAX = 256;
+const TOMBSTONES_MAX = 256;
 
 export interface Collection {
   records: number;
@@ -50,10 +50,10 @@ export function collect(
 ): boolean {
   const { logspace, seqnumPosition } = state.applier;
   if (join(logspace, 0) >= bound) return true;
-  const isWhole = logspace !== highOf(bound);
-  const end = isWhole ? Number.POSITIVE_INFINITY : positionOf(bound);
+  const coversEntireLog = logspace !== highOf(bound);
+  const end = coversEntireLog ? Number.POSITIVE_INFINITY : positionOf(bound);
   // Entries that order records below the bound may not have reached this node yet.
-  const mayCome = isWhole ? !state.complete : seqnumPosition < end;
+  const mayCome = coversEntireLog ? !state.complete : seqnumPosition < end;
   state.books ??= booksOf(state, out);
   const book = get(state.books, logBook);
   if (book === undefined) return !mayCome;
@@ -69,7 +69,7 @@ export function collect(
     book.positions = intList(slice(positions, book.collected));
     book.collected = 0;
   }
-  passOverCollected(state);
+  skipCollected(state);
   return !mayCome;
 }
 
@@ -86,8 +86,8 @@ function collectRecord(
   if (row.kind !== "record") return true;
   const { record } = row;
   const { logspace } = state.applier;
-  const mark = markOf(marks, record);
-  if (!out.put(tableOf(logspace, state.mutation), position, mark, KEY_BYTES)) return false;
+  const tombstone = tombstoneOf(marks, record);
+  if (!out.put(tableOf(logspace, state.mutation), position, tombstone, KEY_BYTES)) return false;
   if (state.journal !== undefined) out.put(journalTable(logspace), record.localid, undefined, KEY_BYTES);
   remove(state.live, position);
   total.records++;
@@ -98,20 +98,20 @@ function collectRecord(
 /**
  * Returns the tombstone for a record. Records with the same engine and tags share one object, to save memory.
  */
-function markOf(marks: BookPositions["marks"], { localid, logBook, tags }: LogRecord): CollectedRecord {
+function tombstoneOf(marks: BookPositions["marks"], { localid, logBook, tags }: LogRecord): Tombstone {
   const engine = highOf(localid);
   const name = `${engine}: ${tags.join(" ")}`;
   const known = marks.get(name);
   if (known !== undefined) return known;
   // Bound the cache: if most records have distinct tags, sharing saves little.
-  if (marks.size === MARKS_MAX) marks.clear();
-  const mark: CollectedRecord = { kind: "collected", logBook, engine, tags };
-  marks.set(name, mark);
-  return mark;
+  if (marks.size === TOMBSTONES_MAX) marks.clear();
+  const tombstone: Tombstone = { kind: "collected", logBook, engine, tags };
+  marks.set(name, tombstone);
+  return tombstone;
 }
 
 /** Advances `evicted` past the oldest records that garbage collection has already removed from memory. */
-function passOverCollected(state: LogStorageState): void {
+function skipCollected(state: LogStorageState): void {
   const { live, ordered, forgotten } = state;
   while (state.evicted < state.flushed && get(live, at(ordered, state.evicted - forgotten)) === undefined)
     state.evicted++;

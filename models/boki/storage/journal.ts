@@ -34,8 +34,8 @@ export const JOURNAL = "journal";
  * The disk table of checkpoints: for each logspace, the metalog position before which all records are in the
  * database.
  */
-const MARKS = "flushed";
-const MARK_BYTES: Bytes = 16;
+const CHECKPOINTS = "flushed";
+const CHECKPOINT_BYTES: Bytes = 16;
 
 /** Schedules a sync for a log that has new records in the journal. */
 export function journalLog(state: StorageState, logspace: LogspaceId, out: StorageEffects): void {
@@ -71,8 +71,8 @@ export function journalSynced(state: StorageState, out: StorageEffects): void {
 }
 
 /** Writes a log's checkpoint. All records that the node has ordered must be in the database. */
-export function noteFlushed({ applier }: LogStorageState, out: StorageEffects): void {
-  out.put(MARKS, applier.logspace, applier.metalogPosition, MARK_BYTES);
+export function writeCheckpoint({ applier }: LogStorageState, out: StorageEffects): void {
+  out.put(CHECKPOINTS, applier.logspace, applier.metalogPosition, CHECKPOINT_BYTES);
 }
 
 // ---- Recovery after a restart -----------------------------------------------------------------------------
@@ -85,8 +85,8 @@ export function recover(state: StorageState, end: FinalLog, out: StorageEffects)
   const { logspace } = end;
   const view = state.views.get(viewOf(logspace))!;
   if (!isJournalled(state) || !view.storagePositions.has(state.config.id)) return undefined;
-  const mark = out.get(MARKS, logspace);
-  const next = typeof mark === "number" ? mark : 0;
+  const checkpoint = out.get(CHECKPOINTS, logspace);
+  const next = typeof checkpoint === "number" ? checkpoint : 0;
   if (next >= end.final) return undefined;
   state.recoveries.set(logspace, { end, next });
   recoverFrom(state, logspace, end.tail, out);
@@ -112,7 +112,7 @@ export function recoverFrom(
     recovery.next++;
   }
   if (recovery.next === recovery.end.final) {
-    out.put(MARKS, logspace, recovery.next, MARK_BYTES);
+    out.put(CHECKPOINTS, logspace, recovery.next, CHECKPOINT_BYTES);
     state.recoveries.delete(logspace);
   }
   return recovery.next > before;
@@ -136,10 +136,10 @@ function recoverEntry(state: StorageState, entry: MetalogEntry, out: StorageEffe
       const { kind } = rowAt(table, position, out);
       if (kind === "record" || kind === "collected") continue;
       const localid = join(view.engines[shard]!, start + j);
-      const kept = out.get(journalTable(logspace), localid);
-      if (damageOf(kept) === "unreadable") return false;
-      if (kept === undefined || damageOf(kept) !== undefined) continue;
-      const record = kept as LogRecord;
+      const stored = out.get(journalTable(logspace), localid);
+      if (damageOf(stored) === "unreadable") return false;
+      if (stored === undefined || damageOf(stored) !== undefined) continue;
+      const record = stored as LogRecord;
       // A misdirected write is detected because the record's localid differs from its key.
       if (record.localid !== localid) continue;
       if (!out.put(table, position, record, recordBytes(record))) {

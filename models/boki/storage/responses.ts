@@ -16,14 +16,14 @@ import { recordBytes } from "../protocol/observations.ts";
 import { directoryOf } from "../protocol/view-gate.ts";
 import { recordAt, rowAt, tableOf } from "./database.ts";
 import { noteDamage, type ReadOutcome, readAt } from "./shard-reads.ts";
-import type { CollectedRecord, Ordered, ParkedRead } from "./shards.ts";
+import type { Ordered, ParkedRead, Tombstone } from "./shards.ts";
 import { armRepair, logOf, type StorageEffects, type StorageState } from "./state.ts";
 
 /**
  * Sends the index data (position, LogBook and tags) of newly ordered records to every index replica of their
  * log.
  */
-export function announce(
+export function sendIndexData(
   state: StorageState,
   logspace: LogspaceId,
   ordered: Ordered,
@@ -62,7 +62,7 @@ export function answerIndexFetch(
     const row = log === undefined ? rowAt(table, position, out) : recordAt(log, position, out);
     if (row.kind !== "record" && row.kind !== "collected") continue;
     ordered.positions.push(position);
-    ordered.records.push(row.kind === "record" ? row.record : remainsOf(row.collected));
+    ordered.records.push(row.kind === "record" ? row.record : indexDataOf(row.collected));
   }
   const { positions, records } = ordered;
   if (positions.length === 0) return;
@@ -74,7 +74,7 @@ export function answerIndexFetch(
  * Rebuilds a trimmed record's index data from its tombstone. The index needs it to advance to the trim's
  * entry.
  */
-function remainsOf({ logBook, engine, tags }: CollectedRecord): LogRecord {
+function indexDataOf({ logBook, engine, tags }: Tombstone): LogRecord {
   return { localid: join(engine, 0), logBook, tags, dataBytes: 0, data: 0 };
 }
 
@@ -85,13 +85,14 @@ export function answerRead(
   out: StorageEffects,
 ): void {
   const log = logOf(state, highOf(read.seqnum));
-  const outcome = log === undefined ? readAlien(state, read, out) : readAt(log, read, state.config, out);
+  const outcome =
+    log === undefined ? readAsNonMember(state, read, out) : readAt(log, read, state.config, out);
   if (outcome.kind === "parked") armRepair(state, out);
   else answer(state, read, outcome, out);
 }
 
 /** Reads from a log in whose view this incarnation is not a member. The disk may still hold the record. */
-function readAlien(state: StorageState, read: ParkedRead, out: StorageEffects): ReadOutcome {
+function readAsNonMember(state: StorageState, read: ParkedRead, out: StorageEffects): ReadOutcome {
   const { seqnum } = read;
   const row = rowAt(tableOf(highOf(seqnum), state.config.mutation), positionOf(seqnum), out);
   out.work("databaseRead", 1);
@@ -117,10 +118,10 @@ export function answer(
     return;
   }
   const { record } = outcome;
-  const kept = lruGet(state.aux, keyOf(seqnum));
-  out.count(kept === undefined ? "storageAuxCache.miss" : "storageAuxCache.hit");
-  const fits = kept !== undefined && recordBytes(record) + kept.sizeBytes <= state.config.resultBytesMax;
-  const aux = fits ? kept : undefined;
+  const cached = lruGet(state.aux, keyOf(seqnum));
+  out.count(cached === undefined ? "storageAuxCache.miss" : "storageAuxCache.hit");
+  const fits = cached !== undefined && recordBytes(record) + cached.sizeBytes <= state.config.resultBytesMax;
+  const aux = fits ? cached : undefined;
   out.send(address, { kind: "readResult", op, outcome: "ok", seqnum, record, aux, progress });
 }
 

@@ -70,7 +70,7 @@ export function noteDamage(
 }
 
 /** Removes and returns the parked reads for newly ordered records, each with its record. */
-export function takeParked(
+export function releaseParked(
   state: LogStorageState,
   { positions, records }: Ordered,
 ): { read: ParkedRead; record: LogRecord }[] {
@@ -90,7 +90,7 @@ export function takeParked(
  * Removes and returns the parked reads that were sent to the wrong node: their position has been ordered, but
  * its record is not stored here. Once the log is complete, this applies to all parked reads.
  */
-export function takeMisdirected(state: LogStorageState): ParkedRead[] {
+export function releaseMisdirected(state: LogStorageState): ParkedRead[] {
   if (state.parked.size === 0) return [];
   const misdirected: ParkedRead[] = [];
   for (const [position, waiting] of state.parked) {

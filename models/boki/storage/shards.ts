@@ -18,7 +18,7 @@ import type { Bytes } from "../../../sim/units.ts";
 import {
   type ApplierState,
   createApplier,
-  type FinalStanding,
+  type FinalizeStatus,
   finish,
   firstPosition,
   provide,
@@ -66,11 +66,11 @@ export interface BookPositions {
   /** The length of the prefix of `positions` that has been collected. */
   collected: number;
   /** Tombstones for reuse, keyed by engine and tags. */
-  marks: Map<string, CollectedRecord>;
+  marks: Map<string, Tombstone>;
 }
 
 /** The tombstone of a trimmed record. It keeps the record's index data. */
-export interface CollectedRecord {
+export interface Tombstone {
   readonly kind: "collected";
   readonly logBook: LogBookId;
   readonly engine: NodeId;
@@ -116,10 +116,10 @@ export interface LogStorageState {
   /** Whether the log is complete, fully flushed and removed from memory. */
   retired: boolean;
   /** The log's state at the previous repair tick. */
-  lastLook: LastLook;
+  lastLook: RepairSnapshot;
 }
 
-export interface LastLook {
+export interface RepairSnapshot {
   /** The progress vector. */
   readonly counts: readonly number[];
   readonly metalogPosition: number;
@@ -245,7 +245,7 @@ export function orderRecords(
 ): Ordered {
   const ordered: Ordered = { positions: [], records: [] };
   provide(state.applier, entry, (applied) => place(state, applied, ordered, out));
-  enliven(state, ordered);
+  addToLive(state, ordered);
   return ordered;
 }
 
@@ -257,11 +257,11 @@ export function orderTail(
   state: LogStorageState,
   end: FinalLog,
   out: Effects<BokiMessage>,
-): { readonly standing: FinalStanding; readonly ordered: Ordered } {
+): { readonly standing: FinalizeStatus; readonly ordered: Ordered } {
   const ordered: Ordered = { positions: [], records: [] };
   state.end = end;
   const standing = finish(state.applier, end, (applied) => place(state, applied, ordered, out));
-  enliven(state, ordered);
+  addToLive(state, ordered);
   return { standing, ordered };
 }
 
@@ -308,7 +308,7 @@ function firstOf(state: LogStorageState, entry: MetalogEntry, index: number): nu
   return first;
 }
 
-function enliven(state: LogStorageState, { positions, records }: Ordered): void {
+function addToLive(state: LogStorageState, { positions, records }: Ordered): void {
   for (let i = 0; i < positions.length; i++) {
     append(state.ordered, positions[i]!);
     set(state.live, positions[i]!, records[i]!);
@@ -333,7 +333,9 @@ export function fileUnderBook(
 
 // ---- Injected bugs ----------------------------------------------------------------------------------------
 
-/** Returns the first position of a shard's records if the cut is numbered from its last shard to its first. */
+/**
+ * Returns the first position of a shard's records if the cut is numbered from its last shard to its first.
+ */
 function reversed(entry: MetalogEntry, index: number): number {
   let running = entry.startSeqnum;
   for (let k = entry.shards.length - 1; k > index; k--) running += entry.deltas[k]!;

@@ -32,16 +32,16 @@ import {
   beforeAnyView,
   directoryOf,
   followZooKeeper,
-  holdsFor,
-  takeHeld,
+  holdIfFutureView,
+  releaseHeld,
 } from "../protocol/view-gate.ts";
 import { PING, ping } from "../protocol/zookeeper-session.ts";
 import { evict } from "./database.ts";
-import { flushLogs, makeTables, retireWhenFlushed, tablesMade, withholdsProgress } from "./flush.ts";
+import { createTables, flushLogs, handleTablesTimer, retireWhenFlushed, withholdsProgress } from "./flush.ts";
 import { JOURNAL, journalLog, journalSynced, recover, recoverFrom } from "./journal.ts";
 import { fetchEntries, isWaiting, repair } from "./repair.ts";
-import { announce, answer, answerIndexFetch, answerRead } from "./responses.ts";
-import { takeMisdirected, takeParked } from "./shard-reads.ts";
+import { answer, answerIndexFetch, answerRead, sendIndexData } from "./responses.ts";
+import { releaseMisdirected, releaseParked } from "./shard-reads.ts";
 import {
   holdRecord,
   type LogStorageState,
@@ -112,22 +112,22 @@ export const storage: Machine<StorageConfig, StorageState, BokiMessage> = {
         return;
 
       case "replicate":
-        if (holdsFor(state, viewOf(message.logspace), from, message, mutation)) return;
+        if (holdIfFutureView(state, viewOf(message.logspace), from, message, mutation)) return;
         hold(state, message.logspace, message.record, out);
         return;
 
       case "metalogs": {
         const { entry } = message;
-        if (holdsFor(state, viewOf(entry.logspace), from, message, mutation)) return;
-        if (viewOf(entry.logspace) === state.view!.viewId) takeEntry(state, entry, out);
+        if (holdIfFutureView(state, viewOf(entry.logspace), from, message, mutation)) return;
+        if (viewOf(entry.logspace) === state.view!.viewId) applyEntry(state, entry, out);
         return;
       }
       case "metalogFetched":
-        takeFetched(state, message.logspace, message.entries, out);
+        handleFetched(state, message.logspace, message.entries, out);
         return;
 
       case "readAt":
-        if (holdsFor(state, viewOfJoined(message.seqnum), from, message, mutation)) return;
+        if (holdIfFutureView(state, viewOfJoined(message.seqnum), from, message, mutation)) return;
         answerRead(state, message, out);
         return;
 
@@ -146,7 +146,7 @@ export const storage: Machine<StorageConfig, StorageState, BokiMessage> = {
   },
 
   timeout(state, timer, out) {
-    if (state.aborted !== undefined || tablesMade(state, timer)) return;
+    if (state.aborted !== undefined || handleTablesTimer(state, timer)) return;
     switch (timer) {
       case PING:
         ping(state.session, out);
@@ -170,7 +170,7 @@ export const storage: Machine<StorageConfig, StorageState, BokiMessage> = {
   },
 };
 
-// ---- Records and entries -------------------------------------------------------------------------------------------
+// ---- Records and entries ----------------------------------------------------------------------------------
 
 function hold(state: StorageState, logspace: LogspaceId, record: LogRecord, out: StorageEffects): void {
   const { viewId } = state.view!;
@@ -186,11 +186,11 @@ function hold(state: StorageState, logspace: LogspaceId, record: LogRecord, out:
 }
 
 /** Applies a committed metalog entry. */
-function takeEntry(state: StorageState, entry: MetalogEntry, out: StorageEffects): void {
+function applyEntry(state: StorageState, entry: MetalogEntry, out: StorageEffects): void {
   const log = logOf(state, entry.logspace);
   if (log === undefined || log.complete) return;
   if (entry.trim !== undefined) noteTrim(state, entry, out);
-  settle(state, log, orderRecords(log, entry, out), out);
+  handleOrdered(state, log, orderRecords(log, entry, out), out);
   if (log.applier.early.size > 0) armRepair(state, out);
 }
 
@@ -198,18 +198,23 @@ function takeEntry(state: StorageState, entry: MetalogEntry, out: StorageEffects
  * Handles newly ordered records: sends their index data, answers the reads parked on them, and schedules a
  * flush.
  */
-function settle(state: StorageState, log: LogStorageState, ordered: Ordered, out: StorageEffects): void {
+function handleOrdered(
+  state: StorageState,
+  log: LogStorageState,
+  ordered: Ordered,
+  out: StorageEffects,
+): void {
   const { logspace } = log.applier;
-  announce(state, logspace, ordered, out);
-  for (const { read, record } of takeParked(log, ordered))
+  sendIndexData(state, logspace, ordered, out);
+  for (const { read, record } of releaseParked(log, ordered))
     answer(state, read, { kind: "found", record }, out);
-  for (const read of takeMisdirected(log)) answer(state, read, { kind: "lost" }, out);
+  for (const read of releaseMisdirected(log)) answer(state, read, { kind: "lost" }, out);
   evict(log, state.config.maxLiveRecords, out);
   if (ordered.positions.length > 0) markUnflushed(state, logspace, out);
 }
 
 /** Applies fetched entries, and immediately fetches the next batch if more are needed. */
-function takeFetched(
+function handleFetched(
   state: StorageState,
   logspace: LogspaceId,
   entries: readonly MetalogEntry[],
@@ -224,7 +229,7 @@ function takeFetched(
   if (log === undefined || log.complete) return;
   const before = log.applier.metalogPosition;
   for (const entry of entries) {
-    if (log.end === undefined || entry.position < log.end.final) takeEntry(state, entry, out);
+    if (log.end === undefined || entry.position < log.end.final) applyEntry(state, entry, out);
   }
   const { metalogPosition } = log.applier;
   if (log.end !== undefined && metalogPosition === log.end.final) completeLog(state, log, log.end, out);
@@ -255,11 +260,11 @@ function reportProgress(state: StorageState, out: StorageEffects): void {
   }
 }
 
-// ---- Views ---------------------------------------------------------------------------------------------------------
+// ---- Views ------------------------------------------------------------------------------------------------
 
 function installView(state: StorageState, view: View, out: StorageEffects): void {
-  makeTables(view.viewId, out);
-  for (const { from, message } of takeHeld(state, view.viewId, out))
+  createTables(view.viewId, out);
+  for (const { from, message } of releaseHeld(state, view.viewId, out))
     storage.receive(state, from, message, out);
 }
 
@@ -267,7 +272,7 @@ function finalizeView(state: StorageState, logs: readonly FinalLog[], out: Stora
   for (const end of logs) {
     const log = logOf(state, end.logspace);
     if (log === undefined) recoverLog(state, end, out);
-    else endLog(state, log, end, out);
+    else finalizeLog(state, log, end, out);
     if (state.aborted !== undefined) return;
   }
 }
@@ -280,7 +285,7 @@ function recoverLog(state: StorageState, end: FinalLog, out: StorageEffects): vo
   armRepair(state, out);
 }
 
-function endLog(state: StorageState, log: LogStorageState, end: FinalLog, out: StorageEffects): void {
+function finalizeLog(state: StorageState, log: LogStorageState, end: FinalLog, out: StorageEffects): void {
   const { mutation, defects } = state.config;
   const { applier } = log;
   if (mutation === Mutation.finalizeSkippedWhenThere && applier.metalogPosition === end.final) return;
@@ -288,7 +293,7 @@ function endLog(state: StorageState, log: LogStorageState, end: FinalLog, out: S
     if (entry.trim !== undefined && entry.position < end.final) noteTrim(state, entry, out);
   }
   const { standing, ordered } = orderTail(log, end, out);
-  settle(state, log, ordered, out);
+  handleOrdered(state, log, ordered, out);
   let canCatchUp = standing === "behind";
   if (defects.noFetchAtFinalize) canCatchUp = false;
   if (standing === "there" || standing === "reached") {
@@ -298,7 +303,11 @@ function endLog(state: StorageState, log: LogStorageState, end: FinalLog, out: S
     armRepair(state, out);
   } else {
     const { logspace, metalogPosition } = applier;
-    abort(state, `the storage node is at position ${metalogPosition} of log ${logspace}, but the final position is ${end.final}`, out);
+    abort(
+      state,
+      `the storage node is at position ${metalogPosition} of log ${logspace}, but the final position is ${end.final}`,
+      out,
+    );
   }
 }
 
@@ -310,7 +319,7 @@ function completeLog(state: StorageState, log: LogStorageState, end: FinalLog, o
   log.complete = true;
   removeAll(log.unordered);
   log.applier.early.clear();
-  for (const read of takeMisdirected(log)) answer(state, read, { kind: "lost" }, out);
+  for (const read of releaseMisdirected(log)) answer(state, read, { kind: "lost" }, out);
   const { id } = state.config;
   const position = log.applier.metalogPosition;
   out.observe?.({ kind: "ended", role: "storage", node: id, log: end, position } satisfies Observation);

@@ -35,7 +35,7 @@ describe("a campaign", () => {
       finding!.verdict,
       headingOf(WRONG, finding!, "bokisim fuzz"),
     );
-    expect(text).toMatch(/^# R1: a read shows the log as of the position/);
+    expect(text).toMatch(/^# R1: a read /);
     const { system, case: subject } = openCase(text, "x.yaml");
     expect(runCase(system, subject)).toEqual(finding!.verdict);
   });

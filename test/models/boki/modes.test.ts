@@ -146,7 +146,7 @@ describe("fast and checked mode give the same run", () => {
 
 describe("a run's digest is stable", () => {
   const GOLDEN = [
-    ["everything at random, with pauses", "8819a627f82478da"],
+    ["random operations, with pauses", "8819a627f82478da"],
     ["messages overtake each other", "9c88bcc962559d4a"],
     ["a workload of closed loops, on hosts with costs", "4739afaccae662a2"],
   ] as const;

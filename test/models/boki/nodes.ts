@@ -8,8 +8,8 @@ import {
   vectorPlus,
 } from "../../../models/boki/metalog/entry.ts";
 import { join, type NodeId } from "../../../models/boki/protocol/identifiers.ts";
-import type { Birth } from "../../../models/boki/protocol/incarnations.ts";
-import { type Births, withBirth } from "../../../models/boki/protocol/incarnations.ts";
+import type { Incarnation } from "../../../models/boki/protocol/incarnations.ts";
+import { type Incarnations, withIncarnation } from "../../../models/boki/protocol/incarnations.ts";
 import type {
   BokiMessage,
   Directory,
@@ -32,7 +32,7 @@ export function engineAt(id: NodeId): Address {
 }
 
 /** The incarnation of every test node, which is derived from its address. */
-export function birthOf(address: Address): Birth {
+export function incarnationFor(address: Address): Incarnation {
   return 1_000 + address;
 }
 
@@ -56,9 +56,9 @@ export function viewSpec(changes: Partial<ViewSpec> = {}): ViewSpec {
     engines,
     storages,
     births: {
-      sequencers: sequencers.map((id) => birthOf(sequencerAt(id))),
-      engines: engines.map((id) => birthOf(engineAt(id))),
-      storages: storages.map((id) => birthOf(storageAt(id))),
+      sequencers: sequencers.map((id) => incarnationFor(sequencerAt(id))),
+      engines: engines.map((id) => incarnationFor(engineAt(id))),
+      storages: storages.map((id) => incarnationFor(storageAt(id))),
     },
     hashSeed: 1,
     hashTokens: sequencers.slice(0, changes.physicalLogs ?? 1),
@@ -72,12 +72,12 @@ export function viewWith(changes: Partial<ViewSpec> = {}): View {
 
 /** Returns a directory with all nodes of a view. */
 export function directoryOf({ sequencers, storages, engines }: ViewSpec, version = 1): Directory {
-  let births: Births = [];
+  let births: Incarnations = [];
   const table = (nodes: readonly NodeId[], at: (id: NodeId) => Address) => {
     const addresses: (Address | undefined)[] = [];
     for (const id of nodes) {
       addresses[id] = at(id);
-      births = withBirth(births, at(id), birthOf(at(id)));
+      births = withIncarnation(births, at(id), incarnationFor(at(id)));
     }
     return addresses;
   };
@@ -92,14 +92,14 @@ export function directoryOf({ sequencers, storages, engines }: ViewSpec, version
 }
 
 /** Builds the ZooKeeper message that delivers `events`, starting at log position `from`. */
-export function told(
+export function zooKeeperEvents(
   to: Address,
   events: readonly ZooKeeperEvent[],
   from = 0,
 ): Extract<BokiMessage, { kind: "zkEvents" }> {
   const logged = events.filter(({ topic }) => topic !== "node").length;
   // Every process under test boots at 0.
-  return { kind: "zkEvents", boot: 0, birth: birthOf(to), from, upTo: from + logged, events };
+  return { kind: "zkEvents", boot: 0, birth: incarnationFor(to), from, upTo: from + logged, events };
 }
 
 /** Returns the record with an engine's n-th localid. Its payload id is derived from the localid. */

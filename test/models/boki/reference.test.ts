@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { answerOf, createReference, type Question } from "../../../models/boki/invariants/reference.ts";
+import { answerOf, createReference, type ReadParameters } from "../../../models/boki/invariants/reference.ts";
 import {
   cutEntry,
   type ShardVector,
@@ -28,12 +28,12 @@ const view = fc.record({
   sequencers: fc.constantFrom([1, 2], [2, 1]),
 });
 const question = fc.record({
-  direction: fc.constantFrom<Question["direction"]>("next", "prev"),
+  direction: fc.constantFrom<ReadParameters["direction"]>("next", "prev"),
   tag: fc.constantFrom(0, 1, 2),
   place: fc.nat(),
 });
 
-interface Told {
+interface ExpectedRecord {
   readonly seqnum: Seqnum;
   readonly record: LogRecord;
 }
@@ -42,7 +42,7 @@ test("answers any read like a list of all records, across views, dropped entries
   fc.assert(
     fc.property(fc.array(view, { minLength: 1, maxLength: 3 }), question, fc.nat(), (views, ask, place) => {
       const reference = createReference();
-      const told: Told[] = [];
+      const expectedRecords: ExpectedRecord[] = [];
       const trims: { progress: number; tag: number; bound: number }[] = [];
       const progresses: number[] = [];
       views.forEach(({ entries, dropsLast, sequencers }, viewId) => {
@@ -76,7 +76,7 @@ test("answers any read like a list of all records, across views, dropped entries
               const tags = "tags" in each ? each.tags : [];
               const record = recordOf(ENGINES[shard]!, from + j, { tags });
               reference.issue(logspace, record);
-              if (!dropped) told.push({ seqnum: join(logspace, made.firsts[i]! + j), record });
+              if (!dropped) expectedRecords.push({ seqnum: join(logspace, made.firsts[i]! + j), record });
             }
           });
           reference.order({ ...made, trim }, now, () => {});
@@ -89,7 +89,7 @@ test("answers any read like a list of all records, across views, dropped entries
       });
 
       const progress = progresses[place % progresses.length]!;
-      const shown = told.filter(({ seqnum }) => {
+      const shown = expectedRecords.filter(({ seqnum }) => {
         const log = reference.log(highOf(seqnum));
         const before = viewOfJoined(seqnum) < viewOfJoined(progress);
         return (
@@ -102,13 +102,17 @@ test("answers any read like a list of all records, across views, dropped entries
       const matching = shown.filter(
         ({ seqnum, record }) => seqnum >= bound && (ask.tag === 0 || record.tags.includes(ask.tag)),
       );
-      const places = [0, ...told.flatMap(({ seqnum }) => [seqnum - 1, seqnum, seqnum + 1]), 2 ** 53 - 1];
+      const places = [
+        0,
+        ...expectedRecords.flatMap(({ seqnum }) => [seqnum - 1, seqnum, seqnum + 1]),
+        2 ** 53 - 1,
+      ];
       const from = places[ask.place % places.length]!;
       const expected =
         ask.direction === "next"
           ? matching.find(({ seqnum }) => seqnum >= from)
           : matching.findLast(({ seqnum }) => seqnum <= from);
-      const asked: Question = { direction: ask.direction, logBook: 1, tag: ask.tag, seqnum: from };
+      const asked: ReadParameters = { direction: ask.direction, logBook: 1, tag: ask.tag, seqnum: from };
       expect(answerOf(reference, asked, progress)).toBe(expected?.seqnum);
     }),
     { numRuns: 500 },
@@ -133,6 +137,6 @@ test("rolls back entries after the final position, so that their records can be 
   reference.end({ logspace, final: 0, tail: [] }, (each) => taken.push(each));
   expect(taken).toEqual([record]);
   expect(reference.recordAt(join(logspace, 0))).toBeUndefined();
-  const all: Question = { direction: "next", logBook: 1, tag: 0, seqnum: 0 };
+  const all: ReadParameters = { direction: "next", logBook: 1, tag: 0, seqnum: 0 };
   expect(answerOf(reference, all, join(logspace, 1))).toBeUndefined();
 });

@@ -37,9 +37,9 @@ const WORKLOAD: WorkloadConfig = {
 };
 
 export const SCENARIOS = {
-  "everything at random, with pauses": { calls: callsOf("mix", MIX) },
-  "everything at random, without pauses": { calls: callsOf("mix", BUSY, { count: 12 }) },
-  "everything at random, on hosts with costs": { calls: callsOf("mix", BUSY), free: false },
+  "random operations, with pauses": { calls: callsOf("mix", MIX) },
+  "random operations, without pauses": { calls: callsOf("mix", BUSY, { count: 12 }) },
+  "random operations, on hosts with costs": { calls: callsOf("mix", BUSY), free: false },
   "messages overtake each other": {
     calls: callsOf("mix", BUSY, { count: 12 }),
     boki: WILD_BOKI,
@@ -91,12 +91,12 @@ export const SCENARIOS = {
   },
   "two metalog replicas": { calls: callsOf("mix", MIX), boki: { metalogReplicas: 2 } },
   "reads right after appends": { calls: callsOf("appendAndRead", { rounds: 12, tag: 1 }) },
-  "reads beside appends, remote indexes": {
+  "reads concurrent with appends, remote indexes": {
     calls: callsOf("readBeside", { rounds: 12, tag: 1 }),
     cluster: { engines: 5, storages: 4 },
     boki: { indexReplicas: 2 },
   },
-  "reads beside appends, messages overtake each other": {
+  "reads concurrent with appends, messages overtake each other": {
     calls: callsOf("readBeside", { rounds: 12, tag: 1 }, { count: 12, logBooks: 1 }),
     cluster: { engines: 5, storages: 4 },
     boki: { ...WILD_BOKI, indexReplicas: 2, engineCache: false },

@@ -15,7 +15,16 @@ import { type SequencerState, sequencer } from "../../../models/boki/sequencer/s
 import type { Address } from "../../../sim/machine.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { type FakeEffects, fakeEffects, takeSent } from "./fake-effects.ts";
-import { directoryOf, engineAt, ids, sequencerAt, storageAt, told, viewSpec, ZOOKEEPER } from "./nodes.ts";
+import {
+  directoryOf,
+  engineAt,
+  ids,
+  sequencerAt,
+  storageAt,
+  viewSpec,
+  ZOOKEEPER,
+  zooKeeperEvents,
+} from "./nodes.ts";
 
 export interface SealOptions {
   /** The number of sequencers. All of them replicate the log's metalog. */
@@ -51,7 +60,7 @@ interface Process {
   readonly out: FakeEffects;
   receive(from: Address, message: BokiMessage): void;
   /** The length of the prefix of ZooKeeper's log that the process has received. */
-  told: number;
+  delivered: number;
   crashed: boolean;
 }
 
@@ -109,7 +118,7 @@ export function sealDeployment({ replicas, sealTailEntries, mutation }: SealOpti
     };
     const state = sequencer.start(config, out);
     const receive = (from: Address, message: BokiMessage) => sequencer.receive(state, from, message, out);
-    return { id, address: out.self, state, out, receive, told: 0, crashed: false };
+    return { id, address: out.self, state, out, receive, delivered: 0, crashed: false };
   });
   const boss = ((): Process => {
     const out = fakeEffects({ self: 1 });
@@ -126,12 +135,12 @@ export function sealDeployment({ replicas, sealTailEntries, mutation }: SealOpti
     };
     const state = controller.start(config, out);
     const receive = (from: Address, message: BokiMessage) => controller.receive(state, from, message, out);
-    return { address: out.self, out, receive, told: 0, crashed: false };
+    return { address: out.self, out, receive, delivered: 0, crashed: false };
   })();
   const all: readonly Process[] = [boss, ...nodes];
   for (const { out } of all) takeSent(out);
   for (const process of all) {
-    const message = told(process.address, [{ topic: "node", directory }]);
+    const message = zooKeeperEvents(process.address, [{ topic: "node", directory }]);
     process.receive(ZOOKEEPER, message);
   }
   log.push({ topic: "command", command: "start" });
@@ -169,15 +178,15 @@ export function sealDeployment({ replicas, sealTailEntries, mutation }: SealOpti
   }
 
   function tell(process: Process): void {
-    const event = log[process.told];
+    const event = log[process.delivered];
     if (event === undefined || process.crashed) return;
-    process.receive(ZOOKEEPER, told(process.address, [event], process.told));
-    process.told++;
+    process.receive(ZOOKEEPER, zooKeeperEvents(process.address, [event], process.delivered));
+    process.delivered++;
     collect();
   }
 
   function tellAll(process: Process): void {
-    while (!process.crashed && process.told < log.length) tell(process);
+    while (!process.crashed && process.delivered < log.length) tell(process);
   }
 
   function settleMessages(): void {
@@ -196,7 +205,7 @@ export function sealDeployment({ replicas, sealTailEntries, mutation }: SealOpti
   }
 
   /**
-   * Whether a message is between sequencers. Messages from ZooKeeper always arrive eventually, because
+   * Whether a message may be lost. Messages from ZooKeeper always arrive eventually, because
    * sessions retry.
    */
   const isLossy = ({ from }: Flight): boolean => from !== ZOOKEEPER;

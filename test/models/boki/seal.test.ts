@@ -92,7 +92,7 @@ describe("a sealed log", () => {
 });
 
 describe("the property is violated by", () => {
-  const slips = [
+  const mutations = [
     "sealQuorumTooSmall",
     "tailOfFirstReport",
     "finalFromCount",
@@ -104,7 +104,7 @@ describe("the property is violated by", () => {
     "backupAcksHighest",
   ] as const satisfies readonly MutationName[];
 
-  test.each(slips)("%s", (name) => {
+  test.each(mutations)("%s", (name) => {
     const { failed } = fc.check(
       fc.property(schedules, (schedule) => holds(schedule, Mutation[name])),
       { numRuns: 2_000, seed: 3, endOnFailure: true },

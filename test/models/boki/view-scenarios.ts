@@ -55,36 +55,33 @@ const OUTRUN_BY_ZOOKEEPER: Partial<NetworkConfig> = {
 };
 
 export const VIEW_SCENARIOS = {
-  "views that end, everything at random": views(
-    { calls: callsOf("mix", MIX, { count: 8 }) },
-    [20, 60, 61, 120],
-  ),
-  "views that end, messages overtake each other": views(
+  "view changes, random operations": views({ calls: callsOf("mix", MIX, { count: 8 }) }, [20, 60, 61, 120]),
+  "view changes, messages overtake each other": views(
     { calls: callsOf("mix", MIX, { count: 8 }), network: WILD, boki: ANY_ORDER },
     [20, 60, 61, 120],
   ),
-  "views that end under appends and reads": views({ calls: turnover() }),
-  "views that end before all nodes know, nothing sent twice": views({
+  "view changes under appends and reads": views({ calls: turnover() }),
+  "view changes before all nodes know, without retransmission": views({
     calls: turnover(),
     network: UNEVEN_ZOOKEEPER,
     boki: ANY_ORDER,
     defects: ["P9"],
   }),
-  "views that end before index data arrives": views({
+  "view changes before index data arrives": views({
     calls: turnover(),
     network: OUTRUN_BY_ZOOKEEPER,
     boki: ANY_ORDER,
   }),
-  "views that end before index data arrives, rare tags": views({
+  "view changes before index data arrives, rare tags": views({
     calls: callsOf("mix", { rounds: 60, tags: 12, depth: 0, pauseNanos: 2 * MILLISECOND }, { count: 9 }),
     network: OUTRUN_BY_ZOOKEEPER,
     boki: ANY_ORDER,
   }),
-  "views that end while the log is trimmed": views(
+  "view changes while the log is trimmed": views(
     { calls: turnover({ trimEvery: 1 }) },
     [10, 18, 26, 34, 42, 50, 58, 66, 74, 82],
   ),
-  "trims beside reads, messages overtake each other": views(
+  "trims concurrent with reads, messages overtake each other": views(
     {
       calls: turnover({ trimEvery: 3 }, 1),
       network: UNEVEN_ZOOKEEPER,
@@ -116,7 +113,7 @@ export const VIEW_SCENARIOS = {
     },
     [],
   ),
-  "backups sleep through the end of a view": views({
+  "backups are paused during a view change": views({
     calls: turnover({ pauseNanos: 0 }, 1),
     network: { zookeeperDelay: { kind: "constant", value: MILLISECOND } },
     cluster: { sequencers: 5 },
@@ -136,7 +133,7 @@ export const VIEW_SCENARIOS = {
       ],
     },
   }),
-  "the primary is the last to know of the end of a view": views(
+  "the primary sees the view change last": views(
     {
       calls: turnover({ pauseNanos: 0, trimEvery: 1 }),
       network: { zookeeperDelay: { kind: "constant", value: 300 * MICROSECOND } },

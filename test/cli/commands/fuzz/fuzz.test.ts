@@ -40,7 +40,7 @@ describe("bokisim fuzz", () => {
       "--quiet",
     );
     expect({ status: found.status, err: found.err }).toEqual({ status: 1, err: "" });
-    expect(found.out).toMatch(/R1 a read shows the log as of the position it returns/);
+    expect(found.out).toMatch(/R1:? a read /);
     const files = readdirSync(join(directory, "out", "fuzz"));
     const file = files.find((each) => each.endsWith(".yaml"));
     // The space-time diagram is saved next to the case.

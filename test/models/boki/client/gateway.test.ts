@@ -2,11 +2,11 @@ import { describe, expect, test } from "vitest";
 import { type GatewayConfig, gateway } from "../../../../models/boki/client/gateway.ts";
 import { type Defects, defectsOf, NO_DEFECTS } from "../../../../models/boki/protocol/defects.ts";
 import { join } from "../../../../models/boki/protocol/identifiers.ts";
-import { withBirth } from "../../../../models/boki/protocol/incarnations.ts";
+import { withIncarnation } from "../../../../models/boki/protocol/incarnations.ts";
 import type { Directory, ZooKeeperEvent } from "../../../../models/boki/protocol/messages.ts";
 import { MICROSECOND, SECOND } from "../../../../sim/units.ts";
 import { fakeEffects, takeKind, takeSent } from "../fake-effects.ts";
-import { directoryOf, engineAt, told, viewSpec, viewWith, ZOOKEEPER } from "../nodes.ts";
+import { directoryOf, engineAt, viewSpec, viewWith, ZOOKEEPER, zooKeeperEvents } from "../nodes.ts";
 
 const SELF = 40;
 const CLIENT = 70;
@@ -31,7 +31,12 @@ function createTest(
   takeSent(out);
   let version = 0;
   const tell = (...events: ZooKeeperEvent[]) =>
-    gateway.receive(state, ZOOKEEPER, { ...told(SELF, events, state.session.seen), boot: now }, out);
+    gateway.receive(
+      state,
+      ZOOKEEPER,
+      { ...zooKeeperEvents(SELF, events, state.session.seen), boot: now },
+      out,
+    );
   return {
     out,
     state,
@@ -128,7 +133,7 @@ describe("when an engine leaves the directory", () => {
     gate.request(7);
     gate.online([1]);
     expect(gate.replies()).toEqual([]);
-    gate.online([1], { births: withBirth([], engineAt(1), 4_711) });
+    gate.online([1], { births: withIncarnation([], engineAt(1), 4_711) });
     expect(gate.replies()).toEqual([[7, { error: "lost" }]]);
   });
 
@@ -148,7 +153,7 @@ describe("when an engine leaves the directory", () => {
       const gate = createTest(defects);
       gate.tell({ topic: "view", phase: "new", view: viewWith({ engines: [1, 2] }) });
       const { births } = directoryOf(viewSpec({ engines: [1, 2] }), 1);
-      gate.online([1, 2], { births: withBirth(births, engineAt(1), 4_711) });
+      gate.online([1, 2], { births: withIncarnation(births, engineAt(1), 4_711) });
       for (const each of [7, 8]) gate.request(each);
       expect(gate.dispatched().map(([to]) => to)).toEqual(expected.map(engineAt));
     }

@@ -219,7 +219,7 @@ describe("a program", () => {
       yield* all([{ op: "sleep", nanos: 5 }]);
       return { output: null };
     };
-    expect(() => createTest(program)).toThrow("sleep is no operation that can be one of several");
+    expect(() => createTest(program)).toThrow(/^sleep .*all\(\)/);
   });
 
   test("sleeps on a timer and resumes when it fires", () => {
@@ -300,7 +300,7 @@ describe("an operation that times out", () => {
   });
 
   test.each([
-    { name: "is told so", defects: NO_DEFECTS, output: "timedOut", outcome: "unknown" },
+    { name: "gets timedOut", defects: NO_DEFECTS, output: "timedOut", outcome: "unknown" },
     {
       name: "looks as if it had found nothing (P16)",
       defects: defectsOf(["P16"]),

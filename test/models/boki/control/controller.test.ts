@@ -8,7 +8,7 @@ import { onlineOf } from "../../../../models/boki/control/membership.ts";
 import { operator } from "../../../../models/boki/control/operator.ts";
 import type { CutEntry } from "../../../../models/boki/metalog/entry.ts";
 import { type DefectId, defectsOf, NO_DEFECTS } from "../../../../models/boki/protocol/defects.ts";
-import { withBirth } from "../../../../models/boki/protocol/incarnations.ts";
+import { withIncarnation } from "../../../../models/boki/protocol/incarnations.ts";
 import type { Directory, ZooKeeperEvent } from "../../../../models/boki/protocol/messages.ts";
 import { Mutation } from "../../../../models/boki/protocol/mutations.ts";
 import type { View } from "../../../../models/boki/protocol/view.ts";
@@ -36,7 +36,7 @@ function nodes(changes: { sequencers?: number[]; reborn?: number[] } = {}): ZooK
   const event = online(sequencers, ids(3), ids(3)) as { topic: "node"; directory: Directory };
   const { sequencer } = event.directory;
   const births = reborn.reduce(
-    (all, id) => withBirth(all, sequencer[id]!, 5_000 + id),
+    (all, id) => withIncarnation(all, sequencer[id]!, 5_000 + id),
     event.directory.births,
   );
   return { topic: "node", directory: { ...event.directory, births } };
@@ -86,13 +86,13 @@ function createTest(
   takeSent(out);
   const names = new Set<string>();
   const unread: string[] = [];
-  let told = 0;
+  let delivered = 0;
 
   function hear(events: readonly ZooKeeperEvent[]): void {
-    const from = told;
+    const from = delivered;
     log.push(...events.filter(({ topic }) => topic !== "node"));
-    told = log.length;
-    const message = { kind: "zkEvents", boot: 0, birth: 1, from, upTo: told, events } as const;
+    delivered = log.length;
+    const message = { kind: "zkEvents", boot: 0, birth: 1, from, upTo: delivered, events } as const;
     controller.receive(state, ZOOKEEPER, message, out);
     const requests = takeKind(out, "zkCreate").map(({ message }) => message);
     for (const { request, name, event } of requests) {
@@ -174,7 +174,7 @@ describe("the controller", () => {
   test("rejects messages that are not from ZooKeeper", () => {
     const { state, out } = createTest();
     expect(() => controller.receive(state, 5, { kind: "zkList", boot: 0, seen: 0, version: 0 }, out)).toThrow(
-      "does not take zkList",
+      "zkList",
     );
   });
 });

@@ -19,7 +19,15 @@ import type { TimerName } from "../../../../sim/machine.ts";
 import { SharedLists } from "../../../../sim/structures/int-list.ts";
 import { MILLISECOND, SECOND } from "../../../../sim/units.ts";
 import { type FakeEffects, fakeEffects, takeKind, takeSent } from "../fake-effects.ts";
-import { directoryOf, engineAt, sequencerAt, storageAt, told, viewWith, ZOOKEEPER } from "../nodes.ts";
+import {
+  directoryOf,
+  engineAt,
+  sequencerAt,
+  storageAt,
+  viewWith,
+  ZOOKEEPER,
+  zooKeeperEvents,
+} from "../nodes.ts";
 
 export type MessageOf<Kind> = Extract<BokiMessage, { kind: Kind }>;
 
@@ -99,7 +107,7 @@ export function engineNode(
       engine.timeout(state, timer, out);
     },
     tell(...events) {
-      receive(ZOOKEEPER, told(engineAt(id), events, state.session.seen));
+      receive(ZOOKEEPER, zooKeeperEvents(engineAt(id), events, state.session.seen));
     },
     install(next) {
       const version = (state.session.directory?.version ?? 0) + 1;

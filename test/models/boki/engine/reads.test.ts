@@ -77,23 +77,26 @@ describe("a read", () => {
   test.each([
     { name: "a storage node", changes: {}, missing: "storage" },
     { name: "an index", changes: { remoteIndexShare: 1 }, missing: "engine" },
-  ])("that cannot reach $name waits, but fails with dataLost in the released code", ({ changes, missing }) => {
-    for (const defects of [NO_DEFECTS, defectsOf(["P9"])]) {
-      const node = indexed({ ...changes, defects });
-      const known = node.state.session.directory!;
-      node.state.session.directory = { ...known, [missing]: [] };
-      node.read(3);
-      expect(node.progress()).toBe(0);
-      if (defects.noRetransmission) {
-        expect(node.results()).toMatchObject([{ client: 3, outcome: "dataLost" }]);
-        continue;
+  ])(
+    "that cannot reach $name waits, but fails with dataLost in the released code",
+    ({ changes, missing }) => {
+      for (const defects of [NO_DEFECTS, defectsOf(["P9"])]) {
+        const node = indexed({ ...changes, defects });
+        const known = node.state.session.directory!;
+        node.state.session.directory = { ...known, [missing]: [] };
+        node.read(3);
+        expect(node.progress()).toBe(0);
+        if (defects.noRetransmission) {
+          expect(node.results()).toMatchObject([{ client: 3, outcome: "dataLost" }]);
+          continue;
+        }
+        expect(takeSent(node.out)).toEqual([]);
+        node.state.session.directory = known;
+        for (let waited = 0; waited < RETRY_NANOS; waited += REPAIR_NANOS) node.repair();
+        expect(takeSent(node.out)).toHaveLength(1);
       }
-      expect(takeSent(node.out)).toEqual([]);
-      node.state.session.directory = known;
-      for (let waited = 0; waited < RETRY_NANOS; waited += REPAIR_NANOS) node.repair();
-      expect(takeSent(node.out)).toHaveLength(1);
-    }
-  });
+    },
+  );
 
   test("without a result is retried on the next node until the operation times out", () => {
     const node = indexed();

@@ -12,7 +12,16 @@ import { Mutation } from "../../../../models/boki/protocol/mutations.ts";
 import type { Observation } from "../../../../models/boki/protocol/observations.ts";
 import type { View, ViewSpec } from "../../../../models/boki/protocol/view.ts";
 import { takeKind, takeSent } from "../fake-effects.ts";
-import { birthOf, cutsOf, engineAt, ids, recordOf, sequencerAt, storageAt, viewWith } from "../nodes.ts";
+import {
+  cutsOf,
+  engineAt,
+  ids,
+  incarnationFor,
+  recordOf,
+  sequencerAt,
+  storageAt,
+  viewWith,
+} from "../nodes.ts";
 import {
   CALL,
   dispatch,
@@ -138,7 +147,7 @@ describe("finalizing a view", () => {
     const node = installed(1, published("P6"));
     node.append(7);
     node.finalize([], { final: 1 });
-    expect(node.state.aborted).toContain(`log ${LOG} is at 0, the end is at 1`);
+    expect(node.state.aborted).toMatch(new RegExp(`log ${LOG} .*position 0.* 1$`));
     takeSent(node.out);
     node.read(9);
     expect(takeSent(node.out)).toEqual([]);
@@ -217,7 +226,10 @@ describe("a restarted engine", () => {
 
   function rebornWith(changes: Partial<EngineConfig>, ...later: ("freeze" | "finalize")[]): EngineNode {
     const node = engineNode(1, changes);
-    const births = { ...node.view.births, engines: [4_711, ...ids(3).slice(1).map(engineAt).map(birthOf)] };
+    const births = {
+      ...node.view.births,
+      engines: [4_711, ...ids(3).slice(1).map(engineAt).map(incarnationFor)],
+    };
     const view = { ...node.view, births };
     node.install(view);
     for (const phase of later) {
@@ -326,9 +338,9 @@ describe("a read across views", () => {
     const fallback = twoViews({ older: false });
     fallback.read(1, { direction: "next", seqnum: 0 });
     expect(asked(fallback)).toEqual([join(NEXT_LOG, 0)]);
-    const slip = twoViews({}, { mutation: Mutation.newerHitKept });
-    slip.read(1, { direction: "next", seqnum: 0 });
-    expect(asked(slip)).toEqual([join(NEXT_LOG, 0)]);
+    const mutant = twoViews({}, { mutation: Mutation.newerHitKept });
+    mutant.read(1, { direction: "next", seqnum: 0 });
+    expect(asked(mutant)).toEqual([join(NEXT_LOG, 0)]);
   });
 
   test("returns the position of the first index as its progress", () => {
@@ -390,10 +402,10 @@ describe("a read across views", () => {
     const onward = queryOf({ origin: 2, progress: join(NEXT_LOG, 3), initial: false });
     const node = twoViews({}, published("P2"));
     node.receive(engineAt(2), { kind: "remoteRead", query: onward });
-    expect(node.state.aborted).toContain("has seen view 1");
-    const slip = twoViews({ newer: false }, { mutation: Mutation.continuationIsInitial });
-    slip.read(1, { seqnum: SEQNUM_MAX });
-    expect(slip.state.aborted).toContain("has seen view 1");
+    expect(node.state.aborted).toMatch(/view 0 .* view 1$/);
+    const mutant = twoViews({ newer: false }, { mutation: Mutation.continuationIsInitial });
+    mutant.read(1, { seqnum: SEQNUM_MAX });
+    expect(mutant.state.aborted).toMatch(/view 0 .* view 1$/);
   });
 
   test("returns notHere if the older view's index is unreachable, but gets no response in the released code (P19)", () => {

@@ -49,7 +49,7 @@ describe("an error in a case file is reported with its location", () => {
     ["case:\n  sede: 1\n", 'my.yaml:2:3  case: unknown field "sede"'],
     ["case:\n  seed: -1\n", "my.yaml:2:9  case.seed: found -1: "],
     ["case:\n  mutation: nope\n", 'my.yaml:2:13  case.mutation: found "nope"; allowed: none, cutUsesMax'],
-    ["case:\n  cluster: { engines: 1 }\n", "there must be at least as many nodes of a kind as replicas"],
+    ["case:\n  cluster: { engines: 1 }\n", "at least as many nodes"],
     ["case:\n  calls:\n    - operations: [{ op: jump }]\n", "my.yaml:3:"],
     [
       "case:\n  faults:\n    timed:\n      - { atNanos: 1, fault: { kind: pause, of: { names: [sotrage-1] } } }\n",

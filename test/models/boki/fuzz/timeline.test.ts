@@ -42,8 +42,8 @@ describe("the timeline of a case", () => {
   };
 
   test("lists operations with their results, faults and operator commands in time order", () => {
-    const told = timelineOfRun(subject).map(({ who, what, result }) => [who, what, result]);
-    expect(told).toEqual([
+    const rows = timelineOfRun(subject).map(({ who, what, result }) => [who, what, result]);
+    expect(rows).toEqual([
       ["worker-1.2", "append [2, 5] in LogBook 3", "0000000100000000"],
       ["worker-1.2", "readPrev from the end with tag 2 in LogBook 3", "0000000100000000"],
       ["worker-1.2", "readNext from the start with tag 7 in LogBook 3", "nothing"],
@@ -51,7 +51,7 @@ describe("the timeline of a case", () => {
       ["worker-1.2", "setAuxData from 0000000100000000 in LogBook 3", "done"],
       ["worker-1.2", "trim from 0000000100000000 with tag 2 in LogBook 3", "done"],
       ["storage-2", "fault: pause", ""],
-      ["operator", "orders the next view", ""],
+      ["operator", "requests a view change", ""],
     ]);
   });
 

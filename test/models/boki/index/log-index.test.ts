@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { takeCut, takeIndexData } from "../../../../models/boki/index/log-index.ts";
+import { addIndexData, applyEntryToIndex } from "../../../../models/boki/index/log-index.ts";
 import {
-  type Answer,
-  ask,
   expireBlocked,
   lookUp,
   nextExpiryNanos,
+  type QueryResult,
+  submitQuery,
 } from "../../../../models/boki/index/reads.ts";
 import { createIndex, type IndexState } from "../../../../models/boki/index/state.ts";
 import { type CutEntry, cutEntry, vectorOfZeros, vectorPlus } from "../../../../models/boki/metalog/entry.ts";
@@ -62,19 +62,19 @@ function createTest() {
     out,
     index,
     data: (...positions: number[]) =>
-      takeIndexData(
+      addIndexData(
         index,
         positions,
         positions.map((position) => recordOf(position)),
         out,
       ),
-    cut: (entry: CutEntry) => takeCut(index, entry, out),
-    ask: (query: Partial<ReadQuery>) => ask(index, queryOf(query), out),
+    cut: (entry: CutEntry) => applyEntryToIndex(index, entry, out),
+    ask: (query: Partial<ReadQuery>) => submitQuery(index, queryOf(query), out),
   };
 }
 
 /** Returns the position of the record that each result found, or undefined for an empty result. */
-function positionsOf(answers: readonly Answer[]): (number | undefined)[] {
+function positionsOf(answers: readonly QueryResult[]): (number | undefined)[] {
   return answers.map(({ found }) => found && found.seqnum - join(LOGSPACE, 0));
 }
 
@@ -188,10 +188,10 @@ describe("a blocking read", () => {
     const [first, second] = cuts(1, 1) as [CutEntry, CutEntry];
     ask({ direction: "nextBlock", tag: 9, seqnum: join(LOGSPACE, 0) });
     cut(first);
-    expect(takeIndexData(index, [0], [recordOf(0, [8])], out)).toEqual([]);
+    expect(addIndexData(index, [0], [recordOf(0, [8])], out)).toEqual([]);
     expect(out.worked.get("blockedReadCheck")).toBe(2);
     cut(second);
-    expect(positionsOf(takeIndexData(index, [1], [recordOf(1, [8, 9])], out))).toEqual([1]);
+    expect(positionsOf(addIndexData(index, [1], [recordOf(1, [8, 9])], out))).toEqual([1]);
   });
 
   test("does not block if it starts in a later view", () => {
@@ -256,8 +256,8 @@ describe("the result of a read", () => {
   function indexOf(written: readonly Written[], out: FakeEffects): IndexState {
     const index = createIndex(LOGSPACE, ENGINE, new SharedLists(), Mutation.none, NO_DEFECTS);
     const records = written.map(({ tags, logBook }, counter) => recordOf(counter, tags, logBook));
-    takeIndexData(index, [...records.keys()], records, out);
-    for (const entry of cuts(...records.map(() => 1))) takeCut(index, entry, out);
+    addIndexData(index, [...records.keys()], records, out);
+    for (const entry of cuts(...records.map(() => 1))) applyEntryToIndex(index, entry, out);
     return index;
   }
 
@@ -267,7 +267,7 @@ describe("the result of a read", () => {
         const out = fakeEffects();
         const index = indexOf(written, out);
         for (const each of queries.map(queryOf)) {
-          expect(positionsOf(ask(index, each, out))).toEqual([reference(written, each)]);
+          expect(positionsOf(submitQuery(index, each, out))).toEqual([reference(written, each)]);
         }
       }),
     );

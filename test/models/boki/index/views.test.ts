@@ -5,8 +5,8 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { endIndex, takeCut, takeIndexData } from "../../../../models/boki/index/log-index.ts";
-import { type Answer, ask, lookUp } from "../../../../models/boki/index/reads.ts";
+import { addIndexData, applyEntryToIndex, finalizeIndex } from "../../../../models/boki/index/log-index.ts";
+import { lookUp, type QueryResult, submitQuery } from "../../../../models/boki/index/reads.ts";
 import { createIndex, type IndexState } from "../../../../models/boki/index/state.ts";
 import { type CutEntry, cutEntry, vectorOfZeros, vectorPlus } from "../../../../models/boki/metalog/entry.ts";
 import { defectsOf, NO_DEFECTS } from "../../../../models/boki/protocol/defects.ts";
@@ -68,7 +68,7 @@ function build(views: readonly (readonly Happening[])[], out: FakeEffects, mutat
         starts = vectorPlus(starts, [0], [1]);
         const localid = join(ENGINE, position);
         const record: LogRecord = { localid, logBook: 1, tags: each.tags, dataBytes: 1, data: 1 };
-        takeIndexData(index, [position], [record], out);
+        addIndexData(index, [position], [record], out);
         known.push({ seqnum: join(logspace, position), tags: each.tags });
         position++;
         entries.push(entry);
@@ -83,21 +83,21 @@ function build(views: readonly (readonly Happening[])[], out: FakeEffects, mutat
     }
     const isLast = view === views.length - 1;
     const tail = entries.slice(-2);
-    for (const entry of isLast ? entries : entries.slice(0, -2)) takeCut(index, entry, out);
-    if (!isLast) endIndex(index, { logspace, final: entries.length, tail }, out);
+    for (const entry of isLast ? entries : entries.slice(0, -2)) applyEntryToIndex(index, entry, out);
+    if (!isLast) finalizeIndex(index, { logspace, final: entries.length, tail }, out);
     return index;
   });
   return { indexes, known, bounds };
 }
 
 /** Runs a read from the newest view, following continuations until it has a result. */
-function walk(indexes: readonly IndexState[], asked: ReadQuery, out: FakeEffects): Answer {
+function walk(indexes: readonly IndexState[], asked: ReadQuery, out: FakeEffects): QueryResult {
   let query: ReadQuery = asked;
   for (;;) {
-    const [answer] = ask(indexes[viewOf(query.logspace)]!, query, out);
+    const [answer] = submitQuery(indexes[viewOf(query.logspace)]!, query, out);
     if (answer === undefined)
       throw new Error("an ended view, or one without blocking reads, answers at once");
-    if (answer.goesOn !== "older") return answer;
+    if (answer.continuesIn !== "older") return answer;
     const logspace = logOf(viewOf(query.logspace) - 1);
     const { found: foundBefore, progress, bound } = answer;
     query = { ...query, logspace, initial: false, foundBefore, progress, bound };
@@ -161,7 +161,11 @@ describe("a trim", () => {
     const { indexes } = build([[...records(3), { trimmedTag: 0, back: 1 }]], out, mutation);
     const index = indexes[0]!;
     if (late)
-      takeCut(index, { ...cutEntry(logOf(0), 4, 3, vectorOfZeros(1), [0], [1], 1), ...trimAt(9) }, out);
+      applyEntryToIndex(
+        index,
+        { ...cutEntry(logOf(0), 4, 3, vectorOfZeros(1), [0], [1], 1), ...trimAt(9) },
+        out,
+      );
     return { index, first: () => first(index) };
   };
   const trimAt = (position: number) => ({
@@ -198,12 +202,12 @@ describe("finalizing an index", () => {
       initial: false,
       progress: join(logOf(1), 3),
     });
-    expect(ask(index, onward, out)).toEqual([]);
+    expect(submitQuery(index, onward, out)).toEqual([]);
     const tail = [cutEntry(logOf(0), 0, 0, vectorOfZeros(1), [0], [1], 1)];
-    const { standing, answers } = endIndex(index, { logspace: logOf(0), final: 1, tail }, out);
+    const { standing, answers } = finalizeIndex(index, { logspace: logOf(0), final: 1, tail }, out);
     expect([standing, answers, index.complete]).toEqual(["reached", [], false]);
     const record = { localid: join(ENGINE, 0), logBook: 1, tags: [], dataBytes: 1, data: 1 };
-    const [answer] = takeIndexData(index, [0], [record], out);
+    const [answer] = addIndexData(index, [0], [record], out);
     expect(answer).toMatchObject({ found: { seqnum: join(logOf(0), 0) }, progress: join(logOf(1), 3) });
     expect(index.complete).toBe(true);
   });
@@ -211,10 +215,10 @@ describe("finalizing an index", () => {
   test("releases all waiting reads in the released code, even if the index is incomplete (P3)", () => {
     const out = fakeEffects();
     const index = createIndex(logOf(0), ENGINE, new SharedLists(), Mutation.none, defectsOf(["P3"]));
-    ask(index, queryOf({ logspace: logOf(0), initial: false, progress: join(logOf(1), 3) }), out);
-    ask(index, queryOf({ logspace: logOf(0), progress: join(logOf(0), 1), op: 9 }), out);
+    submitQuery(index, queryOf({ logspace: logOf(0), initial: false, progress: join(logOf(1), 3) }), out);
+    submitQuery(index, queryOf({ logspace: logOf(0), progress: join(logOf(0), 1), op: 9 }), out);
     const tail = [cutEntry(logOf(0), 0, 0, vectorOfZeros(1), [0], [1], 1)];
-    const { answers } = endIndex(index, { logspace: logOf(0), final: 1, tail }, out);
+    const { answers } = finalizeIndex(index, { logspace: logOf(0), final: 1, tail }, out);
     expect(answers.map(({ query, found }) => [query.op, found])).toEqual([
       [9, undefined],
       [8, undefined],

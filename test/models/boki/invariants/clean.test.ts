@@ -22,7 +22,7 @@ describe("the protocol as designed violates no invariant", () => {
     for (let seed = 1; seed <= 5; seed++) expect(messages(run(scenario(name, { seed })))).toEqual([]);
   });
 
-  test.each(["everything at random, without pauses", "two physical logs", "aux data"] as const)(
+  test.each(["random operations, without pauses", "two physical logs", "aux data"] as const)(
     "%s, in checked mode",
     (name) => {
       const setup = scenario(name, { mode: "checked", nanos: 4 * MILLISECOND });

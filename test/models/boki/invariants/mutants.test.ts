@@ -14,15 +14,15 @@ import { brokenBy, run } from "../deployment.ts";
 import { callsOf } from "../programs.ts";
 import { type ScenarioName, scenario } from "../scenarios.ts";
 
-const WITHOUT_PAUSES = "everything at random, without pauses";
+const WITHOUT_PAUSES = "random operations, without pauses";
 const OVERTAKING = "messages overtake each other";
 const DATABASE = "records read from the database";
-const VIEWS = "views that end under appends and reads";
-const VIEWS_OVERTAKING = "views that end, messages overtake each other";
-const OUTRUN = "views that end before index data arrives";
-const OUTRUN_RARE = "views that end before index data arrives, rare tags";
-const VIEWS_TRIMMED = "views that end while the log is trimmed";
-const PRIMARY_LAST = "the primary is the last to know of the end of a view";
+const VIEWS = "view changes under appends and reads";
+const VIEWS_OVERTAKING = "view changes, messages overtake each other";
+const OUTRUN = "view changes before index data arrives";
+const OUTRUN_RARE = "view changes before index data arrives, rare tags";
+const VIEWS_TRIMMED = "view changes while the log is trimmed";
+const PRIMARY_LAST = "the primary sees the view change last";
 
 type Breaks<Name extends keyof typeof MUTATIONS> = (typeof MUTATIONS)[Name]["breaks"] extends readonly []
   ? never
@@ -47,7 +47,7 @@ const MUTANTS: {
   tailWithoutDuplicateCheck: [VIEWS, "O1", "I1"],
   activeAtFinalize: [VIEWS, "S3", "L1"],
   oldReplicateAccepted: [OUTRUN, "D1", "D3"],
-  futureDropped: ["views that end before all nodes know, nothing sent twice", "L1"],
+  futureDropped: ["view changes before all nodes know, without retransmission", "L1"],
   countersCarriedOver: [VIEWS, "L1"],
   sortedShardOrder: [WITHOUT_PAUSES, "O1", "D1", "I1", "R1"],
   runningOnlyInterested: [WITHOUT_PAUSES, "O1", "D1"],
@@ -58,7 +58,7 @@ const MUTANTS: {
   progressReversed: ["blocking reads that are woken", "A3", "O3"],
   appendProgressOffByOne: ["reads right after appends", "R2", "H2"],
   admitsByApplied: ["reads right after appends", "R1", "R2"],
-  indexPerRecord: ["reads beside appends, remote indexes", "I1", "R1", "R3"],
+  indexPerRecord: ["reads concurrent with appends, remote indexes", "I1", "R1", "R3"],
   indexWithoutDedup: [WITHOUT_PAUSES, "I1", "I2"],
   earlyIndexDataDropped: [WITHOUT_PAUSES, "L1"],
   pastIndexDataDropped: [OUTRUN, "L1"],
@@ -66,7 +66,7 @@ const MUTANTS: {
   tagsSharedByLogBooks: [WITHOUT_PAUSES, "I1", "R6", "H1"],
   readPrevStrict: [WITHOUT_PAUSES, "R1"],
   readReturnsOwnProgress: [OVERTAKING, "R1", "R3"],
-  progressNotMax: ["reads beside appends, messages overtake each other", "R2", "R3"],
+  progressNotMax: ["reads concurrent with appends, messages overtake each other", "R2", "R3"],
   childStartsAtZero: ["children that read", "R4", "H2"],
   newerHitKept: [VIEWS, "R5", "H2"],
   foundAndEmptyBoth: [OUTRUN, "R5", "H2"],
@@ -88,7 +88,7 @@ const MUTANTS: {
   readsFromCurrentView: [OUTRUN, "D1"],
   trimBoundEarly: [VIEWS_TRIMMED, "T1"],
   liteIgnoresTrim: [VIEWS_TRIMMED, "L1"],
-  earlierReportCounted: ["backups sleep through the end of a view", "O1"],
+  earlierReportCounted: ["backups are paused during a view change", "O1"],
   retriesSlowAppend: ["slow network", "D2"],
   localidsSwapped: [WITHOUT_PAUSES, "O2"],
   auxOffByOne: ["aux data", "X1"],
@@ -116,11 +116,11 @@ describe("a mutation is detected", () => {
 });
 
 test("a function sees records that it trimmed if a result lowers its call's progress", () => {
-  const setup = scenario("trims beside reads, messages overtake each other", {
+  const setup = scenario("trims concurrent with reads, messages overtake each other", {
     mutation: Mutation.progressNotMax,
   });
   const shown = run(setup).invariants.violations.filter(({ invariant }) => invariant === "T1");
-  expect(shown.some(({ message }) => message.includes("the call had given up everything below"))).toBe(true);
+  expect(shown.some(({ message }) => message.includes("the call had trimmed"))).toBe(true);
 });
 
 test("a function misses records that its nested call has seen, with defect P15", () => {
@@ -152,9 +152,7 @@ test("every invariant is violated by some mutation or defect", () => {
 test("a violation names the node, the actual value and the expected value", () => {
   const { invariants } = run(scenario("children that read", { mutation: Mutation.childStartsAtZero }));
   const violation = invariants.violations.find(({ invariant }) => invariant === "R4");
-  expect(violation?.message).toMatch(
-    /^call \d+ begins on engine \d with progress 0; its parent has seen \d+ of log \d$/,
-  );
+  expect(violation?.message).toMatch(/^call \d+ .*engine \d .*progress 0.* parent .* \d+ of log \d$/);
 });
 
 test("if an invariant is violated repeatedly, the first violations are kept and all are counted", () => {

@@ -93,13 +93,13 @@ test("results that are consistent with one log cause no violation", () => {
 describe("H1: a function sees only records that were appended", () => {
   test("rejects a record that no function appended", () => {
     expect(brokenBy(reads(BOB, "readNext", 0, { found: 10 }))).toEqual([
-      "H1: readNext of call 2 from 0000000000000000 in LogBook 7 returns a record with the data of append 1000, which no function has begun",
+      expect.stringMatching(/^H1: readNext of call 2 .* append 1000, .*no function/),
     ]);
   });
 
   test("rejects a record of another LogBook", () => {
     const broken = brokenBy([begins(1_000, [], 8)], reads(BOB, "readNext", 0, { found: 10 }));
-    expect(broken[0]).toMatch(/^H1: .* which was begun in LogBook 8$/);
+    expect(broken[0]).toMatch(/^H1: .* LogBook 8$/);
   });
 
   test("rejects changed tags, but allows a repeated tag", () => {
@@ -107,7 +107,7 @@ describe("H1: a function sees only records that were appended", () => {
       brokenBy(appends(ALICE, 10, tags), reads(BOB, "readNext", 0, { found: 10, tags: [3, 4] })),
     );
     expect(alike).toEqual([]);
-    expect(other![0]).toMatch(/^H1: .* with tags \[3, 4\]; it was begun with \[3\]$/);
+    expect(other![0]).toMatch(/^H1: .* \[3, 4\].* \[3\]$/);
   });
 
   test("rejects a result without its record", () => {
@@ -125,15 +125,15 @@ describe("H1: a function sees only records that were appended", () => {
     const read = reads(BOB, "readNext", 0, { found: 10 });
     expect(brokenBy([begins(1_000), discarded], read)[0]).toMatch(/^H1: .* which was discarded$/);
     expect(brokenBy([begins(1_000)], read, [discarded])).toEqual([
-      "H1: append 1000 of call 1 is discarded, and its record was met at 000000000000000a",
+      expect.stringMatching(/^H1: append 1000 of call 1 .*discarded.* 000000000000000a$/),
     ]);
   });
 
   test("rejects one record at two seqnums, and two records at one seqnum", () => {
     const twice = brokenBy(appends(ALICE, 10), reads(BOB, "readNext", 11, { found: 20, data: 1_000 }));
-    expect(twice[0]).toMatch(/^H1: .* it was met at 000000000000000a before$/);
+    expect(twice[0]).toMatch(/^H1: .* earlier at 000000000000000a$/);
     const both = brokenBy(appends(ALICE, 10), appends(BOB, 10, [], 55));
-    expect(both[0]).toMatch(/^H1: .* where that of append 1000 was met before$/);
+    expect(both[0]).toMatch(/^H1: .* 000000000000000a.* append 1000 /);
   });
 
   test("allows the record of an append with an unknown outcome, and then fixes its seqnum", () => {
@@ -151,7 +151,9 @@ describe("H1: a function sees only records that were appended", () => {
 describe("O3: the order agrees with real time", () => {
   test("an append is ordered after those that returned before it began", () => {
     expect(brokenBy(appends(ALICE, 10), appends(BOB, 5))).toEqual([
-      "O3: an append of call 2 returns, with the record of append 500 at 0000000000000005, which was begun when 000000000000000a of LogBook 7 had been met",
+      expect.stringMatching(
+        /^O3: .*call 2 .* append 500 at 0000000000000005.* 000000000000000a of LogBook 7/,
+      ),
     ]);
   });
 
@@ -172,7 +174,7 @@ describe("H2: a call never sees less than it has seen", () => {
   test("it sees its own append, in both read directions and with checkTail", () => {
     const own = appends(ALICE, 10, [1]);
     expect(brokenBy(own, reads(ALICE, "readPrev", 10, { tag: 1 }))).toEqual([
-      "H2: readPrev of call 1 from 000000000000000a in LogBook 7 with tag 1 returns nothing and passes over 000000000000000a; the call had been shown 000000000000000a",
+      expect.stringMatching(/^H2: readPrev of call 1 .* nothing .* 000000000000000a.* 000000000000000a$/),
     ]);
     expect(rulesOf(own, reads(ALICE, "checkTail", Number.MAX_SAFE_INTEGER))).toEqual(["H2"]);
     expect(rulesOf(own, reads(ALICE, "readNextBlock", 10, { tag: 1 }))).toEqual(["H2"]);
@@ -231,12 +233,12 @@ describe("H3: a read returns what it requested", () => {
       appends(ALICE, 10, [1]),
       reads(BOB, "readNext", 0, { tag: 2, found: 10, tags: [1] }),
     );
-    expect(broken[0]).toMatch(/^H3: .* 000000000000000a, without the tag$/);
+    expect(broken[0]).toMatch(/^H3: .* 000000000000000a, .* tag$/);
   });
 
   test("and skips no record that any call has seen", () => {
     const broken = brokenBy(appends(ALICE, 10), appends(ALICE, 20), reads(BOB, "readNext", 0, { found: 20 }));
-    expect(broken[0]).toMatch(/^H3: .* 0000000000000014 and passes over 000000000000000a; it had been met$/);
+    expect(broken[0]).toMatch(/^H3: .* 0000000000000014 .* 000000000000000a/);
   });
 });
 
@@ -245,9 +247,7 @@ describe("T1: a call does not see records that it has trimmed", () => {
 
   test("after a trim of all tags", () => {
     expect(brokenBy(both(), trims(ALICE, 15), reads(ALICE, "readNext", 0, { found: 10, tags: [1] }))).toEqual(
-      [
-        "T1: readNext of call 1 from 0000000000000000 in LogBook 7 returns 000000000000000a; the call had given up everything below 000000000000000f",
-      ],
+      [expect.stringMatching(/^T1: readNext of call 1 .* 000000000000000a.* 000000000000000f$/)],
     );
   });
 

@@ -241,9 +241,9 @@ describe("a trim in the metalog", () => {
   });
 
   test.each<["lite" | "full", string, number, boolean, string]>([
-    ["lite", "the slip", Mutation.liteIgnoresTrim, false, "behind"],
+    ["lite", "the mutation", Mutation.liteIgnoresTrim, false, "behind"],
     ["lite", "P20", Mutation.none, true, "behind"],
-    ["full", "the slip", Mutation.liteIgnoresTrim, false, "reached"],
+    ["full", "the mutation", Mutation.liteIgnoresTrim, false, "reached"],
     ["full", "P20", Mutation.none, true, "reached"],
   ])("with a %s applier under %s ends as: %s", (mode, _, mutation, liteIgnoresTrim, standing) => {
     const state = createApplier(LOGSPACE, mode, [0], mutation, liteIgnoresTrim);

@@ -3,13 +3,13 @@ import { expect, test } from "vitest";
 import type { CutEntry } from "../../../../models/boki/metalog/entry.ts";
 import {
   cutsFrom,
-  dropBehind,
   entryAt,
   extend,
   metalogWindow,
   newest,
   oldest,
   slice,
+  truncate,
 } from "../../../../models/boki/metalog/window.ts";
 import { cutsOf } from "../nodes.ts";
 
@@ -46,7 +46,7 @@ test("a window can be extended after its newest entries were dropped", () => {
         for (const entry of entries) extend(window, entry);
         const dropped = entries.slice(final);
         expect(cutsFrom(window, final)).toBe(dropped.filter(({ trim }) => trim === undefined).length);
-        dropBehind(window, final);
+        truncate(window, final);
         const kept = entries.slice(0, final);
         expect(window.end).toBe(kept.length);
         expect(newest(window, count)).toEqual(count === 0 ? [] : kept.slice(-count));

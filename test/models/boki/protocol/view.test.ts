@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { backupsOf, createView, isMember, logspaceOfLogBook } from "../../../../models/boki/protocol/view.ts";
-import { birthOf, ids, sequencerAt, viewSpec, viewWith } from "../nodes.ts";
+import { ids, incarnationFor, sequencerAt, viewSpec, viewWith } from "../nodes.ts";
 
 describe("a view's assignment of roles", () => {
   test("depends on list position, not on node id", () => {
@@ -129,7 +129,7 @@ describe("a LogBook", () => {
 describe("a member", () => {
   test("is only the incarnation of the node that the view lists", () => {
     const view = viewWith({ sequencers: [3, 1, 2] });
-    const birth = birthOf(sequencerAt(1));
+    const birth = incarnationFor(sequencerAt(1));
     expect(isMember(view, "sequencers", 1, birth)).toBe(true);
     expect(isMember(view, "sequencers", 1, birth + 1)).toBe(false);
     expect(isMember(view, "sequencers", 1, undefined)).toBe(false);

@@ -3,7 +3,7 @@ import { type CutEntry, cutEntry, vectorOfZeros, vectorPlus } from "../../../../
 import { newest } from "../../../../models/boki/metalog/window.ts";
 import { logspaceId } from "../../../../models/boki/protocol/identifiers.ts";
 import { Mutation } from "../../../../models/boki/protocol/mutations.ts";
-import { createBackup, endBackup, takeEntry } from "../../../../models/boki/sequencer/backup.ts";
+import { applySealedTail, createBackup, storeEntry } from "../../../../models/boki/sequencer/backup.ts";
 import { fakeEffects } from "../fake-effects.ts";
 
 const LOGSPACE = logspaceId(0, 1);
@@ -21,7 +21,7 @@ function entries(count: number): CutEntry[] {
 function createTest() {
   const out = fakeEffects();
   const backup = createBackup(LOGSPACE, Mutation.none);
-  return { out, backup, take: (entry: CutEntry) => takeEntry(backup, 2, entry, out) };
+  return { out, backup, take: (entry: CutEntry) => storeEntry(backup, 2, entry, out) };
 }
 
 describe("a metalog backup", () => {
@@ -56,17 +56,19 @@ describe("a metalog backup", () => {
     const all = entries(6);
     take(all[0]!);
     const end = { logspace: LOGSPACE, final: 5, tail: all.slice(3, 5) };
-    expect(endBackup(backup, 2, end, [], out)).toBe("behind");
-    expect(endBackup(backup, 2, end, all.slice(1, 3), out)).toBe("there");
+    expect(applySealedTail(backup, 2, end, [], out)).toBe("behind");
+    expect(applySealedTail(backup, 2, end, all.slice(1, 3), out)).toBe("there");
     expect(newest(backup.window, 10)).toEqual(all.slice(0, 5));
-    expect(endBackup(backup, 2, end, all, out)).toBe("there");
+    expect(applySealedTail(backup, 2, end, all, out)).toBe("there");
   });
 
   test("may hold one entry that the seal dropped", () => {
     const { take, backup, out } = createTest();
     const all = entries(3);
     all.forEach(take);
-    expect(endBackup(backup, 2, { logspace: LOGSPACE, final: 2, tail: [] }, [], out)).toBe("oneAhead");
-    expect(endBackup(backup, 2, { logspace: LOGSPACE, final: 1, tail: [] }, [], out)).toBe("tooFarAhead");
+    expect(applySealedTail(backup, 2, { logspace: LOGSPACE, final: 2, tail: [] }, [], out)).toBe("oneAhead");
+    expect(applySealedTail(backup, 2, { logspace: LOGSPACE, final: 1, tail: [] }, [], out)).toBe(
+      "tooFarAhead",
+    );
   });
 });

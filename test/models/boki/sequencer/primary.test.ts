@@ -9,12 +9,12 @@ import { createView, type ViewSpec } from "../../../../models/boki/protocol/view
 import {
   createPrimary,
   cut,
+  handleAcknowledgement,
+  handleShardProgress,
   hasLaggards,
   mayCut,
   type PrimaryState,
   resendToBackups,
-  takeMetalogProgress,
-  takeShardProgress,
   trim,
 } from "../../../../models/boki/sequencer/primary.ts";
 import { type FakeEffects, fakeEffects, takeSent } from "../fake-effects.ts";
@@ -59,10 +59,11 @@ function createTest(spec: Partial<ViewSpec> = {}, defects: Defects = NO_DEFECTS)
   return {
     out,
     primary,
-    report: (storage: number, counts: readonly number[]) => takeShardProgress(primary, storage, counts, out),
+    report: (storage: number, counts: readonly number[]) =>
+      handleShardProgress(primary, storage, counts, out),
     cut: () => cut(primary, DIRECTORY, out),
     acknowledge: (backup: number, position: number) =>
-      takeMetalogProgress(primary, backup, position, DIRECTORY, out),
+      handleAcknowledgement(primary, backup, position, DIRECTORY, out),
   };
 }
 
@@ -292,7 +293,7 @@ describe("commit", () => {
     cut(primary, known, out);
     expect(out.sent.map(({ to }) => to)).toEqual([302]);
     takeSent(out);
-    takeMetalogProgress(primary, 2, 1, known, out);
+    handleAcknowledgement(primary, 2, 1, known, out);
     expect(targets(out)).toEqual([104, 201]);
   });
 
@@ -351,9 +352,9 @@ describe("a trim", () => {
     trim(primary, { ...what, op: SEAL_TAIL_ENTRIES + 2 }, DIRECTORY, out);
     expect(primary.metalogPosition).toBe(SEAL_TAIL_ENTRIES);
     expect(mayCut(primary)).toBe(false);
-    takeMetalogProgress(primary, primary.backups[0]!, 1, DIRECTORY, out);
+    handleAcknowledgement(primary, primary.backups[0]!, 1, DIRECTORY, out);
     expect(primary.metalogPosition).toBe(SEAL_TAIL_ENTRIES + 1);
-    takeMetalogProgress(primary, primary.backups[0]!, SEAL_TAIL_ENTRIES + 1, DIRECTORY, out);
+    handleAcknowledgement(primary, primary.backups[0]!, SEAL_TAIL_ENTRIES + 1, DIRECTORY, out);
     // The request that was duplicated while it was queued creates only one entry.
     expect(primary.metalogPosition).toBe(SEAL_TAIL_ENTRIES + 2);
     expect(mayCut(primary)).toBe(true);

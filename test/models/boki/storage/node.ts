@@ -22,9 +22,9 @@ import {
   recordOf,
   sequencerAt,
   storageAt,
-  told,
   viewWith,
   ZOOKEEPER,
+  zooKeeperEvents,
 } from "../nodes.ts";
 
 export const LOG = logspaceId(0, 1);
@@ -92,7 +92,7 @@ export function storageNode(
       storage.timeout(state, timer, out);
     },
     tell(...events) {
-      receive(ZOOKEEPER, told(storageAt(id), events, state.session.seen));
+      receive(ZOOKEEPER, zooKeeperEvents(storageAt(id), events, state.session.seen));
     },
     install(view = viewWith()) {
       const version = (state.session.directory?.version ?? 0) + 1;

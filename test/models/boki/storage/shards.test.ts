@@ -5,7 +5,7 @@ import { join, logspaceId } from "../../../../models/boki/protocol/identifiers.t
 import type { LogRecord } from "../../../../models/boki/protocol/messages.ts";
 import { Mutation } from "../../../../models/boki/protocol/mutations.ts";
 import { type DatabaseMemory, evict, flush as flushLog } from "../../../../models/boki/storage/database.ts";
-import { readAt, takeMisdirected, takeParked } from "../../../../models/boki/storage/shard-reads.ts";
+import { readAt, releaseMisdirected, releaseParked } from "../../../../models/boki/storage/shard-reads.ts";
 import {
   createLogStorage,
   holdRecord,
@@ -144,12 +144,12 @@ describe("a read", () => {
     expect(readAt(log, readOf(1, 50), MEMORY, out)).toEqual({ kind: "parked" });
     hold(7, 1, 2);
     const ordered = order(next([0], [2]));
-    expect(takeParked(log, ordered)).toEqual([
+    expect(releaseParked(log, ordered)).toEqual([
       { read: readOf(1), record: recordOf(7, 1) },
       { read: readOf(1, 50), record: recordOf(7, 1) },
     ]);
     expect(log.parked.size).toBe(0);
-    expect(takeMisdirected(log)).toEqual([]);
+    expect(releaseMisdirected(log)).toEqual([]);
   });
 
   test("that is parked on a record stored elsewhere is returned as misdirected", () => {
@@ -157,9 +157,9 @@ describe("a read", () => {
     read(2);
     hold(7, 1);
     const ordered = order(next([0, 1], [1, 1]));
-    expect(takeParked(log, ordered)).toEqual([]);
-    expect(takeMisdirected(log)).toEqual([readOf(2)]);
-    expect(takeMisdirected(log)).toEqual([]);
+    expect(releaseParked(log, ordered)).toEqual([]);
+    expect(releaseMisdirected(log)).toEqual([readOf(2)]);
+    expect(releaseMisdirected(log)).toEqual([]);
   });
 
   test("of a record stored elsewhere is lost", () => {

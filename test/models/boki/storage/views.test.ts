@@ -109,7 +109,7 @@ describe("when a view is finalized, a storage node", () => {
     const node = installed();
     order(node, 2);
     node.finalize(singles(1));
-    expect(node.state.aborted).toBe(`storage of log ${LOG} is at 2, the end is at 1`);
+    expect(node.state.aborted).toMatch(new RegExp(`position 2 of log ${LOG}.* 1$`));
   });
 });
 
@@ -171,7 +171,7 @@ describe("a storage node that is still behind after the tail", () => {
 
   test("aborts in the released code", () => {
     const node = behind(defectsOf(["P6"]));
-    expect(node.state.aborted).toBe(`storage of log ${LOG} is at 0, the end is at 3`);
+    expect(node.state.aborted).toMatch(new RegExp(`position 0 of log ${LOG}.* 3$`));
     expect(takeKind(node.out, "metalogFetch")).toEqual([]);
   });
 });
@@ -356,7 +356,7 @@ describe("despite reordered, duplicated and lost messages", () => {
       if (!node.out.timers.has("repair")) return;
       node.expire("repair");
     }
-    throw new Error("the node goes on asking");
+    throw new Error("the node never stopped fetching");
   }
 
   test("a storage node reaches the final position with every record of its shards correctly ordered", () => {

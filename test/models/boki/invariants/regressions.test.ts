@@ -21,7 +21,7 @@ test("a blocking read that first waited for the index still expires at its limit
 });
 
 test("a log whose records were all collected before it was retired still accepts trims", () => {
-  const name = "views that end while the log is trimmed";
+  const name = "view changes while the log is trimmed";
   const result = run(scenario(name, { seed: 4, mutation: Mutation.frozenPrimaryCommits }));
   expect(result.abort).toBeUndefined();
   expect(brokenBy(result)).toEqual([]);

@@ -3,13 +3,13 @@
 import { BOKI_DEFAULTS } from "../protocol/config.ts";
 import type { BokiScenario } from "../scenario.ts";
 import { CASE_BOKI } from "./case.ts";
-import type { LogGiven } from "./draw.ts";
+import type { FixedCaseParts } from "./generate.ts";
 
 /**
  * Returns the scenario's deployment. Settings that the scenario leaves at their defaults get the fuzzer's
  * shorter defaults.
  */
-export function fromScenario({ cluster, boki, network }: BokiScenario): LogGiven {
+export function fromScenario({ cluster, boki, network }: BokiScenario): FixedCaseParts {
   const changed = <T extends object>(values: T, defaults: T, ours: T): Partial<T> =>
     Object.fromEntries(
       Object.entries(values).filter(

@@ -17,7 +17,8 @@ import {
 } from "./case.ts";
 
 /** The parts of a case that a campaign can fix instead of generating them. */
-export interface LogGiven extends Partial<Pick<LogCase, "defects" | "population" | "settings" | "network">> {
+export interface FixedCaseParts
+  extends Partial<Pick<LogCase, "defects" | "population" | "settings" | "network">> {
   /** The approximate number of log operations in a case. */
   readonly operations?: number;
 }
@@ -25,23 +26,23 @@ export interface LogGiven extends Partial<Pick<LogCase, "defects" | "population"
 const LINE_BITS_PER_SECOND = 10e9;
 
 export function drawParts({ streamOf, spanNanos, isFaulty, calm, costs, given }: Drawing): Partial<LogCase> {
-  const { defects = [], operations, ...deployment } = given as LogGiven;
+  const { defects = [], operations, ...deployment } = given as FixedCaseParts;
   const population = deployment.population ?? drawCluster(streamOf("cluster"));
   const flags = deployment.settings ?? drawBoki(streamOf("boki"), { ...CASE_CLUSTER, ...population });
   const network = deployment.network ?? drawNetwork(streamOf("network"));
   return {
     defects,
     population,
-    settings: { ...flags, ...drawPatience(streamOf("patience"), isFaulty) },
+    settings: { ...flags, ...drawTimeouts(streamOf("patience"), isFaulty) },
     network: costs ? { ...network, bitsPerSecond: LINE_BITS_PER_SECOND } : network,
     requests: drawCalls(streamOf("calls"), spanNanos, operations),
     reconfigurations: calm ? [] : drawReconfigurations(streamOf("reconfigurations"), spanNanos),
   };
 }
 
-// ---- The deployment ------------------------------------------------------------------------------------------------
+// ---- The deployment ---------------------------------------------------------------------------------------
 
-const WILD: readonly Distribution[] = [
+const LATENCIES: readonly Distribution[] = [
   { kind: "constant", value: 60 * MICROSECOND },
   { kind: "exponential", mean: 60 * MICROSECOND, floor: 20 * MICROSECOND },
   { kind: "exponential", mean: 150 * MICROSECOND },
@@ -108,7 +109,7 @@ const NEVER_NANOS: Nanos = 60 * SECOND;
  * the cases with faults disable the operation timeout, so that retransmission alone must recover every lost
  * message.
  */
-function drawPatience(draw: Draw, isFaulty: boolean): Partial<BokiConfig> {
+function drawTimeouts(draw: Draw, isFaulty: boolean): Partial<BokiConfig> {
   if (isFaulty) return draw.chance(0.5) ? { operationTimeoutNanos: NEVER_NANOS } : {};
   if (draw.chance(0.3)) return {};
   return {
@@ -121,7 +122,7 @@ function drawPatience(draw: Draw, isFaulty: boolean): Partial<BokiConfig> {
 
 function drawNetwork(draw: Draw): Partial<NetworkConfig> {
   return {
-    latency: draw.pick(WILD),
+    latency: draw.pick(LATENCIES),
     zookeeperDelay: draw.pick<Distribution>([
       { kind: "exponential", mean: 300 * MICROSECOND, floor: 100 * MICROSECOND },
       { kind: "constant", value: 300 * MICROSECOND },
@@ -130,7 +131,7 @@ function drawNetwork(draw: Draw): Partial<NetworkConfig> {
   };
 }
 
-// ---- The workload --------------------------------------------------------------------------------------------------
+// ---- The workload -----------------------------------------------------------------------------------------
 
 const WEIGHTS = {
   append: 5,
@@ -148,10 +149,10 @@ type Kind = keyof typeof WEIGHTS;
 type LogKind = Exclude<Kind, "sleep" | "all" | "invoke">;
 
 /** The probability that a case uses each kind of operation (swarm testing). Appends are always used. */
-const KEPT = 0.65;
+const KIND_PROBABILITY = 0.65;
 
 /** The fraction of cases in which several calls tail the log, like the consumers of a queue. */
-const FOLLOWED = 0.25;
+const TAILING_PROBABILITY = 0.25;
 
 interface Swarm {
   readonly weights: Readonly<Record<Kind, number>>;
@@ -164,7 +165,7 @@ function drawCalls(draw: Draw, spanNanos: Nanos, operations: number | undefined)
   const weights = Object.fromEntries(
     Object.entries(WEIGHTS).map(([kind, weight]) => [
       kind,
-      kind === "append" || draw.chance(KEPT) ? weight : 0,
+      kind === "append" || draw.chance(KIND_PROBABILITY) ? weight : 0,
     ]),
   ) as Swarm["weights"];
   const swarm: Swarm = {
@@ -186,7 +187,7 @@ function drawCalls(draw: Draw, spanNanos: Nanos, operations: number | undefined)
     });
   }
   // Add calls that tail the same LogBook and tag, so that they block on the same records.
-  if (draw.chance(FOLLOWED)) {
+  if (draw.chance(TAILING_PROBABILITY)) {
     const logBook = draw.between(1, swarm.logBooks);
     const tag = draw.between(0, swarm.tags);
     const next: Operation = { op: "readNextBlock", tag, at: { back: 0, plus: 1 } };
@@ -266,7 +267,7 @@ function drawPlace(draw: Draw): Place {
   }
 }
 
-// ---- Views ---------------------------------------------------------------------------------------------------------
+// ---- Views ------------------------------------------------------------------------------------------------
 
 /**
  * Half of the cases have no reconfiguration. The rest have up to six, at similar intervals of roughly 0.3 to
