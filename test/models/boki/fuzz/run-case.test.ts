@@ -108,7 +108,7 @@ describe("a case", () => {
     expect(Object.keys(counts).sort()).toEqual(["H2", "R1", "R2"]);
     expect(failures[0]).toMatchObject({ name: "R1" });
     expect(failures[0]!.atNanos).toBeLessThan(10 * MILLISECOND);
-    expect(failures[0]!.message).toMatch(/returns nothing/);
+    expect(failures[0]!.message).toMatch(/^readPrev .* nothing/);
   });
 
   test("that never finishes violates L1", () => {
