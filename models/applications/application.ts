@@ -1,45 +1,49 @@
 /**
- * An application: functions that call each other and stateful services, and the requests that clients make of it. Every system
- * that runs functions (Nightcore, RPC servers, other function services) runs the same applications, so that they can be compared.
+ * The compiled form of an application: its functions, the stores and queues that they use, and the requests
+ * that clients send. Every system that runs functions (Nightcore and its baselines) runs the same
+ * applications, so that the systems can be compared.
  *
- * This is the compiled form, plain data with everything numbered. Files describe applications by names and nested steps
- * (docs/guides/applications.md); scenarios/systems/runtime/applications/ turns them into this.
+ * The compiled form is plain data in which everything is referred to by index. Application files use names
+ * and nested steps instead (docs/guides/applications.md), and scenarios/systems/runtime/applications/
+ * compiles them.
  */
 
 import type { Distribution } from "../../sim/random/distribution.ts";
 
-/** What a function is written in; it decides how calls share processes and threads (docs/models/nightcore.md, "Workers"). */
+/** A function's language decides how its calls share processes and threads (docs/models/nightcore.md). */
 export const LANGUAGES = ["cpp", "go", "node", "python"] as const;
 export type Language = (typeof LANGUAGES)[number];
 
-/** A number that may depend on the request: `factor` times the product of some of its variables, by their numbers. */
+/**
+ * A number that may depend on the request: `factor` times the product of the variables with these indices.
+ */
 export interface Amount {
   readonly factor: number;
   readonly variables: readonly number[];
 }
 
-/** A time that may depend on chance and on the request: a draw, times an amount. */
+/** A random duration that may depend on the request: a sample of `nanos`, multiplied by `times`. */
 export interface Duration {
   readonly nanos: Distribution;
   readonly times: Amount;
 }
 
-/** What a variable is at most, however it is drawn. */
+/** The upper bound of every variable, whatever its distribution. */
 export const VARIABLE_MAX = 1e9;
 
-/** Rounds of a `repeat` at most: a body that does nothing else would hold up the simulator. */
+/** The iteration limit of a `repeat`. Without it, a loop that never waits could hang the simulator. */
 export const ROUNDS_MAX = 1e6;
 
-/** Instead of a draw: the number of the client, counted from 0 again after so many; with an open load that of the request. */
+/** Sets a variable to the client's index modulo `count`. An open loop uses the request's number instead. */
 export interface ClientNumber {
   readonly kind: "client";
   readonly count: number;
 }
 
-/** What a variable becomes by a draw. */
+/** Converts a sample to a variable's value, which is an integer from 0 to `VARIABLE_MAX`. */
 export const variableOf = (drawn: number): number => Math.min(VARIABLE_MAX, Math.max(0, Math.floor(drawn)));
 
-/** Operations of the shared log, as functions name them (docs/models/boki.md, "The API"). */
+/** The shared log operations that function code can name (docs/models/boki.md). */
 export const LOG_OPERATIONS = [
   "append",
   "readNext",
@@ -52,30 +56,33 @@ export const LOG_OPERATIONS = [
 export type LogOperationName = (typeof LOG_OPERATIONS)[number];
 
 /**
- * Where in the log an operation is about: before and behind everything, at the record that this body appended last, at the one
- * that it was shown last, or right behind that. With no such record: `start`.
+ * The log positions that an operation can target: the start, the tail, the record that this call last
+ * appended, the record that it last read, or the position just after that record (`behindFound`). If the call
+ * has not appended or read a record yet, the position is `start`.
  */
 export const LOG_PLACES = ["start", "tail", "appended", "found", "afterFound"] as const;
 export type LogPlace = (typeof LOG_PLACES)[number];
 
 /**
- * A step of a body. Places in the code are indices of instructions; a task begins at one and runs until `end`.
- * A body is a straight list with jumps, so that the state of a running one is a few numbers (execution.ts).
+ * One step of a body, which is the code of a method, web request or queue consumer. A body is a flat list of
+ * instructions with jumps, so that its running state is just a few numbers (execution.ts). Jump targets are
+ * indices into the list.
  */
 export type Instruction =
-  /** Local computation: `amount` units of a kind of work, which the costs of the language turn into CPU time. */
+  /** Computes `amount` units of a kind of work. The language's cost model converts the units to CPU time. */
   | { readonly op: "work"; readonly work: string; readonly amount: Amount }
-  /** Local computation that takes so much CPU time, in whatever language. */
+  /** Uses a fixed amount of CPU time, independent of the language. */
   | { readonly op: "cpu"; readonly time: Duration }
-  /** Waits, and needs no CPU. */
+  /** Waits without using the CPU. */
   | { readonly op: "sleep"; readonly time: Duration }
-  /** Calls a method, by its number in the application, and waits for its result. */
+  /** Calls the method with this index and waits for its result. */
   | { readonly op: "call"; readonly method: number; readonly inputBytes: Amount }
-  /** The same without waiting for the result: the caller goes on when the call has been taken over. */
+  /** Calls a method asynchronously. The caller continues as soon as the runtime has accepted the call. */
   | { readonly op: "callAsync"; readonly method: number; readonly inputBytes: Amount }
   /**
-   * One request to a stateful service, and its reply. `units`: what the service's costs count (commands of a pipeline,
-   * documents). `arrivalOf` counts, at the service, the arrivals of this request there: `ifLast` tells the last one.
+   * Sends one request to a store and waits for the reply. `units` scales the store's cost (for example
+   * pipelined commands or documents). With `arrivalOf: n`, the store counts the commands that belong to the
+   * same client request, and `ifLast` tests whether this one was the nth.
    */
   | {
       readonly op: "store";
@@ -86,12 +93,13 @@ export type Instruction =
       readonly replyBytes: Amount;
       readonly arrivalOf?: number;
     }
-  /** Gives a message to a queue and waits for its acknowledgement; a consumer runs its code later. */
+  /** Publishes a message to a queue and waits for the acknowledgement. A consumer processes it later. */
   | { readonly op: "publish"; readonly queue: number; readonly bytes: Amount }
   /**
-   * One operation of the shared log, and its result; only where the runtime has a log (docs/models/nightcore-boki.md). `tag` 0: an append
-   * without tags, a read or trim of all records. `bytes`: of an append's payload and of aux data. `place`: of reads, aux
-   * data and trims. A read that finds nothing has not failed.
+   * Performs one shared log operation and waits for its result. Needs a runtime with a log
+   * (docs/models/nightcore-boki.md). A `tag` of 0 means an untagged append, or a read or trim over all
+   * records. `bytes` is the size of the appended payload or auxiliary data. `place` is the position for
+   * reads, auxiliary data and trims. A read that finds no record still succeeds.
    */
   | {
       readonly op: "log";
@@ -100,32 +108,47 @@ export type Instruction =
       readonly bytes: Amount;
       readonly place: LogPlace;
     }
-  /** Runs function code that is a generator (models/functions/), by its name; `given`: its arguments. */
+  /**
+   * Runs the named program, which is function code written as a generator (models/functions/), with the
+   * arguments in `given`.
+   */
   | {
       readonly op: "program";
       readonly program: string;
-      /** The method that it is a step of; empty elsewhere. */
+      /** The name of the method that contains this step; empty outside methods. */
       readonly method: string;
       readonly given: readonly { readonly name: string; readonly amount: Amount }[];
       readonly names: Names;
     }
   | { readonly op: "jump"; readonly to: number }
-  /** Goes on with probability `share`, otherwise jumps. */
+  /** Continues with probability `share`, and otherwise jumps. */
   | { readonly op: "branch"; readonly share: Amount; readonly otherwise: number }
-  /** Goes on if the last `store` of this task with `arrivalOf` was the last arrival, otherwise jumps. */
+  /**
+   * Continues if this task's latest `store` step with `arrivalOf` was the final arrival, and otherwise jumps.
+   */
   | { readonly op: "ifLast"; readonly otherwise: number }
-  /** Goes on if this is the first time in the life of the worker, otherwise jumps. `once`: number of the place, per method. */
+  /**
+   * Continues the first time that a worker reaches this step, and otherwise jumps. `once` identifies the step
+   * within its method.
+   */
   | { readonly op: "ifFirst"; readonly once: number; readonly otherwise: number }
-  /** Repeats what follows up to its `next` a drawn number of times, rounded down, at most `ROUNDS_MAX`; none: jumps to behind `next`. */
+  /**
+   * Runs the steps up to the matching `next` `times` times (rounded down, at most `ROUNDS_MAX`). `behind` is
+   * the instruction after the loop.
+   */
   | { readonly op: "repeat"; readonly times: Amount; readonly behind: number }
   | { readonly op: "next"; readonly back: number }
-  /** Draws a variable, rounded down, for what follows in this body and in what it calls. */
+  /**
+   * Samples a new value for a variable. The rest of this body and the methods that it calls see the value.
+   */
   | { readonly op: "draw"; readonly variable: number; readonly value: Distribution }
-  /** Runs the branches, which each end with `end`, at the same time, and goes on when all have ended. */
+  /**
+   * Runs the branches concurrently, each up to its `end`, and continues at `behind` when all have finished.
+   */
   | { readonly op: "parallel"; readonly branches: readonly number[]; readonly behind: number }
   | { readonly op: "end" };
 
-/** What programs know by its name; one object for all steps of an application. */
+/** Maps the names that programs use to indices. All steps of an application share one instance. */
 export interface Names {
   readonly methods: Readonly<Record<string, number>>;
   readonly stores: Readonly<Record<string, { readonly number: number; readonly kind: StoreKind }>>;
@@ -137,21 +160,24 @@ export type Code = readonly Instruction[];
 export interface FunctionSpec {
   readonly name: string;
   readonly language: Language;
-  /** Workers per node: at start, and at most (0: no bound). Undefined, as in a configuration that leaves the field out. */
+  /**
+   * The initial and the maximum number of workers per node (a maximum of 0 means unlimited). Undefined if the
+   * configuration omits the field.
+   */
   readonly minWorkers: number | undefined;
   readonly maxWorkers: number | undefined;
 }
 
 export interface MethodSpec {
-  /** `TextService.UploadText`. */
+  /** For example `TextService.UploadText`. */
   readonly name: string;
-  /** Index of its function. */
+  /** The index of the function that the method belongs to. */
   readonly fn: number;
   readonly code: Code;
   readonly outputBytes: Amount;
 }
 
-/** How a stateful service works: its threads and its costs per kind of command (costs.ts). */
+/** A store's kind determines its threads and the cost of its commands (store-costs.ts). */
 export const STORE_KINDS = [
   "redis",
   "memcached",
@@ -170,29 +196,29 @@ export type StoreKind = (typeof STORE_KINDS)[number];
 export interface StoreSpec {
   readonly name: string;
   readonly kind: StoreKind;
-  /** Stores with the same machine share its cores and its line. */
+  /** The host's name. Stores on the same host share its cores and its network interface. */
   readonly machine: string;
-  /** How many items its tables have at the beginning, in stores that keep items. */
+  /** The initial number of items in each table, for stores that hold items. */
   readonly items?: Readonly<Record<string, number>>;
 }
 
 export interface QueueSpec {
   readonly name: string;
   readonly machine: string;
-  /** Runs for every message, as far as possible in this many at a time. Its calls go the way of calls from outside. */
+  /** Runs `code` for every message, up to `threads` at a time. Its function calls are external calls. */
   readonly consumer: { readonly name: string; readonly threads: number; readonly code: Code };
 }
 
-/** What a client can ask for. */
+/** A kind of request that clients can send. */
 export interface RequestSpec {
   readonly name: string;
-  /** `web`: a web server runs the code and makes the calls; `direct`: the client calls the only method itself. */
+  /** With `web`, a web server runs `code`. With `direct`, the client calls `method` itself. */
   readonly entry: "web" | "direct";
-  /** Variables that are drawn with the request, in this order. */
+  /** The variables that are sampled for each request, in this order. */
   readonly draws: readonly { readonly variable: number; readonly value: Distribution | ClientNumber }[];
-  /** For `web`. */
+  /** Used only if `entry` is `web`. */
   readonly code: Code;
-  /** For `direct`. */
+  /** Used only if `entry` is `direct`. */
   readonly method: number;
   readonly inputBytes: Amount;
 }
@@ -203,11 +229,11 @@ export interface Application {
   readonly methods: readonly MethodSpec[];
   readonly stores: readonly StoreSpec[];
   readonly queues: readonly QueueSpec[];
-  /** Names of the variables; a request carries a value of each, 0 until it is drawn. */
+  /** The variables' names. A request carries a value for each, which is 0 until it is sampled. */
   readonly variables: readonly string[];
   readonly requests: readonly RequestSpec[];
-  /** Number of the LogBook that a request's calls use, as the header of its HTTP request says; undefined: 0. */
+  /** The ID of the LogBook that a request's calls use, as given in its HTTP header. Default: 0. */
   readonly logBook?: Amount;
-  /** Shares of the requests that clients make, parallel to `requests`; any weights. */
+  /** The relative weight of each entry of `requests`. The weights need not sum to 1. */
   readonly mix: readonly number[];
 }

@@ -1,4 +1,4 @@
-/** What building a deployment is made of: machines by name, and processes with what the deployment gives all of them. */
+/** Builds a deployment: creates hosts by name, and adds processes with the options that they all share. */
 
 import type { Address } from "../../sim/machine.ts";
 import type { ProcessOptions } from "../../sim/processes/process.ts";
@@ -10,24 +10,36 @@ import type { NetworkConfig, Place, Routing } from "./network.ts";
 
 export interface Builder {
   readonly simulation: Simulation;
-  /** The machine of this name; it is made when it is first asked for. Without `processors` each core is one of its own, and what waits goes to any. */
+  /**
+   * Returns the host with this name, creating it on first use. Without `processors`, its cores are
+   * independent and share one run queue.
+   */
   machine(name: string, cores: number, processors?: Processors): Host;
-  /** `keeps`: the connections that the process keeps to servers, and which of its kind it is; default: none. */
+  /**
+   * Adds a process. `keeps` gives its connections to each server (default: none) and its index within its
+   * role.
+   */
   add(role: string, host: Host, options: RoleOptions, keeps?: Pick<Place, "connections" | "index">): Address;
-  /** So many of a kind that start when they are needed, each of which keeps so many connections. Their numbers follow the name. */
+  /**
+   * Adds `count` processes that start on demand, each with `connections` connections. A number is appended to
+   * each name.
+   */
   addSleepers(role: string, host: Host, options: RoleOptions, count: number, connections: number): void;
 }
 
 export type RoleOptions = Omit<ProcessOptions, "role" | "host" | "wakeLatency" | "cpuJitter">;
 
-/** The place of a process, or of several that follow each other from `first` on: `index` is that of the first. */
+/**
+ * Describes one process, or a run of processes with consecutive addresses. `index` is that of the process at
+ * `first`.
+ */
 interface Places extends Place {
   readonly first: Address;
 }
 
 const KEEPS_NONE = { connections: 0, index: 0 };
 
-/** `free`: no step takes any time. */
+/** Creates a builder. With `free`, CPU work and data transfer take no simulated time. */
 export function createBuilder(
   { programs, ...options }: Omit<SimulationOptions, "routing"> & Pick<DeploymentConfig, "programs">,
   network: NetworkConfig,
@@ -47,7 +59,7 @@ export function createBuilder(
   const { bitsPerSecond, wakeLatency, cpuJitter } = network;
   const completed = (role: string, host: Host, { costs, ...rest }: RoleOptions) => {
     if (free || costs === undefined) return { ...rest, programs, role, host };
-    // A load generator that costs nothing keeps its timetable; what it measures is the system.
+    // An ideal load generator gets no wake-up latency or jitter, so that it measures only the system.
     const isIdeal = role === "client" && costs.idle === undefined;
     return { ...rest, ...(isIdeal ? {} : { wakeLatency, cpuJitter }), programs, role, host, costs };
   };

@@ -180,7 +180,7 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
         loseConnections(state, from, out);
         return;
       default:
-        throw new Error(`a client does not take ${message.kind}`);
+        throw new Error(`a client cannot handle a ${message.kind} message`);
     }
   },
 

@@ -1,9 +1,10 @@
 /**
- * Kept connections to one peer, of which each carries one request at a time: what a web server has to its upstreams, and a
- * client library to its store. A request that finds none free waits for one, first in, first out.
+ * A pool of persistent connections to one peer, such as a web server has to its upstream or a client library
+ * to its store. Each connection carries one request at a time. Requests that find no free connection wait in
+ * FIFO order.
  *
- * A connection that breaks breaks with all others to the peer. Whoever has them fails what was under way, and opens them again
- * after a pause; what waits, waits for that.
+ * All connections to a peer break together. The pool's owner then fails the requests in flight and reopens
+ * the pool after a pause. Queued requests keep waiting.
  */
 
 import type { Address } from "../../sim/machine.ts";
@@ -13,23 +14,28 @@ export interface Connections {
   readonly peer: Address;
   readonly count: number;
   open: boolean;
-  /** Numbers of connections on the link that are free again; the last one is taken next, so that as few as possible are in use. */
+  /**
+   * Connections that have been used and are free again. Reused in LIFO order, to keep as few as possible in
+   * use.
+   */
   readonly free: number[];
-  /** From this number on, up to `end`, none has been used: each is when no other is free. */
+  /** Connections from `unused` up to `end` have never been used. One is taken only if `free` is empty. */
   unused: number;
   end: number;
-  /** Exchanges that wait for one; some of them may have ended meanwhile. */
+  /** The exchanges that wait for a connection. Some of them may have ended in the meantime. */
   readonly waiting: Fifo<number>;
 }
 
-/** In the place of a connection's number: none yet. */
+/** Stands for a connection number while an exchange has no connection. */
 export const NO_CONNECTION = -1;
 
 export function openConnections(peer: Address, count: number): Connections {
   return { peer, count, open: true, free: [], unused: 0, end: count, waiting: emptyFifo<number>() };
 }
 
-/** A free connection for an exchange; NO_CONNECTION: the exchange waits for one. */
+/**
+ * Acquires a connection for an exchange. If none is free, queues the exchange and returns `NO_CONNECTION`.
+ */
 export function occupy(connections: Connections, exchange: number): number {
   if (connections.open) {
     const connection = connections.free.pop();
@@ -40,7 +46,10 @@ export function occupy(connections: Connections, exchange: number): number {
   return NO_CONNECTION;
 }
 
-/** A connection is free. The exchange that has it now, of those that `isWaiting` still knows; undefined: nobody waits. */
+/**
+ * Releases a connection. Returns the oldest queued exchange for which `isWaiting` is true, which now owns the
+ * connection, or undefined if there is none.
+ */
 export function release(
   { free, waiting }: Connections,
   connection: number,
@@ -59,12 +68,15 @@ export function breakConnections(connections: Connections): void {
   connections.unused = connections.end;
 }
 
-/** All are open and free, and `handOn` gives them to those who wait, as far as they go: each calls `release`. */
+/**
+ * Reopens the pool. Calls `handOn` with one connection after another while exchanges are queued; `handOn`
+ * must call `release`.
+ */
 export function reopen(connections: Connections, handOn: (connection: number) => void): void {
   connections.open = true;
   connections.unused = 0;
   connections.end = connections.count;
   while (fifoLength(connections.waiting) > 0 && connections.end > 0) handOn(--connections.end);
-  // Who waited for the last one may have given up.
+  // The last connection came back unused if the exchanges that were still queued had already ended.
   connections.end += connections.free.splice(0).length;
 }

@@ -11,26 +11,26 @@ import { COST_SETTINGS } from "./cost-table.ts";
 import { COLLECTION } from "./garbage.ts";
 import type { ApplicationMessage } from "./messages.ts";
 
-/** Kinds of `work` that code may name, and what their amounts count. */
+/** The kinds of `work` that application code can name, each with the unit of its amount. */
 export const WORKS = {
   compute: "microseconds of C++",
-  handler: "calls: dispatch in the function's framework, spans, copies of arguments",
+  handler: "calls (framework dispatch, tracing spans and argument copies)",
   regexScan: "characters times patterns",
   regexCompile: "patterns compiled",
   json: "bytes read or written",
-  jsonMessage: "bytes decoded into messages of Protocol Buffers",
+  jsonMessage: "bytes decoded into Protocol Buffers messages",
   jsonWrite: "bytes written from records",
-  encode: "bytes in binary form (Thrift, Protocol Buffers, BSON), read or written",
-  search: "entries of a table in memory that are looked at",
-  lookup: "lookups in a hash table",
+  encode: "bytes of a binary encoding (Thrift, Protocol Buffers, BSON) read or written",
+  search: "entries of an in-memory table examined",
+  lookup: "hash table lookups",
   logLine: "lines",
 } as const;
 export type Work = keyof typeof WORKS;
 
-/** A kind of work that is given as what it takes: nanoseconds of CPU time. */
+/** The kind of work whose amount is already CPU time, in nanoseconds. */
 export const CPU_TIME = "cpuTime";
 
-/** Commands of each kind of store. */
+/** The commands that each kind of store supports. */
 export const COMMANDS = {
   redis: ["get", "set", "add", "remove", "range", "count", "pipeline"],
   memcached: ["get", "set", "add", "increment"],
@@ -50,7 +50,7 @@ export const COSTS = defaultsOf(COST_SETTINGS);
 export type CostName = keyof typeof COSTS;
 export type Costs = { readonly [Name in CostName]: number };
 
-/** What a cost model takes for the work that a client library does for one request to a store, with its units. */
+/** The kind of work that a client library does for one store request. Its amount is the request's units. */
 export type ClientWork = `client.${Exclude<StoreKind, "mongodbSecondary">}`;
 export const CLIENT_WORK: { readonly [Kind in StoreKind]: ClientWork } = {
   redis: "client.redis",
@@ -68,12 +68,13 @@ export const CLIENT_WORK: { readonly [Kind in StoreKind]: ClientWork } = {
 
 type ApplicationWork = Work | ClientWork | typeof CPU_TIME | typeof COLLECTION;
 
-/** What runs application code: a function of a language, or a web server's scripts. */
+/** The language of application code: that of a function, or Lua in a web server. */
 type Runner = Language | "lua";
 
 /**
- * CPU time of work that application code names, of `CPU_TIME` and of `CLIENT_WORK`, in this language. A kind that is neither is a bug:
- * files of applications are checked against `WORKS`.
+ * Returns a function that converts application work (`WORKS`, `CPU_TIME`, `CLIENT_WORK` or a garbage
+ * collection) to CPU time in this language. Any other kind is a bug, because application files are validated
+ * against `WORKS`.
  */
 export function applicationNanos(costs: Costs, runner: Runner): (kind: string, amount: number) => Nanos {
   const factor = {
@@ -88,7 +89,7 @@ export function applicationNanos(costs: Costs, runner: Runner): (kind: string, a
     go: { regex: costs.regexScanGo, json: costs.jsonGo },
     node: { regex: costs.regexScanNode, json: costs.jsonNode },
     python: { regex: costs.regexScanPython, json: costs.jsonPython },
-    // Its patterns are matched by a library in C, as Python's.
+    // Lua matches patterns in a C library, as Python does.
     lua: { regex: costs.regexScanPython, json: costs.jsonPython },
   }[runner];
   const collection = runner === "go" ? costs.collectionGo : runner === "node" ? costs.collectionNode : 0;
@@ -142,12 +143,15 @@ export function applicationNanos(costs: Costs, runner: Runner): (kind: string, a
       case COLLECTION:
         return collection * amount;
       default:
-        throw new Error(`no cost is known of work that is ${String(kind satisfies never)}`);
+        throw new Error(`no cost is defined for work of kind ${String(kind satisfies never)}`);
     }
   }
 }
 
-/** What a process of this language takes to fall asleep and to be woken. In C++ a thread waits in a system call, with nothing around it. */
+/**
+ * Returns the CPU time that a language's runtime needs to go idle and to wake up. C++ has no such cost,
+ * because its threads block directly in a system call.
+ */
 export function idleOf(
   { wakeRuntime, leaveRuntime }: Pick<Costs, "wakeRuntime" | "leaveRuntime">,
   language: Language,
@@ -155,13 +159,13 @@ export function idleOf(
   return language === "cpp" ? {} : { idle: { wakeNanos: wakeRuntime, leaveNanos: leaveRuntime } };
 }
 
-/** Request and status lines with headers, as the published clients send and the gateway formats them. */
+/** The request or status line plus headers, as the authors' clients and the gateway write them. */
 const HTTP_REQUEST_BYTES: Bytes = 180;
 const HTTP_RESPONSE_BYTES: Bytes = 150;
-/** A stateful service's protocol around what is carried. */
+/** The protocol overhead of a message to or from a store or queue. */
 const STORE_HEADER_BYTES: Bytes = 40;
 
-/** Size on the wire. */
+/** Returns a message's size on the wire. */
 export function sizeBytes(message: ApplicationMessage): Bytes {
   switch (message.kind) {
     case "storeRequest":
@@ -182,7 +186,10 @@ export function sizeBytes(message: ApplicationMessage): Bytes {
   }
 }
 
-/** CPU time of either end of a TCP connection for a message: `tcp`, its bytes, and what is done with it. */
+/**
+ * Returns the CPU time to send or receive a TCP message: the fixed cost `tcp`, a cost per byte, and
+ * `workNanos`.
+ */
 export function overTcp(
   { perByte }: Costs,
   tcp: Nanos,
@@ -192,7 +199,7 @@ export function overTcp(
   return Math.round(tcp + perByte * sizeBytes(message) + workNanos);
 }
 
-/** A web server that runs scripts. */
+/** Returns the cost model of a web server that runs Lua scripts. */
 export function webServerCosts(costs: Costs): CostModel<ApplicationMessage> {
   return {
     receiveNanos(message) {
@@ -211,7 +218,7 @@ export function webServerCosts(costs: Costs): CostModel<ApplicationMessage> {
   };
 }
 
-/** A consumer of a queue, in C++. */
+/** Returns the cost model of a queue consumer written in C++. */
 export function consumerCosts(costs: Costs): CostModel<ApplicationMessage> {
   return {
     receiveNanos: (message) =>
@@ -240,12 +247,17 @@ export function queueCosts(costs: Costs): CostModel<ApplicationMessage> {
   };
 }
 
-/** The load generator's own CPU time is no part of the system; its messages have a size all the same. */
+/**
+ * Returns the cost model of an ideal load generator, which uses no CPU time. Its messages still have a size.
+ */
 export function clientCosts(): CostModel<ApplicationMessage> {
   return { receiveNanos: nothing, sendNanos: nothing, timerNanos: nothing, workNanos: nothing, sizeBytes };
 }
 
-/** One in Go, whose clients measure what it takes as well. */
+/**
+ * Returns the cost model of a load generator in Go, whose own CPU time is part of the latencies that it
+ * measures.
+ */
 export function goClientCosts(costs: Costs): CostModel<ApplicationMessage> {
   return {
     receiveNanos: (message) => overTcp(costs, costs.tcpReceive, message, costs.clientHttp),

@@ -1,16 +1,16 @@
 /**
- * Crossings between the threads of a server: some read requests from its connections and write answers to them, others run its code. What
- * comes is handed to a thread that handles it; an answer is handed back to be written.
+ * Hand-offs between the threads of a server. An I/O thread reads a request and hands it over to a handler
+ * thread, which hands the response back to an I/O thread to be written.
  *
- * A crossing is a timer without a delay. It expires when the step that hands over has ended, on a thread of the pool that the cost model names
- * for it, which may have to wake up first.
+ * A hand-off is a timer with zero delay. It fires when the current step has ended, on a thread of the pool
+ * that the cost model selects. That thread may have to wake up first.
  */
 
 import type { Address, Effects, TimerName } from "../../sim/machine.ts";
 import type { ApplicationMessage } from "./messages.ts";
 
 interface Crossed {
-  /** Who sent it, or is to have it. */
+  /** The sender of a request, or the recipient of a response. */
   readonly peer: Address;
   readonly message: ApplicationMessage;
   readonly connection: number;
@@ -23,7 +23,7 @@ export interface Crossings {
 
 const HANDLE = "handle ";
 const WRITE = "write ";
-/** `write 17`: crossing 17 has reached a thread that writes. */
+/** For example, `write 17` fires when hand-off 17 has reached an I/O thread. */
 export type CrossingTimer = `${typeof HANDLE | typeof WRITE}${number}`;
 type CrossingEffects = Effects<ApplicationMessage, CrossingTimer>;
 
@@ -31,7 +31,7 @@ export function noCrossings(): Crossings {
   return { under: new Map(), next: 0 };
 }
 
-/** Hands a request that has been read to a thread that handles it. */
+/** Hands a request that has been read to a handler thread. */
 export function handOver(
   crossings: Crossings,
   peer: Address,
@@ -41,7 +41,7 @@ export function handOver(
   cross(crossings, HANDLE, { peer, message, connection: 0 }, out);
 }
 
-/** Hands an answer to a thread that writes it. */
+/** Hands a response to an I/O thread, which writes it. */
 export function handBack(
   crossings: Crossings,
   peer: Address,
@@ -63,7 +63,7 @@ function cross(
   out.setTimer(`${way}${number}`, 0);
 }
 
-/** What has crossed, now that its timer has expired. */
+/** Removes and returns the hand-off whose timer has fired. */
 export function takeCrossed({ under }: Crossings, timer: CrossingTimer): Crossed {
   const number = Number(timer.slice(timer.indexOf(" ")));
   const crossed = under.get(number)!;
@@ -71,12 +71,12 @@ export function takeCrossed({ under }: Crossings, timer: CrossingTimer): Crossed
   return crossed;
 }
 
-/** Whether a timer is an answer that has reached a thread that writes. */
+/** Whether the timer delivers a response to an I/O thread. */
 export function isHandedBack(timer: TimerName): timer is `${typeof WRITE}${number}` {
   return typeof timer === "string" && timer.startsWith(WRITE);
 }
 
-/** Whether a timer is a crossing, either way. */
+/** Whether the timer is a hand-off in either direction. */
 export function isCrossing(timer: TimerName): timer is CrossingTimer {
   return typeof timer === "string" && (timer.startsWith(HANDLE) || timer.startsWith(WRITE));
 }

@@ -1,4 +1,4 @@
-/** What deploying an application takes, whichever system runs its functions. */
+/** The configuration for deploying an application, whichever system runs its functions. */
 
 import type { Address, Observed, Programs } from "../../sim/machine.ts";
 import type { Nanos } from "../../sim/units.ts";
@@ -10,25 +10,25 @@ import type { NetworkConfig } from "./network.ts";
 
 const CORES = { min: 1, max: 1_024 };
 
-/** Machines and what is kept between them; the published machines of one worker server. */
+/** Hosts and connection pools. The defaults are the Nightcore paper's setup with one worker node. */
 export const CLUSTER_SETTINGS = {
-  nodes: count(1, "Worker servers; each runs every function.", { min: 1, max: 1_000 }),
-  coresPerNode: count(8, "Processor cores of a worker server.", { source: "c5.2xlarge", ...CORES }),
+  nodes: count(1, "Number of worker nodes. Each node runs every function.", { min: 1, max: 1_000 }),
+  coresPerNode: count(8, "CPU cores of each worker node.", { source: "c5.2xlarge", ...CORES }),
   ...PROCESSORS,
-  gatewayCores: count(8, "Processor cores of the gateway's machine, which web servers share.", CORES),
-  serviceCores: count(8, "Processor cores of the machines of stores and queues.", CORES),
-  machineCores: counts({}, "Cores of single machines of the application, by their names.", CORES),
-  webServers: count(4, "Processes of the web server, with one thread each.", { min: 1, max: 1_024 }),
+  gatewayCores: count(8, "CPU cores of the gateway's host, which also runs the web servers.", CORES),
+  serviceCores: count(8, "CPU cores of each host that runs stores or queues.", CORES),
+  machineCores: counts({}, "CPU cores of individual hosts that the application names, by host name.", CORES),
+  webServers: count(4, "Number of single-threaded web server processes.", { min: 1, max: 1_024 }),
   gatewayConnections: count(
     512,
-    "Connections that a web server's process and a queue's consumer keep to the gateway.",
+    "Connections from each web server process and each queue consumer to the gateway.",
     { min: 1, max: 65_536 },
   ),
-  storeConnections: count(64, "Connections that a process keeps to each store and queue.", {
+  storeConnections: count(64, "Connections from each process to each store and queue.", {
     min: 1,
     max: 65_536,
   }),
-  prefetch: count(64, "Messages that a queue's consumer may have without having acknowledged them.", {
+  prefetch: count(64, "Maximum number of unacknowledged messages that a queue consumer may hold.", {
     min: 1,
     max: 1_000_000,
   }),
@@ -38,15 +38,15 @@ export type ClusterConfig = ValuesOf<typeof CLUSTER_SETTINGS>;
 
 export const CLUSTER_DEFAULTS: ClusterConfig = defaultsOf(CLUSTER_SETTINGS);
 
-/** Clients that do the same. */
+/** A group of clients that generate one load. */
 export interface ClientsConfig {
   readonly name: string;
   readonly load: Load;
-  /** Instead of the application's: shares of its requests. */
+  /** Overrides the application's request weights. */
   readonly mix?: readonly number[];
-  /** Instead of the application's requests: this one, as an operation by its name alone. */
+  /** Replaces the application's requests with this one, which is measured only under its own name. */
   readonly own?: RequestSpec;
-  /** The last request may begin so long after the end of the start-up; undefined: the load does not end. */
+  /** When the load stops, counted from the end of start-up. Default: never. */
   readonly stopNanos?: Nanos;
 }
 
@@ -56,19 +56,19 @@ export interface DeploymentConfig {
   readonly application: Application;
   readonly cluster: ClusterConfig;
   readonly network: NetworkConfig;
-  /** Overrides by name, in nanoseconds, of the costs of the system and of applications. */
+  /** Overrides of the system's and the application's CPU costs, by name, in nanoseconds. */
   readonly costs: Readonly<Partial<Record<string, number>>>;
   readonly clients: readonly ClientsConfig[];
-  /** Function code that the application names (`run`). */
+  /** The programs that the application's `run` steps can name. */
   readonly programs?: Programs;
-  /** Without queueing and CPU costs a step takes no time; what remains are the delays of links and timers. */
+  /** Disables CPU costs and the queueing that they cause. Only link latencies and timers then take time. */
   readonly free?: boolean;
   readonly history?: boolean;
-  /** Simultaneous events take a random order, drawn from the seed. */
+  /** Orders simultaneous events randomly, based on the seed. */
   readonly shuffleTies?: boolean;
-  /** A run of more events throws. */
+  /** The run throws if it exceeds this many events. */
   readonly eventsMax?: number;
-  /** Keep the moment and the latency of every completed operation. */
+  /** Records the end time and latency of every completed operation. */
   readonly completions?: boolean;
   readonly warmupNanos?: Nanos;
   readonly seriesIntervalNanos?: Nanos;

@@ -10,7 +10,10 @@ export type StoreStep = Extract<Instruction, { op: "store" }>;
 
 export type LogStep = Extract<Instruction, { op: "log" }>;
 
-/** What code asks of the machine that executes it. The answer comes back by `resume` with the number of the task. */
+/**
+ * The services that a process provides to the code that it executes. The process later delivers each result
+ * by calling `resume` or `fail` with the task's index.
+ */
 export interface ExecutionHost<Context> {
   call(
     context: Context,
@@ -20,7 +23,7 @@ export interface ExecutionHost<Context> {
     inputBytes: Bytes,
     async: boolean,
     out: Effects,
-    /** What a program gives the one that it calls. */
+    /** The argument that a program passes to its callee. */
     value?: unknown,
   ): void;
   store(
@@ -47,16 +50,16 @@ export interface ExecutionHost<Context> {
     amounts: { readonly tag: number; readonly bytes: Bytes },
     out: Effects,
   ): void;
-  /** An operation of the log that a program has written out. */
+  /** Performs a log operation whose arguments a program has specified in full. */
   operate(context: Context, execution: Execution, task: number, operation: LogOperation, out: Effects): void;
-  /** The answer comes when the time is over. */
+  /** Resumes the task after `nanos`. */
   sleep(context: Context, execution: Execution, task: number, nanos: Nanos, out: Effects): void;
-  /** Whether a place of the code is reached for the first time here; from then on it is not. */
+  /** Returns true the first time that it is called for this `ifFirst` step, and false afterwards. */
   isFirst(context: Context, once: number): boolean;
-  /** A number for a program that begins, never used twice. */
+  /** Returns a unique ID for a program that is starting. */
   nextRun(context: Context): number;
-  /** Whether it waits for one thing at a time, and so asks for several one after the other. */
+  /** Whether the code blocks on each request, so that it must issue several requests sequentially. */
   isSequential(context: Context): boolean;
-  /** The process whose host the code runs on, as far as code can tell. */
+  /** Returns the address by which the code identifies the node that it runs on. */
   place(context: Context): Address;
 }

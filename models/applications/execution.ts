@@ -1,15 +1,16 @@
 /**
- * Executes compiled application code (application.ts): an explicit program counter, so that what a running body is at is plain
- * data of a few numbers, the same for function workers, web servers, queue consumers and every system that is compared.
+ * The interpreter for compiled application code (application.ts). Function workers, web servers, queue
+ * consumers and the baselines all use it. It has an explicit program counter, so the state of running code is
+ * plain data.
  *
- * A body is one task; `parallel` splits off one more for each branch. `advance` carries on with a task until it waits for an
- * answer or ends. What the code asks for is the host's business: a host is a constant of the machine that executes, and gets
- * the machine's own context with every call, so nothing is kept anywhere but in the state. It answers in a later step, never while
- * it is asked.
+ * A body starts as one task, and `parallel` forks one more task for each branch. `advance` runs a task until
+ * it waits or ends. Calls, store requests and sleeps go to an `ExecutionHost`. The host is stateless and
+ * receives the process's state as `context`. It must deliver each result in a later step, never during the
+ * request.
  *
- * A task waits for one answer at a time; an asynchronous call is answered when it has been taken over. An answer that is a failure
- * ends its task, as an exception would (`fail`): other branches run to their ends, and then the task that waits for them ends too.
- * A variable is drawn for the whole body, whichever branch draws it.
+ * A task waits for one result at a time. For an asynchronous call, the result is the runtime's acceptance. A
+ * failed result ends the task as an exception would (`fail`): sibling branches run to completion, and then
+ * the parent task fails too. All branches of a body share its variables.
  */
 
 import type { Effects } from "../../sim/machine.ts";
@@ -26,10 +27,10 @@ export function startExecution({ request, variables, value }: CallInput): Execut
   return { request, value, variables, tasks: [newTask(0, -1)], output: undefined };
 }
 
-/** Products beyond this stay here: infinity times nothing is no number. */
+/** Amounts are capped at this value, because an overflow to infinity times 0 would give NaN. */
 export const AMOUNT_MAX = 1e300;
 
-/** What an amount comes to: never negative, as no factor and no variable is. */
+/** Evaluates an amount. The result is never negative, because factors and variables are not. */
 export function amountOf({ factor, variables: indices }: Amount, variables: readonly number[]): number {
   let value = factor;
   for (let i = 0; i < indices.length; i++) value = Math.min(value * variables[indices[i]!]!, AMOUNT_MAX);
@@ -40,7 +41,7 @@ function nanosOf({ nanos, times }: Duration, variables: readonly number[], out: 
   return Math.min(FOREVER, Math.round(amountOf(times, variables) * Math.max(0, out.sample(nanos))));
 }
 
-/** Begins, or goes on with, a task until it waits. True: the whole body has ended. */
+/** Runs a task until it waits or ends. Returns true if the whole body has ended. */
 export function advance<Context>(
   execution: Execution,
   task: number,
@@ -150,8 +151,8 @@ export function advance<Context>(
 }
 
 /**
- * The answer that a task has waited for is here; `last`: see `ifLast`; `result`: for programs, if there is more to it than that it is here. True: the
- * whole body has ended.
+ * Resumes a task whose request has succeeded. `last` is the value for `ifLast`, and `result` is the value for
+ * a program, if there is one. Returns true if the whole body has ended.
  */
 export function resume<Context>(
   execution: Execution,
@@ -172,7 +173,10 @@ export function resume<Context>(
   return advance(execution, task, code, host, context, out);
 }
 
-/** What a task has waited for has failed: it ends here, unless a program knows better. True: the whole body has ended. */
+/**
+ * Ends a task whose request has failed, unless the task runs a program that catches the failure. Returns true
+ * if the whole body has ended.
+ */
 export function fail<Context>(
   execution: Execution,
   task: number,
@@ -189,7 +193,7 @@ export function fail<Context>(
   return end(execution, task, code, host, context, out);
 }
 
-/** What a program has asked for has come to this. True: the whole body has ended. */
+/** Delivers a result to the program that requested it. Returns true if the whole body has ended. */
 function tellProgram<Context>(
   execution: Execution,
   waiting: number,
@@ -210,12 +214,14 @@ function tellProgram<Context>(
   return advance(execution, task, code, host, context, out);
 }
 
-/** Whether something that the body asked for has failed. */
+/** Whether one of the body's requests has failed without being caught. */
 export function hasFailed({ tasks }: Execution): boolean {
   return tasks[0]!.failed;
 }
 
-/** A share of 0 or 1 draws nothing, so that code without chance has none. */
+/**
+ * A probability of 0 or 1 consumes no random number, so deterministic code leaves the random stream alone.
+ */
 function isTaken(share: number, out: Effects): boolean {
   if (share >= 1) return true;
   return share > 0 && out.sample() < share;
@@ -233,7 +239,7 @@ function split<Context>(
 ): boolean {
   const at = execution.tasks[task]!;
   at.pc = behind;
-  // One more than there are: the join waits until all of them have been begun.
+  // The extra count keeps the join from happening before all branches have started.
   at.open = branches.length + 1;
   const first = execution.tasks.length;
   for (const pc of branches) execution.tasks.push(newTask(pc, task));
@@ -242,7 +248,10 @@ function split<Context>(
   return at.open > 0 ? false : join(execution, task, code, host, context, out);
 }
 
-/** A task is over, and the one that waits for its branches may go on. True: the whole body has ended. */
+/**
+ * Ends a task, and resumes its parent if it was the last open branch. Returns true if the whole body has
+ * ended.
+ */
 function end<Context>(
   execution: Execution,
   task: number,
@@ -261,7 +270,7 @@ function end<Context>(
   return join(execution, at.parent, code, host, context, out);
 }
 
-/** All branches have ended: the last tasks that have ended are given back. */
+/** Continues a task after all its branches have ended, and frees the branches' entries. */
 function join<Context>(
   execution: Execution,
   task: number,

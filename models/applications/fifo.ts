@@ -1,4 +1,4 @@
-/** A queue as plain data: first in, first out. What has been taken stays in the array until it is more than what waits. */
+/** A FIFO queue as plain data. The array is compacted when the dequeued entries make up half of it. */
 export interface Fifo<Item> {
   readonly items: (Item | undefined)[];
   head: number;
@@ -18,7 +18,7 @@ export function push<Item>({ items }: Fifo<Item>, item: Item): void {
   items.push(item);
 }
 
-/** Takes what has waited longest; undefined: nothing waits. */
+/** Dequeues the oldest item, or returns undefined if the queue is empty. */
 export function take<Item>(fifo: Fifo<Item>): Item | undefined {
   const { items, head } = fifo;
   if (head === items.length) return undefined;
@@ -32,13 +32,13 @@ export function take<Item>(fifo: Fifo<Item>): Item | undefined {
   return item;
 }
 
-/** Puts these before all that waits, in their order. */
+/** Inserts items at the front of the queue, keeping their order. */
 export function putBack<Item>(fifo: Fifo<Item>, first: readonly Item[]): void {
   fifo.items.splice(0, fifo.head, ...first);
   fifo.head = 0;
 }
 
-/** Takes out what does not belong here any more. */
+/** Removes the items for which `belongs` is false. */
 export function keepOnly<Item>(fifo: Fifo<Item>, belongs: (item: Item) => boolean): void {
   const kept = fifo.items.slice(fifo.head).filter((item) => belongs(item!));
   fifo.items.splice(0, fifo.items.length, ...kept);

@@ -1,14 +1,18 @@
 /**
- * A front end: what stands between clients or queues and a runtime, and runs code of the application there. A web server runs a
- * request's code and answers the client; a consumer runs a queue's code for each message and acknowledges it. A server of
- * remote procedure calls is one as well: it runs its methods, a bounded number at a time, and answers with their output.
+ * A front end is a process that runs application code outside Nightcore's workers. It has three uses:
  *
- * Calls leave as HTTP requests over kept connections, one under way on each (connections.ts); requests to stores likewise. A call
- * that has no answer in time, whose connection breaks or that comes back with anything but 200 has failed: the code ends there
- * (execution.ts), a web server answers 500, and a consumer acknowledges all the same, as nobody would do better.
+ * - A web server runs a request's code and responds to the client.
+ * - A queue consumer runs its code for each message and then acknowledges the message.
+ * - A baseline's function server runs its methods, a bounded number at a time, and returns their output.
  *
- * Why it is safe: an exchange is in `asks` until its answer, its time-out or the end of its connection, whichever comes first, and
- * whatever ends it takes it out. So a task is given one result, and what comes late finds nothing.
+ * Function calls leave as HTTP requests over pooled connections (connections.ts), and store requests use such
+ * pools too. A call fails if it times out, if its connection breaks, or if its status is not 200. The code
+ * then stops (execution.ts). A web server responds with 500, and a consumer acknowledges the message anyway,
+ * because another consumer would do no better.
+ *
+ * Safety: an exchange (a request and its response) stays in `outstanding` until its response arrives, it
+ * times out or its connection breaks, and the first of these removes it. A task therefore gets exactly one
+ * result, and a late response is ignored.
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
@@ -53,7 +57,7 @@ import { type ApplicationMessage, type HttpStatus, RECONNECT_NANOS } from "./mes
 import { resultOf } from "./programs.ts";
 import type { Execution } from "./tasks.ts";
 
-/** Somebody who is asked, and how many connections to keep. */
+/** A server that the front end sends requests to, and the size of its connection pool. */
 export interface Upstream {
   readonly address: Address;
   readonly connections: number;
@@ -61,14 +65,14 @@ export interface Upstream {
 
 export interface FrontEndConfig {
   /**
-   * A web server's by the number of the request; a server's by that of the method, with undefined for those that others have; a
-   * consumer's only one.
+   * The code to run. A web server indexes it by kind of request. A function server indexes it by method, with
+   * undefined for the methods of other functions. A consumer has a single entry.
    */
   readonly codes: readonly (Code | undefined)[];
   readonly runtimes: readonly Upstream[];
   /**
-   * By the application's number of a method: which of the runtimes has it, and under which number (`httpRequest.target`).
-   * With `replicas`, so many from this one on have it, and calls go to them in turn.
+   * For each method, the index of its runtime and its number there (`httpRequest.target`). With `replicas`,
+   * that many consecutive runtimes serve the method, and calls go to them round-robin.
    */
   readonly methods: readonly {
     readonly runtime: number;
@@ -77,22 +81,22 @@ export interface FrontEndConfig {
   }[];
   readonly stores: readonly (Upstream & { readonly kind: StoreKind })[];
   readonly queues: readonly Upstream[];
-  /** A call without an answer for this long has failed; 0: never. */
+  /** A call fails if it has no response after this long. 0 disables the timeout. */
   readonly callTimeoutNanos: Nanos;
-  /** Runs at a time: what comes beyond waits, first in, first out. 0: any number. */
+  /** The maximum number of concurrent runs; further requests wait in FIFO order. 0 means unlimited. */
   readonly threads: number;
-  /** By code: the size of its answer; undefined: that of its last call's. */
+  /** The response size for each entry of `codes`. Default: the output size of the code's last call. */
   readonly outputs?: readonly (Amount | undefined)[];
-  /** See garbage.ts; default: none. */
+  /** The number of calls between two garbage collections (garbage.ts). Default: no collections. */
   readonly callsPerCollection?: number;
-  /** Other threads than those that run code read requests and write answers. */
+  /** Whether separate I/O threads read requests and write responses. */
   readonly handsOver?: boolean;
 }
 
 type Request = Extract<ApplicationMessage, { kind: "httpRequest" }>;
 type Deliver = Extract<ApplicationMessage, { kind: "deliver" }>;
 
-/** Whom a run is for. */
+/** The source of a run, which is notified when the run ends. */
 type Origin =
   | {
       readonly kind: "client";
@@ -101,20 +105,23 @@ type Origin =
       readonly connection: number;
     }
   | { readonly kind: "queue"; readonly queue: Address; readonly delivery: number }
-  /** Who asked has been told that it is taken over, and waits for no end. */
+  /** An asynchronous call. It has already been acknowledged, so no response is due. */
   | { readonly kind: "nobody" };
 
 interface Run {
   readonly code: number;
   readonly origin: Origin;
   readonly execution: Execution;
-  /** Of the last call that came back. */
+  /** The output size of the last call that returned. */
   outputBytes: Bytes;
-  /** Whose output its calls brought: another request's, if there was one. */
+  /**
+   * The request that the run's output was computed from. It differs from the run's own request only if a call
+   * returned another request's output.
+   */
   output: number;
 }
 
-/** Something that a task waits for. */
+/** A request that a task has issued and is waiting for. */
 interface Ask {
   readonly run: number;
   readonly task: number;
@@ -122,37 +129,39 @@ interface Ask {
   readonly peer: number;
   readonly askedNanos: Nanos;
   connection: number;
-  /** What is sent once there is a connection. */
+  /** The message to send as soon as a connection is free. */
   unsent: ApplicationMessage | undefined;
 }
 
 export interface FrontEndState {
   readonly config: FrontEndConfig;
-  /** To those that it has asked, by their places: the runtimes, then the stores, then the queues. */
+  /**
+   * The connection pools, created on first use. Peers are numbered in this order: runtimes, stores, queues.
+   */
   readonly peers: Map<number, Connections>;
   readonly runs: InFlight<Run>;
-  /** By exchange. */
+  /** Keyed by exchange number. */
   readonly asks: InFlight<Ask>;
-  /** When this life began. */
+  /** When this incarnation booted. */
   readonly bornNanos: Nanos;
-  /** What waits for a thread. */
+  /** The requests and deliveries that wait for a thread. */
   readonly backlog: Fifo<{ readonly from: Address; readonly message: Request | Deliver }>;
-  /** Places of code that have been come to once. */
+  /** The `ifFirst` steps that have been reached. */
   readonly seen: Set<number>;
-  /** Calls of each method so far: whose turn it is of its replicas. */
+  /** The number of calls of each method, for round-robin over its replicas. */
   readonly calls: Map<number, number>;
   readonly crossings: Crossings;
   nextRun: number;
   nextExchange: number;
-  /** The run whose code is executed in this step. */
+  /** The run whose code is executing in this step. */
   current: number;
   timeoutArmed: boolean;
 }
 
 const CALL_TIMEOUT = "callTimeout";
-/** `sleep 17 0`: task 0 of run 17 has slept. */
+/** For example, `sleep 17 0` wakes task 0 of run 17. */
 const SLEEP = "sleep ";
-/** A number: time to open the connections to a peer again. */
+/** A numeric timer reopens the connections to the peer with that index. */
 type FrontEndTimer = CrossingTimer | typeof CALL_TIMEOUT | `${typeof SLEEP}${number} ${number}` | number;
 type FrontEndEffects = Effects<ApplicationMessage, FrontEndTimer>;
 
@@ -172,7 +181,7 @@ export const frontEnd: Machine<FrontEndConfig, FrontEndState, ApplicationMessage
       crossings: noCrossings(),
       nextRun: 0,
       bornNanos: out.now,
-      // No two lives count from the same, so that an answer to an earlier one belongs to nothing of this.
+      // Numbering from the boot time keeps responses to an earlier incarnation from matching.
       nextExchange: Math.max(0, Math.floor(out.now / MICROSECOND)),
       current: 0,
       timeoutArmed: false,
@@ -239,7 +248,7 @@ function handle(
       loseConnections(state, from, out);
       return;
     default:
-      throw new Error(`a front end does not take ${message.kind}`);
+      throw new Error(`a front end cannot handle a ${message.kind} message`);
   }
 }
 
@@ -259,7 +268,7 @@ function begin(
   if (advance(execution, 0, state.config.codes[code]!, HOST, state, out)) finish(state, number, out);
 }
 
-/** Begins a run for a client or a queue. */
+/** Starts a run for an HTTP request or a queue delivery. */
 function beginFor(
   state: FrontEndState,
   from: Address,
@@ -281,7 +290,7 @@ function beginFor(
   } else begin(state, target, origin, execution, out);
 }
 
-/** A task has its result, and its run goes on. */
+/** Delivers a result to a task, and finishes the run if its code has ended. */
 function goOn(
   state: FrontEndState,
   { run: number, task }: Pick<Ask, "run" | "task">,
@@ -333,18 +342,18 @@ function respond(
   else out.send(client, message, connection);
 }
 
-// ---- What runs ask for -----------------------------------------------------------------------------------------------
+// ---- Outgoing requests ----
 
-/** Places of one code that are come to only once have smaller numbers. */
+/** An upper bound on the `once` numbers within one body. */
 const PLACES_MAX = 65_536;
 
 const HOST: ExecutionHost<FrontEndState> = {
   log() {
-    throw new Error("web servers and consumers of queues have no log: its operations are for functions");
+    throw new Error("web servers and queue consumers cannot use the shared log; only functions can");
   },
 
   operate(_state, _execution, _task, { op }) {
-    throw userCodeError(`a function asks for ${op}, and this system has no log; nightcore-boki has`);
+    throw userCodeError(`a function uses the log operation ${op}, but this system has no log; use the system nightcore-boki`);
   },
 
   call(state, { request, variables }, task, method, inputBytes, async, out, value) {
@@ -428,7 +437,10 @@ const HOST: ExecutionHost<FrontEndState> = {
   place: ({ config }) => config.runtimes[0]?.address ?? 0,
 };
 
-/** The connections to a peer. Of thousands of servers each asks a few. */
+/**
+ * Returns the connection pool for a peer. Pools are created lazily, because a process uses only a few of
+ * possibly thousands of servers.
+ */
 function peerOf({ peers, config }: FrontEndState, peer: number): Connections {
   let known = peers.get(peer);
   if (known === undefined) {
@@ -463,7 +475,10 @@ function ask(
   else out.send(peerOf(state, peer).peer, message, connection);
 }
 
-/** The answer to an exchange is here: its connection goes to the next. Undefined: nobody waits for it any more. */
+/**
+ * Removes and returns the request that a response belongs to, and releases its connection. Returns undefined
+ * for a late response.
+ */
 function takeAsk(state: FrontEndState, exchange: number, out: FrontEndEffects): Ask | undefined {
   const taken = remove(state.asks, exchange);
   if (taken === undefined) {
@@ -474,7 +489,7 @@ function takeAsk(state: FrontEndState, exchange: number, out: FrontEndEffects): 
   return taken;
 }
 
-/** A connection is free for who waits longest. */
+/** Releases a connection, and sends the oldest queued request over it. */
 function handOn(
   { asks }: FrontEndState,
   connections: Connections,
@@ -490,13 +505,16 @@ function handOn(
   out.send(connections.peer, message, connection);
 }
 
-// ---- What fails ------------------------------------------------------------------------------------------------------
+// ---- Timeouts and broken connections ----
 
-/** One timer, for the oldest call: all have the same time, so they expire in the order in which they were asked for. */
+/**
+ * Fails the calls that have timed out. One timer is enough, because all calls have the same timeout and
+ * expire in order.
+ */
 function expireCalls(state: FrontEndState, out: FrontEndEffects): void {
   const { callTimeoutNanos, runtimes } = state.config;
   state.timeoutArmed = false;
-  // What is asked meanwhile is younger than what has expired.
+  // Calls that are issued during this loop are too young to expire, so the snapshot need not include them.
   for (const exchange of numbersOf(state.asks)) {
     const waiting = find(state.asks, exchange);
     if (waiting === undefined || waiting.peer >= runtimes.length) continue;
@@ -508,14 +526,16 @@ function expireCalls(state: FrontEndState, out: FrontEndEffects): void {
     }
     out.count("frontEnd.callTimeout");
     remove(state.asks, exchange);
-    // Its connection is closed, so that a late answer finds nobody, and another one opened in its place.
+    // A real client closes the connection and opens a new one. The model just reuses its number.
     if (waiting.connection !== NO_CONNECTION)
       handOn(state, peerOf(state, waiting.peer), waiting.connection, out);
     goOn(state, waiting, false, false, out);
   }
 }
 
-/** What was under way to a peer has failed; what waits for a connection goes on waiting until they are open again. */
+/**
+ * Fails the requests in flight to a peer. Queued requests keep waiting until the connections are reopened.
+ */
 function loseConnections(state: FrontEndState, from: Address, out: FrontEndEffects): void {
   const { runtimes, stores, queues } = state.config;
   const peer = [...runtimes, ...stores, ...queues].findIndex(({ address }) => address === from);

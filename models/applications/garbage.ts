@@ -1,7 +1,7 @@
 /**
- * Garbage collection (docs/models/applications.md, "Garbage"). In languages that have it, what calls leave behind is cleaned up every so many calls of
- * a process, and whoever needs the same thread waits meanwhile. Most collections are small and some are not, so that they are rare and long: they make
- * tails, and hardly any mean.
+ * Garbage collection pauses (docs/models/applications.md). A Go or Node.js process collects after a fixed
+ * number of calls, which blocks the thread for a random time. Collections are rare and long, so they affect
+ * tail latency but hardly the mean.
  */
 
 import type { Effects } from "../../sim/machine.ts";
@@ -9,7 +9,7 @@ import { fitted } from "../system/provenance.ts";
 import { count, defaultsOf, factors } from "../system/settings.ts";
 import type { Language } from "./application.ts";
 
-/** A kind of work: collections of the usual size. */
+/** The kind of work for a garbage collection. An amount of 1 is a collection of median size. */
 export const COLLECTION = "collection";
 
 export const GARBAGE_CONSTANTS = {
@@ -32,7 +32,7 @@ export const GARBAGE_CONSTANTS = {
 
 const { callsPerCollectionGo, callsPerCollectionNode, collectionSize: SIZE } = defaultsOf(GARBAGE_CONSTANTS);
 
-/** Calls of a process between two collections; 0 if it has none that matter. */
+/** The number of calls between two collections in one process; 0 if collections are not modelled. */
 export const CALLS_PER_COLLECTION: Readonly<Record<Language, number>> = {
   cpp: 0,
   go: callsPerCollectionGo,
@@ -41,7 +41,10 @@ export const CALLS_PER_COLLECTION: Readonly<Record<Language, number>> = {
   python: 0,
 };
 
-/** A process begins a call, of which it has begun `calls` before. */
+/**
+ * Charges a collection if one is due. `calls` is the number of calls that the process started before this
+ * one.
+ */
 export function collectGarbage(callsPerCollection: number, calls: number, out: Effects): void {
   if (callsPerCollection > 0 && calls % callsPerCollection === callsPerCollection - 1)
     out.work(COLLECTION, out.sample(SIZE));

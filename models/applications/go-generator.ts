@@ -1,22 +1,25 @@
 /**
- * A load generator in Go, as the published runs of Retwis had it: clients in a closed loop, which ask much less often than their answers take, and
- * now and then measure themselves (docs/models/applications.md, "Clients").
+ * The closed-loop Go load generator of the published Retwis runs (docs/models/applications.md). Two effects
+ * make its clients send less often than their latencies suggest, and add to the latencies that they measure.
  *
- * *Acknowledgements.* A gateway that writes the header and the body of an answer one after the other, over a connection with Nagle's algorithm, sends the body
- * only when the header is acknowledged. Linux acknowledges at once until it takes a connection for a conversation; then it waits 40 ms for something to
- * send along, and starts over. It counts an exchange towards that if the answer came in a later tick of its clock than the request had left, and three
- * make a conversation (Linux 5.1 to 5.18). So how often a client is held up hangs on how long its answers take. Latencies end with the header.
+ * Delayed ACKs. The gateway writes the header and the body of a response separately, so Nagle's algorithm
+ * holds the body until the header is acknowledged. Linux acknowledges immediately until it classifies the
+ * connection as interactive. It then delays one ACK by 40 ms and resets the classification. A connection
+ * becomes interactive after three exchanges in which the response arrived in a later clock tick than the
+ * request left (Linux 5.1 to 5.18). How often a client stalls therefore depends on its latency. The measured
+ * latency ends when the header arrives, so it excludes the stall.
  *
- * *Garbage.* What requests leave behind is collected every few hundred of them, and clients get hardly on meanwhile. What arrives then is measured late.
- * Most of a collection runs beside the clients, so it holds them up some time after the request that began it. At that very request it would gather
- * those who are close together ever more, until all move in step.
+ * Garbage collection. The generator collects every few hundred requests. Clients barely progress during the
+ * pause, so responses that arrive then are measured late. Most of a collection runs concurrently, so the
+ * pause comes a random time after the request that triggered it. Pausing at that very request would gradually
+ * synchronize all the clients.
  */
 
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { fitted } from "../system/provenance.ts";
 import { count, defaultsOf, times } from "../system/settings.ts";
 
-/** What the client's kernel knows of a connection. */
+/** The delayed-ACK state that the client's Linux kernel keeps for a connection. */
 export interface Conversation {
   sentTick: number;
   receivedTick: number;
@@ -24,13 +27,15 @@ export interface Conversation {
 }
 
 const TICK: Nanos = 4 * MILLISECOND;
-/** 40 ms, and what is left of the tick that they end in: 40 to 44 ms, as the published runs show. */
+/** 40 ms plus the rest of the current tick, which gives the 40 to 44 ms seen in the published runs. */
 const DELAY_TICKS = 11;
 const EXCHANGES = 3;
-/** From an acknowledgement to the body that waited for it. */
+/** The time from sending an ACK to receiving the body that waited for it. */
 const ROUND_TRIP: Nanos = 120 * MICROSECOND;
 
-/** After about so long a client is held up again. Clients begin spread over this, as they are after a while. */
+/**
+ * The typical interval between two stalls of a client. Start times are spread over it, as in steady state.
+ */
 export const HELD_UP_EVERY: Nanos = 52 * MILLISECOND;
 
 export const newConversation = (): Conversation => ({ sentTick: 0, receivedTick: 0, exchanges: 0 });
@@ -40,7 +45,7 @@ export function noteRequest(conversation: Conversation, now: Nanos): void {
   conversation.sentTick = Math.floor(now / TICK);
 }
 
-/** How long after the header, which is here now, the body comes. */
+/** Returns the delay until the response body arrives, given that the header arrives at `now`. */
 export function bodyDelay(conversation: Conversation, now: Nanos): Nanos {
   let acknowledged = now;
   if (conversation.exchanges >= EXCHANGES) {

@@ -1,40 +1,44 @@
-/** Messages outside the runtimes that are compared: clients, web servers, stateful services, queues. */
+/** The messages that all systems share: those of clients, web servers, stores and queues. */
 
 import type { Address, Closed } from "../../sim/machine.ts";
 import { type Bytes, MILLISECOND, type Nanos } from "../../sim/units.ts";
 
-/** A connection that has broken is opened again after this pause. */
+/** The delay before a broken connection is reopened. */
 export const RECONNECT_NANOS: Nanos = 100 * MILLISECOND;
 
-/** What a request carries through everything that it calls. */
+/** The data that a request passes to every call that it causes. */
 export interface CallInput {
-  /** Number of the client's request: what happens at a service on behalf of one request is counted under it. */
+  /** The number of the client's request. Stores use it to count the commands that belong to one request. */
   readonly request: number;
-  /** Values of the application's variables. */
+  /** The values of the application's variables. */
   readonly variables: readonly number[];
-  /** What a program gives the one that it calls; absent: nothing. */
+  /** The argument that a program passes to its callee, if any. */
   readonly value?: unknown;
 }
 
-/** HTTP status, as far as systems here tell them apart; 504: nobody knows whether it was carried out. */
+/** The HTTP statuses that the models distinguish. After 504, it is unknown whether the call was executed. */
 export type HttpStatus = 200 | 404 | 429 | 500 | 503 | 504;
 
 /**
- * HTTP/1.1 over kept connections, one request under way on each. `exchange` numbers what one end has asked for; `connection` is
- * the connection's number on the link, so that it stays with one thread of the server.
+ * HTTP/1.1 over persistent connections, with one request in flight on each. The sender numbers its requests
+ * with `exchange`, and the response repeats the number. `connection` is the connection's number on the link,
+ * which pins it to one thread of the server.
  */
 export type HttpMessage =
   | {
       readonly kind: "httpRequest";
       readonly exchange: number;
       readonly connection: number;
-      /** Number of a request of the application for a web server, of a method for a runtime. */
+      /** For a web server, the index of the kind of request. For a runtime, the index of the method. */
       readonly target: number;
       readonly input: CallInput;
       readonly inputBytes: Bytes;
-      /** When the sender's process began: an earlier one's connections were others. Absent: nobody tells them apart. */
+      /**
+       * When the sender booted, which distinguishes its connections from those of earlier incarnations. If it
+       * is absent, they are not distinguished.
+       */
       readonly bornNanos?: Nanos;
-      /** The answer is wanted as soon as the call has been taken over (`/asyncFunction/`). */
+      /** Asks for a response as soon as the call is accepted (`/asyncFunction/`). */
       readonly async?: boolean;
     }
   | {
@@ -43,9 +47,9 @@ export type HttpMessage =
       readonly connection: number;
       readonly status: HttpStatus;
       readonly outputBytes: Bytes;
-      /** Whose output it is, for checkers: the request of the call that made it. */
+      /** The request that the output was computed from; used only by checkers. */
       readonly output: number;
-      /** What its program has returned; absent: nothing. */
+      /** The program's return value, if any. */
       readonly value?: unknown;
     };
 
@@ -53,16 +57,16 @@ export type StoreMessage =
   | {
       readonly kind: "storeRequest";
       readonly exchange: number;
-      /** Connection of the client's pool, so that requests of one slot keep their order. */
+      /** The connection in the client's pool. Requests on one connection keep their order. */
       readonly connection: number;
       readonly command: string;
       readonly units: number;
       readonly requestBytes: Bytes;
       readonly replyBytes: Bytes;
-      /** Counts the arrivals of this request; undefined: does not count. */
+      /** The client request under which the store counts this arrival; absent if it is not counted. */
       readonly request?: number;
       readonly arrivalOf?: number;
-      /** Of a store that keeps data: what it is asked, as its kind has it. */
+      /** The command's arguments, for a store that holds data. Their type depends on the kind of store. */
       readonly question?: unknown;
     }
   | {
@@ -70,12 +74,12 @@ export type StoreMessage =
       readonly exchange: number;
       readonly connection: number;
       readonly replyBytes: Bytes;
-      /** This was the last of the arrivals that are counted. */
+      /** Whether this request was the last of the `arrivalOf` counted arrivals. */
       readonly last: boolean;
-      /** What a question came to; absent: nothing. */
+      /** The command's result, if any. */
       readonly value?: unknown;
     }
-  /** To a queue, which answers with `storeReply` and gives it to a consumer. */
+  /** Sent to a queue, which acknowledges it with `storeReply` and delivers it to a consumer. */
   | {
       readonly kind: "publish";
       readonly exchange: number;
@@ -88,7 +92,7 @@ export type StoreMessage =
 
 export type ApplicationMessage = HttpMessage | StoreMessage | Closed;
 
-/** Where an application's services are. */
+/** The addresses of an application's stores and queues. */
 export interface ServiceAddresses {
   readonly stores: readonly Address[];
   readonly queues: readonly Address[];

@@ -1,4 +1,4 @@
-/** How the machines of a deployment are connected, and how they schedule processes (docs/models/nightcore.md, "Costs"). */
+/** The network between a deployment's hosts, and their scheduling delays (docs/models/nightcore.md). */
 
 import type { LinkProfile } from "../../sim/network/network.ts";
 import { later } from "../../sim/random/distribution.ts";
@@ -9,29 +9,28 @@ import { defaultsOf, time, times, type ValuesOf } from "../system/settings.ts";
 
 export const NETWORK_SETTINGS = {
   latency: MACHINES.latency,
-  // The virtual server is in a namespace of its own, and passes everything on.
+  // The virtual server runs in a separate network namespace and forwards every packet.
   ingressNanos: time(
     25 * MICROSECOND,
-    "How much longer it takes between a client and what it asks, whose port is published by a virtual server.",
+    "Extra one-way latency between a client and a server, whose port is exposed through a virtual server.",
     fitted("The external no-op call, which is 50 us too fast without it."),
   ),
   bitsPerSecond: MACHINES.bitsPerSecond,
   loopbackLatency: times(
     { kind: "constant", value: 5 * MICROSECOND },
-    "Delay between processes of one host that talk over TCP.",
+    "Latency of TCP between two processes on the same host.",
     assumed("The CPU time of both ends is charged separately."),
   ),
-  // Without the reader's wake-up.
   pipeLatency: times(
     { kind: "constant", value: 200 },
-    "A crossing of a pipe.",
+    "Latency of a message through a pipe.",
     assumed("The CPU time of both ends and the wake-up are charged separately."),
   ),
   wakeLatency: MACHINES.wakeLatency,
   cpuJitter: MACHINES.cpuJitter,
   keepAliveNanos: time(
     10 * SECOND,
-    "After this long a peer whose host has lost power is known to be gone.",
+    "Time until a process detects that its peer's host has lost power.",
     assumed("Ten keep-alive probes, one second apart."),
   ),
 };
@@ -40,22 +39,27 @@ export type NetworkConfig = ValuesOf<typeof NETWORK_SETTINGS>;
 
 export const NETWORK_DEFAULTS: NetworkConfig = defaultsOf(NETWORK_SETTINGS);
 
-/** What decides how a process is connected. */
+/** The properties of a process that determine its links. */
 export interface Place {
-  /** What kind of process it is: results are grouped by it. */
+  /** The kind of process. Results are grouped by role. */
   readonly role: string;
-  /** Index of its host. */
+  /** The index of its host. */
   readonly host: number;
-  /** Connections that it keeps to each server it asks; they are numbered from 0. */
+  /** The number of connections that it keeps to each server. They are numbered from 0. */
   readonly connections: number;
-  /** Which of those of its kind it is: its first connection belongs to another thread of the server than the others'. */
+  /**
+   * Its index within its role, which spreads the first connections of such processes over a server's threads.
+   */
   readonly index: number;
 }
 
-/** How two processes are connected. */
+/** Returns the link profile between two processes. */
 export type Routing = (from: Place, to: Place) => LinkProfile;
 
-/** Kept TCP connections: over the loopback within a host, over the network between two. */
+/**
+ * Routes over persistent TCP connections: the loopback interface within a host, and the network between
+ * hosts.
+ */
 export function createTcpRouting(network: NetworkConfig): Routing {
   const tcp = { pinned: true, keepAliveNanos: network.keepAliveNanos };
   const loopback = { ...tcp, name: "loopback", latency: network.loopbackLatency, local: true };
@@ -64,9 +68,9 @@ export function createTcpRouting(network: NetworkConfig): Routing {
   return (from, to) => {
     const isClient = from.role === "client" || to.role === "client";
     const profile = from.host === to.host ? loopback : isClient ? ingress : remote;
-    // Only of several connections does each belong to a thread by its number.
+    // Connections are assigned to threads by number only on links that have at least two.
     const connections = Math.max(2, from.connections, to.connections);
-    // A server keeps none itself and is the first of its kind.
+    // The shift comes from the client side of the link. A server has no connections and index 0.
     return { ...profile, connections, shift: from.connections > 0 ? from.index : to.index };
   };
 }

@@ -1,4 +1,4 @@
-/** Places that an application has on every system: connections of its clients, and threads of the consumers of its queues. */
+/** The resource pools that an application has on every system: client connections and consumer threads. */
 
 import type { Simulation } from "../../sim/simulation.ts";
 import { overdueRequests } from "../system/arrival-scheduler.ts";
@@ -10,14 +10,17 @@ import type { QueueState } from "./queue.ts";
 
 type Seen = Pick<Simulation, "processes" | "stateOf" | "nowNanos">;
 
-/** What there is at a moment, each time that it is asked. */
+/** Returns a function that samples the current occupancy of the pools. */
 export function applicationPlacesOf(simulation: Seen, application: Application): () => Places[] {
   const connections = connectionsOf(simulation);
   const consumers = consumersOf(simulation, application);
   return () => [...connections(), ...consumers()];
 }
 
-/** As their queues see them: a message waits for a thread in the queue, or at the consumer that was given it ahead. */
+/**
+ * Samples consumer threads from the queue's state. A message that waits for a thread is either still in the
+ * queue or has been prefetched by the consumer.
+ */
 function consumersOf(simulation: Seen, application: Application): () => Places[] {
   const queues = simulation.processes.filter(({ role }) => role === "queue");
   const calls = application.queues.map(({ consumer }) => functionsCalled(consumer.code, application));
@@ -25,11 +28,11 @@ function consumersOf(simulation: Seen, application: Application): () => Places[]
     application.queues.map(({ consumer: { name, threads } }, i): Places => {
       const queue = simulation.stateOf(queues[i]!.address) as QueueState | undefined;
       const given = queue?.consumers[0]?.unacknowledged.size ?? 0;
-      // Threads beyond what the queue gives ahead never have a message.
+      // Threads beyond the prefetch limit can never be busy.
       const count = Math.min(threads, queue?.config.prefetch ?? threads);
       const busy = Math.min(count, given);
       return {
-        name: `threads of consumer ${name}${count < threads ? " (as many as cluster.prefetch)" : ""}`,
+        name: `threads of consumer ${name}${count < threads ? " (limited by cluster.prefetch)" : ""}`,
         kind: "consumers",
         background: true,
         calls: calls[i],
@@ -41,7 +44,10 @@ function consumersOf(simulation: Seen, application: Application): () => Places[]
     });
 }
 
-/** Names of the functions whose answers some code waits for; undefined where it runs a program, which may call any. */
+/**
+ * Returns the names of the functions that the code calls synchronously, or undefined if it runs a program,
+ * which may call any function.
+ */
 export function functionsCalled(code: Code, { functions, methods }: Application): string[] | undefined {
   if (code.some(({ op }) => op === "program")) return undefined;
   return [
@@ -51,7 +57,7 @@ export function functionsCalled(code: Code, { functions, methods }: Application)
   ];
 }
 
-/** Of the clients whose load has so many and no more. */
+/** Samples the connections of clients whose load has a fixed number of them. Closed loops are skipped. */
 function connectionsOf(simulation: Seen): () => Places[] {
   const clients = simulation.processes.filter(({ role }) => role === "client");
   return () =>
@@ -66,7 +72,8 @@ function connectionsOf(simulation: Seen): () => Places[] {
           kind: "connections",
           countMax: connections.length,
           count: connections.length,
-          // One that is late waits for a timer only to send the next request.
+          // A connection that is behind schedule counts as busy, because it is about to send its next
+          // request.
           busy: connections.filter(({ request }, i) => request >= 0 || late[i]! > 0).length,
           waiting: fifoLength(waiting) + late.reduce((sum, requests) => sum + requests, 0),
         },

@@ -1,6 +1,7 @@
 /**
- * Runs function code that is a generator (models/functions/) as one step of a body (execution.ts). What it asks for goes to the host as what other
- * steps ask for does. Every answer comes to a task: that of the step, or where several things were asked for at once one for each.
+ * Runs a program, which is function code written as a generator (models/functions/), as one step of a body
+ * (execution.ts). The program's requests go to the `ExecutionHost` like those of other steps. Each result is
+ * delivered to a task: the step's own task, or one extra task for each of several concurrent requests.
  */
 
 import type { Effects } from "../../sim/machine.ts";
@@ -16,10 +17,15 @@ import type { ExecutionHost } from "./execution-host.ts";
 import type { RunningProgram } from "./tasks.ts";
 import { ENDED, type Execution, FOR_PROGRAM, giveBack, newTask, type ProgramStep } from "./tasks.ts";
 
-/** `waiting`: an answer comes in a later step. `failed`: by an error of a request that the program did not catch. */
+/**
+ * A program is `waiting` if a result will arrive in a later step, and `failed` if it did not catch a
+ * request's error.
+ */
 type Went = "waiting" | "ended" | "failed";
 
-/** Rounds of a program that ask for nothing that takes time, at most: others would hold up the simulator. */
+/**
+ * The limit on consecutive restarts of a program that never waits, which would otherwise hang the simulator.
+ */
 const ROUNDS_AT_ONCE_MAX = 10_000;
 
 const FAILED: Reply = { output: undefined, failed: true };
@@ -27,11 +33,11 @@ const DONE: Reply = { output: undefined };
 
 export const replyOf = (ok: boolean): Reply => (ok ? DONE : FAILED);
 
-/** Of a call that came back with this; undefined: it came back, which is all that most code needs to know. */
+/** Wraps a call's return value as a reply. Returns undefined if the call returned no value. */
 export const resultOf = (value: unknown): Reply | undefined =>
   value === undefined ? undefined : { output: value };
 
-/** A step that runs a program, and who carries out what that asks for. */
+/** A program step that is being executed, together with the host that serves its requests. */
 export interface Place<Context> {
   readonly execution: Execution;
   readonly task: number;
@@ -61,7 +67,7 @@ const waitingProgram = (run: RunningProgram["run"], roundNanos?: Nanos): Running
   roundNanos,
 });
 
-/** The answer that a task has waited for is here. */
+/** Delivers a result for the task `waiting`, and resumes the program if no other result is outstanding. */
 export function answerProgram<Context>(place: Place<Context>, waiting: number, result: RequestResult): Went {
   const { execution, task } = place;
   const program = execution.tasks[task]!.program!;
@@ -88,7 +94,7 @@ function goOn<Context>(place: Place<Context>, result: RequestResult): Went {
   return follow(place, () => resumeProgram(codeOf(step, out), run, result, out.programs));
 }
 
-/** Carries out what the program asks for, until it has to wait. */
+/** Runs the program and performs its requests until it has to wait or ends. */
 function follow<Context>(place: Place<Context>, first: () => Progress<FunctionRequest, unknown>): Went {
   const { execution, task, step, host, context, out } = place;
   const at = execution.tasks[task]!;
@@ -100,7 +106,7 @@ function follow<Context>(place: Place<Context>, first: () => Progress<FunctionRe
     try {
       progress = next();
     } catch (error) {
-      // Any other error is a bug of the program.
+      // Any other error is a bug in the program.
       if (!(error instanceof RequestError)) throw error;
       out.programs.delete(run.id);
       at.program = undefined;
@@ -110,7 +116,7 @@ function follow<Context>(place: Place<Context>, first: () => Progress<FunctionRe
       if (progress.answer instanceof Again) {
         if (++rounds > ROUNDS_AT_ONCE_MAX)
           throw userCodeError(
-            `${step.program} begins again and again without asking for anything that takes time`,
+            `${step.program} keeps restarting without making a request that takes simulated time`,
           );
         const args = { ...run.args, value: progress.answer.value };
         at.program = waitingProgram({ id: host.nextRun(context), args, results: [] }, out.now);
@@ -126,7 +132,7 @@ function follow<Context>(place: Place<Context>, first: () => Progress<FunctionRe
     try {
       result = carryOut(place, progress.request);
     } catch (error) {
-      // The program knows where it has asked for this.
+      // Throwing the error into the generator lets it point at the line that made the request.
       if ((error as Error).message.startsWith(SLIP)) out.programs.get(run.id)?.throw(error);
       throw error;
     }
@@ -135,7 +141,7 @@ function follow<Context>(place: Place<Context>, first: () => Progress<FunctionRe
   }
 }
 
-/** What comes of a request at once; undefined: an answer comes later. */
+/** Performs a request. Returns its result if that is available immediately, and otherwise undefined. */
 function carryOut<Context>(place: Place<Context>, request: FunctionRequest): RequestResult | undefined {
   const { execution, task } = place;
   const program = execution.tasks[task]!.program!;
@@ -147,7 +153,10 @@ function carryOut<Context>(place: Place<Context>, request: FunctionRequest): Req
   return collect(place, program);
 }
 
-/** Asks for what of several things has not been asked for yet, as far as the language can; their results, once all are there. */
+/**
+ * Issues the remaining requests of an `all`: concurrently, or one at a time in a language that blocks.
+ * Returns the results once all have arrived.
+ */
 function collect<Context>(
   place: Place<Context>,
   program: RunningProgram,
@@ -170,7 +179,7 @@ function collect<Context>(
   return program.missing > 0 ? undefined : (results as RequestResult[]);
 }
 
-/** Has the host carry out a request for a task; what has a result at once returns it. */
+/** Passes one request to the host on behalf of a task. Returns the result if it is available immediately. */
 function ask<Context>(
   place: Place<Context>,
   task: number,
@@ -198,10 +207,10 @@ function ask<Context>(
     }
     case "store": {
       const { command, units, requestBytes, replyBytes, question } = request;
-      const { number, kind } = found(names.stores, request.store, `${program} asks`, "store");
+      const { number, kind } = found(names.stores, request.store, `${program} sends a request to`, "store");
       if (!(COMMANDS[kind] as readonly string[]).includes(command))
         throw userCodeError(
-          `${program} asks ${request.store} for ${command}, which a ${kind} store does not have`,
+          `${program} sends the command ${command} to ${request.store}, but a ${kind} store has no such command`,
         );
       const sizes = { units, requestBytes, replyBytes };
       const asked =
@@ -210,7 +219,7 @@ function ask<Context>(
       return undefined;
     }
     case "publish": {
-      const queue = found(names.queues, request.queue, `${program} has a message for`, "queue");
+      const queue = found(names.queues, request.queue, `${program} publishes to`, "queue");
       host.publish(context, execution, task, queue, request.bytes, out);
       return undefined;
     }
@@ -219,7 +228,7 @@ function ask<Context>(
       return undefined;
     case "work":
       if (!(request.work in WORKS))
-        throw userCodeError(`${program} does the work ${request.work}, and there is none`);
+        throw userCodeError(`${program} uses the unknown kind of work ${request.work}`);
       out.work(request.work, request.amount);
       return DONE;
     case "cpu":
@@ -234,12 +243,12 @@ function ask<Context>(
       return answerAtOnce(request, host.place(context), out);
     default:
       throw userCodeError(
-        `${program} yields what is no request; is it "yield* call(...)" that was meant, with a star?`,
+        `${program} yielded a value that is not a request; did you mean "yield* call(...)", with a star?`,
       );
   }
 }
 
-/** What a program reads that looks at its clock now. */
+/** Returns the time that a program sees, which includes the CPU time spent so far in this step. */
 const clock = (out: Effects): Nanos => out.now + out.spentNanos;
 
 function found<Value>(
@@ -249,6 +258,6 @@ function found<Value>(
   what: string,
 ): Value {
   if (!Object.hasOwn(known, name))
-    throw userCodeError(`${who} ${name}, and the application has no such ${what}`);
+    throw userCodeError(`${who} ${name}, but the application has no such ${what}`);
   return known[name]!;
 }

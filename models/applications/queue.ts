@@ -1,10 +1,11 @@
 /**
- * A message queue: takes messages, acknowledges them, and gives them to its consumers, first in, first out, in turn, to each at
- * most so many that it has not acknowledged.
+ * A message queue like RabbitMQ. It acknowledges each published message and delivers messages in FIFO order,
+ * round-robin over its consumers, up to each consumer's prefetch limit.
  *
- * What a consumer had that is gone is given to others, before what waits and in its order, so a message may be worked on
- * twice and is lost only with the queue itself, which keeps its messages in memory. Consumers need not say hello: the queue
- * knows them, and tries one that was gone again after a pause.
+ * If a consumer disconnects, its unacknowledged messages return to the front of the queue in their original
+ * order. A message may therefore be processed twice. Messages are held in memory, and are lost only if the
+ * queue itself crashes. Consumers do not register: the queue is configured with their addresses, and retries
+ * a lost consumer after a pause.
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
@@ -14,7 +15,7 @@ import { type ApplicationMessage, type CallInput, RECONNECT_NANOS } from "./mess
 
 export interface QueueConfig {
   readonly consumers: readonly Address[];
-  /** Messages that a consumer may have without having acknowledged them. */
+  /** The maximum number of unacknowledged messages per consumer. */
   readonly prefetch: number;
 }
 
@@ -26,7 +27,7 @@ interface QueueMessage {
 interface Consumer {
   readonly address: Address;
   connected: boolean;
-  /** What it has, by the number of the delivery, in the order in which it was given. */
+  /** Keyed by delivery number, in delivery order. */
   readonly unacknowledged: Map<number, QueueMessage>;
 }
 
@@ -34,12 +35,12 @@ export interface QueueState {
   readonly config: QueueConfig;
   readonly waiting: Fifo<QueueMessage>;
   readonly consumers: Consumer[];
-  /** Who is asked first for the next message. */
+  /** The index of the next consumer in round-robin order. */
   next: number;
   nextDelivery: number;
 }
 
-/** Timers are numbers of consumers: time to try it again. */
+/** A timer is the index of a consumer to reconnect to. */
 type QueueEffects = Effects<ApplicationMessage, number>;
 
 export const queue: Machine<QueueConfig, QueueState, ApplicationMessage, number> = {
@@ -54,7 +55,7 @@ export const queue: Machine<QueueConfig, QueueState, ApplicationMessage, number>
         unacknowledged: new Map(),
       })),
       next: 0,
-      // No two lives count from the same, so that a late acknowledgement belongs to no delivery of this.
+      // Numbering from the boot time keeps acknowledgements to an earlier incarnation from matching.
       nextDelivery: out.now,
     };
   },
@@ -76,7 +77,7 @@ export const queue: Machine<QueueConfig, QueueState, ApplicationMessage, number>
         loseConsumer(state, from, out);
         break;
       default:
-        throw new Error(`a queue does not take ${message.kind}`);
+        throw new Error(`a queue cannot handle a ${message.kind} message`);
     }
     deliver(state, out);
   },
@@ -89,7 +90,7 @@ export const queue: Machine<QueueConfig, QueueState, ApplicationMessage, number>
   },
 };
 
-/** Gives out what waits, as far as consumers may have more. */
+/** Delivers waiting messages until every consumer has reached its prefetch limit. */
 function deliver(state: QueueState, out: QueueEffects): void {
   while (fifoLength(state.waiting) > 0) {
     const consumer = nextConsumer(state);
@@ -114,7 +115,10 @@ function nextConsumer(state: QueueState): Consumer | undefined {
   return undefined;
 }
 
-/** Publishers are not watched: only the connections to consumers break here. */
+/**
+ * Requeues the messages of a disconnected consumer. The queue watches only consumers, so `from` is never a
+ * publisher.
+ */
 function loseConsumer(state: QueueState, from: Address, out: QueueEffects): void {
   const index = state.consumers.findIndex(({ address }) => address === from);
   const consumer = state.consumers[index]!;

@@ -1,9 +1,9 @@
 /**
- * The parts of a deployment that every system has: stores and queues on the machines that the application names, with a queue's
- * consumer beside it, web servers, and clients, each on a machine of its own.
+ * Adds the processes that every system's deployment has: stores and queues on the hosts that the application
+ * names, each queue's consumer on the queue's host, web servers, and clients on dedicated hosts.
  *
- * Addresses are given in the order in which processes are added; who is added earlier and asks those who come later takes them
- * from `serviceAddresses`.
+ * Addresses are assigned in the order in which processes are added. A process that is added before the
+ * services gets their future addresses from `serviceAddresses`.
  */
 
 import type { Address } from "../../sim/machine.ts";
@@ -34,12 +34,15 @@ export interface ServicesPlan extends Builder {
   readonly applicationCosts: Costs;
 }
 
-/** Of applications, with what the scenario overrides. */
+/** Returns the application costs with the scenario's overrides applied. */
 export function applicationCostsOf({ costs }: Pick<DeploymentConfig, "costs">): Costs {
   return { ...COSTS, ...(costs as Partial<Costs>) };
 }
 
-/** Addresses of services whose first process has the address `first`: stores, then each queue with its consumer behind it. */
+/**
+ * Returns the addresses that the services get if the first is added at `first`: the stores, then each queue
+ * followed by its consumer.
+ */
 export function serviceAddresses(
   { stores, queues }: Pick<Application, "stores" | "queues">,
   first: Address,
@@ -51,7 +54,7 @@ export function serviceAddresses(
   };
 }
 
-/** What everybody who runs application code needs of stores and queues. */
+/** Returns the store and queue configuration for a process that runs application code. */
 export function servicesOf(
   { application, cluster }: Pick<DeploymentConfig, "application" | "cluster">,
   { stores, queues }: ServiceAddresses,
@@ -63,12 +66,14 @@ export function servicesOf(
   };
 }
 
-/** Most connections that a web server's process, or whoever is like it, keeps to anybody. */
+/** Returns the size of the largest connection pool that a front end has to any peer. */
 export function connectionsKept({ gatewayConnections, storeConnections }: ClusterConfig): number {
   return Math.max(gatewayConnections, storeConnections);
 }
 
-/** Adds stores, queues and consumers. `frontEnds`: what consumers need to make calls. */
+/**
+ * Adds the stores, queues and consumers. `frontEnds` is the configuration that consumers need to make calls.
+ */
 export function addServices(
   plan: ServicesPlan,
   frontEnds: Omit<FrontEndConfig, "codes" | "threads">,
@@ -121,12 +126,13 @@ export function addServices(
 
 function serviceMachine({ config, machine }: ServicesPlan, name: string): Host {
   const { machineCores, serviceCores, coresPerNode, nodes } = config.cluster;
-  // On the machine of a worker server, which is made with whoever comes first.
+  // A service may share a worker node's host. It may be the first to create that host, so it must use the
+  // node's core count.
   const isNode = numbered(nodes).some((node) => name === `node-${node}`);
   return machine(name, ownOf(machineCores, name) ?? (isNode ? coresPerNode : serviceCores), config.cluster);
 }
 
-/** Adds web servers, if the application's requests go to any. */
+/** Adds the web servers, if any of the application's requests use them. */
 export function addWebServers(
   plan: ServicesPlan,
   host: Host,
@@ -151,10 +157,13 @@ export function addWebServers(
 }
 
 const CLIENT_CORES = 8;
-/** The published load generator of Retwis had a smaller machine (c5d.xlarge). */
+/** The published Retwis runs used a smaller instance (c5d.xlarge) for the load generator. */
 const GO_CLIENT_CORES = 4;
 
-/** Adds the clients. `entryOf`: where a method's calls enter; the load begins at `startNanos`. */
+/**
+ * Adds the clients, whose load starts at `startNanos`. `entryOf` returns the servers that accept calls of a
+ * method.
+ */
 export function addClients(
   plan: ServicesPlan,
   webServers: readonly Address[],
@@ -165,7 +174,7 @@ export function addClients(
   const { requests } = application;
   const [first] = requests;
   if (first === undefined || requests.some(({ entry }) => entry !== first.entry)) {
-    throw new Error(`the requests of ${application.name} do not all go to web servers, or all to functions`);
+    throw new Error(`the requests of ${application.name} must either all go to web servers or all go directly to functions`);
   }
   const entries = requests.map(
     ({ entry, method }, number): Entry =>
@@ -212,7 +221,7 @@ export function addClients(
   });
 }
 
-/** Nodes and web servers count from 1. */
+/** Returns 1 to `count`. Nodes and web servers are numbered from 1. */
 export function numbered(count: number): number[] {
   return Array.from({ length: count }, (_, i) => i + 1);
 }

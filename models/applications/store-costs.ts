@@ -1,4 +1,4 @@
-/** What stateful services cost: their threads, and CPU time for each command (costs.ts has the numbers). */
+/** The threads of each kind of store and the CPU time of its commands. The constants are in cost-table.ts. */
 
 import type { CostModel } from "../../sim/machine.ts";
 import type { Pool } from "../../sim/processes/process.ts";
@@ -19,7 +19,7 @@ export function storeCosts(costs: Costs, store: StoreKind): CostModel<Applicatio
   };
 }
 
-/** What a request costs a store: something for itself and for each unit. */
+/** Returns a store's CPU time for a request: a fixed part plus a part for each unit. */
 function requestNanos(
   costs: Costs,
   store: StoreKind,
@@ -46,7 +46,7 @@ function requestNanos(
       return costs.bookkeeperAdd * units;
     case "dynamodb":
     case "sqs":
-      // What it takes is a time of the service (models/stores/), not of a machine that fills.
+      // Managed services never saturate in this model. They have service times instead (models/stores/).
       return 0;
   }
 }
@@ -61,11 +61,12 @@ function mongodbNanos(costs: Costs, command: string, units: number): number {
 const isInTransaction = (question: unknown): boolean =>
   (question as { readonly transaction?: string } | undefined)?.transaction !== undefined;
 
-/** Threads of a store's process on a machine of so many cores. */
+/** Returns the thread pools of a store on a host with `cores` cores. */
 export function storePools(kind: StoreKind, cores: number): readonly Pool[] {
   switch (kind) {
     case "redis":
-      // Its I/O threads only read and write sockets, and sleep below two waiting clients each; commands are one thread's.
+      // Redis runs all commands on one thread. Its I/O threads only serve sockets, and sleep unless each has
+      // at least two waiting clients.
       return [{ name: "main", threads: 1 }];
     case "memcached":
       return [{ name: "workers", threads: 4 }];
@@ -79,7 +80,7 @@ export function storePools(kind: StoreKind, cores: number): readonly Pool[] {
     case "sqs":
     case "pulsar":
     case "bookkeeper":
-      // A thread per connection: as many of them run as there are cores.
+      // These servers use a thread per connection, so the number of cores limits their parallelism.
       return [{ name: "connections", threads: cores, shared: true }];
   }
 }

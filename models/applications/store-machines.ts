@@ -1,4 +1,7 @@
-/** What plays the part of a store: one that keeps what it is told, where there is a model of its kind, and otherwise one that only takes time. */
+/**
+ * Selects the state machine for a store: a model that holds data if its kind has one (models/stores/), and
+ * otherwise the generic store, which only costs time.
+ */
 
 import type { Address, Machine } from "../../sim/machine.ts";
 import { dynamodb } from "../stores/dynamodb.ts";
@@ -25,7 +28,10 @@ const KEEPERS: { readonly [Kind in StoreKind]?: StoreMachine } = {
 
 export const storeMachine = (kind: StoreKind): StoreMachine => KEEPERS[kind] ?? store;
 
-/** What it needs to know of the other stores, whose addresses have the same order. */
+/**
+ * Returns a store's configuration, including the addresses of its replicas. `addresses` is parallel to
+ * `stores`.
+ */
 export function storeConfig(
   spec: StoreSpec,
   stores: readonly StoreSpec[],

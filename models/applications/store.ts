@@ -1,27 +1,31 @@
 /**
- * A stateful service: redis, memcached, MongoDB and the like. It answers every request; what that costs is costs.ts's business,
- * and what it holds is not modelled: whether something is found is a probability in the application.
+ * A generic store, such as Redis or Memcached. It replies to every request and holds no data: the application
+ * expresses hits and misses as probabilities. Its CPU costs are in store-costs.ts.
  *
- * The one thing it knows of its data is how often a request of a client has come by, where the application counts: pieces that
- * functions put together here, of which the last one goes on with the whole.
+ * Its only state is a count of the commands that belong to one client request (`arrivalOf`). Applications use
+ * the count as a barrier: several functions each store one part, and the function that stores the last part
+ * continues with the whole.
  */
 
 import type { Machine } from "../../sim/machine.ts";
 import type { ApplicationMessage } from "./messages.ts";
 
 export interface StoreState {
-  /** Arrivals so far of requests that count and have not had their last one, the oldest request first. */
+  /** The arrivals so far for each client request that is still incomplete, oldest request first. */
   readonly arrivals: Map<number, number>;
 }
 
-/** Requests that fail on their way leave their counts behind; beyond this many the oldest are forgotten, as what expires. */
+/**
+ * Failed requests never complete their counts. Beyond this many counts, the oldest is evicted like an expired
+ * key.
+ */
 export const COUNTED_REQUESTS_MAX = 10_000;
 
 export const store: Machine<undefined, StoreState, ApplicationMessage> = {
   start: () => ({ arrivals: new Map() }),
 
   receive(state, from, message, out) {
-    if (message.kind !== "storeRequest") throw new Error(`a store does not take ${message.kind}`);
+    if (message.kind !== "storeRequest") throw new Error(`a store cannot handle a ${message.kind} message`);
     const { exchange, connection, replyBytes, request, arrivalOf } = message;
     const last = request !== undefined && arrivalOf !== undefined && isLastArrival(state, request, arrivalOf);
     out.send(from, { kind: "storeReply", exchange, connection, replyBytes, last }, connection);
@@ -30,7 +34,7 @@ export const store: Machine<undefined, StoreState, ApplicationMessage> = {
   timeout() {},
 };
 
-/** Counts an arrival of a request. True: it is the last one. */
+/** Counts one arrival for a client request. Returns true if it is the last of `arrivalOf`. */
 function isLastArrival({ arrivals }: StoreState, request: number, arrivalOf: number): boolean {
   const count = (arrivals.get(request) ?? 0) + 1;
   if (count >= arrivalOf) {

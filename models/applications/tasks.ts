@@ -1,4 +1,4 @@
-/** What a running body is at: tasks that each wait for one thing (execution.ts). */
+/** The state of a running body: a tree of tasks, each of which waits for one result (execution.ts). */
 
 import type { ProgramRun } from "../../sim/program.ts";
 import type { Nanos } from "../../sim/units.ts";
@@ -7,50 +7,56 @@ import type { RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
 import type { Instruction } from "./application.ts";
 
-/** The state of a program that waits. */
+/** The state of a suspended program. */
 export interface RunningProgram {
   readonly run: ProgramRun<RunArguments, RequestResult>;
-  /** Several things that it has asked for at once; undefined: it waits for one, with the task of its step. */
+  /** The requests of an `all`. Undefined if the program waits for a single request, using its step's task. */
   requests: readonly FunctionRequest[] | undefined;
-  /** What has come of them. */
+  /** The results of `requests` so far. */
   results: (RequestResult | undefined)[];
-  /** Who waits for each, and how many still do. Where they are asked for one after the other, the step's own task waits. */
+  /**
+   * The task that waits for each request, and the number of results still missing. If the requests are issued
+   * sequentially, the step's own task waits for each.
+   */
   tasks: number[];
   missing: number;
-  /** When it began again; undefined: this is its first round. */
+  /** When the program last restarted itself; undefined in its first round. */
   readonly roundNanos: Nanos | undefined;
 }
 
 export interface Task {
-  /** The instruction that is next; while the task waits, the one that it waits for; ENDED or FOR_PROGRAM. */
+  /**
+   * The index of the next instruction, or of the instruction that the task waits on, or `ENDED` or
+   * `FOR_PROGRAM`.
+   */
   pc: number;
-  /** The task that this is a branch of; -1: it is the body. */
+  /** The task that forked this branch, or -1 for the root task. */
   readonly parent: number;
-  /** Branches of this task that have not ended. */
+  /** The number of this task's branches that are still running. */
   open: number;
-  /** Whether the last counted request to a store was the last arrival. */
+  /** Whether the latest store request with `arrivalOf` was the final arrival. */
   last: boolean;
-  /** Something that it or a branch of it asked for has failed. */
+  /** Whether a request of this task or of one of its branches has failed. */
   failed: boolean;
-  /** Rounds left of the loops around, innermost last. */
+  /** The remaining iterations of the enclosing loops, innermost last. */
   readonly loops: number[];
-  /** The program that it runs. */
+  /** The program that the task is running, if any. */
   program: RunningProgram | undefined;
 }
 
-/** In the place of a branch's next instruction. */
+/** The `pc` of a branch that has ended. */
 export const ENDED = -1;
-/** The task waits for one of several things that the program of its parent has asked for. */
+/** The `pc` of a task that waits for one of the concurrent requests of its parent's program. */
 export const FOR_PROGRAM = -2;
 
 export interface Execution {
-  /** The client's request that it is for. */
+  /** The number of the client request that caused this execution. */
   readonly request: number;
-  /** What the program that made the call gave it. */
+  /** The argument that the calling program passed. */
   readonly value: unknown;
   variables: readonly number[];
   readonly tasks: Task[];
-  /** What the last program has returned: what a program gets that made the call. */
+  /** The return value of the last program that ran, which is passed back to the caller. */
   output: unknown;
 }
 
@@ -60,7 +66,7 @@ export function newTask(pc: number, parent: number): Task {
   return { pc, parent, open: 0, last: false, failed: false, loops: [], program: undefined };
 }
 
-/** The last tasks that have ended are given back, as far as this one. */
+/** Removes ended tasks from the end of the list, stopping at `task`. */
 export function giveBack(tasks: Task[], task: number): void {
   while (tasks.length - 1 > task && tasks.at(-1)!.pc === ENDED) tasks.pop();
 }

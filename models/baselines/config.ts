@@ -1,4 +1,4 @@
-/** What the systems that Nightcore is compared with are like (docs/models/baselines.md). */
+/** The settings of the baselines that Nightcore is compared with (docs/models/baselines.md). */
 
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 import type { Application } from "../applications/application.ts";
@@ -11,16 +11,16 @@ import { count, times, type ValuesOf } from "../system/settings.ts";
 const SETTINGS_FILE = "The settings file of the ported Thrift services.";
 
 export const RPC_SETTINGS = {
-  // Those of the other languages have no such bound.
-  handlers: count(16, "Handler threads of a server of C++ functions. Each runs one call at a time.", {
+  // Servers in the other languages have no such limit.
+  handlers: count(16, "Handler threads of each C++ server. Each thread runs one call at a time.", {
     ...fromSource(SETTINGS_FILE),
     min: 1,
     max: 10_000,
   }),
-  // The file has 1 for most services and 2 for those that are called most.
+  // The settings file has 1 for most services and 2 for the busiest ones.
   ioThreads: count(
     2,
-    "Threads of a server of C++ functions that read requests and write answers for its handlers.",
+    "I/O threads of each C++ server, which read requests and write responses.",
     {
       ...fromSource(SETTINGS_FILE),
       min: 1,
@@ -54,18 +54,18 @@ export const LAMBDA_SETTINGS = {
         { kind: "lognormal", median: 20 * MILLISECOND, sigma: 0.6 },
       ],
     },
-    "From a call's arrival at the service until an environment of the function has it.",
+    "Delay from a call's arrival at the service until it reaches an execution environment.",
     fitted("The published no-op call on Lambda."),
   ),
 };
 export type LambdaConfig = ValuesOf<typeof LAMBDA_SETTINGS>;
 
 export interface BaselineConfig extends DeploymentConfig {
-  /** A call without an answer for this long has failed; 0: never. */
+  /** A call fails if it has no response after this long. 0 disables the timeout. */
   readonly callTimeoutNanos: Nanos;
 }
 
-/** What a server of one function carries out, by the application's number of the method. */
+/** Returns the front end configuration for a server that runs the methods of function `fn`. */
 export function methodsOf(
   { functions, methods }: Application,
   fn: number,

@@ -86,14 +86,15 @@ const HTTP: Readonly<Record<Language, CostName>> = {
 };
 
 /**
- * Whether threads of its own read a server's requests and write its answers: Thrift's I/O threads. Handing a call over has no cost of its own:
- * `cluster.coldCaches` makes the thread that wakes up for it pay more than was measured for all of it (docs/models/baselines.md, "RPC servers").
+ * Whether a server has separate I/O threads, as Thrift does. The hand-off has no cost constant, because
+ * `cluster.coldCaches` already charges the woken thread more than the whole hand-off was measured to take
+ * (docs/models/baselines.md).
  */
 export function handsOver(language: Language): boolean {
   return language === "cpp";
 }
 
-/** Indexes of the pools of a server that hands over. */
+/** The pool indices in a server that has I/O threads. */
 const HANDLERS = 0;
 const IO_THREADS = 1;
 
@@ -106,13 +107,14 @@ export function serverThreads(
   return handsOver(language) ? [...running, { name: "io", threads: ioThreads }] : running;
 }
 
-/** A server of remote procedure calls, which is a client of others as well. */
+/** Returns the cost model of an RPC server, which is also a client of other servers. */
 export function rpcCosts(
   costs: Costs,
   application: ApplicationCosts,
   language: Language,
 ): CostModel<ApplicationMessage> {
-  // In Go each message makes another goroutine ready, for which the scheduler wakes another thread that mostly finds nothing to do.
+  // In Go each message readies another goroutine, so the scheduler wakes a second thread, which usually finds
+  // no work.
   const others = language === "go" ? application.wakeRuntime + application.leaveRuntime : 0;
   const callNanos = costs.overlay + costs[RPC[language]] + others;
   const server = {
@@ -127,7 +129,7 @@ export function rpcCosts(
   };
 }
 
-/** A function's process behind a watchdog, or in an environment of its own. */
+/** Returns the cost model of a function process behind an OpenFaaS watchdog or in a Lambda environment. */
 export function httpCosts(
   costs: Costs,
   application: ApplicationCosts,
@@ -139,17 +141,22 @@ export function httpCosts(
   };
 }
 
-/** A gateway or a watchdog. */
+/** Returns the cost model of the OpenFaaS gateway or a watchdog. */
 export function proxyCosts(costs: Costs, application: ApplicationCosts): CostModel<ApplicationMessage> {
   return { ...overTcp(application, costs.proxyMessage, () => 0), ...idleOf(application, "go") };
 }
 
-/** A service whose inside nobody knows: all its time is its delay. */
+/**
+ * Returns the cost model of a black-box service, which uses no CPU time and is modelled only by its delay.
+ */
 export function unknownCosts(): CostModel<ApplicationMessage> {
   return { receiveNanos: () => 0, sendNanos: () => 0, timerNanos: () => 0, workNanos: () => 0, sizeBytes };
 }
 
-/** `callNanos`: each request and response of a call, in or out; what goes to stores and queues has the costs of client libraries. */
+/**
+ * Returns a cost model that adds `callNanos` to each HTTP message sent or received. Messages to stores and
+ * queues are charged as client library work instead.
+ */
 function overTcp(
   { tcpReceive, tcpSend, perByte }: ApplicationCosts,
   callNanos: number,
@@ -166,13 +173,13 @@ function overTcp(
   };
 }
 
-/** Threads of a process that runs functions of a language on so many cores. */
+/** Returns the handler threads of a function process on a host with `cores` cores. */
 export function threadsOf(language: Language, handlers: number, cores: number): readonly Pool[] {
   switch (language) {
     case "cpp":
       return [{ name: "handlers", threads: handlers, shared: true }];
     case "go":
-      // Goroutines: as many run as there are cores.
+      // Go runs as many goroutines in parallel as there are cores.
       return [{ name: "handlers", threads: cores, shared: true }];
     case "node":
     case "python":

@@ -1,7 +1,7 @@
 /**
- * Builds a deployment like AWS Lambda (docs/models/baselines.md, "Lambda"): a front that every call passes, those of functions as
- * those from outside, and behind it an environment of its own for each call. What happens inside the front nobody outside knows: it
- * is one delay.
+ * Builds a deployment like AWS Lambda (docs/models/baselines.md). Internal and external calls both pass
+ * through one gateway, and each call runs in a separate execution environment. The internals of the gateway
+ * are not public, so it is modelled as a single delay.
  */
 
 import type { Address } from "../../sim/machine.ts";
@@ -26,13 +26,13 @@ import { proxy } from "./proxy.ts";
 export interface LambdaDeployment {
   readonly simulation: Simulation;
   readonly gateway: Address;
-  /** By function: a process stands for all its environments. */
+  /** Indexed by function. One process represents all environments of a function. */
   readonly workers: readonly Address[];
   readonly webServers: readonly Address[];
   readonly clients: readonly Address[];
 }
 
-/** Calls that there may be at a time of a function before one waits for another: the service's limit of environments (1,000). */
+/** Lambda's concurrency limit, applied here to each function. Further calls wait. */
 const ENVIRONMENTS_MAX = 1_000;
 
 export function createLambda(config: BaselineConfig & { readonly lambda: LambdaConfig }): LambdaDeployment {

@@ -1,7 +1,8 @@
 /**
- * Builds a deployment like OpenFaaS (docs/models/baselines.md, "OpenFaaS"): a gateway that passes every call on to a watchdog, one for
- * each function and machine in turn, which passes it on to the function's process beside it. All of it is HTTP, and calls
- * of functions enter by the gateway as those from outside do.
+ * Builds a deployment like OpenFaaS (docs/models/baselines.md). Each function has a watchdog and a function
+ * process on every node. The gateway forwards calls to the function's watchdogs round-robin, and a watchdog
+ * forwards them to its local process. All hops use HTTP, and internal calls pass through the gateway like
+ * external ones.
  */
 
 import type { Address } from "../../sim/machine.ts";
@@ -27,17 +28,20 @@ import { proxy } from "./proxy.ts";
 export interface OpenFaasDeployment {
   readonly simulation: Simulation;
   readonly gateway: Address;
-  /** By function, then by node. */
+  /** Indexed by function, then by node. */
   readonly watchdogs: readonly (readonly Address[])[];
   readonly workers: readonly (readonly Address[])[];
   readonly webServers: readonly Address[];
   readonly clients: readonly Address[];
 }
 
-/** Threads of a C++ function's process: one for each connection, of which as many run as there are cores. */
+/**
+ * The threads of a C++ function process, one per connection. The number of cores limits how many run in
+ * parallel.
+ */
 const HANDLERS_CPP = 64;
 
-/** Routes of a watchdog: to its only upstream, or for methods of other functions. */
+/** A watchdog routes its own function's methods to its only upstream, and has no route for other methods. */
 const ONLY: readonly number[] = [0];
 const NOWHERE: readonly number[] = [];
 
@@ -53,7 +57,8 @@ export function createOpenFaas(
   const { nodes, coresPerNode, gatewayCores, gatewayConnections } = cluster;
   const kept = { connections: connectionsKept(cluster), index: 0 };
 
-  // The gateway is first; behind it each watchdog with its function's process, function by function.
+  // Addresses: first the gateway, then for each function and node a watchdog followed by its function
+  // process.
   const gatewayAddress: Address = 0;
   const pairs = functions.map((_, fn) => numbered(nodes).map((node) => fn * nodes + node - 1));
   const watchdogs = pairs.map((each) => each.map((pair) => 1 + 2 * pair));

@@ -1,7 +1,4 @@
-/**
- * Names of processes of the systems that Nightcore is compared with, and the parts that they play, as faults name them
- * (docs/models/baselines.md, "Faults").
- */
+/** The process names and roles that faults can target in the baselines (docs/models/baselines.md). */
 
 import type { Address } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
@@ -10,14 +7,14 @@ import { numbered } from "../applications/services.ts";
 export const BASELINES = ["rpc", "openfaas", "lambda"] as const;
 export type Baseline = (typeof BASELINES)[number];
 
-/** Kinds of processes that carry out calls; those of services, web servers and clients are the same in all systems. */
+/** The roles that execute or forward calls. Stores, web servers and clients are the same in all systems. */
 export const BASELINE_ROLES: Readonly<Record<Baseline, readonly string[]>> = {
   rpc: ["server"],
   openfaas: ["gateway", "watchdog", "worker"],
   lambda: ["gateway", "worker"],
 };
 
-/** Processes that carry out calls, in the order of their addresses. */
+/** Returns the names of the processes that execute or forward calls, in address order. */
 export function baselineProcesses(system: Baseline, functions: readonly string[], nodes: number): string[] {
   const onNodes = (...roles: string[]) =>
     functions.flatMap((name) =>
@@ -33,7 +30,9 @@ export function baselineProcesses(system: Baseline, functions: readonly string[]
   }
 }
 
-/** The players of the only part that there is, `processes`: all that carry out calls. */
+/**
+ * Resolves `processes`, the baselines' only role selector, to all processes that execute or forward calls.
+ */
 export function baselinePlayers({ processes }: Simulation, system: Baseline): Address[] {
   const roles = BASELINE_ROLES[system];
   return processes.filter(({ role }) => roles.includes(role)).map(({ address }) => address);

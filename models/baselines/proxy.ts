@@ -1,13 +1,14 @@
 /**
- * A proxy: takes a call, passes it on to where it is carried out, and passes the answer back. What stands between callers and
- * functions in the systems that Nightcore is compared with: the gateway and the watchdogs of an OpenFaaS-like system, and the front of
- * a Lambda-like service (docs/models/baselines.md).
+ * An HTTP reverse proxy. It models the OpenFaaS gateway and watchdogs, and Lambda's gateway
+ * (docs/models/baselines.md).
  *
- * Each method has one or several places that carry it out, which take turns. A call leaves over a kept connection, one under way
- * on each. `delay`: what a call waits for here besides the proxy's own work, in a service whose inside nobody knows.
+ * Each method has one or more upstreams, which are used round-robin. Calls are forwarded over pooled
+ * connections, one call in flight on each. `delay` adds latency for the parts of a service whose internals
+ * are unknown.
  *
- * A call is in `open` until its answer or the end of its connection, whichever comes first: so it is answered once. One that
- * has come to a place that ends gets 500, as nobody knows how far it came.
+ * Safety: a call stays in `open` until its response arrives or its connection breaks, so it gets exactly one
+ * response. If the connection breaks, the proxy responds with 500, because it cannot know how far the call
+ * got.
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
@@ -26,9 +27,9 @@ import { type ApplicationMessage, type HttpStatus, RECONNECT_NANOS } from "../ap
 
 export interface ProxyConfig {
   readonly upstreams: readonly { readonly address: Address; readonly connections: number }[];
-  /** By number of a method: the upstreams that carry it out, which take turns. */
+  /** For each method, the indices of the upstreams that serve it. */
   readonly routes: readonly (readonly number[])[];
-  /** From taking a call in to passing it on; undefined: at once. */
+  /** The delay between receiving and forwarding a call, if any. */
   readonly delay: Distribution | undefined;
 }
 
@@ -37,9 +38,8 @@ type Request = Extract<ApplicationMessage, { kind: "httpRequest" }>;
 interface OpenCall {
   readonly client: Address;
   readonly request: Request;
-  /** Index of the upstream. */
   readonly upstream: number;
-  /** NO_CONNECTION: it waits for one, or for its delay. */
+  /** `NO_CONNECTION` while the call waits for its delay or for a connection. */
   connection: number;
   passedOn: boolean;
 }
@@ -47,14 +47,14 @@ interface OpenCall {
 export interface ProxyState {
   readonly config: ProxyConfig;
   readonly peers: Connections[];
-  /** By exchange with the upstream. */
+  /** Keyed by the exchange number used with the upstream. */
   readonly open: Map<number, OpenCall>;
-  /** By method: whose turn it is; the first one's where nobody has asked for it yet. */
+  /** The round-robin position of each method; 0 if absent. */
   readonly turns: Map<number, number>;
   nextExchange: number;
 }
 
-/** Below DELAYS: time to open the connections to an upstream again; from there on: an exchange has waited for its delay. */
+/** A timer below `DELAYS` reconnects to that upstream. Timer `DELAYS + n` ends the delay of exchange n. */
 type ProxyTimer = number;
 type ProxyEffects = Effects<ApplicationMessage, ProxyTimer>;
 
@@ -68,7 +68,7 @@ export const proxy: Machine<ProxyConfig, ProxyState, ApplicationMessage, ProxyTi
       peers: config.upstreams.map(({ address, connections }) => openConnections(address, connections)),
       open: new Map(),
       turns: new Map(),
-      // No two lives count from the same: an answer to an earlier one belongs to no call of this.
+      // Numbering from the boot time keeps responses to an earlier incarnation from matching.
       nextExchange: Math.max(0, Math.floor(out.now / MICROSECOND)),
     };
   },
@@ -85,7 +85,7 @@ export const proxy: Machine<ProxyConfig, ProxyState, ApplicationMessage, ProxyTi
         takeClosed(state, from, out);
         return;
       default:
-        throw new Error(`a proxy does not take ${message.kind}`);
+        throw new Error(`a proxy cannot handle a ${message.kind} message`);
     }
   },
 
@@ -137,7 +137,7 @@ function sendOn(
   out.send(state.peers[call.upstream]!.peer, { ...call.request, exchange, connection }, connection);
 }
 
-/** A connection is free for the call that waits longest. */
+/** Releases a connection, and forwards the oldest queued call over it. */
 function handOn(state: ProxyState, peer: Connections, connection: number, out: ProxyEffects): void {
   const exchange = release(peer, connection, (waiting) => state.open.has(waiting));
   if (exchange !== undefined) sendOn(state, exchange, state.open.get(exchange)!, connection, out);
@@ -169,7 +169,7 @@ function respond(
   out.send(client, { kind: "httpResponse", exchange, connection, status, outputBytes, output }, connection);
 }
 
-/** What was under way there has failed; what waits for a connection waits until they are open again. */
+/** Fails the calls in flight to an upstream. Queued calls keep waiting until the connections are reopened. */
 function takeClosed(state: ProxyState, from: Address, out: ProxyEffects): void {
   const upstream = state.peers.findIndex(({ peer }) => peer === from);
   const wait: Nanos = RECONNECT_NANOS;

@@ -1,9 +1,9 @@
 /**
- * Builds a deployment of servers of remote procedure calls in containers (docs/models/baselines.md, "RPC servers"): on each worker
- * machine a server of each function, which runs its methods in threads of its own and calls other servers over the kernel's TCP.
+ * Builds a deployment of containerized RPC servers (docs/models/baselines.md). Every worker node has one
+ * server for each function. A server runs its methods on its own threads and calls other servers over TCP.
  *
- * Nobody stands between: the overlay network spreads calls over all machines' replicas, the caller's own machine as any other.
- * Web servers and clients call the servers in the same way; there is no gateway.
+ * There is no gateway. The overlay network spreads calls over the replicas on all nodes, with no preference
+ * for the caller's node. Web servers and clients call the servers in the same way.
  */
 
 import type { Address } from "../../sim/machine.ts";
@@ -27,7 +27,7 @@ import { costsOf, handsOver, rpcCosts, serverThreads } from "./costs.ts";
 
 export interface RpcDeployment {
   readonly simulation: Simulation;
-  /** By function, then by node. */
+  /** Indexed by function, then by node. */
   readonly servers: readonly (readonly Address[])[];
   readonly webServers: readonly Address[];
   readonly clients: readonly Address[];
@@ -42,7 +42,8 @@ export function createRpc(config: BaselineConfig & { readonly rpc: RpcConfig }):
   const { nodes, coresPerNode, gatewayCores } = cluster;
   const kept = { connections: Math.max(rpc.connections, connectionsKept(cluster)), index: 0 };
 
-  // Servers come first, function by function: their addresses, and those of the services behind them, are known.
+  // The servers are added first, function by function, so their addresses and those of the services are known
+  // in advance.
   const addresses = functions.map((_, fn) => numbered(nodes).map((node) => fn * nodes + node - 1));
   const services = serviceAddresses(application, functions.length * nodes);
   const frontEnds = {

@@ -1,6 +1,7 @@
 /**
- * Builds a deployment of functions that use the shared log (docs/models/nightcore-boki.md, "The deployment"): Nightcore's, in which every node's engine
- * has Boki's in it, and Boki's own nodes beside it, each on a machine of its own. ZooKeeper and the controller share the gateway's.
+ * Builds a deployment of Nightcore with Boki's shared log (docs/models/nightcore-boki.md). It extends the
+ * Nightcore deployment: each engine process also contains a Boki engine, and each sequencer and storage node
+ * gets a dedicated host. ZooKeeper and the controller run on the gateway's host.
  */
 
 import type { Address } from "../../sim/machine.ts";
@@ -44,22 +45,26 @@ import { joinedCosts, workerCosts } from "./costs.ts";
 import { type StackEngineConfig, stackEngine } from "./engine.ts";
 import { type StackGatewayConfig, stackGateway } from "./gateway.ts";
 
-/** A run's own clock, its warm-up and its load begin after that. */
+/**
+ * Returns how long the runtime and the log take to start. Scenario time, warm-up and load begin afterwards.
+ */
 export const stackStartUpOf: typeof startUpOf = (config) => Math.max(LOG_START_UP_NANOS, startUpOf(config));
 
 export interface StackDeploymentConfig extends Omit<NightcoreDeploymentConfig, "beside"> {
   readonly boki: BokiConfig;
-  /** The log's nodes besides the engines, of which every worker server has one. */
+  /**
+   * The log's sequencers and storage nodes. Its engines are not configured here: each worker node has one.
+   */
   readonly logCluster: Pick<
     ClusterConfig,
     "storages" | "sequencers" | "spareStorages" | "spareSequencers" | "coresPerHost"
   >;
-  /** Of storage nodes. */
+  /** The disk of each storage node. */
   readonly disk: DiskConfig;
   readonly zookeeperDelay: Parameters<typeof createLogRouting>[1]["zookeeperDelay"];
-  /** Defects of the released log that are switched on; default: none. */
+  /** The enabled defects of the released log. Default: none. */
   readonly defects?: readonly DefectId[];
-  /** What the operator orders, counted from the end of the start-up. */
+  /** The reconfigurations that the operator requests, timed from the end of start-up. */
   readonly reconfigurations?: readonly Reconfiguration[];
 }
 
@@ -70,10 +75,10 @@ export interface StackDeployment extends NightcoreDeployment {
   readonly sequencers: readonly Address[];
 }
 
-/** Bugs that are switched on are those of the runtime. */
+/** Mutations apply only to the runtime, so the log gets none. */
 const NO_MUTATION = 0;
 
-/** Processes of the log's own. */
+/** The roles that belong only to the log. */
 const LOG_ROLES: ReadonlySet<string> = new Set([
   "zookeeper",
   "controller",

@@ -1,4 +1,7 @@
-/** What the processes cost in which runtime and log meet: each message, timer and piece of work what it costs where it comes from. */
+/**
+ * Cost models for processes that run both Nightcore and Boki code. Each message, timer and unit of work is
+ * charged by the model that it belongs to.
+ */
 
 import type { CostModel } from "../../sim/machine.ts";
 import type { BokiMessage } from "../boki/protocol/messages.ts";
@@ -7,8 +10,9 @@ import { isOfRuntime, type StackMessage } from "./messages.ts";
 import { isRuntimeTimer } from "./timers.ts";
 
 /**
- * Of an engine with a log in it, and of the gateway. The pools: I/O threads and one thread for what ZooKeeper says. Workers of the kernel
- * read the log's messages. Those of the runtime are read as in Nightcore, on which the systems run that Boki is compared with.
+ * Combines the two cost models of an engine or the gateway. The process has a pool of I/O threads and one
+ * thread for ZooKeeper events. Linux kernel threads read the log's messages. The runtime's messages are read
+ * as in plain Nightcore, on which the systems that Boki is compared with also run.
  */
 export function joinedCosts(
   runtime: CostModel<NightcoreMessage>,
@@ -23,7 +27,8 @@ export function joinedCosts(
     writeNanos: (message) => (isOfRuntime(message) ? 0 : log.writeNanos!(message)),
     sendNanos: (message) => (isOfRuntime(message) ? runtime.sendNanos(message) : log.sendNanos(message)),
     timerNanos: (timer) => (isRuntimeTimer(timer) ? runtime.timerNanos(timer) : log.timerNanos(timer)),
-    // Kinds of work have names of their own in both (test/models/nightcore-boki/costs.test.ts).
+    // The two models have disjoint kinds of work, so one term is 0
+    // (test/models/nightcore-boki/costs.test.ts).
     workNanos: (kind, amount) => runtime.workNanos(kind, amount) + log.workNanos(kind, amount),
     sizeBytes: (message) => (isOfRuntime(message) ? runtime.sizeBytes(message) : log.sizeBytes(message)),
     pool(message, timer) {
@@ -33,7 +38,10 @@ export function joinedCosts(
   };
 }
 
-/** Of a function process: operations of the log what they cost Boki's own worker library, in whatever language; the rest is the runtime's. */
+/**
+ * Combines the two cost models of a function process. Log operations cost the same as in Boki's worker
+ * library, whatever the function's language. The runtime's model charges everything else.
+ */
 export function workerCosts(
   runtime: CostModel<NightcoreMessage>,
   log: CostModel<BokiMessage>,

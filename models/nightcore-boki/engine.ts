@@ -1,13 +1,15 @@
 /**
- * The engine of a node of the stack: Nightcore's and Boki's in one process (docs/models/nightcore-boki.md). Each keeps its state, its
- * messages and its timers; what connects them is that every call that the runtime takes has a context in the log, from its
- * arrival to its end, whatever end that is.
+ * An engine process that contains both Nightcore's engine and Boki's (docs/models/nightcore-boki.md). Each
+ * half has separate state, messages and timers. They are linked by sessions: every call that the runtime
+ * accepts has a context in the log from its arrival until it ends, however it ends.
  *
- * A call from outside has seen nothing of the log. One that a worker makes has seen what its caller has by then, and when it ends,
- * its caller has seen what it has. An asynchronous call takes along what its caller has seen, and nothing comes back from it.
+ * The context records how much of the log the call has seen. An external call starts having seen nothing. An
+ * internal call inherits its caller's progress, and passes its own progress back when it ends. An
+ * asynchronous call inherits progress but passes nothing back.
  *
- * Why it is safe: the context of a call is there before the call can be given to a worker, and what a call has seen is its
- * caller's in the step in which the caller's result leaves for its channel. So no operation of either is early.
+ * Safety: the context is created before the call can be dispatched, and the callee's progress is merged into
+ * the caller's in the same step that writes the result to the caller's channel. So neither call can issue a
+ * log operation before its context is up to date.
  */
 
 import type { Effects, Machine } from "../../sim/machine.ts";
@@ -31,9 +33,9 @@ import { isRuntimeTimer } from "./timers.ts";
 
 export interface StackEngineConfig {
   readonly runtime: RuntimeEngineConfig;
-  /** Without workers of its own: the runtime's ask. */
+  /** Has no workers of its own, because the runtime's workers issue the operations. */
   readonly log: LogEngineConfig;
-  /** The LogBook of a call from outside, by its request's variables. */
+  /** Computes an external call's LogBook ID from its request's variables. */
   readonly logBook: Amount | undefined;
 }
 
@@ -41,7 +43,7 @@ export interface StackEngineState {
   readonly config: StackEngineConfig;
   readonly runtime: RuntimeEngineState;
   readonly log: LogEngineState;
-  /** Numbers calls from outside for the log, in all lives of this process. */
+  /** The counter for the log's IDs of external calls, which are unique across incarnations. */
   nextCall: number;
 }
 
@@ -65,7 +67,7 @@ export const stackEngine: Machine<StackEngineConfig, StackEngineState, StackMess
     const { runtime, log } = state;
     if (message.kind === "externalCall" || message.kind === "invoke") openSession(state, message, out);
     runtimeEngine.receive(runtime, from, message, out as RuntimeEffects);
-    // A call that it has refused.
+    // The runtime rejected the call, so its session must be closed.
     if (runtime.arriving !== undefined) {
       runtime.ended.push(runtime.arriving);
       runtime.arriving = undefined;
@@ -98,10 +100,10 @@ function openSession(
     runtime.arriving = { call, logBook };
     return;
   }
-  // A worker of the stack names both.
+  // Workers always set `session` when the runtime has a log.
   const { call, parent } = message.session!;
   openNestedCall(log, call, parent, message.async, effects);
-  // What the engine has forgotten has no context, and its operations are answered as cancelled.
+  // If the engine no longer knows the parent, the call gets no context and its operations are cancelled.
   runtime.arriving = { call, logBook: log.contexts.get(call)?.logBook ?? 0 };
 }
 

@@ -1,8 +1,9 @@
 /**
- * The gateway of the stack: Nightcore's, which ZooKeeper tells which engines there are (docs/models/nightcore-boki.md, "The runtime's copy").
+ * Nightcore's gateway, extended to learn from ZooKeeper which engines are online
+ * (docs/models/nightcore-boki.md).
  *
- * An engine that is not in the view takes no appends, so calls go to those of the view while any of them is online. As long as
- * ZooKeeper has told of none, calls wait.
+ * An engine outside the current view cannot accept appends, so calls go only to the view's engines as long as
+ * one of them is online. Calls wait until ZooKeeper has reported at least one engine.
  */
 
 import type { Address, Machine } from "../../sim/machine.ts";
@@ -36,7 +37,7 @@ export interface StackGatewayConfig {
 export interface StackGatewayState {
   readonly runtime: GatewayState;
   readonly session: ZooKeeperSession;
-  /** The newest view; undefined: there was none. */
+  /** The latest view; undefined before the first one. */
   view: View | undefined;
 }
 
@@ -84,7 +85,7 @@ export const stackGateway: Machine<StackGatewayConfig, StackGatewayState, StackM
   },
 };
 
-/** The engines that get calls. */
+/** Returns the online engines of the current view, or all online engines if the view has none. */
 function enginesOf({ session, view }: StackGatewayState): ReadonlySet<Address> {
   const { engine: engines = [], births = [] } = session.directory ?? {};
   const online = onlineOf(engines);

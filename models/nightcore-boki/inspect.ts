@@ -1,6 +1,6 @@
 /**
- * What checkers, faults and reports look at in a deployment of the stack: to those of the log it shows states of engines and workers as far as
- * they are the log's, and to those of the runtime the rest. Looking changes nothing.
+ * Read-only views of a combined deployment for checkers, faults and reports. Code written for Boki sees the
+ * log's half of each process's state, and code written for Nightcore sees the runtime's half.
  */
 
 import type { Address, Observed, OperationId } from "../../sim/machine.ts";
@@ -14,7 +14,7 @@ import type { StackDeployment } from "./cluster.ts";
 import type { StackEngineState } from "./engine.ts";
 import type { StackGatewayState } from "./gateway.ts";
 
-/** For the log's checks. */
+/** Returns the view for Boki's checkers. */
 export function logPart({ simulation, engines, storages }: StackDeployment): Inspected {
   const { processes, recorder } = simulation;
   const stateOf = (address: Address): unknown => {
@@ -33,7 +33,10 @@ export function logPart({ simulation, engines, storages }: StackDeployment): Ins
   return { simulation: { processes, recorder, stateOf }, engines, storages };
 }
 
-/** Whether a function process has begun an operation of the log in an earlier life: processes end with their engines. */
+/**
+ * Whether a function process lost this open log operation in a crash. Function processes also exit when their
+ * engine does.
+ */
 export function hasForgotten(
   { simulation }: StackDeployment,
   process: Address,
@@ -44,10 +47,10 @@ export function hasForgotten(
   return state === undefined || !oldestFirst(state.operations).some(({ measured }) => measured === operation);
 }
 
-/** What the log's checks look at in an operation that is open. */
+/** The fields of an open operation that Boki's checkers read. */
 type OpenOperation = Pick<LogWorkerState["open"] extends InFlight<infer Each> ? Each : never, "measured">;
 
-/** For faults and reports of the runtime. */
+/** Returns the view for Nightcore's faults and reports. */
 export function runtimePart({ simulation, gateway, nodes }: StackDeployment): NodesSeen {
   const stateOf = (address: Address): unknown => {
     const state = simulation.stateOf(address);
@@ -58,10 +61,10 @@ export function runtimePart({ simulation, gateway, nodes }: StackDeployment): No
   return { simulation: { stateOf }, gateway, nodes };
 }
 
-/** Kinds that both observe, of which an engine means the log's. */
+/** The observation kinds that both models emit. They belong to the log if an engine emits them. */
 const BY_ROLE: ReadonlySet<string> = new Set(["callEnded"]);
 
-/** Kinds of the runtime's observations. */
+/** The observation kinds of the runtime. */
 const OF_RUNTIME: { readonly [Kind in RuntimeObservation["kind"]]: true } = {
   callArrived: true,
   callBegun: true,
@@ -98,7 +101,7 @@ const OF_RUNTIME: { readonly [Kind in RuntimeObservation["kind"]]: true } = {
   workerRequested: true,
 };
 
-/** Whether what has been observed is the log's. */
+/** Whether an observation comes from the log rather than the runtime. */
 export function isOfLog({ simulation }: StackDeployment, at: Address, observed: Observed): boolean {
   const { kind } = observed as { readonly kind: string };
   if (BY_ROLE.has(kind)) return simulation.processes[at]!.role === "engine";

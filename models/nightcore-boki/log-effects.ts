@@ -1,6 +1,7 @@
 /**
- * What a step of an engine's log does to the world, where a runtime's workers ask for its operations: a result goes over the
- * channel of the slot that waits for it, which the number of the operation names. Everything else is as the log says.
+ * The `Effects` given to the Boki half of an engine. It sends each operation result over the message channel
+ * of the worker that issued the operation, whose ID is part of the operation's ID. All other effects pass
+ * through unchanged.
  */
 
 import type {

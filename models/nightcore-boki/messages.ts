@@ -1,9 +1,9 @@
-/** Messages of a node of the stack: the runtime's, and the log's but for those of its own runtime (docs/models/nightcore-boki.md). */
+/** The messages of a combined deployment: Nightcore's and Boki's (docs/models/nightcore-boki.md). */
 
 import type { BokiMessage, CallMessage, EngineToWorker, WorkerToEngine } from "../boki/protocol/messages.ts";
 import type { NightcoreMessage } from "../nightcore/protocol/messages.ts";
 
-/** What Boki's own runtime, which is Nightcore's here, says to workers and gateway. */
+/** The messages of the Boki model's minimal function runtime, which Nightcore replaces here. */
 type OwnRuntime =
   | CallMessage
   | Exclude<EngineToWorker, { kind: "opResult" }>
@@ -15,7 +15,10 @@ export type StackMessage = NightcoreMessage | LogPartMessage;
 
 type OfRuntime = Exclude<NightcoreMessage, { kind: LogPartMessage["kind"] }>;
 
-/** Kinds of the runtime: all others are the log's. A table, as every message of an engine is looked up, several times. */
+/**
+ * The runtime's message kinds; all others are the log's. This is a table because every engine message is
+ * looked up several times.
+ */
 const OF_RUNTIME: { readonly [Kind in OfRuntime["kind"]]: true } = {
   acknowledge: true,
   closed: true,
@@ -42,7 +45,7 @@ const OF_RUNTIME: { readonly [Kind in OfRuntime["kind"]]: true } = {
   workerWelcome: true,
 };
 
-/** Whether a message of an engine, in or out, is the runtime's. */
+/** Whether a message belongs to the runtime rather than the log. */
 export function isOfRuntime(message: StackMessage): message is OfRuntime {
   return Object.hasOwn(OF_RUNTIME, message.kind);
 }

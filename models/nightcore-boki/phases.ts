@@ -1,6 +1,6 @@
 /**
- * What the pieces of a request's critical path are called where its functions use the log, and which steps take up what has come before
- * (docs/models/nightcore-boki.md, "Where the time of a request goes"): as in the two models.
+ * The critical-path phases of requests whose functions use the log (docs/models/nightcore-boki.md). The table
+ * merges those of the Nightcore and Boki models.
  */
 
 import type { Tagged } from "../../sim/machine.ts";
@@ -9,7 +9,7 @@ import { RUNTIME_PHASES, RUNTIME_ROWS } from "../nightcore/deployment/phases.ts"
 import { createPhases, type PhaseRow, type Phases } from "../system/phases.ts";
 import { isOfRuntime, type StackMessage } from "./messages.ts";
 
-/** ZooKeeper tells the gateway of an engine, and calls that wait for one are given to it. */
+/** ZooKeeper notifies the gateway of an engine, which releases the calls that were waiting for a node. */
 const ENGINE_ONLINE: PhaseRow = {
   at: "gateway",
   way: "reconfiguration",
@@ -18,10 +18,16 @@ const ENGINE_ONLINE: PhaseRow = {
   sends: ["externalCall"],
 };
 
-/** Numbers of calls are whole, in the runtime. Operations of the log get others, as both are numbered by their workers. */
+/**
+ * Added to the keys of log operations. Workers number both calls and operations with integers, which could
+ * otherwise collide.
+ */
 const OF_LOG = 0.5;
 
-/** Of what a function process has said, too: it has many slots, and an answer is to one of them. */
+/**
+ * Returns the key that links related messages. Results have keys too, because one function process hosts many
+ * workers.
+ */
 function keyOf(tagged: Tagged): number | undefined {
   const message = tagged as StackMessage;
   if (message.kind === "done" || message.kind === "returned") return message.call;

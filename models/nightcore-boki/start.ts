@@ -24,7 +24,7 @@ import type { StackDeploymentConfig } from "./cluster.ts";
 import { createStack, type StackDeployment, stackStartUpOf } from "./cluster.ts";
 import { hasForgotten, isOfLog, logPart, runtimePart } from "./inspect.ts";
 
-/** The shared log next to the runtime. Its engines are those of the worker servers. */
+/** The configuration of the shared log. Its engines run on the worker nodes. */
 export interface LogBesideScenario {
   readonly cluster: StackDeploymentConfig["logCluster"];
   readonly boki: BokiConfig;

@@ -41,7 +41,7 @@ export function engineAborts(counters: ReadonlyMap<string, number>): string[] {
   return Object.entries(CRASH_CAUSES).flatMap(([cause, text]) => {
     const count = counters.get(crashCounter(cause as CrashCause)) ?? 0;
     if (count === 0) return [];
-    return [`An engine stopped itself ${count === 1 ? "once" : `${count} times`}, because ${text}.`];
+    return [`An engine aborted ${count === 1 ? "once" : `${count} times`} because ${text}.`];
   });
 }
 

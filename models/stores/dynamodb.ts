@@ -1,8 +1,9 @@
 /**
- * DynamoDB as its clients see it: tables of items, which are read consistently and changed one at a time, each change under conditions on the item as
- * it is then.
+ * DynamoDB as its clients see it: tables of items with strongly consistent reads and atomic conditional
+ * updates.
  *
- * It is a service, not a machine that fills: each request takes a time of its own, whatever others do, and takes effect at its end.
+ * The service never saturates. Each request takes an independent random time, and takes effect at the end of
+ * that time.
  */
 
 import type { Effects, Machine } from "../../sim/machine.ts";
@@ -12,7 +13,10 @@ import type { ApplicationMessage } from "../applications/messages.ts";
 import { answerOfTables, type Command, itemsOf, type Questions, type Tables, tablesWith } from "./items.ts";
 import { TIMINGS } from "./timings.ts";
 
-/** How long the service takes, beyond the network; a scan takes in addition a time for each item that it looks at. */
+/**
+ * The service time of each command, excluding the network. A scan also takes time for each item that it
+ * examines.
+ */
 const TIMES: Readonly<Record<Command, Distribution>> = {
   get: TIMINGS.dynamodbRead,
   query: TIMINGS.dynamodbRead,
@@ -26,9 +30,9 @@ type Asked = Extract<ApplicationMessage, { kind: "storeRequest" }>;
 
 export interface DynamodbState {
   readonly tables: Tables;
-  /** Tables that somebody has looked into. */
+  /** The names of the tables that have been read. */
   readonly read: Set<string>;
-  /** Requests that have not had their time, by their number. */
+  /** The requests whose service time has not elapsed, keyed by timer. */
   readonly waiting: Map<number, { readonly from: number; readonly message: Asked }>;
   next: number;
 }
@@ -37,7 +41,7 @@ export const dynamodb: Machine<Pick<StoreSpec, "items">, DynamodbState, Applicat
   start: ({ items = {} }) => ({ tables: tablesWith(items), read: new Set(), waiting: new Map(), next: 0 }),
 
   receive(state, from, message, out) {
-    if (message.kind !== "storeRequest") throw new Error(`DynamoDB does not take ${message.kind}`);
+    if (message.kind !== "storeRequest") throw new Error(`DynamoDB cannot handle a ${message.kind} message`);
     const command = message.command as Command;
     const number = state.next++;
     state.waiting.set(number, { from, message });
@@ -54,7 +58,7 @@ export const dynamodb: Machine<Pick<StoreSpec, "items">, DynamodbState, Applicat
     const { from, message } = state.waiting.get(number)!;
     state.waiting.delete(number);
     const { command, question } = message;
-    // A list of steps asks for nothing in particular.
+    // A plain `store` step has no arguments and only takes time.
     reply(
       from,
       message,

@@ -1,18 +1,18 @@
-/**
- * Tables of items, as DynamoDB has them: an item is read consistently and changed by one request at a time, under conditions on the item as it is then.
- */
+/** DynamoDB's data model: tables of items with atomic conditional updates. */
 
-/** Attributes by name. An item is never changed, but another put in its place. */
+/** An item's attributes by name. Items are immutable, so an update replaces the item. */
 export type Item = Readonly<Record<string, unknown>>;
 
-/** Which item: its partition's key, and its own where a partition has several. */
+/** Identifies an item by its partition key and, if the partition has several items, its sort key. */
 export interface ItemKey {
   readonly table: string;
   readonly key: string;
   readonly sort?: string;
 }
 
-/** What must hold of an attribute, or of a field of one that is a map. `below` also holds where there is none. */
+/**
+ * A condition on an attribute, or on a field of a map attribute. `below` is also true if the value is absent.
+ */
 export interface Condition {
   readonly attribute: string;
   readonly field?: string;
@@ -21,24 +21,27 @@ export interface Condition {
 }
 
 export interface Update extends ItemKey {
-  /** All must hold; else nothing is changed. */
+  /** The update is applied only if all conditions hold. */
   readonly when?: readonly Condition[];
   readonly set?: Item;
-  /** Fields of attributes that are maps. */
+  /** Sets fields of map attributes. */
   readonly setFields?: Readonly<Record<string, Item>>;
-  /** Numbers that are added; what is missing counts as 0. */
+  /** Adds to numeric attributes. A missing attribute counts as 0. */
   readonly add?: Readonly<Record<string, number>>;
-  /** The same in fields of attributes that are maps. */
+  /** Adds to numeric fields of map attributes. */
   readonly addFields?: Readonly<Record<string, Readonly<Record<string, number>>>>;
   readonly remove?: readonly string[];
 }
 
-/** What each command takes, with its answer: an item or undefined, items, or whether the conditions held. */
+/**
+ * The arguments of each command. `get` returns an item or undefined, `query` and `scan` return a list of
+ * items, and `update` returns whether its conditions held.
+ */
 export interface Questions {
   readonly get: ItemKey;
-  /** All items of a partition. */
+  /** Returns all items of a partition. */
   readonly query: Omit<ItemKey, "sort">;
-  /** All items of a table. */
+  /** Returns all items of a table. */
   readonly scan: Pick<ItemKey, "table">;
   readonly update: Update;
   readonly delete: ItemKey;
@@ -48,7 +51,7 @@ export type Command = keyof Questions;
 /** Items by table, partition and sort key. */
 export type Tables = Map<string, Map<string, Map<string, Item>>>;
 
-/** Tables with so many items each, whose keys and values are numbers from 1. */
+/** Creates tables with the given numbers of items. Keys and values count from 1. */
 export function tablesWith(items: Readonly<Record<string, number>>): Tables {
   const itemsOf = (count: number) =>
     Array.from({ length: count }, (_, i) => [String(i + 1), new Map([["", { V: i + 1 }]])] as const);
@@ -60,7 +63,7 @@ export function tablesWith(items: Readonly<Record<string, number>>): Tables {
   );
 }
 
-/** Carries out a command. */
+/** Executes a command and returns its result. */
 export function answerOfTables(tables: Tables, command: Command, question: unknown): unknown {
   switch (command) {
     case "get":
@@ -88,7 +91,7 @@ function find(tables: Tables, { table, key, sort = "" }: ItemKey): Item | undefi
   return tables.get(table)?.get(key)?.get(sort);
 }
 
-/** Changes an item, or makes it. False: a condition does not hold. */
+/** Updates or creates an item. Returns false, changing nothing, if a condition does not hold. */
 function update(tables: Tables, asked: Update): boolean {
   const { table, key, sort = "", when = [], set = {}, setFields = {} } = asked;
   const { add = {}, addFields = {}, remove = [] } = asked;

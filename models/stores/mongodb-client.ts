@@ -1,4 +1,4 @@
-/** What functions ask MongoDB for, as its drivers have it. */
+/** The MongoDB client for function code, modelled on MongoDB's drivers. */
 
 import { RequestError } from "../boki/client/log-api.ts";
 import { ask, type FunctionSteps, type StoreRequest } from "../functions/requests.ts";
@@ -6,24 +6,26 @@ import { type Change, type Document, expectChange } from "../libraries/objects/d
 import { expectKey, expectStored } from "../system/stored.ts";
 import type { MongodbAnswer, MongodbCommand, MongodbQuestions, Where } from "./mongodb-data.ts";
 
-/** Somebody else has written a document since the transaction began. Nothing of it has happened. */
+/**
+ * Thrown if another client has written a document since the transaction began. The transaction is aborted.
+ */
 export class WriteConflict extends RequestError {
   override readonly name = "WriteConflict";
 }
 
-/** There is a document already that is found by the same value. */
+/** Thrown if a document with the same `_id` or unique field value already exists. */
 export class DuplicateKey extends RequestError {
   override readonly name = "DuplicateKey";
 }
 
-/** Commands to one database, each a round trip to its primary. */
+/** The commands of one database. Each takes a round trip to the primary. */
 export interface MongodbSession {
   find(collection: string, where: Where): FunctionSteps<Document | undefined>;
-  /** The documents that were inserted last, the newest first. */
+  /** Returns the `count` most recently inserted documents, newest first. */
   newest(collection: string, count: number): FunctionSteps<readonly Document[]>;
-  /** `unique`: fields beside `_id` that documents are found by. */
+  /** Inserts documents. `unique` lists the fields other than `_id` that get a unique index. */
   insert(collection: string, documents: readonly Document[], unique?: readonly string[]): FunctionSteps<void>;
-  /** Returns the document as it was before. */
+  /** Applies the changes to a document, and returns the document as it was before. */
   update(
     collection: string,
     where: Where,
@@ -31,15 +33,15 @@ export interface MongodbSession {
   ): FunctionSteps<Document | undefined>;
 }
 
-/** `store`: the application's name for it. */
+/** Opens a session with the store that has this name in the application. */
 export const openMongodb = (store: string): MongodbSession => session(store, {});
 
-/** So often a driver tries a transaction that others are in the way of. */
+/** The maximum number of attempts for a transaction that keeps conflicting. */
 const ATTEMPTS = 10;
 
 /**
- * Runs steps as one transaction, with snapshot isolation, and runs them again if it meets a conflict. `name`: unlike that of any other transaction, such as the
- * number of the request.
+ * Runs `steps` as one transaction with snapshot isolation, and retries it after a write conflict. `name` must
+ * be unique among transactions; the request's number is a good choice.
  */
 export function* mongodbTransaction<Value>(
   store: string,
@@ -58,7 +60,7 @@ export function* mongodbTransaction<Value>(
   }
 }
 
-/** What is sent of a document, and what costs the server for each of its items. */
+/** The request and reply sizes of a command on one document. */
 const DOCUMENT: StoreRequest = { requestBytes: 150, replyBytes: 500 };
 
 function session(store: string, within: { readonly transaction?: string }): MongodbSession {
@@ -103,7 +105,7 @@ function* command<Command extends MongodbCommand>(
 ): FunctionSteps<unknown> {
   const answer = (yield* ask(store, name, question, sizes)) as MongodbAnswer;
   if ("value" in answer) return answer.value;
-  if (answer.refused === "conflict") throw new WriteConflict(`${name} of ${store} meets another transaction`);
-  if (answer.refused === "duplicate") throw new DuplicateKey(`${store} has such a document already`);
-  throw new RequestError(`${store} does not know the transaction any more`);
+  if (answer.refused === "conflict") throw new WriteConflict(`${name} on ${store} conflicts with another transaction`);
+  if (answer.refused === "duplicate") throw new DuplicateKey(`${store} already has a document with this key`);
+  throw new RequestError(`the transaction is no longer open on ${store}`);
 }

@@ -1,29 +1,33 @@
 /**
- * What a MongoDB server holds: documents in collections, each in the versions that somebody may still read, and the transactions that are open.
+ * MongoDB's storage: collections of multi-version documents, and the open transactions.
  *
- * A transaction reads documents as they were when it began, and what it has written itself. It has the documents that it writes for itself until it ends. A
- * write of one that another transaction has, or that was changed since the transaction began, is a conflict, and the transaction is over.
+ * Transactions use snapshot isolation. A transaction reads the snapshot from when it began, plus its own
+ * writes, and locks each document that it writes until it ends. It aborts with a conflict if it writes a
+ * document that another transaction has locked, or that has changed since its snapshot.
  */
 
 import { applyChange, type Change, type Document, type Value } from "../libraries/objects/documents.ts";
 
-/** Which document: the value of `_id`, or of another field of which no two documents have the same. */
+/** Selects one document by the value of `_id` or of another unique field. */
 export type Where = Readonly<Record<string, string | number>>;
 
-/** What the commands take. `transaction`: a name that no other transaction has; it begins with the first command that names it. */
+/**
+ * The arguments of each command. `transaction` is a unique name, and the first command that uses the name
+ * begins the transaction.
+ */
 export interface MongodbQuestions {
-  /** A document, or the newest of a collection. */
+  /** Finds one document, or the newest documents of a collection. */
   readonly find: InTransaction &
     (
       | { readonly where: Where; readonly newest?: never }
       | { readonly newest: number; readonly where?: never }
     );
-  /** Each needs an `_id`. `unique`: other fields that documents are found by. */
+  /** Each document needs an `_id`. `unique` lists the other fields that get a unique index. */
   readonly insert: InTransaction & {
     readonly documents: readonly Document[];
     readonly unique?: readonly string[];
   };
-  /** Answer: the document as it was before. */
+  /** Returns the document as it was before the changes. */
   readonly findAndModify: InTransaction & { readonly where: Where; readonly changes: readonly Change[] };
   readonly commit: { readonly transaction: string };
   readonly abort: { readonly transaction: string };
@@ -34,7 +38,7 @@ interface InTransaction {
 }
 export type MongodbCommand = keyof MongodbQuestions;
 
-/** `conflict`: the transaction is over. `unknown`: there is no such transaction any more. */
+/** After `conflict`, the transaction is aborted. `unknown` means that the transaction is no longer open. */
 export type MongodbAnswer =
   | { readonly value: Value | readonly Document[] | undefined }
   | { readonly refused: "conflict" | "duplicate" | "unknown" };
@@ -45,27 +49,27 @@ interface Version {
 }
 
 interface Collection {
-  /** By `_id`, the newest last. */
+  /** The versions of each document by `_id`, newest last. */
   readonly documents: Map<string, readonly Version[]>;
-  /** `_id`s by the other fields that documents are found by. */
+  /** The unique index, which maps `field=value` to `_id`. */
   readonly index: Map<string, string>;
-  /** `_id`s of documents that were inserted last, the newest last. */
+  /** The `_id`s of the most recently inserted documents, newest last. */
   newest: readonly string[];
 }
 const NEWEST_KEPT = 200;
 
 interface OpenTransaction {
   readonly begun: number;
-  /** What it has written, by collection and `_id`. */
+  /** The uncommitted writes, keyed by collection and `_id`. */
   readonly writes: Map<string, Document>;
 }
 
 export interface MongodbData {
-  /** How many changes have taken effect. */
+  /** A logical clock: the number of changes that have been applied. */
   time: number;
   readonly collections: Map<string, Collection>;
   readonly transactions: Map<string, OpenTransaction>;
-  /** Which transaction has a document for itself. */
+  /** The transaction that holds each document's write lock. */
   readonly locks: Map<string, string>;
 }
 
@@ -76,7 +80,10 @@ export const noData = (): MongodbData => ({
   locks: new Map(),
 });
 
-/** Undefined: a transaction has the document, and the command waits for its end. `until`: up to which change others may see. */
+/**
+ * Executes a command. Returns undefined if the command must wait for a transaction's lock. `until` is the
+ * latest change that reads outside transactions may see.
+ */
 export function carryOut(
   data: MongodbData,
   command: MongodbCommand,
@@ -115,7 +122,7 @@ function collectionOf({ collections }: MongodbData, name: string): Collection {
   return collections.get(name)!;
 }
 
-/** The `_id` that a condition leads to, whether or not there is such a document. */
+/** Returns the `_id` that `where` selects, whether or not the document exists. */
 function located({ index }: Collection, where: Where): string | undefined {
   const [field, value] = Object.entries(where)[0]!;
   return field === "_id" ? String(value) : index.get(`${field}=${value}`);
@@ -193,7 +200,10 @@ function modify(
   return { value: before };
 }
 
-/** A write outside transactions waits; one in a transaction ends that. */
+/**
+ * Handles a write conflict. A write outside a transaction waits, and a write inside one aborts the
+ * transaction.
+ */
 function refuse(data: MongodbData, transaction: string | undefined): MongodbAnswer | undefined {
   if (transaction === undefined) return undefined;
   forget(data, transaction);
@@ -217,7 +227,7 @@ function put(
   data.transactions.get(transaction)!.writes.set(place, document);
 }
 
-/** Older versions are kept as long as somebody reads who began before this one. */
+/** Installs a new version of a document. More old versions are retained while transactions are open. */
 function takeEffect(data: MongodbData, name: string, id: string, document: Document): void {
   const { documents } = collectionOf(data, name);
   const versions = documents.get(id) ?? [];
@@ -240,7 +250,7 @@ function endTransaction(data: MongodbData, command: "commit" | "abort", name: st
   return { value: undefined };
 }
 
-/** Ends a transaction and gives back its documents. */
+/** Discards a transaction and releases its locks. */
 export function forget(data: MongodbData, name: string): void {
   for (const place of data.transactions.get(name)?.writes.keys() ?? []) data.locks.delete(place);
   data.transactions.delete(name);

@@ -1,6 +1,6 @@
 /**
- * A secondary of MongoDB: holds a copy of what its primary has. It says so when the changes are in the journal on its disk; those that come while a write is
- * under way are written together afterwards.
+ * A MongoDB secondary. It acknowledges the primary's changes once they are in its on-disk journal. Changes
+ * that arrive during a journal write are batched into the next one.
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
@@ -10,7 +10,7 @@ import { TIMINGS } from "./timings.ts";
 type Copied = Extract<ApplicationMessage, { kind: "storeRequest" }>;
 
 export interface SecondaryState {
-  /** The newest changes that are on their way to the disk, and those that wait; undefined: none. */
+  /** The newest change in the current journal write, and the newest change that waits for the next one. */
   writing: { readonly from: Address; readonly copied: Copied } | undefined;
   waiting: { readonly from: Address; readonly copied: Copied } | undefined;
 }
@@ -21,7 +21,7 @@ export const mongodbSecondary: Machine<undefined, SecondaryState, ApplicationMes
   start: () => ({ writing: undefined, waiting: undefined }),
 
   receive(state, from, message, out) {
-    if (message.kind !== "storeRequest") throw new Error(`a secondary does not take ${message.kind}`);
+    if (message.kind !== "storeRequest") throw new Error(`a MongoDB secondary cannot handle a ${message.kind} message`);
     state.waiting = { from, copied: message };
     if (state.writing === undefined) write(state, out);
   },

@@ -1,11 +1,12 @@
 /**
- * MongoDB: a primary that carries out all commands, and secondaries that hold copies. A write, and the end of a transaction, is answered once a majority of
- * all servers has what it is about; others see it from then on.
+ * The primary of a MongoDB replica set. It executes all commands and replicates changes to the secondaries. A
+ * write or commit is acknowledged, and becomes visible to other clients, once a majority of the servers has
+ * it.
  *
- * An application that names stores of the kind `mongodbSecondary` beside one of the kind `mongodb` has such a set of servers; with one server alone that is the
- * majority. Which server is the primary does not change here: while it is away, nobody is answered.
+ * The secondaries are the application's stores of kind `mongodbSecondary`. Without any, the primary alone is
+ * the majority. There is no failover, so no request is served while the primary is down.
  *
- * What it is asked without a question, by a list of steps, only takes time.
+ * A plain `store` step has no arguments and only takes time.
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
@@ -34,25 +35,25 @@ interface Waiting {
 
 interface Answered extends Waiting {
   readonly answer: MongodbAnswer;
-  /** The change that a majority has to have first. */
+  /** The change that must reach a majority before the reply is sent. */
   readonly time: number;
 }
 
 export interface MongodbState extends StoreState {
   readonly config: MongodbConfig;
   readonly data: MongodbData;
-  /** How many changes each secondary has. */
+  /** The latest change that each secondary has acknowledged. */
   readonly copied: Map<Address, number>;
-  /** Writes that wait for the end of a transaction. */
+  /** The writes that wait for a transaction's lock. */
   blocked: Waiting[];
   answered: Answered[];
 }
 
-/** A transaction has been open for too long, or a secondary may be back. */
+/** A transaction's timeout, or the address of a secondary to reconnect to. */
 type MongodbTimer = `transaction ${string}` | Address;
 type MongodbEffects = Effects<ApplicationMessage, MongodbTimer>;
 
-/** `transactionLifetimeLimitSeconds`. */
+/** MongoDB's `transactionLifetimeLimitSeconds`. */
 const TRANSACTION_NANOS: Nanos = 60 * SECOND;
 
 export const mongodb: Machine<MongodbConfig, MongodbState, ApplicationMessage, MongodbTimer> = {
@@ -82,7 +83,7 @@ export const mongodb: Machine<MongodbConfig, MongodbState, ApplicationMessage, M
         if (state.copied.has(from)) out.setTimer(from, RECONNECT_NANOS);
         return;
       default:
-        throw new Error(`MongoDB does not take ${message.kind}`);
+        throw new Error(`MongoDB cannot handle a ${message.kind} message`);
     }
   },
 
@@ -114,20 +115,23 @@ function command(state: MongodbState, waiting: Waiting, out: MongodbEffects): vo
   if (wasOpen && !isOpen) out.cancelTimer(`transaction ${transaction}`);
   if (data.time > time)
     for (const secondary of state.config.secondaries) copyTo(state, secondary, waiting.asked.units, out);
-  // A transaction that has only read waits for what it has read.
+  // The commit of a read-only transaction waits until its snapshot has reached a majority.
   const read = command === "commit" ? begun : 0;
   state.answered.push({ ...waiting, answer, time: data.time > time ? data.time : read });
   answerCopied(state, out);
   if (wasOpen && !isOpen) unblock(state, out);
 }
 
-/** Sends a secondary all changes that it does not have. */
+/** Replicates all changes so far to a secondary. */
 function copyTo({ data }: MongodbState, secondary: Address, units: number, out: MongodbEffects): void {
   const common = { kind: "storeRequest", connection: 0, command: "copy", replyBytes: 64 } as const;
   out.send(secondary, { ...common, exchange: data.time, units, requestBytes: 200 * units }, 0);
 }
 
-/** Up to which change a majority of all servers, this one included, has everything. */
+/**
+ * Returns the majority commit point: the latest change that a majority of the servers has, counting the
+ * primary.
+ */
 function timeOfMajority({ data, copied }: MongodbState): number {
   const others = [...copied.values()].sort((a, b) => b - a);
   const needed = Math.floor((others.length + 1) / 2);

@@ -1,8 +1,9 @@
 /**
- * A bookie (BookKeeper): keeps copies of what brokers write, in a journal on its disk.
+ * A BookKeeper bookie, which stores replicas of the brokers' entries in an on-disk journal.
  *
- * It answers when an entry is durable. Entries reach the disk in groups: the first one of a group waits a millisecond for others
- * (`journalMaxGroupWaitMSec`, as Pulsar configures it), and all that are complete when the disk is free are synced together.
+ * It acknowledges an entry once the entry is durable, and uses group commit. The first entry of a group waits
+ * 1 ms for others (`journalMaxGroupWaitMSec` in Pulsar's configuration). When the disk is free, all closed
+ * groups are synced together.
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
@@ -18,17 +19,17 @@ interface Added {
 }
 
 export interface BookieState {
-  /** Entries that wait for others; that wait for the disk; and that are on their way to it. */
+  /** The entries in the open group, those that wait for the disk, and those being synced. */
   group: Added[];
   ready: Added[];
   syncing: Added[];
-  /** Entries since the last collection. */
+  /** The number of entries since the last garbage collection. */
   entries: number;
-  /** What the next sync takes longer because of one. */
+  /** The garbage collection pause to add to the next sync. */
   pauseNanos: Nanos;
 }
 
-/** The group is complete; what was on its way is durable. */
+/** `group` closes the open group, and `synced` ends the current sync. */
 type BookieTimer = "group" | "synced";
 type BookieEffects = Effects<ApplicationMessage, BookieTimer>;
 
@@ -42,7 +43,7 @@ export const bookie: Machine<undefined, BookieState, ApplicationMessage, BookieT
   }),
 
   receive(state, from, message, out) {
-    if (message.kind !== "storeRequest") throw new Error(`a bookie does not take ${message.kind}`);
+    if (message.kind !== "storeRequest") throw new Error(`a bookie cannot handle a ${message.kind} message`);
     state.entries++;
     if (state.entries >= TIMINGS.bookieCollectionEntries) {
       state.entries = 0;

@@ -1,16 +1,18 @@
 /**
- * A broker of Pulsar: owns partitions of topics, and gives each message to one of the consumers that share a subscription to them.
+ * A Pulsar broker. It owns topic partitions, and delivers each message to one consumer of a shared
+ * subscription.
  *
- * A message is there when every bookie that keeps a copy has it on its disk (`ackQuorum` is the number of bookies, as in the published comparison with
- * Boki), and messages of a partition are there in their order. A broker keeps nothing that the bookies do not have, but this model has no other broker
- * take over a partition: while one is gone, its partitions are.
+ * A message becomes readable, in partition order, when every bookie has it on disk (`ackQuorum` is the number
+ * of bookies, as in the Boki paper's comparison). The model has no broker failover, so a broker's partitions
+ * are unavailable while it is down.
  *
- * Whoever reads at the end of a partition is told of new messages only every now and then: after it has found nothing more, the broker looks again no
- * sooner than 10 ms later (`managedLedgerNewEntriesCheckDelayInMillis`), and if it finds nothing then, with the next message. Most of what a message
- * takes under load is this wait.
+ * The broker polls for new messages. After reading to the end of a partition, it waits 10 ms before it checks
+ * again (`managedLedgerNewEntriesCheckDelayInMillis`). If that check finds nothing, the next message is read
+ * as soon as it is durable. Under load, this wait is most of a message's latency.
  *
- * A consumer has room for one message (a receiver queue of 1), so it asks for each; what it has done with the one before it acknowledges with that. What
- * it has not acknowledged when its process ends is given to another one: a message is delivered at least once.
+ * A consumer has a receiver queue of size 1, so it requests each message and acknowledges the previous one in
+ * the same request. If its process exits, its unacknowledged messages are redelivered, so delivery is at
+ * least once.
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
@@ -19,15 +21,18 @@ import { emptyFifo, type Fifo, fifoLength, push, putBack, take } from "../applic
 import { type ApplicationMessage, RECONNECT_NANOS } from "../applications/messages.ts";
 import { TIMINGS } from "./timings.ts";
 
-/** What is asked of the broker that owns a partition. */
+/** The arguments of each command, which is sent to the broker that owns the partition. */
 export interface PulsarQuestions {
-  /** Any plain data. Answer: undefined, once all copies are durable. */
+  /** Publishes any plain data. Returns undefined once all replicas are durable. */
   readonly send: { readonly topic: string; readonly partition: number; readonly message: unknown };
-  /** The next message of any partition of the topic that this broker owns. Answer: a message (`PulsarMessage`), or undefined. */
+  /**
+   * Returns the next `PulsarMessage` from any of this broker's partitions of the topic, or undefined after
+   * `waitNanos`.
+   */
   readonly receive: {
     readonly topic: string;
     readonly waitNanos: Nanos;
-    /** Of a message that has been received before: it is done with. */
+    /** The ID of a previously received message to acknowledge. */
     readonly acknowledges?: number;
   };
 }
@@ -35,7 +40,7 @@ export interface PulsarQuestions {
 export interface PulsarMessage {
   readonly message: unknown;
   readonly partition: number;
-  /** What it is acknowledged by. */
+  /** The ID with which the consumer acknowledges the message. */
   readonly id: number;
 }
 
@@ -49,19 +54,19 @@ interface Entry {
   readonly topic: string;
   readonly partition: number;
   readonly message: unknown;
-  /** Its producer, and what that has asked. */
+  /** The producer and its request. */
   readonly from: Address;
   readonly asked: Asked;
-  /** Bookies that do not have it yet. */
+  /** The bookies that have not acknowledged the entry. */
   missing: Address[];
 }
 
 interface Partition {
-  /** Numbers of entries that some bookie does not have yet, or that are behind such a one. */
+  /** The IDs of the entries that are not yet durable on all bookies, or that follow such an entry. */
   readonly written: Fifo<number>;
-  /** Durable, and not read yet. */
+  /** The messages that are durable but that the broker has not read. */
   readonly unread: Fifo<PulsarMessage>;
-  /** The broker has found nothing more, and does not look before a timer. */
+  /** Whether the broker has read to the end and is waiting for the `check` timer. */
   rests: boolean;
 }
 
@@ -72,28 +77,28 @@ interface Receiver {
 
 interface Topic {
   readonly partitions: Map<number, Partition>;
-  /** Messages that were read, and that no consumer had room for. */
+  /** The messages that have been read and wait for a consumer. */
   readonly ready: Fifo<PulsarMessage>;
-  /** Consumers that wait, by the numbers of their receives. */
+  /** The waiting receive requests, by ID. */
   readonly receivers: Map<number, Receiver>;
 }
 
 export interface BrokerState {
   readonly config: BrokerConfig;
   readonly topics: Map<string, Topic>;
-  /** Entries that are not durable everywhere, by their numbers. */
+  /** The entries that have not been acknowledged to their producers, by ID. */
   readonly entries: Map<number, Entry>;
-  /** Messages that consumers have and have not acknowledged, by their ids. */
+  /** The delivered messages that have not been acknowledged, by ID. */
   readonly unacknowledged: Map<
     number,
     { readonly topic: string; readonly consumer: Address; readonly message: PulsarMessage }
   >;
-  /** Consumers whose end it would hear of. */
+  /** The consumers that the broker watches for disconnection. */
   readonly watched: Set<Address>;
   next: number;
 }
 
-/** A receive has waited long enough; a partition may be looked at again; a bookie may be back. */
+/** `receive` times out a receive request, `check` polls a partition, and `bookie` reconnects to a bookie. */
 export type BrokerTimer = `receive ${number} ${string}` | `check ${number} ${string}` | `bookie ${Address}`;
 type BrokerEffects = Effects<ApplicationMessage, BrokerTimer>;
 
@@ -106,7 +111,7 @@ export const pulsar: Machine<BrokerConfig, BrokerState, ApplicationMessage, Brok
       entries: new Map(),
       unacknowledged: new Map(),
       watched: new Set(),
-      // No two lives count from the same, so that what comes late belongs to nothing of this.
+      // Numbering from the boot time keeps messages to an earlier incarnation from matching.
       next: out.now,
     };
   },
@@ -126,7 +131,7 @@ export const pulsar: Machine<BrokerConfig, BrokerState, ApplicationMessage, Brok
         else loseConsumer(state, from, out);
         return;
       default:
-        throw new Error(`a broker does not take ${message.kind}`);
+        throw new Error(`a Pulsar broker cannot handle a ${message.kind} message`);
     }
   },
 
@@ -180,7 +185,10 @@ function add(exchange: number, { requestBytes }: Asked, bookie: Address, out: Br
   out.send(bookie, { ...common, requestBytes, replyBytes: 32 }, 0);
 }
 
-/** A bookie has an entry. What all have, and all that came before it, is there for consumers, and its producer is told. */
+/**
+ * Handles a bookie's acknowledgement. Entries in the fully replicated prefix of the partition become
+ * readable, and their producers get a reply.
+ */
 function takeCopy(state: BrokerState, from: Address, number: number, out: BrokerEffects): void {
   const entry = state.entries.get(number);
   if (entry === undefined) return;
@@ -200,7 +208,7 @@ function takeCopy(state: BrokerState, from: Address, number: number, out: Broker
   if (!partition.rests && fifoLength(unread) > 0) read(state, topic, at, out);
 }
 
-/** A bookie was gone, with what had not reached its disk. */
+/** Reconnects to a bookie, and resends the entries that it has not acknowledged. */
 function askAgain(state: BrokerState, bookie: Address, out: BrokerEffects): void {
   out.watch(bookie);
   for (const [number, { missing, asked }] of state.entries)
@@ -209,7 +217,7 @@ function askAgain(state: BrokerState, bookie: Address, out: BrokerEffects): void
 
 // ---- Consumers -------------------------------------------------------------------------------------------------------
 
-/** Reads all there is of a partition, and rests. */
+/** Reads a partition to its end, and schedules the next check. */
 function read(state: BrokerState, name: string, at: number, out: BrokerEffects): void {
   const topic = topicOf(state, name);
   const partition = partitionOf(topic, at);
@@ -220,7 +228,7 @@ function read(state: BrokerState, name: string, at: number, out: BrokerEffects):
   deliver(state, name, topic, out);
 }
 
-/** Gives what was read to those who wait, who has waited longest first. */
+/** Delivers ready messages to the waiting consumers, longest waiting first. */
 function deliver(state: BrokerState, name: string, { ready, receivers }: Topic, out: BrokerEffects): void {
   for (const [number, { from, asked }] of receivers) {
     const message = take(ready);
@@ -246,7 +254,7 @@ function receive(state: BrokerState, from: Address, asked: Asked, out: BrokerEff
   deliver(state, name, topic, out);
 }
 
-/** What a consumer had goes to others, before all that waits. */
+/** Returns a disconnected consumer's unacknowledged messages to the front of their topics. */
 function loseConsumer(state: BrokerState, consumer: Address, out: BrokerEffects): void {
   state.watched.delete(consumer);
   for (const [name, topic] of state.topics) {

@@ -1,15 +1,16 @@
 /**
- * SQS as its clients see it: standard queues, which deliver every message at least once, in no order that could be relied on.
+ * Amazon SQS standard queues as their clients see them: at-least-once delivery, in no guaranteed order.
  *
- * It is a service, not a machine that fills: each request takes a time of its own, whatever others do. A message that is received is hidden until it is
- * deleted. If that does not happen in time, it is there for everybody again: so nothing is lost with a consumer, and who is slow may see a message that
- * another one has had.
+ * The service never saturates: each request takes an independent random time. A received message is hidden
+ * until it is deleted or its visibility timeout expires. A consumer's crash therefore loses nothing, but a
+ * slow consumer's message may also be delivered to another consumer.
  *
- * A queue's messages lie on several servers. A receive that does not wait asks some of them, and may come back with nothing although there are messages;
- * one that waits (long polling) asks all, and comes back with the first message that arrives.
+ * A queue's messages are spread over several servers. Short polling samples only some of them, and may return
+ * nothing from a non-empty queue. Long polling checks all of them, and then waits for the first message to
+ * arrive.
  *
- * Clients speak HTTPS, and their library keeps two idle connections a process, as that of Go does by default. Many that send at once so have to connect
- * again and again.
+ * Clients use HTTPS and keep two idle connections per process, which is Go's default. A process with many
+ * concurrent requests therefore keeps opening new connections.
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
@@ -18,37 +19,37 @@ import { emptyFifo, type Fifo, keepOnly, push, take } from "../applications/fifo
 import type { ApplicationMessage } from "../applications/messages.ts";
 import { TIMINGS } from "./timings.ts";
 
-/** What is asked of a queue, by its name; there is no need to make one. */
+/** The arguments of each command. A queue is created when it is first named. */
 export interface SqsQuestions {
-  /** Any plain data. Answer: undefined. */
+  /** Sends any plain data. Returns undefined. */
   readonly send: { readonly queue: string; readonly message: unknown };
-  /** Answer: a message (`SqsMessage`), or undefined. */
+  /** Returns an `SqsMessage`, or undefined if none was found. */
   readonly receive: {
     readonly queue: string;
-    /** How long it waits for a message; default: not at all. */
+    /** How long to wait for a message (long polling). Default: 0. */
     readonly waitNanos?: Nanos;
-    /** How long the message is hidden from others; default: 30 s. */
+    /** The visibility timeout, for which the message is hidden from other consumers. Default: 30 s. */
     readonly visibilityNanos?: Nanos;
   };
-  /** Up to ten at a time. Answer: how many were still there. */
+  /** Deletes up to 10 messages. Returns how many of the receipts were still valid. */
   readonly delete: { readonly queue: string; readonly receipts: readonly number[] };
 }
 
 export interface SqsMessage {
   readonly message: unknown;
-  /** What it is deleted by: each time that a message is received it has another one. */
+  /** The handle for deleting the message. Each delivery has a new receipt. */
   readonly receipt: number;
-  /** How often it has been received, this time included. */
+  /** The number of deliveries, including this one. */
   readonly received: number;
 }
 
-/** Deletes of one request, at most. */
+/** The maximum number of messages that one request can delete. */
 export const DELETES_MAX = 10;
 
 const IDLE_CONNECTIONS = 2;
 
 const SERVERS = 8;
-/** Of them a receive asks so many if it does not wait. */
+/** The number of servers that a short poll samples. */
 const SERVERS_ASKED = 4;
 const VISIBILITY_NANOS = 30 * SECOND;
 
@@ -60,16 +61,16 @@ interface Stored {
 }
 
 interface Queue {
-  /** What can be received, by server. */
+  /** The visible messages on each server. */
   readonly servers: readonly Fifo<Stored>[];
-  /** Receives that wait, by their numbers. */
+  /** The IDs of the waiting long polls. */
   readonly receivers: Fifo<number>;
 }
 
 interface Request {
   readonly from: Address;
   readonly asked: Asked;
-  /** `answered`: its answer is on its way to the client. */
+  /** In the phase `answered`, the response is on its way to the client. */
   phase: "begun" | "waiting" | "answered";
   answer: unknown;
 }
@@ -77,11 +78,11 @@ interface Request {
 export interface SqsState {
   readonly queues: Map<string, Queue>;
   readonly requests: Map<number, Request>;
-  /** Messages that are hidden, by their receipts. */
+  /** The hidden messages, by receipt. */
   readonly hidden: Map<number, { readonly queue: string; readonly stored: Stored }>;
-  /** Connections that each client's library keeps and does not use. */
+  /** The number of idle connections in each client's HTTP library. */
   readonly idle: Map<Address, number>;
-  /** Of requests and receipts, which timers are named by. */
+  /** The next request ID or receipt. Both also serve as timer names. */
   next: number;
 }
 type SqsEffects = Effects<ApplicationMessage, number>;
@@ -90,7 +91,7 @@ export const sqs: Machine<undefined, SqsState, ApplicationMessage, number> = {
   start: () => ({ queues: new Map(), requests: new Map(), hidden: new Map(), idle: new Map(), next: 0 }),
 
   receive(state, from, message, out) {
-    if (message.kind !== "storeRequest") throw new Error(`SQS does not take ${message.kind}`);
+    if (message.kind !== "storeRequest") throw new Error(`SQS cannot handle a ${message.kind} message`);
     const number = state.next++;
     state.requests.set(number, { from, asked: message, phase: "begun", answer: undefined });
     const idle = state.idle.get(from) ?? 0;
@@ -116,7 +117,7 @@ export const sqs: Machine<undefined, SqsState, ApplicationMessage, number> = {
 
 function takeEffect(state: SqsState, number: number, request: Request, out: SqsEffects): void {
   const { command, question } = request.asked;
-  // A list of steps asks for nothing in particular.
+  // A plain `store` step has no arguments and only takes time.
   if (question === undefined) {
     answer(number, request, undefined, out);
     return;
@@ -158,7 +159,7 @@ function queueOf({ queues }: SqsState, name: string): Queue {
   return queues.get(name)!;
 }
 
-/** Gives a message to whoever has waited longest, or to a server. */
+/** Delivers a message to the oldest waiting long poll, or else stores it on a random server. */
 function store(state: SqsState, name: string, stored: Stored, out: SqsEffects): void {
   const { servers, receivers } = queueOf(state, name);
   const receiver = take(receivers);
@@ -169,7 +170,7 @@ function store(state: SqsState, name: string, stored: Stored, out: SqsEffects): 
   }
 }
 
-/** The oldest message of the first of so many servers that has any. */
+/** Samples `asked` servers from a random start, and takes the oldest message of the first non-empty one. */
 function find({ servers }: Queue, asked: number, out: SqsEffects): Stored | undefined {
   const first = out.choose(SERVERS);
   for (let i = 0; i < asked; i++) {
@@ -195,7 +196,7 @@ function deliver(
   answer(number, request, { ...stored, receipt } satisfies SqsMessage, out, laterNanos);
 }
 
-/** A receive has waited for long enough. */
+/** Ends a long poll that has timed out. */
 function giveUp(state: SqsState, number: number, request: Request, out: SqsEffects): void {
   const { queue } = request.asked.question as SqsQuestions["receive"];
   keepOnly(queueOf(state, queue).receivers, (each) => each !== number);

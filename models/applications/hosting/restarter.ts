@@ -1,4 +1,7 @@
-/** Whoever runs lost workflows again, in scenarios that have workflows: a function of its own, which is called every now and then. */
+/**
+ * Adds the workflow restarter to scenarios that have workflows. It is an extra function that is called
+ * periodically and re-executes lost workflows.
+ */
 
 import { SECOND } from "../../../sim/units.ts";
 import { hasWorkflows } from "../../functions/registry.ts";
@@ -6,11 +9,11 @@ import type { WorkflowSettings } from "../../libraries/workflows/settings.ts";
 import type { Application, MethodSpec } from "../application.ts";
 import type { ClientsConfig } from "../deployment.ts";
 
-/** Of the function. */
+/** The name of the restarter function. */
 export const RESTARTER = "Restarter";
 const NO_BYTES = { factor: 0, variables: [] };
 
-/** The application and its clients, with what restarting takes. */
+/** Returns the application and its clients, extended by the restarter function and its client if needed. */
 export function withRestarter(
   application: Application,
   clients: readonly ClientsConfig[],
@@ -52,7 +55,7 @@ export function withRestarter(
   };
 }
 
-/** The same for all programs. */
+/** Returns the name table, which all program steps share. */
 function namesOf({ methods }: Application) {
   const steps = methods.flatMap(({ code }) =>
     code.flatMap((step) => (step.op === "program" ? [step.names] : [])),

@@ -48,8 +48,9 @@ export function runningApplication(
 }
 
 /**
- * `worker-2.Text.7/handlers` and `server-2.Text/handlers` belong to `node-2/Text`, all watchdogs of a machine to one row. Launchers
- * do nothing worth a row each.
+ * Returns the report row that groups a station, or undefined if it is not grouped. For example,
+ * `worker-2.Text.7/handlers` and `server-2.Text/handlers` go in `node-2/Text`. All watchdogs of a node share
+ * one row, and so do all its launchers.
  */
 export function runtimePool(station: string, role: string): string | undefined {
   if (station.endsWith("/cores")) return undefined;

@@ -1,6 +1,7 @@
 /**
- * Tables that functions read and nobody writes. A name that is misspelt reads as an empty table, as it does in the real stores, and the program goes on with
- * what it takes for no item. Before the run nobody can tell: the first write makes a table, whenever that comes.
+ * Warns about tables that functions read but never write, which usually means a misspelt name. As in the real
+ * stores, such a table reads as empty and the program continues. The check must wait for the end of the run,
+ * because the first write creates a table and can come at any time.
  */
 
 import type { Simulation } from "../../../sim/simulation.ts";
@@ -12,13 +13,13 @@ import { guess } from "../../system/suggestion.ts";
 import type { Application } from "../application.ts";
 
 interface Tables {
-  /** What the store calls them. */
+  /** The store's term for a table. */
   readonly noun: string;
   readonly read: readonly string[];
   readonly written: readonly string[];
 }
 
-/** At the end of a run, a sentence for each. */
+/** Returns one warning for each table that was read but never written. Call it at the end of a run. */
 export function tablesNeverWritten(
   simulation: Pick<Simulation, "processes" | "stateOf">,
   { stores }: Pick<Application, "stores">,
@@ -26,7 +27,7 @@ export function tablesNeverWritten(
   return stores.flatMap(({ name, kind }) => {
     if (kind !== "dynamodb" && kind !== "mongodb") return [];
     const { address, boots } = simulation.processes.find((each) => each.name === `store-${name}`)!;
-    // Who was started again does not know what there was before.
+    // A store that has restarted no longer knows about earlier writes.
     if (boots > 1) return [];
     const state = simulation.stateOf(address);
     const { noun, read, written } =
@@ -35,7 +36,7 @@ export function tablesNeverWritten(
       .filter((table) => !written.includes(table))
       .map(
         (table) =>
-          `Functions read the ${noun} "${table}" of "${name}", and nothing was ever written there${guess(table, written) || "."}`,
+          `Functions read the ${noun} "${table}" of "${name}", but nothing was ever written to it${guess(table, written) || "."}`,
       );
   });
 }
@@ -48,7 +49,7 @@ function tablesOf({ tables, read }: DynamodbState): Tables {
         if (hasValue(item)) return true;
         isEmpty = false;
       }
-    // Its items were deleted.
+    // A table that exists without items was written, and its items were deleted later.
     return isEmpty;
   };
   return {
@@ -58,10 +59,12 @@ function tablesOf({ tables, read }: DynamodbState): Tables {
   };
 }
 
-/** Beldi makes an item to lock it, also where there is none. */
+/**
+ * Whether an item holds a value. Beldi creates an item without one when it locks a key that does not exist.
+ */
 const hasValue = ({ V, MADE }: Item): boolean => V !== undefined || MADE === undefined;
 
-/** Who looks for a collection makes it. */
+/** Reading a collection creates it, so only collections that contain documents count as written. */
 const collectionsOf = ({ data }: MongodbState): Tables => ({
   noun: "collection",
   read: [...data.collections.keys()],

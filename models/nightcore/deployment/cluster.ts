@@ -1,8 +1,10 @@
 /**
- * Builds a Nightcore deployment on the kernel: hosts, processes, links and costs (docs/models/nightcore.md, "The parts").
+ * Builds a Nightcore deployment in the simulation kernel: hosts, processes, links and costs
+ * (docs/models/nightcore.md).
  *
- * Every node has a machine of its own, with its engine and all function processes. The web servers share the gateway's. Stores and
- * queues are on the machines that the application names, a queue's consumer beside it. Each client has a machine.
+ * Each worker node is one host that runs an engine, its launchers and all function processes. The web servers
+ * run on the gateway's host. Stores and queues run on the hosts that the application names, and a consumer
+ * runs on its queue's host. Each load generator has a dedicated host.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -35,38 +37,38 @@ import { COSTS, type Costs, engineCosts, gatewayCosts, launcherCosts, workerCost
 import { createRouting } from "./network.ts";
 import { startUpOf } from "./start-up.ts";
 
-/** Slots that there may be of a function whose pool has no bound: more than any machine runs with profit. */
+/** The worker limit of a function without `maxWorkers`. It is more than any host can usefully run. */
 const SLOTS_UNBOUNDED = 64;
 
 export interface NightcoreDeploymentConfig extends DeploymentConfig {
   readonly nightcore: NightcoreConfig;
   readonly mutation: number;
-  /** A shared log beside the runtime; default: none. */
+  /** A shared log to deploy together with the runtime. Default: none. */
   readonly beside?: LogBeside;
 }
 
-/** What a log needs of a deployment, and what it makes of the runtime's processes (models/nightcore-boki/cluster.ts). */
+/** The hooks through which a shared log extends the deployment (models/nightcore-boki/cluster.ts). */
 export interface LogBeside {
-  /** How long the runtime and the log take to come up. */
+  /** How long the runtime and the log take to start. */
   readonly startUpNanos: Nanos;
-  /** Links of the log's own processes as well. */
+  /** Extends the runtime's routing with the links of the log's processes. */
   routing(ofRuntime: Routing): Routing;
-  /** Adds the log's own processes, `front` being the gateway's machine. */
+  /** Adds the log's own processes. `front` is the gateway's host. */
   addNodes(builder: Builder, front: Host): void;
-  /** The engine of a node with the log in it. */
+  /** Extends a node's engine with the log's engine. */
   engine(node: number, ofRuntime: RoleOptions): RoleOptions;
-  /** The gateway, with what it needs to know of the log's nodes. */
+  /** Extends the gateway so that it can track the log's membership. */
   gateway(ofRuntime: RoleOptions): RoleOptions;
-  /** A function process whose code uses the log. */
+  /** Extends a function process with the log's client library. */
   worker(ofRuntime: Omit<RoleOptions, "name">): Omit<RoleOptions, "name">;
 }
 
-/** A worker server of a deployment. */
+/** The processes of one worker node. */
 export interface NodeAddresses {
   readonly engine: Address;
-  /** By function. */
+  /** Indexed by function. */
   readonly launchers: readonly Address[];
-  /** By function: those of C++ functions are as many as there can be workers, most of them not in use. */
+  /** Indexed by function. A C++ function has one process for each possible worker, and most are dormant. */
   readonly processes: readonly (readonly Address[])[];
 }
 
@@ -81,7 +83,6 @@ export interface NightcoreDeployment {
   readonly clients: readonly Address[];
 }
 
-/** Everything that building parts of a deployment needs. */
 interface Plan extends ServicesPlan {
   readonly config: NightcoreDeploymentConfig;
   readonly functionOf: readonly number[];
@@ -139,15 +140,15 @@ export function createNightcore(config: NightcoreDeploymentConfig): NightcoreDep
   return { simulation, gateway: gatewayAddress, nodes, webServers, stores, queues, consumers, clients };
 }
 
-/** A C++ worker is one thread that blocks while it waits: it has no way to run branches at the same time. */
+/** Rejects parallel branches in C++ functions. A C++ worker is a single thread that blocks while it waits. */
 function checkSequential({ functions, methods }: Application): void {
   for (const { name, fn, code } of methods) {
     if (functions[fn]!.language !== "cpp" || code.every(({ op }) => op !== "parallel")) continue;
-    throw new Error(`${name} is written in C++ and has parallel branches, which a worker cannot run`);
+    throw new Error(`${name} has parallel branches, but a C++ worker can wait for only one thing at a time`);
   }
 }
 
-/** An engine, its launchers, and behind them function by function the processes. */
+/** Adds a worker node: its engine, then its launchers, then the processes of each function. */
 function addNode(
   plan: Plan,
   node: number,
@@ -198,7 +199,7 @@ function addNode(
     const slots = slotsOf(spec);
     const threads = language === "go" ? Math.floor((slots - 1) / settings.goSlotsPerThread) + 1 : 1;
     const connections = language === "cpp" ? 1 : slots;
-    // What they have in common is there once: of a C++ function there are as many as may ever start.
+    // All processes of a function share one options object, because a C++ function can have many.
     const common: Omit<RoleOptions, "name"> = {
       machine: worker,
       config: {
@@ -224,13 +225,13 @@ function addNode(
   return { engine: engineAddress, launchers, processes };
 }
 
-/** Workers that a function may have at a time on a node. */
+/** Returns the maximum number of workers that a function can have on one node. */
 function slotsOf({ minWorkers, maxWorkers }: FunctionSpec): number {
   const most = maxWorkers === undefined || maxWorkers === 0 ? SLOTS_UNBOUNDED : maxWorkers;
   return Math.max(1, most, minWorkers ?? INITIAL_WORKERS);
 }
 
-/** Function processes on a node, most of them dormant in C++. */
+/** Returns the number of processes that a function has on one node. In C++ most of them are dormant. */
 export function processesOf(spec: FunctionSpec): number {
   return spec.language === "cpp" ? slotsOf(spec) : 1;
 }

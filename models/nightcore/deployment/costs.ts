@@ -132,7 +132,10 @@ const LIBRARY: Readonly<Record<Language, CostName>> = {
   python: "libraryPython",
 };
 
-/** Size on the wire. Here and below the kinds that there are most messages of come first. */
+/**
+ * Returns a message's size on the wire. In this and the following switches, the most frequent kinds come
+ * first.
+ */
 export function sizeBytes(message: NightcoreMessage): Bytes {
   switch (message.kind) {
     case "storeRequest":
@@ -151,12 +154,15 @@ export function sizeBytes(message: NightcoreMessage): Bytes {
     case "engineHello":
       return GATEWAY_HEADER_BYTES;
     default:
-      // What goes over pipes has one size whatever it carries.
+      // Messages on a channel have a fixed size, whatever their payload.
       return CHANNEL_MESSAGE_BYTES;
   }
 }
 
-/** CPU time of either end for a message, without what is done with it: `channel` over a pipe, `tcp` and its bytes over the network. */
+/**
+ * Returns the CPU time to send or receive a message, excluding its processing: `channel` on a message
+ * channel, or `tcp` plus a cost per byte on the network.
+ */
 function transportNanos(costs: Costs, channel: Nanos, tcp: Nanos, message: NightcoreMessage): Nanos {
   switch (message.kind) {
     case "invoke":
@@ -180,7 +186,7 @@ function transportNanos(costs: Costs, channel: Nanos, tcp: Nanos, message: Night
   }
 }
 
-/** What a message on a channel costs who reads and who writes it. */
+/** Returns the CPU time to read and to write one message on a message channel. */
 function channelNanos(
   costs: Costs,
   { socketChannels }: Pick<NightcoreConfig, "socketChannels">,
@@ -230,8 +236,8 @@ export function engineCosts(
 }
 
 /**
- * A function process. Its channel's messages cost what its library needs for them; `applicationNanos` has what its code and its
- * stateful services cost, in its language.
+ * Returns the cost model of a function process. Channel messages also cost the worker library's overhead.
+ * `applicationNanos` gives the cost of the function's own code and its store clients.
  */
 export function workerCosts(
   costs: Costs,
@@ -284,7 +290,7 @@ export function workerCosts(
   };
 }
 
-/** What a payload that does not fit its message costs more. */
+/** Returns the extra CPU time for a payload that is too large for its message and goes through a file. */
 function payload(bytes: Bytes, perFile: Nanos, perByte: number): Nanos {
   return bytes > INLINE_BYTES_MAX ? perFile + perByte * bytes : 0;
 }
@@ -301,7 +307,7 @@ export function launcherCosts(costs: Costs): CostModel<NightcoreMessage> {
 
 type RuntimeWork = (typeof ENGINE_WORK)[keyof typeof ENGINE_WORK] | typeof WORKER_WORK.nestedPipe;
 
-/** Undefined: it is not the runtime's. */
+/** Returns the CPU time of the runtime's own work, or undefined for any other kind. */
 function runtimeWork(costs: Costs, kind: string, amount: number): Nanos | undefined {
   switch (kind as RuntimeWork) {
     case "createChannel":

@@ -16,7 +16,7 @@ export function createRouting(
   const channel: LinkProfile = {
     name: "channel",
     latency: network.pipeLatency,
-    // Launchers use the connection of their function's number.
+    // A launcher uses the connection whose number is its function's index.
     connections: Math.max(CHANNELS_PER_PROCESS, functionCount),
     pinned: true,
     local: true,

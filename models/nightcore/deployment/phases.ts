@@ -1,6 +1,7 @@
 /**
- * What the pieces of a request's critical path are called, by message and timer of the runtime and of the applications that run on it or
- * on one of its rivals (docs/models/nightcore.md, "Where the time of a request goes"), and which steps take up what has come before.
+ * The critical-path phases of a request on Nightcore or a baseline (docs/models/nightcore.md). For each
+ * message kind and timer, the table gives the phase labels, and lists the earlier messages whose waiting work
+ * the step can resume.
  */
 
 import type { Tagged } from "../../../sim/machine.ts";
@@ -10,23 +11,23 @@ import type { NightcoreMessage } from "../protocol/messages.ts";
 const TO_GATEWAY = "engine to gateway";
 const TO_WORKER = "engine to worker";
 const TO_ENGINE = "worker to engine";
-const FUNCTION = "code of functions";
-const BETWEEN_THREADS = "between threads of a server";
+const FUNCTION = "function code";
+const BETWEEN_THREADS = "thread hand-off";
 const STORE = "stores";
 const QUEUES = "queues";
-const WORKERS = "growing and mending the pool of workers";
+const WORKERS = "worker pool management";
 const WAIT_WORKER = "wait for a worker or the concurrency limit";
 const WAIT_CONNECTION = "wait for a connection";
-const FAILED = "time-outs and failures";
+const FAILED = "timeouts and failures";
 
-/** Who asked for something and got no connection goes on when one is given back. */
+/** A request that waits for a connection resumes when a response frees one. */
 const CONNECTIONS = {
   waiting: WAIT_CONNECTION,
   takesUp: ["httpRequest", "dispatch", "returned", "storeReply", "httpResponse", "deliver"],
-  // Only where the cause of the step leads nowhere: mostly it is the next thing that the same request asks for.
+  // Empty, so that this rule is only a fallback. Usually the step sends the next message of the same request.
   sends: [],
 } as const;
-/** A call that waits is dispatched when another one has ended, or when a worker has come. */
+/** A queued call is dispatched when another call ends or a worker connects. */
 const QUEUED = { waiting: WAIT_WORKER, takesUp: ["invoke", "externalCall"], sends: ["dispatch"] };
 
 type Timer =
@@ -64,13 +65,13 @@ export const RUNTIME_ROWS: Readonly<
   // Requests.
   httpRequest: [
     { at: "gateway", way: "caller to gateway", waiting: "wait for the gateway's limit" },
-    { at: "web", way: "client to web server", step: "code of the web server" },
+    { at: "web", way: "client to web server", step: "web server code" },
     { at: "watchdog", way: "gateway to watchdog" },
     { way: "to the function", step: FUNCTION },
   ],
   httpResponse: [
     { at: "client", way: "response to the client" },
-    { at: "web", way: "response to the web server", step: "code of the web server", ...CONNECTIONS },
+    { at: "web", way: "response to the web server", step: "web server code", ...CONNECTIONS },
     { way: "response to the caller", ...CONNECTIONS },
   ],
   externalCall: { way: "gateway to engine", ...QUEUED, sends: [] },
@@ -97,24 +98,24 @@ export const RUNTIME_ROWS: Readonly<
   storeRequest: { way: STORE },
   storeReply: { way: STORE, step: FUNCTION, ...CONNECTIONS },
   "#store": { way: STORE, waiting: STORE },
-  written: { way: STORE, waiting: "copies of MongoDB" },
+  written: { way: STORE, waiting: "MongoDB replication" },
   // Pulsar's bookies and brokers.
   receive: { way: STORE, waiting: "wait for a message" },
-  group: { way: STORE, waiting: "bookies wait for more entries" },
-  synced: { way: STORE, waiting: "disks of bookies" },
-  check: { way: STORE, waiting: "brokers wait to look again" },
+  group: { way: STORE, waiting: "bookie group commit" },
+  synced: { way: STORE, waiting: "bookie disk sync" },
+  check: { way: STORE, waiting: "broker poll interval" },
   publish: { way: QUEUES },
-  deliver: { way: QUEUES, step: "code of consumers" },
+  deliver: { way: QUEUES, step: "consumer code" },
   acknowledge: { way: QUEUES, waiting: "wait for a consumer", takesUp: ["publish"], sends: ["deliver"] },
 
-  // Between the threads of a server of remote procedure calls.
+  // Hand-offs between the threads of an RPC server.
   handle: { way: BETWEEN_THREADS, step: FUNCTION },
   write: { way: BETWEEN_THREADS },
 
-  // What code waits for by itself.
+  // Sleeps in application code.
   sleep: { way: "function sleeps", step: FUNCTION, waiting: "function sleeps" },
 
-  // Workers come and go.
+  // Worker life cycle and failures.
   workerHello: { way: WORKERS, ...QUEUED },
   workerWelcome: { way: WORKERS },
   workerGone: { way: WORKERS },
@@ -125,30 +126,30 @@ export const RUNTIME_ROWS: Readonly<
   startWorker: { way: WORKERS },
   launches: { way: WORKERS, waiting: WORKERS },
   probe: { way: WORKERS, waiting: WORKERS },
-  "#launcher": { way: WORKERS, waiting: "start of a worker" },
+  "#launcher": { way: WORKERS, waiting: "worker start-up" },
   closed: { way: FAILED, waiting: FAILED },
-  callTimeout: { way: FAILED, waiting: "time-out of the call" },
+  callTimeout: { way: FAILED, waiting: "call timeout" },
   reconnect: { way: FAILED, waiting: FAILED },
 
-  // Clients, and those between.
+  // Timers of clients, front ends and proxies.
   arrival: { way: "client", waiting: "client" },
   "#client": { way: "client", waiting: "client" },
-  collects: { way: "client", waiting: "garbage of the client" },
-  collected: { way: "client", waiting: "garbage of the client" },
+  collects: { way: "client", waiting: "client garbage collection" },
+  collected: { way: "client", waiting: "client garbage collection" },
   "#worker": { way: FUNCTION, waiting: "workers' connections" },
   "#web": { way: FAILED, waiting: FAILED },
   "#consumer": { way: FAILED, waiting: FAILED },
   "#queue": { way: FAILED, waiting: FAILED },
-  "#gateway": { way: "gateway", waiting: "delay of the service" },
-  "#watchdog": { way: "watchdog", waiting: "delay of the watchdog" },
+  "#gateway": { way: "gateway", waiting: "gateway delay" },
+  "#watchdog": { way: "watchdog", waiting: "watchdog delay" },
   "#server": { way: FAILED, waiting: FAILED },
 
-  // The log, where functions have one.
-  retry: { way: TO_ENGINE, waiting: "pause before the next try" },
-  log: { way: FAILED, waiting: "time-out of the operation" },
+  // Log operations, if the runtime has a log.
+  retry: { way: TO_ENGINE, waiting: "retry backoff" },
+  log: { way: FAILED, waiting: "operation timeout" },
 };
 
-/** A call has one number from who asks for it to who runs it. */
+/** Returns the call ID, which links a call's messages from its caller to the worker that runs it. */
 function keyOf(tagged: Tagged): number | undefined {
   const message = tagged as NightcoreMessage;
   switch (message.kind) {

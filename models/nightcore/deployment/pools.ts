@@ -1,11 +1,11 @@
-/** The pools of workers as they are at a moment. Reading changes nothing: a run with a look at them has the digest of one without. */
+/** Samples the sizes of the worker pools. Sampling is read-only and does not change a run's digest. */
 
 import type { PoolSize } from "../../system/run/result-sections.ts";
 import type { EngineState } from "../engine/state.ts";
 import { pendingCount } from "../gateway/pending-calls.ts";
 import type { NodesSeen } from "./role-selectors.ts";
 
-/** By function. An engine that is down has no workers. */
+/** Returns each function's pool size, summed over all nodes. An engine that is down contributes nothing. */
 export function poolSizes(
   { simulation, nodes }: Pick<NodesSeen, "simulation" | "nodes">,
   functionCount: number,

@@ -1,6 +1,7 @@
 /**
- * Places that calls take on Nightcore: workers of each function, and what the gateway lets run at a time. Those that others wait for come
- * first: who calls a function keeps its own worker meanwhile.
+ * The resource pools that calls occupy on Nightcore: each function's workers, and the gateway's admission
+ * limit. Callees are listed before their callers, because a caller holds its worker while it waits, so a
+ * saturated callee also saturates its callers.
  */
 
 import type { Application, Instruction } from "../../applications/application.ts";
@@ -11,7 +12,7 @@ import { pendingCount } from "../gateway/pending-calls.ts";
 import { poolSizes } from "./pools.ts";
 import type { NodesSeen } from "./role-selectors.ts";
 
-/** What there is at a moment, each time that it is asked. */
+/** Returns a function that samples the current occupancy of the pools. */
 export function placesOf(deployment: NodesSeen, application: Application): () => Places[] {
   const { functions } = application;
   const order = calledFirst(application);
@@ -42,7 +43,7 @@ export function placesOf(deployment: NodesSeen, application: Application): () =>
   };
 }
 
-/** Of the workers of each function. */
+/** Returns the static properties of each function's worker pool. */
 function traitsOf(application: Application, nodes: number): Required<Omit<PlaceTraits, "fn">>[] {
   const background = inBackground(application);
   const codes = application.functions.map((): Instruction[] => []);
@@ -56,7 +57,10 @@ function traitsOf(application: Application, nodes: number): Required<Omit<PlaceT
   }));
 }
 
-/** Numbers of the functions that are called without waiting for them, and of all that these call. A program may call any so. */
+/**
+ * Returns the functions that are called asynchronously, and all functions that those call. If the application
+ * has a program, returns every function, because a program may call any of them asynchronously.
+ */
 function inBackground({ functions, methods, requests, queues }: Application): Set<number> {
   const steps = [...methods, ...requests, ...queues.map(({ consumer }) => consumer)].flatMap(
     ({ code }) => code,
@@ -69,7 +73,7 @@ function inBackground({ functions, methods, requests, queues }: Application): Se
   return new Set([...reached].map((method) => methods[method]!.fn));
 }
 
-/** Numbers of functions, each behind those that it calls. */
+/** Returns the function indices in topological order, callees before callers. */
 function calledFirst({ functions, methods }: Application): number[] {
   const calledBy = functions.map((): number[] => []);
   for (const { fn, code } of methods) {

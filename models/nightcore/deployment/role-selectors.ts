@@ -1,10 +1,10 @@
 /**
- * Parts that processes play in a deployment, as fault plans name them: who is an idle or a running worker is known when a fault
- * strikes (sim/faults/fault.ts, `Selector.part`).
+ * Resolves the role selectors of fault plans, such as `idle worker`, to processes. A selector is resolved
+ * when the fault is injected (`Selector.part` in sim/faults/fault.ts).
  *
- * A worker is what its engine takes for one: it is idle or runs a call from the engine's point of view, and its process is
- * struck. In Go, Node.js and Python that is the process of all the function's workers on the node. Reading changes nothing, so a
- * run with a look at it has the digest of one without.
+ * A worker is idle or running according to its engine's state, and the fault hits the worker's process. In
+ * Go, Node.js and Python, that process hosts all workers of the function on the node. Resolving is read-only
+ * and does not change a run's digest.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -16,9 +16,9 @@ type PartName = "gateway" | "engine" | "launcher" | "idle worker" | "running wor
 
 interface Part {
   readonly part: PartName;
-  /** Of this function only. */
+  /** Restricts the selector to this function. */
   readonly fn?: string;
-  /** Of this node only, from 1. */
+  /** Restricts the selector to this node, numbered from 1. */
   readonly node?: number;
 }
 
@@ -26,8 +26,9 @@ const PART =
   /^(gateway|engine|launcher|idle worker|running worker|processes)(?: of ([^ ]+))?(?: on node ([1-9]\d*))?$/;
 
 /**
- * A part by its name: `gateway`, `engine`, `launcher`, `idle worker`, `running worker`, `processes` (all of the runtime). Launchers and
- * workers may be those `of FUNCTION`, and all but the gateway those `on node N`. Undefined for any other words.
+ * Parses a selector: `gateway`, `engine`, `launcher`, `idle worker`, `running worker` or `processes` (all
+ * processes of the runtime). Launchers and workers accept the suffix `of FUNCTION`, and all but the gateway
+ * accept `on node N`. Returns undefined for any other text.
  */
 export function readPart(words: string): Part | undefined {
   const match = PART.exec(words);
@@ -39,15 +40,15 @@ export function readPart(words: string): Part | undefined {
   return { part, ...(fn === undefined ? {} : { fn }), ...(node === undefined ? {} : { node: Number(node) }) };
 }
 
-/** What is looked at in a deployment. */
+/** The read-only view of a deployment that selectors and reports need. */
 export interface NodesSeen extends Pick<NightcoreDeployment, "gateway" | "nodes"> {
   readonly simulation: Pick<Simulation, "stateOf">;
 }
 
-/** The processes that play a part now, in the order of nodes and functions. */
+/** Returns the processes that match a selector now, ordered by node and function. */
 export function playersOf(words: string, deployment: NodesSeen, functionNames: readonly string[]): Address[] {
   const wanted = readPart(words);
-  if (wanted === undefined) throw new Error(`Nightcore has no part "${words}"`);
+  if (wanted === undefined) throw new Error(`Nightcore has no role "${words}"`);
   const { part, fn: functionName, node } = wanted;
   if (part === "gateway") return [deployment.gateway];
   const nodes = deployment.nodes.filter((_, i) => node === undefined || node === i + 1);

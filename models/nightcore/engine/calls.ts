@@ -1,11 +1,12 @@
 /**
- * Calls at an engine: where they come from and where their results go (docs/models/nightcore.md, "Calls between functions").
+ * How the engine accepts calls and routes their results (docs/models/nightcore.md).
  *
- * A call that a worker makes never leaves the node. It is taken over like one from the gateway, and its result goes back to the
- * worker's channel; the caller keeps its place in its own pool meanwhile. An asynchronous one is acknowledged as soon as it
- * has been taken over, and nobody gets its result.
+ * An external call comes from the gateway. An internal call comes from a function worker and never leaves the
+ * node. The engine dispatches both in the same way, and writes an internal call's result to the caller's
+ * message channel. The caller keeps its worker while it waits. An asynchronous call is acknowledged as soon
+ * as it is accepted, and its result is discarded.
  *
- * When a call ends, its worker's next call is written first, and then the result.
+ * When a call ends, the engine first dispatches the worker's next call and then sends the result.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -41,7 +42,7 @@ export function takeExternalCall(
   out: EngineEffects,
 ): void {
   const { call, method, input, inputBytes, async } = message;
-  // The gateway is there, and will be told of the next failure soon.
+  // The gateway is reachable, so reset the reconnection backoff.
   state.reconnects = 0;
   const fn = state.config.functionOf[method];
   if (fn === undefined) {
@@ -63,7 +64,7 @@ export function takeExternalCall(
   arrive(state, traceArrival(state, arrived, out.now), giveUp, out);
 }
 
-/** The gateway knows which methods there are; a call of another one is answered all the same. */
+/** Fails an external call of an unknown method. The gateway normally rejects such calls itself. */
 function refuseExternal(
   state: EngineState,
   { call, method, input }: MessageOf<"externalCall">,
@@ -80,7 +81,7 @@ function refuseExternal(
   );
 }
 
-/** A worker calls a method. */
+/** Accepts an internal call from a worker. */
 export function takeInvoke(
   state: EngineState,
   from: Address,
@@ -119,7 +120,7 @@ export function takeInvoke(
   writeTo(caller, { kind: "returned", client, call, ok: true, output, sentNanos: out.now }, out);
 }
 
-/** The place of a call that a worker says it runs; NO_SLOT: it does not. */
+/** Returns `recordIndex` if that record holds `call`, and otherwise `NO_RECORD`. */
 function slotOf(state: EngineState, slot: number, call: CallId): number {
   return slot !== NO_SLOT && state.records[slot]!.call === call ? slot : NO_SLOT;
 }
@@ -130,7 +131,7 @@ function noteUnknownMethod(state: EngineState, call: CallId, method: number, out
   out.observe?.({ kind: "methodUnknown", node, call, method } satisfies Observation);
 }
 
-/** A worker has ended its call. */
+/** Handles a worker's report that its call has ended. */
 export function takeDone(
   state: EngineState,
   from: Address,
@@ -161,7 +162,7 @@ export function takeDone(
   freeRecord(state, slot);
 }
 
-/** The worker of a call has died. The call comes to an end, and whoever asked for it is told that it has failed. */
+/** Drops a running call whose worker has died. */
 export function failRunning(
   state: EngineState,
   dispatcher: Dispatcher,
@@ -174,7 +175,7 @@ export function failRunning(
   giveUp(state, slot, "workerLost", out);
 }
 
-/** A call will not run to its end. As designed, whoever waits for it is told. */
+/** Drops a call that will not complete. In the design, the caller is notified of the failure. */
 export const giveUp: Drop = (state, slot, reason, out) => {
   const record = state.records[slot]!;
   const { node, settings } = state.config;
@@ -185,7 +186,7 @@ export const giveUp: Drop = (state, slot, reason, out) => {
     crash(
       state,
       "waitedTooLong",
-      `call ${call} has waited too long, and nothing is there to tell worker ${record.caller}`,
+      `call ${call} exceeded the queueing limit, and the engine cannot notify worker ${record.caller}`,
       out,
     );
     return;
@@ -194,7 +195,7 @@ export const giveUp: Drop = (state, slot, reason, out) => {
   freeRecord(state, slot);
 };
 
-/** Whether who waits for a call that is given up hears of it. */
+/** Whether the caller is notified when its call is dropped for this reason. */
 function isTold({ config }: EngineState, reason: DropReason): boolean {
   const { failureHandling, workerLost, droppedCalls } = config.settings;
   switch (reason) {
@@ -211,7 +212,7 @@ function isTold({ config }: EngineState, reason: DropReason): boolean {
 function answerFailed(state: EngineState, record: CallRecord, out: EngineEffects): void {
   const { call, caller, async } = record;
   const output = emptyOutput(record);
-  // With pipes of their own nobody else would tell the caller.
+  // With `nestedPipes` the callee normally writes the result, so the engine must report the failure itself.
   const told =
     state.config.settings.nestedPipes && caller !== 0 && !async ? state.workers[caller] : undefined;
   if (told !== undefined) {
@@ -221,7 +222,7 @@ function answerFailed(state: EngineState, record: CallRecord, out: EngineEffects
   answer(state, record, false, output, 0, out);
 }
 
-/** The result goes to whoever asked for the call. */
+/** Routes a call's result to the gateway or to the calling worker. */
 function answer(
   state: EngineState,
   record: CallRecord,
@@ -261,7 +262,7 @@ function answerGateway(
   removeFiles(state, record, output.bytes, out);
 }
 
-/** Between workers, whoever reads a payload's file removes it. Only what has nobody left is for the engine. */
+/** Forwards an internal call's result. The workers remove the payload files, unless the caller is gone. */
 function answerCaller(
   state: EngineState,
   record: CallRecord,
@@ -276,7 +277,7 @@ function answerCaller(
     let { callerChecked } = settings;
     if (state.config.mutation === Bug.callerUnchecked) callerChecked = false;
     if (!callerChecked) {
-      crash(state, "callerGone", `call ${call} has ended, and worker ${client}, which made it, is gone`, out);
+      crash(state, "callerGone", `call ${call} ended, but its caller, worker ${client}, is gone`, out);
       return;
     }
     noteReplyDropped(state, record, out);

@@ -1,6 +1,7 @@
 /**
- * How many calls of a function may run at once, and how many workers it should have (docs/models/nightcore.md, "Dispatch and
- * concurrency"): Little's law on measured averages. What is not measured yet limits nothing and asks for nothing.
+ * Managed concurrency (docs/models/nightcore.md). Little's law turns a function's measured arrival rate and
+ * latency into the paper's concurrency hint, which limits concurrent calls and sizes the worker pool. Until
+ * the averages are known, they neither limit calls nor grow the pool.
  */
 
 import { MICROSECOND, type Nanos, SECOND } from "../../../sim/units.ts";
@@ -9,7 +10,9 @@ import type { Micros } from "./estimator.ts";
 
 const MICROS_PER_SECOND = SECOND / MICROSECOND;
 
-/** Calls under way on average, rounded, if so many come a second and each takes so long; 0: not known. */
+/**
+ * Returns the rounded mean number of concurrent calls for this rate and latency, or 0 if either is unknown.
+ */
 export function littlesLaw(
   coefficient: number,
   ratePerSecond: number,
@@ -21,16 +24,16 @@ export function littlesLaw(
 }
 
 /**
- * The limit: `running`, between the bounds of the pool. `known`: both averages have been measured; if not, the upper bound
- * holds. The upper bound wins where the two contradict each other.
+ * Clamps a concurrency estimate to the pool's bounds. Returns `max` if the averages are not `known` yet, or
+ * if `min` exceeds `max`.
  */
 export function limitOf(running: number, known: boolean, min: number, max: number): number {
   return known ? Math.min(max, Math.max(min, running)) : max;
 }
 
 /**
- * Whether enough time has passed since the last demand for a worker, or, as shipped, little enough: the comparison is the
- * wrong way round, and a pool that once paused for the interval never grows again.
+ * Whether the pool may request another worker now. The intended rule allows one request per interval. The
+ * shipped code inverts the comparison, so a pool that has not grown for one interval never grows again.
  */
 export function mayGrowNow(
   throttle: NightcoreConfig["growthThrottle"],

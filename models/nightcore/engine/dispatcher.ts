@@ -1,14 +1,15 @@
 /**
- * The dispatcher of one function at one engine: which call runs when, on which worker, and when the pool grows or shrinks
- * (docs/models/nightcore.md, "Dispatch and concurrency").
+ * The dispatcher of one function on one engine. It decides when each call runs and on which worker, and when
+ * the worker pool grows or shrinks (docs/models/nightcore.md).
  *
- * A call runs if a worker is idle and fewer run than the limit; otherwise it waits. The worker that became idle last is taken
- * first. A call that finds no idle worker asks for one more, if the pool is smaller than what Little's law expects to run and
- * the last demand is long enough ago.
+ * A call runs if a worker is idle and fewer calls are running than the concurrency limit. Otherwise it waits
+ * in the dispatch queue. Idle workers are reused in LIFO order. A call that finds no idle worker requests a
+ * new one, if the pool is smaller than the concurrency hint and the growth interval has passed.
  *
- * What the release does differently is a switch each. As released, the limit holds only for calls that arrive: they overtake
- * those that wait, a worker that becomes free takes the next whatever the limit says, and workers stay idle beside a queue when
- * the limit has risen since. With the limit's lower bound at 0 a queue may stay for ever.
+ * Each deviation of the released code has its own setting. As released, the limit is checked only when a call
+ * arrives. Arriving calls overtake queued ones, a freed worker takes the next call regardless of the limit,
+ * and workers stay idle next to a non-empty queue after the limit has risen. If the limit can be 0, queued
+ * calls may wait forever.
  */
 
 import { dropHead, headOf, pendingCount, pushPending } from "../gateway/pending-calls.ts";
@@ -30,10 +31,10 @@ import {
 import { traceRate } from "./tracer.ts";
 import { requestWorker, stopWorker, writeTo } from "./worker-manager.ts";
 
-/** What a dispatcher has decided not to run: whoever asked for it has to be told, or not. */
+/** Called for a call that the dispatcher will not run. The callback decides whether to notify the caller. */
 export type Drop = (state: EngineState, slot: number, reason: DropReason, out: EngineEffects) => void;
 
-/** How many calls may run now. */
+/** Returns the concurrency limit: how many calls of the function may run now. */
 export function currentLimit(state: EngineState, dispatcher: Dispatcher): number {
   const {
     limitTime,
@@ -57,14 +58,16 @@ export function currentLimit(state: EngineState, dispatcher: Dispatcher): number
   return limitAtLeastOne ? Math.max(1, limit) : limit;
 }
 
-/** Calls that should be running by Little's law; 0: not known. */
+/**
+ * Returns the concurrency hint, the target pool size: arrival rate times processing time, or 0 if unknown.
+ */
 export function expectedConcurrency(state: EngineState, { rate, processingMicros }: Dispatcher): number {
   const { expectedCoefficient, averageSamplesMin, limitRounding } = state.config.settings;
   const delayMicros = readAverage(processingMicros, averageSamplesMin);
   return littlesLaw(expectedCoefficient, rate.perSecond, delayMicros, limitRounding);
 }
 
-/** A call has come; the tracer has counted it. */
+/** Dispatches or queues a new call, which the tracer has already recorded. */
 export function arrive(state: EngineState, slot: number, drop: Drop, out: EngineEffects): void {
   const { settings } = state.config;
   const record = state.records[slot]!;
@@ -89,7 +92,10 @@ export function arrive(state: EngineState, slot: number, drop: Drop, out: Engine
   if (out.observe !== undefined) settleObserved(state, dispatcher, currentLimit(state, dispatcher), out);
 }
 
-/** A worker has connected, or has ended a call: it takes the call that waits longest, or is idle. */
+/**
+ * Handles a worker that has just connected or finished a call. It takes the oldest queued call or becomes
+ * idle.
+ */
 export function becomeFree(
   state: EngineState,
   dispatcher: Dispatcher,
@@ -122,7 +128,7 @@ function assignNextCall(
   }
 }
 
-/** Calls that wait run on idle workers, as far as the limit allows. */
+/** Dispatches queued calls to idle workers, up to the concurrency limit. */
 export function drain(state: EngineState, dispatcher: Dispatcher, drop: Drop, out: EngineEffects): void {
   const { pending, idle } = dispatcher;
   if (pendingCount(pending) === 0 || idle.length === 0) return;
@@ -176,7 +182,10 @@ function enqueue(state: EngineState, { fn, pending }: Dispatcher, slot: number, 
   pushPending(pending, slot);
 }
 
-/** The next call that waits and is still worth running; NO_SLOT: none. */
+/**
+ * Dequeues the next call to run, dropping calls that are orphaned or have waited too long. Returns
+ * `NO_RECORD` if none is left.
+ */
 function takePending(
   state: EngineState,
   { pending, handlerMicros }: Dispatcher,
@@ -195,7 +204,7 @@ function takePending(
     }
     if (queueingLimit > 0 && caller !== 0) {
       const handlerTime = readAverage(handlerMicros, averageSamplesMin);
-      // The release takes a time that it has not measured yet for 0.
+      // The released code treats an average that is still unknown as 0, and so drops the call.
       const known = handlerTime > 0 || !failureHandling;
       if (known && nowMicros - receivedMicros > queueingLimit * handlerTime) {
         drop(state, slot, "queueingLimit", out);
@@ -207,19 +216,19 @@ function takePending(
   return NO_SLOT;
 }
 
-/** No worker was idle: perhaps there should be more. */
+/** Requests another worker if the pool's bounds, the growth interval and the concurrency hint allow it. */
 function grow(state: EngineState, dispatcher: Dispatcher, out: EngineEffects): void {
   const { alwaysGrow, growthThrottle, growthIntervalNanos, limitAtLeastOne } = state.config.settings;
   if (!hasRoom(dispatcher)) return;
   if (!mayGrowNow(growthThrottle, dispatcher.lastGrowthNanos, out.now, growthIntervalNanos)) return;
   const expected = expectedConcurrency(state, dispatcher);
-  // An empty pool measures nothing that would let it grow.
+  // Without a worker no call completes, so the hint would stay 0 and the pool could never grow.
   const target = limitAtLeastOne ? Math.max(1, expected) : expected;
   if (!alwaysGrow && dispatcher.workers + dispatcher.requested.size >= target) return;
   if (requestWorker(state, dispatcher, "growth", expected, out)) dispatcher.lastGrowthNanos = out.now;
 }
 
-/** Stops the worker that has been idle longest, if the pool is more than twice what should be running. */
+/** Stops the longest-idle worker if the pool is more than twice the concurrency hint. */
 function shrink(state: EngineState, dispatcher: Dispatcher, out: EngineEffects): void {
   const { fn, min, workers, idle } = dispatcher;
   if (workers <= min || idle.length === 0 || state.launchers[fn] === undefined) return;

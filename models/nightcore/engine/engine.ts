@@ -1,14 +1,13 @@
 /**
- * The engine of a node: takes calls from the gateway and from workers, hands each to a worker of its function, and results back
- * (docs/models/nightcore.md, "Calls between functions").
+ * The engine of a worker node. It accepts external calls from the gateway and internal calls from function
+ * workers, dispatches each to a worker, and routes the results back (docs/models/nightcore.md).
  *
- * Who runs when is decided in dispatcher.ts, from what tracer.ts has measured. Workers are asked for and known in
- * worker-manager.ts, calls begin and end in engine-calls.ts, and what becomes of them when others die is in
- * engine-failures.ts; here is who gets which message.
+ * This file only routes messages. calls.ts accepts and completes calls, dispatcher.ts schedules them using
+ * the measurements of tracer.ts, worker-manager.ts starts and stops workers, and failures.ts handles crashes.
  *
- * Why it is safe: a call's record is in one place, either its function's queue or the worker that runs it, and leaves it with
- * the one answer that the call gets. A completion counts only from the worker that runs the call. Worker numbers are never
- * used twice, so a result cannot reach another than who asked for it.
+ * Safety: a call's record is held either by its function's dispatch queue or by the worker that runs it, and
+ * is freed when the call's single result is sent. A completion is accepted only from the worker that runs the
+ * call. Worker IDs are never reused, so a result cannot reach the wrong caller.
  */
 
 import type { Machine } from "../../../sim/machine.ts";
@@ -60,7 +59,7 @@ export const engine: Machine<EngineConfig, EngineState, NightcoreMessage, Engine
         takeClosed(state, from, out);
         return;
       default:
-        throw new Error(`an engine does not take ${message.kind}`);
+        throw new Error(`an engine cannot handle a ${message.kind} message`);
     }
   },
 
@@ -76,7 +75,10 @@ export const engine: Machine<EngineConfig, EngineState, NightcoreMessage, Engine
   },
 };
 
-/** The pool has the worker before its channel is open, so its first call may be written before its welcome and is held. */
+/**
+ * Handles a worker's handshake. The worker joins the pool before its channel opens, so its first call may be
+ * buffered until the welcome is sent.
+ */
 function greetWorker(
   state: EngineState,
   from: number,

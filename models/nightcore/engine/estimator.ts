@@ -1,20 +1,20 @@
 /**
- * Averages that an engine keeps of each function: how often it is called and how long its calls take
- * (docs/models/nightcore.md, "Dispatch and concurrency").
+ * The moving averages that an engine keeps for each function: its arrival rate and its latencies
+ * (docs/models/nightcore.md).
  *
- * Every estimator begins with the plain mean of a number of samples, and reads as 0, which means "not known", until all of
- * them are in. From then on it is an exponential average. The rate is a power mean of instant rates, one over the gap
- * between two arrivals, and so reads more than arrivals per second unless arrivals are evenly spaced.
+ * An estimator starts with the arithmetic mean of a fixed number of samples, and reads as 0 (unknown) until
+ * it has them all. It then becomes an exponential moving average. The rate is a power mean of instantaneous
+ * rates (1 / inter-arrival gap), so it overestimates the true rate unless arrivals are evenly spaced.
  *
- * Hot code: every call feeds four of these. Powers come from sim/random/deterministic-math.ts, as the language leaves their last
- * bits open.
+ * Hot code: every call updates four averages. Powers and logarithms come from
+ * sim/random/deterministic-math.ts, because JavaScript does not specify the last bits of `Math`'s results.
  */
 
 import { exp, log, pow } from "../../../sim/random/deterministic-math.ts";
 import { MICROSECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { NightcoreConfig } from "../protocol/config.ts";
 
-/** A time as the runtime measures it: in whole microseconds. */
+/** A time in whole microseconds, the resolution of Nightcore's clock. */
 export type Micros = number;
 
 const MICROS_PER_SECOND = SECOND / MICROSECOND;
@@ -23,7 +23,7 @@ export function microsOf(timeNanos: Nanos): Micros {
   return Math.floor(timeNanos / MICROSECOND);
 }
 
-/** An average of samples, in their unit. */
+/** A moving average, in the unit of its samples. */
 export interface Average {
   samples: number;
   mean: number;
@@ -33,24 +33,27 @@ export function emptyAverage(): Average {
   return { samples: 0, mean: 0 };
 }
 
-/** Takes in a sample. `weight`: of a sample once the first `samplesMin` are in. */
+/** Adds a sample. `weight` is the smoothing factor, which applies after the first `samplesMin` samples. */
 export function addSample(average: Average, sample: number, weight: number, samplesMin: number): void {
   const known = average.samples >= samplesMin;
   if (!known) average.samples++;
   average.mean += (sample - average.mean) * (known ? weight : 1 / average.samples);
 }
 
-/** The average, or 0 while it is not known. */
+/** Returns the average, or 0 if it has too few samples. */
 export function readAverage(average: Average, samplesMin: number): number {
   return average.samples < samplesMin ? 0 : average.mean;
 }
 
 export interface RateEstimator {
-  /** Of instant rates, per second, to the power of the exponent; of their logarithms if that is 0. */
+  /**
+   * The average of the instantaneous rates (per second) raised to `rateExponent`, or of their logarithms if
+   * the exponent is 0.
+   */
   readonly powers: Average;
-  /** When the last arrival was, on a clock that advances by a microsecond at least from one to the next; -1: none yet. */
+  /** The time of the last arrival, or -1 before the first. It advances by at least 1 us with each arrival. */
   lastMicros: Micros;
-  /** Arrivals per second as last worked out: a reading costs nothing. */
+  /** The cached estimate, in arrivals per second. */
   perSecond: number;
 }
 
@@ -75,7 +78,7 @@ export function addArrival(
     rate.lastMicros = nowMicros;
     return;
   }
-  // Arrivals of one microsecond are taken to be a microsecond apart: a gap of 0 would be an infinite rate.
+  // Arrivals within one microsecond are spaced out, because a gap of 0 would give an infinite rate.
   const at = Math.max(nowMicros, lastMicros + gapMicrosMin);
   const gapMicros = at - lastMicros;
   rate.lastMicros = at;

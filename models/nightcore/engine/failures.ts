@@ -1,9 +1,10 @@
 /**
- * What an engine makes of the end of others (docs/models/nightcore.md, "Failures").
+ * How the engine handles the failure of a worker, a launcher or the gateway (docs/models/nightcore.md).
  *
- * As designed, a call whose worker has died fails, the pool is filled up again, what was asked for by somebody who is gone is
- * not begun, and the gateway is looked for until it is back. As released, an engine only forgets who is gone: a call that ran
- * is never answered and keeps its place under the limit, and without its gateway an engine stays alone.
+ * In the design, a call whose worker dies fails, the pool is refilled, queued calls whose caller is gone are
+ * dropped, and the engine reconnects to the gateway. The released engine only forgets the dead peer. The
+ * running call gets no result and counts against the concurrency limit forever, and the engine never
+ * reconnects.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -30,7 +31,7 @@ import { refill } from "./worker-manager.ts";
 const RECONNECT_NANOS_MIN: Nanos = 100 * MILLISECOND;
 const RECONNECT_NANOS_MAX: Nanos = 3_200 * MILLISECOND;
 
-/** Opens all connections to the gateway; it learns the node by the first thing that comes over each. */
+/** Opens all connections to the gateway, and sends a handshake on each to identify the node. */
 export function greetGateway(state: EngineState, out: EngineEffects): void {
   const { node, gateway, settings } = state.config;
   const connections = settings.engineThreads * settings.connectionsPerThread;
@@ -40,7 +41,9 @@ export function greetGateway(state: EngineState, out: EngineEffects): void {
     out.send(gateway, { kind: "engineHello", node, connection }, connection);
 }
 
-/** A connection has broken: of the gateway, of a launcher, or of a function process with all its workers. */
+/**
+ * Handles a broken connection to the gateway, to a launcher, or to a function process and all its workers.
+ */
 export function takeClosed(state: EngineState, from: Address, out: EngineEffects): void {
   if (from === state.config.gateway) {
     loseGateway(state, out);
@@ -55,8 +58,9 @@ export function takeClosed(state: EngineState, from: Address, out: EngineEffects
 }
 
 /**
- * A worker of an earlier life of its process. The process had ended by the time that its hello was read, so that nobody has
- * brought word of that. As released, a worker whose channel cannot be opened stays in its pool, and what it is given is lost.
+ * Removes a worker that belonged to an earlier incarnation of its process. The process crashed before the
+ * engine read the worker's handshake, so the engine saw no broken connection. As released, a worker whose
+ * channel cannot be opened stays in the pool, and the calls dispatched to it are lost.
  */
 export function takeGone(state: EngineState, from: Address, client: ClientId, out: EngineEffects): void {
   const worker = state.workers[client];
@@ -68,9 +72,9 @@ function loseGateway(state: EngineState, out: EngineEffects): void {
   state.gatewayConnected = false;
   out.count("engine.gatewayLost");
   const { gatewayLost } = state.config.settings;
-  if (gatewayLost === "stop") crash(state, "gatewayLost", "the gateway is gone", out);
+  if (gatewayLost === "stop") crash(state, "gatewayLost", "the connection to the gateway was lost", out);
   if (gatewayLost !== "reconnect") return;
-  // A gateway that boots again counts its calls from the start: nothing that it did not ask for may reach it.
+  // A restarted gateway may reuse call IDs, so it must not receive replies to the calls of its predecessor.
   for (const record of state.records) {
     if (record.call !== 0 && record.caller === 0) record.callerGone = true;
   }
@@ -106,10 +110,10 @@ function loseWorker(state: EngineState, client: ClientId, worker: Worker, out: E
     const at = dispatcher.idle.indexOf(client);
     if (at >= 0) dispatcher.idle.splice(at, 1);
   } else if (settings.workerLost === "stop") {
-    crash(state, "workerLost", `worker ${client} has gone while it ran a call`, out);
+    crash(state, "workerLost", `worker ${client} died while running a call`, out);
     return;
   } else if (settings.workerLost === "forget") {
-    // Nobody will hear of the call again, but it counts as running for ever.
+    // The call never gets a result, and counts as running forever.
     freeRecord(state, slot);
   } else if (!settings.failureHandling) {
     failRunning(state, dispatcher, slot, out);
@@ -119,7 +123,7 @@ function loseWorker(state: EngineState, client: ClientId, worker: Worker, out: E
   if (out.observe !== undefined) settleObserved(state, dispatcher, currentLimit(state, dispatcher), out);
 }
 
-/** The call of a worker that has died fails, those that it made are for nobody, and another worker takes its place. */
+/** Recovers from a worker's death: fails its call, orphans the calls that it made, and refills the pool. */
 function makeUpFor(
   state: EngineState,
   dispatcher: Dispatcher,
@@ -142,8 +146,9 @@ function failLostCall(state: EngineState, dispatcher: Dispatcher, slot: number, 
 }
 
 /**
- * What a dead worker has made and cannot remove any more; those of asynchronous calls belong to the engine. The output of the call that
- * it ran may be written, with no word of it: nobody else knows of the file. With pipes of their own callers may have that word.
+ * Removes the payload files that a dead worker left behind, except those of asynchronous calls, which the
+ * engine owns. The worker may also have written its call's output file without reporting it, so that file is
+ * removed too. With `nestedPipes` the caller may already know of the output file, so it is left alone.
  */
 function sweepFiles(
   { config, records }: EngineState,

@@ -1,4 +1,4 @@
-/** What an engine writes about calls, and over which connection (docs/models/nightcore.md, "Messages"). */
+/** Builds the engine's outgoing messages and chooses their connections (docs/models/nightcore.md). */
 
 import type { Nanos } from "../../../sim/units.ts";
 import type { CallOutput, ClientId, EngineToWorker } from "../protocol/messages.ts";
@@ -20,14 +20,14 @@ export function dispatchMessage(
   return session === undefined ? { ...message, replyTo } : { ...message, replyTo, session };
 }
 
-/** The output of a call that has none: it was given up, or goes on without its caller. */
+/** Returns the output for a call that was dropped or that continues without its caller. */
 export function emptyOutput({ call, input }: CallRecord): CallOutput {
   return { bytes: 0, of: call, request: input.request };
 }
 
 /**
- * The next of the connections to the gateway that the thread of this step owns: connection i belongs to thread i modulo their
- * number, and a thread uses its own in turn. Undefined: the gateway is not connected.
+ * Returns the current I/O thread's next connection to the gateway in round-robin order, or undefined if the
+ * gateway is disconnected. Connection i belongs to thread i modulo the number of threads.
  */
 export function replyConnection(state: EngineState, out: EngineEffects): number | undefined {
   if (!state.gatewayConnected) return undefined;

@@ -1,10 +1,10 @@
 /**
- * What an engine knows (docs/models/nightcore.md, "Dispatch and concurrency"): a dispatcher for each function, the workers by
- * their numbers, and a record for each call that it has been given and has not answered.
+ * The engine's state (docs/models/nightcore.md): a dispatcher for each function, the connected workers, and
+ * the tracing log, which has a record for each call in flight.
  *
- * Records lie in places that are used again, so that what a step touches is an array element and what a long run keeps is what
- * is under way. A record is found through the worker that runs it or the queue it waits in; nothing else may hold its place
- * without the call's number beside it.
+ * Records are pooled in an array, so a lookup is an array access and memory is bounded by the calls in
+ * flight. A record's index is held by the worker that runs the call or by the dispatch queue. Anything else
+ * that stores an index must also store the call ID, to detect that the record has been reused.
  */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
@@ -18,15 +18,15 @@ import { type CrashCause, crashCounter, type Observation } from "../protocol/obs
 import { type Average, emptyAverage, emptyRate, type Micros, type RateEstimator } from "./estimator.ts";
 
 export interface EngineConfig {
-  /** Number of the node, by which the gateway knows it. */
+  /** The number by which the gateway identifies the node. */
   readonly node: number;
   readonly gateway: Address;
   readonly settings: NightcoreConfig;
-  /** The application's; an engine has a dispatcher for each of them. */
+  /** The application's functions. The engine has a dispatcher for each. */
   readonly functions: readonly FunctionSpec[];
-  /** The function of each method of the application. */
+  /** Maps each method index to its function index. */
   readonly functionOf: readonly number[];
-  /** Number of a bug that is built in; 0: none. */
+  /** The number of the injected bug, or 0 for none. */
   readonly mutation: number;
 }
 
@@ -36,108 +36,120 @@ export type EngineTimer = typeof RECONNECT | typeof LAUNCHES;
 
 export type EngineEffects = Effects<NightcoreMessage, EngineTimer>;
 
-/** Kinds of work that an engine reports besides its messages; the amount of the files' is their bytes. */
+/**
+ * The kinds of work that the engine charges in addition to messages. For creating and reading a file, the
+ * amount is its size in bytes.
+ */
 export const ENGINE_WORK = {
-  /** The two pipes of a worker. */
+  /** Creates the two pipes of a worker's message channel. */
   createChannel: "createChannel",
-  /** The input of a call from outside, into a file. */
+  /** Writes an external call's input to a file. */
   createFile: "createFile",
-  /** The output of a call from outside, out of its file. */
+  /** Reads an external call's output from its file. */
   readFile: "readFile",
   removeFile: "removeFile",
 } as const;
 
-/** In the place of a record's place: none. */
+/** Stands for a record index when there is no record. */
 export const NO_SLOT = -1;
 
-/** A call from its arrival to its end. */
+/** A call's entry in the tracing log, from its arrival until it ends. */
 export interface CallRecord {
-  /** 0: the place is free. */
+  /** 0 if the record is free. */
   call: CallId;
   fn: number;
   method: number;
   input: CallInput;
   inputBytes: Bytes;
   async: boolean;
-  /** The worker that made the call; 0: it came from the gateway. */
+  /** The worker that made the call, or 0 for an external call. */
   caller: ClientId;
-  /** Nobody waits for the result any more. */
+  /** Whether the caller has died or disconnected. */
   callerGone: boolean;
-  /** The call that made it, 0 if none, and the place where its record was. */
+  /** The calling call (0 if none) and the index of its record, which may since have been reused. */
   parent: CallId;
   parentSlot: number;
-  /** The worker that runs it; 0: it waits. */
+  /** The worker that runs the call, or 0 while it is queued. */
   client: ClientId;
   receivedMicros: Micros;
   dispatchedMicros: Micros;
-  /** Queueing of the calls it made that have finished, and of those that they made. */
+  /** The total queueing time of the call's finished descendants. */
   childQueueingMicros: Micros;
-  /** As the log knows it; undefined: there is no log. */
+  /** The call's identity in the shared log; undefined if there is no log. */
   session: LogSession | undefined;
 }
 
 export interface Worker {
   readonly fn: number;
-  /** The function process that it lives in. */
+  /** The function process that hosts the worker. */
   readonly process: Address;
-  /** Its call's place; NO_SLOT: it is idle. */
+  /** The record of the call that the worker runs, or `NO_RECORD` if it is idle. */
   slot: number;
-  /** What is written before the channel is open is held. */
+  /** Whether the message channel is open. Until it is, messages are buffered in `held`. */
   open: boolean;
   readonly held: EngineToWorker[];
-  /** Calls that it was given so far, as far as anybody counts. */
+  /** The number of calls dispatched to the worker. Only injected bugs read it. */
   calls: number;
 }
 
-/** One function at one engine. */
+/** The dispatch state of one function on one engine. */
 export interface Dispatcher {
   readonly fn: number;
-  /** Bounds of the pool; `max` may be Infinity. */
+  /** The bounds of the worker pool. `max` may be Infinity. */
   readonly min: number;
   readonly max: number;
-  /** Workers at the start: another default than that of `min`. */
+  /** The initial pool size. It has a different default from `min`. */
   readonly initial: number;
-  /** Connected workers. */
+  /** The number of connected workers. */
   workers: number;
-  /** Calls that were dispatched and not finished. The release does not count them down when a worker dies. */
+  /**
+   * The number of calls dispatched and not finished. The released code does not decrement it when a worker
+   * dies.
+   */
   running: number;
-  /** Connected workers that run nothing; the last that became idle is taken first. */
+  /** The idle workers, as a LIFO stack. */
   readonly idle: ClientId[];
-  /** Workers that were asked for and have not connected, and when. */
+  /** The workers that were requested but have not connected, with the time of each request. */
   readonly requested: Map<ClientId, Nanos>;
   readonly pending: PendingCalls;
-  /** When calls last needed a further worker and it was asked for; -1: never. */
+  /** When the pool last requested a worker because of load, or -1 if it never has. */
   lastGrowthNanos: Nanos;
   readonly rate: RateEstimator;
-  /** From dispatch to completion, as the engine sees it, with all that nested calls waited. */
+  /** The time from dispatch to completion as the engine sees it, including the queueing of internal calls. */
   readonly runningMicros: Average;
-  /** In the handler, as the worker sees it. */
+  /** The time in the handler, as the worker reports it. */
   readonly handlerMicros: Average;
-  /** From arrival to completion without any queueing. */
+  /** The time from arrival to completion, excluding all queueing. */
   readonly processingMicros: Average;
 }
 
 export interface EngineState {
   readonly config: EngineConfig;
   readonly dispatchers: Dispatcher[];
-  /** By client number, which are given out in order and never again. Undefined: not connected yet, or not any more. */
+  /**
+   * Indexed by worker ID. IDs are issued in order and never reused. An entry is undefined unless the worker
+   * is connected.
+   */
   readonly workers: (Worker | undefined)[];
-  /** By function. */
+  /** Indexed by function. */
   readonly launchers: (Address | undefined)[];
   readonly records: CallRecord[];
   readonly freeSlots: number[];
   gatewayConnected: boolean;
-  /** Attempts to reach the gateway since it last sent something. */
+  /** The reconnection attempts since the gateway last sent a call. */
   reconnects: number;
-  /** By I/O thread: which of its connections to the gateway takes the next reply. */
+  /** Each I/O thread's round-robin position among its gateway connections. */
   readonly replyTurns: number[];
   /** The last input sent to a worker. Used only by the injected bug `messageNotCleared`. */
   lastInput: CallInput | undefined;
-  /** The timer for launches that have failed is set. */
+  /** Whether the launch timeout timer is set. */
   launchesArmed: boolean;
-  /** Set by who has a log beside the engine: the session of the call that comes now; the record takes it. */
+  /**
+   * The log session of the arriving call. The combined engine sets it (models/nightcore-boki/engine.ts), and
+   * the tracer moves it to the call's record.
+   */
   arriving: LogSession | undefined;
-  /** Sessions of calls that have come to an end, for the log to close. */
+  /** The sessions of calls that have ended, which the combined engine still has to close. */
   readonly ended: LogSession[];
 }
 
@@ -178,12 +190,12 @@ function dispatcherFor({ minWorkers, maxWorkers }: FunctionSpec, fn: number): Di
   };
 }
 
-/** Whether another worker may be asked for, as far as the pool's bounds go. */
+/** Whether the pool is below its maximum size, counting requested workers. */
 export function hasRoom({ workers, requested, max }: Dispatcher): boolean {
   return workers + requested.size < max;
 }
 
-/** Tells observers how a transition has left a dispatcher. */
+/** Reports a dispatcher's state to observers after a transition. */
 export function settleObserved(
   state: EngineState,
   dispatcher: Dispatcher,
@@ -204,8 +216,8 @@ export function settleObserved(
 }
 
 /**
- * The engine process ends, as the release does where it comes upon what it did not reckon with; its container starts it again,
- * and it knows of nothing. `why`: the cause in this case, with its call and worker.
+ * Aborts the engine, as the released code does in situations that it does not handle. Its container restarts
+ * it with empty state. `why` describes this occurrence, naming the call and the worker.
  */
 export function crash(state: EngineState, cause: CrashCause, why: string, out: EngineEffects): void {
   out.count(crashCounter(cause));

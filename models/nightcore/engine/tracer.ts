@@ -1,9 +1,11 @@
 /**
- * The records of calls, and what they teach about their functions (docs/models/nightcore.md, "Dispatch and concurrency").
+ * The tracer maintains the tracing log and derives each function's averages from it
+ * (docs/models/nightcore.md).
  *
- * An arrival feeds the rate. A successful completion feeds three averages: the running delay, which contains whatever nested
- * calls waited; the time in the handler, as the worker has measured it; and the processing time, which is the whole time less
- * what the call and all that it called have spent in queues. Failed calls feed none of these.
+ * An arrival updates the rate. A successful completion updates three averages: the running delay, which
+ * includes the queueing of internal calls; the handler time, as the worker measured it; and the processing
+ * time, which excludes the queueing of the call and all its descendants. Failed calls update none of the
+ * three.
  */
 
 import type { Nanos } from "../../../sim/units.ts";
@@ -14,13 +16,13 @@ import { type CallRecord, type Dispatcher, type EngineState, NO_SLOT } from "./s
 
 const NO_INPUT: CallInput = { request: 0, variables: [] };
 
-/** The call as it comes, without what the tracer adds. */
+/** The fields of a record that the caller supplies. */
 export type NewCall = Pick<
   CallRecord,
   "call" | "fn" | "method" | "input" | "inputBytes" | "async" | "caller" | "parent" | "parentSlot"
 >;
 
-/** A place for the record of a call that arrives now; its arrival counts for the rate. */
+/** Adds an arriving call to the tracing log and updates the arrival rate. Returns the record's index. */
 export function traceArrival(state: EngineState, arrived: NewCall, now: Nanos): number {
   const receivedMicros = microsOf(now);
   countArrival(state, arrived, now);
@@ -50,7 +52,7 @@ function countArrival(state: EngineState, { fn }: NewCall, now: Nanos): void {
   traceRate(state, state.dispatchers[fn]!, now);
 }
 
-/** A call of the function has come. */
+/** Updates a function's arrival rate with an arrival at `now`. */
 export function traceRate({ config }: EngineState, { rate }: Dispatcher, now: Nanos): void {
   const { settings, mutation } = config;
   let gapMicrosMin = 1;
@@ -78,7 +80,7 @@ function emptyRecord(): CallRecord {
   };
 }
 
-/** Nobody will ask for the record again. */
+/** Returns a record to the free list. */
 export function freeRecord(state: EngineState, slot: number): void {
   const record = state.records[slot]!;
   if (record.session !== undefined) state.ended.push(record.session);
@@ -88,12 +90,12 @@ export function freeRecord(state: EngineState, slot: number): void {
   state.freeSlots.push(slot);
 }
 
-/** Its own time in the queue, and that of the finished calls below it. */
+/** Returns the queueing time of a call and its finished descendants, in microseconds. */
 export function queueingOf(record: CallRecord): number {
   return record.dispatchedMicros - record.receivedMicros + record.childQueueingMicros;
 }
 
-/** A call that ran has ended. `handlerNanos`: as its worker reports. */
+/** Records the end of a dispatched call. `handlerNanos` is the handler time that its worker reported. */
 export function traceEnd(
   state: EngineState,
   record: CallRecord,
@@ -105,7 +107,7 @@ export function traceEnd(
   const queueingMicros = queueingOf(record);
   if (record.parent !== 0) {
     const parent = state.records[record.parentSlot]!;
-    // The slot may hold another call by now, if the caller did not wait for this one.
+    // The record may hold another call by now, if the caller did not wait for this one.
     if (parent.call === record.parent) {
       parent.childQueueingMicros += queueingMicros;
       if (state.config.mutation === Bug.queueingTwice) parent.childQueueingMicros += queueingMicros;
@@ -126,7 +128,7 @@ function feed(
   const runningMicros = finishedMicros - record.dispatchedMicros;
   addSample(dispatcher.runningMicros, runningMicros, averageWeight, averageSamplesMin);
   addSample(dispatcher.handlerMicros, microsOf(handlerNanos), averageWeight, averageSamplesMin);
-  // Calls made at the same time may have waited longer together than their caller has lived.
+  // The queueing times of concurrent children can add up to more than the parent's whole duration.
   const processingMicros = finishedMicros - record.receivedMicros - queueingMicros;
   if (processingMicros > 0)
     addSample(dispatcher.processingMicros, processingMicros, averageWeight, averageSamplesMin);

@@ -1,9 +1,10 @@
 /**
- * Launchers, workers and their numbers (docs/models/nightcore.md, "Workers"): asking for a worker, taking it in, writing to it
- * and stopping it. What calls make of workers is the dispatcher's business.
+ * The worker manager tracks launchers and function workers (docs/models/nightcore.md). It requests workers,
+ * registers them, writes to their message channels and stops them. The dispatcher decides which calls they
+ * run.
  *
- * A worker's number is never used again in the life of an engine, so that nothing that comes late can be taken for another
- * worker's; 14 bits of them have to do.
+ * An engine incarnation never reuses a worker ID, so a late message cannot be attributed to the wrong worker.
+ * IDs have 14 bits and can run out.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -25,12 +26,15 @@ import {
   type Worker,
 } from "./state.ts";
 
-/** A worker that has not connected by then is not waited for. Of the published launches the slowest took 133 ms. */
+/**
+ * The engine stops waiting for a requested worker after this long. The slowest launch in the authors' logs
+ * took 133 ms.
+ */
 export const LAUNCH_TIMEOUT_NANOS: Nanos = 5 * SECOND;
 
 type Why = Extract<Observation, { kind: "workerRequested" }>["why"];
 
-/** Asks the function's launcher for one more worker. False: there is no launcher, or no number left. */
+/** Requests a worker from the function's launcher. Returns false if there is no launcher or no ID is left. */
 export function requestWorker(
   state: EngineState,
   dispatcher: Dispatcher,
@@ -44,7 +48,7 @@ export function requestWorker(
   if (launcher === undefined) return false;
   if (state.workers.length > CLIENT_MAX) {
     out.count("engine.noClientLeft");
-    if (!settings.failureHandling) crash(state, "noClientLeft", "no client number is left", out);
+    if (!settings.failureHandling) crash(state, "noClientLeft", "all worker IDs are used up", out);
     return false;
   }
   const client = nextClient(state);
@@ -60,7 +64,7 @@ export function requestWorker(
     max,
     expected,
   } satisfies Observation);
-  // The release leaves a pool's first workers out of its count.
+  // The released code does not count a pool's initial workers as requested.
   if (why !== "initial" || settings.failureHandling) requested.set(client, out.now);
   out.work(ENGINE_WORK.createChannel, 1);
   out.send(launcher, { kind: "createWorker", client }, fn);
@@ -71,13 +75,16 @@ export function requestWorker(
   return true;
 }
 
-/** Numbers are given out in order, and never again. */
+/** Allocates the next worker ID. */
 function nextClient(state: EngineState): ClientId {
   if (state.config.mutation === Bug.numberReused && freedClient(state) > 0) return freedClient(state);
   return state.workers.push(undefined) - 1;
 }
 
-/** A launcher has come: the function's first workers are asked for. There is one of a function at a time. */
+/**
+ * Registers a launcher and requests the function's initial workers. A second launcher for a function is
+ * rejected.
+ */
 export function takeLauncher(state: EngineState, from: Address, fn: number, out: EngineEffects): void {
   const dispatcher = state.dispatchers[fn];
   const accepted = dispatcher !== undefined && state.launchers[fn] === undefined;
@@ -101,7 +108,7 @@ export function takeLauncher(state: EngineState, from: Address, fn: number, out:
   }
 }
 
-/** Asks for workers until the pool has what it should at least have. */
+/** Requests workers until the pool reaches its minimum size. */
 export function refill(state: EngineState, dispatcher: Dispatcher, out: EngineEffects): void {
   refillTo(state, dispatcher, leastWorkers(state, dispatcher), "refill", out);
 }
@@ -118,14 +125,14 @@ function refillTo(
   }
 }
 
-/** The pool's minimum; and somebody has to be there for calls that wait. */
+/** Returns the pool's minimum size. With `limitAtLeastOne`, it is at least 1 while calls are queued. */
 function leastWorkers(state: EngineState, { min, pending }: Dispatcher): number {
   return state.config.settings.limitAtLeastOne && pendingCount(pending) > 0 ? Math.max(min, 1) : min;
 }
 
 /**
- * A worker says that it is there. It is part of the pool from now on; its channel is opened by `openChannel`. Undefined: nobody
- * has asked for it, or not any more and there is no room.
+ * Adds a worker to the pool after its handshake; `openChannel` then opens its channel. Returns undefined if
+ * the worker was never requested, or if its launch timed out and the pool is now full.
  */
 export function takeWorker(
   state: EngineState,
@@ -155,7 +162,7 @@ export function takeWorker(
   return worker;
 }
 
-/** The channel is open: the worker is greeted, and gets what was written before. */
+/** Opens a worker's message channel: sends the welcome, then the buffered messages. */
 export function openChannel(worker: Worker, client: ClientId, out: EngineEffects): void {
   const connection = client % CHANNELS_PER_PROCESS;
   worker.open = true;
@@ -169,7 +176,9 @@ export function writeTo(worker: Worker, message: EngineToWorker, out: EngineEffe
   else worker.held.push(message);
 }
 
-/** An idle worker is not needed. It is gone for the engine at once; nothing can be under way from it. */
+/**
+ * Stops an idle worker. The engine forgets it immediately, because an idle worker has no messages in flight.
+ */
 export function stopWorker(
   state: EngineState,
   dispatcher: Dispatcher,
@@ -191,13 +200,13 @@ export function stopWorker(
   tellToStop(state, fn, client, out);
 }
 
-/** Without a launcher there is nobody to tell; its workers end with it. */
+/** Asks the launcher to stop a worker. If the launcher is gone, its workers have exited with it. */
 function tellToStop(state: EngineState, fn: number, client: ClientId, out: EngineEffects): void {
   const launcher = state.launchers[fn];
   if (launcher !== undefined) out.send(launcher, { kind: "stopWorker", client }, fn);
 }
 
-/** Launches that have taken too long are given up, and others take their place where the pool is below its least. */
+/** Abandons launches that have timed out, and refills pools that are below their minimum. */
 export function expireLaunches(state: EngineState, out: EngineEffects): void {
   state.launchesArmed = false;
   for (const dispatcher of state.dispatchers) {
@@ -218,7 +227,7 @@ export function expireLaunches(state: EngineState, out: EngineEffects): void {
 
 // ---- Injected bugs ----------------------------------------------------------------------------------------
 
-/** Returns the lowest number whose worker is gone, or -1. */
+/** Returns the lowest ID whose worker is gone, or -1. */
 function freedClient({ workers, dispatchers }: EngineState): ClientId {
   return workers.findIndex(
     (worker, client) =>

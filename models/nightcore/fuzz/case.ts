@@ -1,4 +1,4 @@
-/** What cases of the function runtime add to those of all systems: functions that call each other, and loads of requests for them. */
+/** Nightcore's fuzz case format. It adds a graph of functions and request loads to the common case fields. */
 
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { Amount, Application, Instruction, Language } from "../../applications/application.ts";
@@ -7,16 +7,16 @@ import { NETWORK_DEFAULTS, type NetworkConfig } from "../../applications/network
 import { type Case, LATENCY } from "../../system/fuzz/case.ts";
 import { NIGHTCORE_DEFAULTS, type NightcoreConfig } from "../protocol/config.ts";
 
-/** A call of the function of this name. */
+/** A call of the function named `fn`. */
 export interface CaseCall {
   readonly fn: string;
   readonly inputBytes: number;
 }
 
 export type CaseStep =
-  /** Computation; takes time only where steps have costs. */
+  /** CPU work. It takes time only if the case enables costs. */
   | { readonly op: "work"; readonly micros: number }
-  /** A request to a store on another machine: waits for the network without a processor. */
+  /** A request to a store on another host, which waits for the network without using the CPU. */
   | { readonly op: "store" }
   | ({ readonly op: "call" | "callAsync" } & CaseCall)
   | { readonly op: "parallel"; readonly calls: readonly CaseCall[] };
@@ -27,16 +27,16 @@ export interface CaseFunction {
   readonly minWorkers: number | undefined;
   readonly maxWorkers: number | undefined;
   readonly outputBytes: number;
-  /** Calls go to functions further down the list only, so that none waits for itself. */
+  /** A function may call only functions later in the list, which rules out recursion. */
   readonly steps: readonly CaseStep[];
 }
 
-/** A client that makes some requests of one kind, evenly spaced. */
+/** A client that sends `count` evenly spaced requests to one function. */
 export interface CaseLoad extends CaseCall {
-  /** From the moment the deployment is up. */
+  /** Counted from the end of start-up. */
   readonly atNanos: Nanos;
   readonly count: number;
-  /** 0: all at the same time. */
+  /** With 0, all requests are sent at the same time. */
   readonly gapNanos: Nanos;
   readonly connections: number;
 }
@@ -47,17 +47,17 @@ export interface RuntimeCase extends Case {
   readonly settings: Partial<NightcoreConfig>;
   readonly network: Partial<NetworkConfig>;
   readonly requests: readonly CaseLoad[];
-  /** The application, which is a part of what is tried here. */
+  /** The application, which the fuzzer generates too. */
   readonly functions: readonly CaseFunction[];
 }
 
-/** Few samples and short timers: what a deployment learns in minutes is learnt within milliseconds. */
+/** Uses few samples and short timers, so that the averages adapt within milliseconds instead of minutes. */
 export const CASE_SETTINGS: NightcoreConfig = {
   ...NIGHTCORE_DEFAULTS,
   averageSamplesMin: 8,
   averageWeight: 0.05,
   growthIntervalNanos: 5 * MILLISECOND,
-  // A time-out would hide that a call was forgotten.
+  // A timeout would mask a lost call.
   callTimeoutNanos: 0,
   restartNanos: 20 * MILLISECOND,
 };
@@ -72,7 +72,7 @@ export const CASE_NETWORK: NetworkConfig = {
   keepAliveNanos: 50 * MILLISECOND,
 };
 
-/** Functions that steps call, in their order. */
+/** Returns the names of the functions that the steps call, in order. */
 export function callsIn(steps: readonly CaseStep[]): string[] {
   return steps.flatMap((step): string[] => {
     if (step.op === "parallel") return step.calls.map(({ fn }) => fn);
@@ -85,7 +85,7 @@ const STORE_REPLY_BYTES = 300;
 
 const bytes = (factor: number): Amount => ({ factor, variables: [] });
 
-/** The application that a case deploys: a method for each function, a kind of request for each load. */
+/** Compiles a case to an application, with one method per function and one kind of request per load. */
 export function applicationOf({
   functions,
   requests,
@@ -161,7 +161,7 @@ function codeOf(steps: readonly CaseStep[], numberOf: (fn: string) => number): I
 
 export const clientNames = ({ requests }: RuntimeCase): string[] => requests.map((_, i) => `client-load${i}`);
 
-/** The clients of a case, `client-load0` and so on. */
+/** Returns one client for each load, named `client-load0`, `client-load1` and so on. */
 export function clientsOf({ requests }: RuntimeCase): ClientsConfig[] {
   return requests.map(({ atNanos, count, gapNanos, connections }, i) => {
     const moments = Array.from({ length: count }, (_, n) => atNanos + n * gapNanos);

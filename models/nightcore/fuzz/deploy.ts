@@ -1,4 +1,4 @@
-/** Builds the deployment of a case of the runtime, with all that watches it. */
+/** Builds the deployment for a fuzz case, with its invariant checkers and coverage marks. */
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
@@ -14,11 +14,14 @@ import type { Observation } from "../protocol/observations.ts";
 import { applicationOf, CASE_NETWORK, CASE_SETTINGS, clientsOf, type RuntimeCase } from "./case.ts";
 import { createRuntimeMarks } from "./marks.ts";
 
-/** A slip may keep a deployment busy with itself for ever. */
+/** Stops a run in which a bug causes a livelock. */
 const EVENTS_MAX = 500_000;
-/** Launches are given up after five seconds, gateways looked for every three: longer than both, and than both in a row. */
+/** Longer than the launch timeout (5 s) plus the longest gateway reconnection backoff (about 3 s). */
 const SETTLE_NANOS: Nanos = 15 * SECOND;
-/** So many times as long may what is asked for take: functions of one worker that wait for many others are slow. */
+/**
+ * Requests may take this many times `SETTLE_NANOS`, because a single worker that waits for many callees is
+ * slow.
+ */
 const SLOW_MAX = 8;
 
 export function deploy(subject: RuntimeCase, { wholeNanos, history, fail, periods }: RunOfCase): Deployed {
@@ -27,7 +30,8 @@ export function deploy(subject: RuntimeCase, { wholeNanos, history, fail, period
   const settings = { ...CASE_SETTINGS, ...subject.settings };
   const functions = subject.functions.map(({ name }) => name);
   const invariants = createRuntimeInvariants({
-    // A bug that is a switch as well is held against what holds without it.
+    // The checkers get the settings without `SWITCHED`, so that they detect bugs that are injected as
+    // settings.
     settings,
     functions,
     calmFromNanos: wholeNanos,
@@ -51,7 +55,7 @@ export function deploy(subject: RuntimeCase, { wholeNanos, history, fail, period
     observer: (at, observed, nowNanos) => {
       const observation = observed as Observation;
       if (observation.kind === "engineCrashed") {
-        fail("abort", nowNanos, `engine ${observation.node} stops itself: ${observation.why}`);
+        fail("abort", nowNanos, `engine ${observation.node} aborted: ${observation.why}`);
       }
       marks.observe(observation);
       invariants.observe(at, observed, nowNanos);

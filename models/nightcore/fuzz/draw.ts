@@ -1,4 +1,4 @@
-/** Draws applications, what is asked of them, and settings of the runtime. */
+/** Generates the random applications, loads and runtime settings of fuzz cases. */
 
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { LANGUAGES, type Language } from "../../applications/application.ts";
@@ -24,10 +24,10 @@ export function drawParts({ streamOf, given }: Drawing): Partial<RuntimeCase> {
 
 const LEVELS_MAX = 4;
 const FAN_OUT_MAX = 4;
-/** A request makes no more calls than this: a campaign is of many small runs. */
+/** Limits the calls that one request makes, because a campaign works best with many small runs. */
 const CALLS_MAX = 24;
 
-/** Functions in levels, each calling only those of the next: a graph of calls without circles. */
+/** Generates an acyclic call graph: the functions form levels, and each calls only the next level. */
 function drawFunctions(draw: Draw): CaseFunction[] {
   const levels = draw.between(1, LEVELS_MAX);
   const languages = draw.some(LANGUAGES, draw.between(1, LANGUAGES.length));
@@ -101,13 +101,13 @@ function drawSteps(
   return steps;
 }
 
-/** Around the bound between a message and a file, mostly. */
+/** Generates a payload size, usually near the limit above which the payload goes through a file. */
 function drawBytes(draw: Draw): number {
   if (draw.chance(0.4)) return draw.between(0, 400);
   return INLINE_BYTES_MAX + draw.pick([-1, 0, 1, 2, 500, 10_000]);
 }
 
-/** Bursts, and steps of load with quiet gaps between. */
+/** Generates bursts and steady loads, with idle gaps between them. */
 function drawLoads(draw: Draw, functions: readonly CaseFunction[]): CaseLoad[] {
   const loads: CaseLoad[] = [];
   const together = draw.chance(0.5);
@@ -154,7 +154,7 @@ function drawSettings(draw: Draw): Partial<NightcoreConfig> {
     ...(draw.chance(0.2) ? { directWrite: true } : {}),
     ...(draw.chance(0.1) ? { socketChannels: true } : {}),
     ...(draw.chance(0.15) ? { nestedPipes: true } : {}),
-    // With nested calls among those that are admitted, callers may keep out what they wait for.
+    // If internal calls went through an admission limit, callers could block their own callees and deadlock.
     ...(draw.chance(0.1) && maxRunningPerNode === 0 ? { internalFastPath: false } : {}),
     goSlotsPerThread: draw.pick([1, 8]),
     ...(draw.chance(0.1) ? { callTimeoutNanos: draw.spread(5 * MILLISECOND, SECOND) } : {}),

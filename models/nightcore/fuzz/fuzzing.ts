@@ -18,7 +18,7 @@ export const NIGHTCORE_FUZZING: Fuzzing<RuntimeCase> = {
   empty: { ...EMPTY, system: "nightcore", functions: [] },
   startUpOf: () => START_UP_NANOS,
   published: { settings: RELEASED },
-  failures: { abort: "no engine stops itself" },
+  failures: { abort: "no engine aborts" },
   marks: RUNTIME_MARKS,
   sizeOf: ({ requests, functions, population: { nodes = 1 } }) => ({
     requests: requests.reduce((sum, each) => sum + each.count, 0),
@@ -35,7 +35,7 @@ export const NIGHTCORE_FUZZING: Fuzzing<RuntimeCase> = {
     const { count: requests, gapNanos } = request as RuntimeCase["requests"][number];
     return requests * gapNanos;
   },
-  // Those of a kind are measured twice, once by the name of the kind.
+  // Each request is also measured under its kind's name. Describe it only once.
   describe: (begun, ended) => (begun.name === "request" ? inWords(begun, ended) : undefined),
 
   population: { nodes: { usual: 1, least: 1 } },
@@ -43,7 +43,7 @@ export const NIGHTCORE_FUZZING: Fuzzing<RuntimeCase> = {
   namesIn: clientNames,
   mended,
   simpler: {
-    // Who calls a function further down does not need those between them.
+    // Calling a later function directly may make the functions in between unnecessary.
     fn: (fn: string, { functions }) => {
       const names = functions.map(({ name }) => name);
       return names.slice(names.indexOf(fn) + 1).reverse();
@@ -63,9 +63,9 @@ function validate({ functions, requests, faults }: RuntimeCase): Mistake | undef
     message: `${what} "${fn}"${suggestion(fn, known, "there are")}`,
   });
   const second = names.findIndex((name, i) => names.indexOf(name) < i);
-  if (second >= 0) return { path: ["functions", second, "name"], message: `a second "${names[second]}"` };
+  if (second >= 0) return { path: ["functions", second, "name"], message: `duplicate function name "${names[second]}"` };
   for (const [i, { steps }] of functions.entries()) {
-    // None waits for itself.
+    // Calling only later functions rules out recursion.
     const below = names.slice(i + 1);
     for (const [j, each] of steps.entries()) {
       const wrong = callsIn([each]).find((fn) => !below.includes(fn));
@@ -74,7 +74,7 @@ function validate({ functions, requests, faults }: RuntimeCase): Mistake | undef
         ["functions", i, "steps", j],
         wrong,
         below,
-        "further down the list there is no function",
+        "a function may call only those listed after it, and none of them is named",
       );
     }
   }
@@ -87,13 +87,16 @@ function validate({ functions, requests, faults }: RuntimeCase): Mistake | undef
       return read === undefined || (read.fn !== undefined && !names.includes(read.fn));
     });
     if (part === undefined) continue;
-    const message = `there is no part "${part}"; parts are "gateway", "engine", "launcher", "idle worker", "running worker", with "of FUNCTION" and "on node N"`;
+    const message = `unknown role "${part}"; use "gateway", "engine", "launcher", "idle worker" or "running worker", optionally with "of FUNCTION" and "on node N"`;
     return { path: ["faults", "timed", i, "fault"], message };
   }
   return undefined;
 }
 
-/** Without calls of functions that there are not any more, and with faults of the clients that they were of: clients are named by their places. */
+/**
+ * Repairs a case after a shrinking step. Removes the calls of deleted functions, and renumbers the clients in
+ * faults, because clients are named by their position.
+ */
 function mended(subject: RuntimeCase, before: RuntimeCase): RuntimeCase | undefined {
   if (subject.requests.length === 0) return undefined;
   const names = subject.functions.map(({ name }) => name);

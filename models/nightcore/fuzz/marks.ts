@@ -1,41 +1,41 @@
 /**
- * Coverage marks of the runtime's campaign (the counterpart of models/boki/fuzz/marks.ts): situations that it has to reach, or it
- * has shown little. Each is noticed in what roles observe and count anyway.
+ * Nightcore's coverage marks: the situations that a fuzzing campaign must reach to be meaningful. They are
+ * derived from the observations and counters that the roles emit anyway.
  */
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import type { Observation } from "../protocol/observations.ts";
 
-/** By name, what it means. */
+/** The description of each mark. */
 export const RUNTIME_MARKS = {
-  queuedAtGateway: "a call from outside waited at the gateway because as many ran as may",
-  queuedAtEngine: "a call waited at its engine",
-  heldByLimit: "a call waited beside an idle worker because the limit did not allow it to run",
-  begunFromQueue: "a call that had waited began",
-  poolGrew: "a pool asked for a worker because calls needed one",
-  poolRefilled: "a pool replaced a worker that had gone",
-  poolShrank: "a worker was stopped because its pool had become too large",
-  payloadInFile: "a payload did not fit its message and went by a file",
-  waitedTooLong: "a call was given up because it had waited longer than the queueing limit",
-  timedOut: "the gateway answered a call whose time was over",
-  clientGone: "a call ended whose client was gone",
-  idleWorkerLost: "a worker died while it ran nothing",
-  runningWorkerLost: "a worker died in the middle of a call",
-  callerGone: "a call was given up before it began because the worker that had made it was gone",
-  calleeLost: "a caller was told that the call it had made failed",
+  queuedAtGateway: "an external call was queued at the gateway because of the admission limit",
+  queuedAtEngine: "a call waited in an engine's dispatch queue",
+  heldByLimit: "the concurrency limit held back a call while a worker was idle",
+  begunFromQueue: "a queued call was dispatched",
+  poolGrew: "a pool requested a worker because of load",
+  poolRefilled: "a pool replaced a lost worker",
+  poolShrank: "a worker was stopped because its pool was too large",
+  payloadInFile: "a payload was too large for its message and went through a file",
+  waitedTooLong: "a call was dropped because it exceeded the queueing limit",
+  timedOut: "a call timed out at the gateway",
+  clientGone: "a call ended after its client had disconnected",
+  idleWorkerLost: "an idle worker died",
+  runningWorkerLost: "a worker died while running a call",
+  callerGone: "a queued call was dropped because its caller had died",
+  calleeLost: "a caller was notified that its internal call had failed",
   launcherLost: "an engine lost a launcher",
   gatewayLost: "an engine lost its gateway",
   nodeLost: "the gateway lost a node",
-  replyDropped: "the result of a call found nobody to go to",
-  lateReply: "a reply reached the gateway after its call had been answered otherwise",
-  filesSwept: "the files of a dead worker's calls were removed",
-  wholeHostLost: "a host with its engine, launchers and workers was gone at once",
-  requestFailed: "a request was answered with an error",
+  replyDropped: "a result was dropped because its recipient was gone",
+  lateReply: "a reply reached the gateway after its call had already ended",
+  filesSwept: "a dead worker's payload files were removed",
+  wholeHostLost: "a host crashed with its engine, launchers and workers",
+  requestFailed: "a request failed",
 } as const;
 
 export type RuntimeMark = keyof typeof RUNTIME_MARKS;
 
-/** Counters of the model that are marks. */
+/** Maps the model's counters to the marks that they indicate. */
 const COUNTERS: Readonly<Record<string, RuntimeMark>> = {
   "gateway.queued": "queuedAtGateway",
   "gateway.timeout": "timedOut",
@@ -50,7 +50,7 @@ const COUNTERS: Readonly<Record<string, RuntimeMark>> = {
 
 export interface RuntimeMarks {
   observe(observation: Observation): void;
-  /** To be called once, with the counters of the run, the faults that happened, and how many requests failed. */
+  /** Call once at the end of a run, with its counters, its faults and the number of failed requests. */
   finish(counters: ReadonlyMap<string, number>, faults: readonly FaultPeriod[], failed: number): void;
   readonly counts: Partial<Record<RuntimeMark, number>>;
 }

@@ -1,6 +1,7 @@
 /**
- * What may go wrong in a case of the runtime: everything may be lost at any time, as a request has one answer whatever ends. Who is idle or runs a call
- * is known only when a fault strikes, so parts are struck and not names.
+ * The faults that Nightcore's fuzz cases can contain. Any process may crash at any time, because a request
+ * must end exactly once whatever fails. Faults select their targets by role instead of by name, because which
+ * workers are idle or running is known only when the fault is injected.
  */
 
 import type { Selector } from "../../../sim/faults/fault.ts";
@@ -9,7 +10,7 @@ import type { Draw } from "../../system/fuzz/draw.ts";
 import { one, type Risk } from "../../system/fuzz/draw-faults.ts";
 import { clientNames, type RuntimeCase } from "./case.ts";
 
-/** An engine is not there again before its workers, which may be in a long computation, have heard of its end. */
+/** An engine must stay down until its workers, which may be in a long computation, have noticed the crash. */
 const ENGINE_DOWN_NANOS_MIN: Nanos = 50 * MILLISECOND;
 
 export function risksOf(draw: Draw, subject: RuntimeCase): Readonly<Record<string, Risk>> {

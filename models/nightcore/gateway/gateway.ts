@@ -1,15 +1,16 @@
 /**
- * The gateway: where calls from outside come in (docs/models/nightcore.md, "The gateway"). It numbers them, lets as many run at
- * a time as the flag allows, the others wait in one queue, gives each to a node, and returns the output over the connection that
- * the request came by. Calls that functions make of each other never get here.
+ * The gateway receives external calls (docs/models/nightcore.md). It assigns call IDs, admits calls up to
+ * `maxRunningPerNode` per node and queues the rest, sends each admitted call to a node, and returns the
+ * output on the request's connection. Internal calls bypass the gateway.
  *
- * Why it is safe: a call is in `calls` from its arrival to its answer, and whatever ends it (a reply, a timeout, the end of its
- * node) takes it out first. So it is answered once, and a reply that comes late or twice finds nothing and is ignored. The
- * calls that were given to nodes and not taken back are those that `running` counts, and each counts at its node as well.
+ * Safety: a call stays in `calls` from its arrival until it ends, and whatever ends it (a reply, a timeout or
+ * the loss of its node) removes it first. It therefore gets one response, and late or duplicate replies are
+ * ignored. `running` counts the calls that were sent to a node and have not ended, and each of them also
+ * counts in its node's `inFlight`.
  *
- * As released, a node that is gone stays in the list: calls that are sent there get 404 and keep their place at the node for
- * ever, and those it had are never answered. As designed, it leaves the list, its calls are answered, and it is back when its
- * engine says hello again.
+ * As released, a dead node stays in the node list. Calls routed to it get 404 and count against it forever,
+ * and the calls that it was running never get a response. In the design, the node is removed, its calls fail,
+ * and it rejoins with its engine's next handshake.
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
@@ -52,58 +53,63 @@ import {
 
 export interface GatewayConfig {
   readonly settings: NightcoreConfig;
-  /** The function of each method of the application. */
+  /** Maps each method index to its function index. */
   readonly functionOf: readonly number[];
-  /** Number of a bug that is built in; 0: none. */
+  /** The number of the injected bug, or 0 for none. */
   readonly mutation: number;
 }
 
 type Request = Extract<HttpMessage, { kind: "httpRequest" }>;
 
-/** In the place of a node's place: the call waits. */
+/** The `nodeIndex` of a call that has not been sent to a node. */
 const WAITING = -1;
 
-/** Its number is that of the call. */
+/** An external call that has not ended. `number` is its call ID. */
 interface OpenCall {
   readonly number: number;
   readonly client: Address;
-  /** Which of the client's connections in time it came by: what breaks them all ends a life. */
+  /**
+   * The incarnation of the client's connections that the request arrived on. A disconnection ends an
+   * incarnation.
+   */
   readonly life: number;
   /** Replaced only by the injected bug `sharedContext`. */
   request: Request;
   readonly receivedNanos: Nanos;
   dispatchedNanos: Nanos;
-  /** Place of the node that has it, or WAITING. */
+  /** The index in `nodes.known` of the node that runs the call, or `WAITING`. */
   place: number;
-  /** Somebody waits for its end; not so once an asynchronous call has been taken over. */
+  /** Whether the client expects a response. False once an asynchronous call has been acknowledged. */
   awaited: boolean;
 }
 
-/** Who asks, as long as its connections are open. */
+/** A connected client. */
 interface Client {
   readonly life: number;
   readonly bornNanos: Nanos | undefined;
-  /** So often it was there again before word of the end of its last life, which is still to come and means nothing then. */
+  /** The number of `closed` notifications still due from earlier incarnations, which must be ignored. */
   endsOverdue: number;
 }
 
 export interface GatewayState {
   readonly config: GatewayConfig;
   readonly nodes: Nodes;
-  /** In the order of their arrival. */
+  /** The open calls, in arrival order. */
   readonly calls: InFlight<OpenCall>;
-  /** How many of them a node has. */
+  /** The number of open calls that were sent to a node. */
   running: number;
-  /** The others, and some that have ended meanwhile: first in, first out, whatever function. */
+  /**
+   * The IDs of the waiting calls, in one FIFO queue for all functions. It may also contain calls that have
+   * ended.
+   */
   readonly pending: PendingCalls;
-  /** By client: the life of its connections. */
   readonly clients: Map<Address, Client>;
   lives: number;
-  /** Number of the last call. */
+  /** The counter of the latest call ID. */
   lastCall: number;
   /** The last message sent to a node. Used only by the injected bug `bufferNotCleared`. */
   lastSent: Extract<NightcoreMessage, { kind: "externalCall" }> | undefined;
-  /** The timer for the oldest call is set. */
+  /** Whether the timeout timer for the oldest call is set. */
   timeoutArmed: boolean;
 }
 
@@ -142,7 +148,7 @@ export const gateway: Machine<GatewayConfig, GatewayState, NightcoreMessage, typ
         takeClosed(state, from, out);
         break;
       default:
-        throw new Error(`the gateway does not take ${message.kind}`);
+        throw new Error(`the gateway cannot handle a ${message.kind} message`);
     }
     settleObserved(state, out);
   },
@@ -154,7 +160,7 @@ export const gateway: Machine<GatewayConfig, GatewayState, NightcoreMessage, typ
   },
 };
 
-/** No two lives count from the same, so that an engine's reply for an earlier one belongs to no call of this. */
+/** Numbering from the boot time keeps replies to an earlier incarnation from matching. */
 function firstNumber(nowNanos: Nanos): number {
   return Math.max(0, Math.floor(nowNanos / MICROSECOND));
 }
@@ -203,7 +209,7 @@ function takeRequest(state: GatewayState, client: Address, request: Request, out
   open.awaited = false;
 }
 
-/** Whether one more call may run. */
+/** Whether a node is available and the admission limit allows another call. */
 function hasRoom({ nodes, running, config }: GatewayState): boolean {
   const nodeCount = nodes.listed.length;
   const { maxRunningPerNode, admitOneMore } = config.settings;
@@ -212,7 +218,9 @@ function hasRoom({ nodes, running, config }: GatewayState): boolean {
   return nodeCount > 0 && (maxRunningPerNode === 0 || running < limit);
 }
 
-/** Gives a call to a node. False: there is no way there, and the call has ended. */
+/**
+ * Sends a call to a node. If there is no connection to that node, ends the call with 404 and returns false.
+ */
 function dispatch(state: GatewayState, open: OpenCall, out: GatewayEffects): boolean {
   const { nodes, config } = state;
   const { number: call } = open;
@@ -225,7 +233,7 @@ function dispatch(state: GatewayState, open: OpenCall, out: GatewayEffects): boo
   if (connection === undefined && searches) connection = anyConnection(node);
   node.inFlight++;
   if (connection === undefined) {
-    // The release goes on counting it at the node.
+    // The released code never decrements `inFlight` for this call.
     out.count("gateway.noConnection");
     end(state, open, 404, undefined, out);
     return false;
@@ -245,7 +253,10 @@ function dispatch(state: GatewayState, open: OpenCall, out: GatewayEffects): boo
   return true;
 }
 
-/** The answer goes out first, then the call that takes its place: one at most, or with `drainAll` whatever there is room for. */
+/**
+ * Handles an engine's reply: responds to the client, then admits one queued call, or with `drainAll` as many
+ * as fit.
+ */
 function takeReply(
   state: GatewayState,
   { call, ok, output, processingNanos }: Extract<NightcoreMessage, { kind: "externalDone" }>,
@@ -268,14 +279,17 @@ function takeReply(
   else if (hasRoom(state)) admit(state, out);
 }
 
-/** Gives the call that waits longest to a node. Those whose clients are gone are passed over. False: nobody waits. */
+/**
+ * Dispatches the oldest queued call, skipping calls whose client has disconnected. Returns false if none is
+ * queued.
+ */
 function admit(state: GatewayState, out: GatewayEffects): boolean {
   const { pending, calls } = state;
   while (pendingCount(pending) > 0) {
     const call = headOf(pending);
     dropHead(pending);
     const open = find(calls, call);
-    // Timeouts leave the numbers of their calls behind.
+    // A call that has timed out leaves its ID in the queue.
     if (open === undefined) continue;
     if (open.awaited && !isThere(state, open)) {
       end(state, open, 500, undefined, out);
@@ -291,7 +305,7 @@ function admitAll(state: GatewayState, out: GatewayEffects): void {
   while (hasRoom(state) && admit(state, out));
 }
 
-/** A call has come to its end: it leaves the books, and who waits for it is told. */
+/** Ends a call: removes it, updates the counts, and responds if the client is still waiting. */
 function end(
   state: GatewayState,
   open: OpenCall,
@@ -326,7 +340,7 @@ function respond(
 
 // ---- Timeouts ------------------------------------------------------------------------------------------------------
 
-/** One timer, for the oldest call: all have the same time, so they expire in the order of their arrival. */
+/** One timer is enough, because all calls have the same timeout and expire in arrival order. */
 function armTimeout(state: GatewayState, afterNanos: Nanos, out: GatewayEffects): void {
   state.timeoutArmed = true;
   out.setTimer(CALL_TIMEOUT, afterNanos);
@@ -346,7 +360,7 @@ function expireCalls(state: GatewayState, out: GatewayEffects): void {
   admitAll(state, out);
 }
 
-// ---- Nodes and clients that come and go ------------------------------------------------------------------------------
+// ---- Node and client membership ----
 
 function takeHello(
   state: GatewayState,
@@ -358,7 +372,7 @@ function takeHello(
   const { settings } = config;
   const before = placeOf(nodes, engine);
   if (before >= 0 && hasConnection(nodes.known[before]!, connection)) {
-    // The connections that are open are of a life of the engine whose end nobody has noticed.
+    // The engine has restarted before the gateway noticed its crash, so the recorded connections are stale.
     loseNode(state, before, out);
     nodes.known[before]!.endsOverdue++;
   }
@@ -373,7 +387,10 @@ function noteListed(state: GatewayState, node: number, out: GatewayEffects): voi
   if (state.config.settings.waitForNode) admitAll(state, out);
 }
 
-/** ZooKeeper has told which engines are online. Those that are not any more are gone, whatever their connections say. */
+/**
+ * Applies ZooKeeper's list of online engines. An engine that is no longer listed is removed even if it is
+ * still connected.
+ */
 export function followMembership(
   state: GatewayState,
   engines: ReadonlySet<Address>,
@@ -404,7 +421,7 @@ function isFirst(connections: readonly (readonly number[])[]): boolean {
   return count === 1;
 }
 
-/** What breaks the connections to a peer breaks all of them at once. */
+/** Handles a disconnection. All connections to a peer break together. */
 function takeClosed(state: GatewayState, peer: Address, out: GatewayEffects): void {
   const place = placeOf(state.nodes, peer);
   const node = state.nodes.known[place];
@@ -418,7 +435,8 @@ function loseNode(state: GatewayState, place: number, out: GatewayEffects): void
   disconnectNode(nodes.known[place]!);
   out.count("gateway.nodeLost");
   const { nodesLeave, membership, failureHandling } = config.settings;
-  // Who asks ZooKeeper leaves it at that until it has heard from there; as designed whatever comes first counts.
+  // With ZooKeeper membership, the released code waits for ZooKeeper. The design acts on whichever signal
+  // comes first.
   if (nodesLeave && (membership === "connections" || failureHandling)) giveUpNode(state, place, out);
 }
 
@@ -434,7 +452,7 @@ function giveUpNode(state: GatewayState, place: number, out: GatewayEffects): vo
     unlistNode(state, place);
     out.observe?.({ kind: "nodeUnlisted", node: node.node } satisfies Observation);
   }
-  // The copy with Boki forgets the node, and goes on counting what it had.
+  // The gateway released with Boki removes the node but keeps counting its calls as running.
   if (!config.settings.failureHandling) return;
   for (const open of oldestFirst(calls)) {
     if (open.place === place) end(state, open, 500, undefined, out);
@@ -443,8 +461,9 @@ function giveUpNode(state: GatewayState, place: number, out: GatewayEffects): vo
 }
 
 /**
- * The life of a client's connections; its first request begins one. A process that is there again has other connections than before, also
- * if another thread has not come to the end of those yet, or not to a last request that came by them.
+ * Returns the incarnation of the connections that a request arrived on. A client's first request starts one,
+ * and so does a later boot time. Another I/O thread may still deliver the old connections' `closed`
+ * notification or last request afterwards.
  */
 function lifeOf(
   state: GatewayState,

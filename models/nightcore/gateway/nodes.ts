@@ -1,9 +1,9 @@
 /**
- * The nodes that a gateway knows, which of them gets the next call, and over which connection (docs/models/nightcore.md, "The
- * gateway").
+ * The gateway's node list and load balancing: which node gets the next call, and over which connection
+ * (docs/models/nightcore.md).
  *
- * A connection belongs to one I/O thread at each end: connection i of a node to thread i modulo their number. The node that
- * connected first is first in the list.
+ * Each connection belongs to one I/O thread at each end: a node's connection i belongs to thread i modulo the
+ * number of threads. Nodes are listed in the order in which they connected.
  */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
@@ -12,25 +12,31 @@ import type { NightcoreMessage } from "../protocol/messages.ts";
 
 export interface GatewayNode {
   readonly engine: Address;
-  /** Its number, as its engine says. */
+  /** The node number from the engine's handshake. */
   readonly node: number;
-  /** By I/O thread of the gateway: the connections that are open, and which of them is next. */
+  /** For each of the gateway's I/O threads, its open connections and its round-robin position. */
   readonly connections: number[][];
   readonly turns: number[];
-  /** Calls that it was given and has not answered. */
+  /** The number of calls sent to the node that have not ended. */
   inFlight: number;
-  /** So often its engine has come back before word of the end of its last life, which is still to come and means nothing then. */
+  /**
+   * The number of `closed` notifications still due from earlier incarnations of the engine, which must be
+   * ignored.
+   */
   endsOverdue: number;
 }
 
 export interface Nodes {
-  /** Every node that ever connected. */
+  /** Every node that has ever connected. */
   readonly known: GatewayNode[];
-  /** Places in `known` of those that get calls, in the order in which they came. */
+  /** The indices in `known` of the nodes that receive calls, in the order in which they joined. */
   readonly listed: number[];
-  /** By function: the next in turn. */
+  /** The round-robin position of each function. */
   readonly turns: number[];
-  /** Engines that are online, as ZooKeeper says; undefined: it is not asked, and whoever has a connection is. */
+  /**
+   * The engines that ZooKeeper reports as online. Undefined without ZooKeeper, when every connected engine
+   * counts.
+   */
   readonly online: Set<Address> | undefined;
 }
 
@@ -38,12 +44,12 @@ export function noNodes({ membership }: Pick<NightcoreConfig, "membership">): No
   return { known: [], listed: [], turns: [], online: membership === "zookeeper" ? new Set() : undefined };
 }
 
-/** The node's place in `known`; -1: it never connected. */
+/** Returns the node's index in `known`, or -1 if it has never connected. */
 export function placeOf({ known }: Nodes, engine: Address): number {
   return known.findIndex((each) => each.engine === engine);
 }
 
-/** Opens a connection of a node. The place of the node. */
+/** Registers one connection of a node. Returns the node's index in `known`. */
 export function connectNode(
   nodes: Nodes,
   { gatewayThreads }: NightcoreConfig,
@@ -62,7 +68,7 @@ export function connectNode(
   return place;
 }
 
-/** A node gets calls from now on, if it is online. */
+/** Adds a node to those that receive calls, if it is online. */
 export function list({ known, listed, online }: Nodes, place: number): void {
   if (listed.includes(place)) return;
   if (online === undefined || online.has(known[place]!.engine)) listed.push(place);
@@ -76,7 +82,7 @@ export function hasConnection({ connections }: GatewayNode, connection: number):
   return connections.some((ofThread) => ofThread.includes(connection));
 }
 
-/** All connections of a node are gone. It keeps its place in the list until `unlist`. */
+/** Forgets all connections of a node. The node stays listed until `unlist` is called. */
 export function disconnectNode({ connections, turns }: GatewayNode): void {
   for (const ofThread of connections) ofThread.length = 0;
   turns.fill(0);
@@ -87,7 +93,7 @@ export function unlist({ listed }: Nodes, place: number): void {
   if (at >= 0) listed.splice(at, 1);
 }
 
-/** The place of the node that gets the next call of a function. At least one must be listed. */
+/** Returns the index of the node for a function's next call. At least one node must be listed. */
 export function pickNode(
   { known, listed, turns }: Nodes,
   { balancing }: NightcoreConfig,
@@ -112,7 +118,7 @@ export function pickNode(
   }
 }
 
-/** The next of a thread's connections to a node; undefined: it has none. */
+/** Returns a thread's next connection to a node in round-robin order, or undefined if the thread has none. */
 export function nextConnection({ connections, turns }: GatewayNode, thread: number): number | undefined {
   const own = connections[thread]!;
   if (own.length === 0) return undefined;
@@ -121,7 +127,9 @@ export function nextConnection({ connections, turns }: GatewayNode, thread: numb
   return own[turn]!;
 }
 
-/** A connection of any thread; the kernel hands a message over to the one that it belongs to. */
+/**
+ * Returns a connection of any thread. The simulation kernel hands the message off to the thread that owns it.
+ */
 export function anyConnection(node: GatewayNode): number | undefined {
   const thread = node.connections.findIndex((ofThread) => ofThread.length > 0);
   return thread < 0 ? undefined : nextConnection(node, thread);

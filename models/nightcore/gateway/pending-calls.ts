@@ -1,7 +1,10 @@
-/** The calls of a function that wait for a worker, by the places of their records: first in, first out. */
+/**
+ * A FIFO queue of waiting calls. An engine's dispatch queue holds record indices, and the gateway's queue
+ * holds call IDs.
+ */
 
 export interface PendingCalls {
-  /** What has been taken from the front stays until it is more than what waits. */
+  /** Dequeued entries stay before `head` until they make up half of the array. */
   readonly slots: number[];
   head: number;
 }
@@ -18,7 +21,7 @@ export function pushPending(pending: PendingCalls, slot: number): void {
   pending.slots.push(slot);
 }
 
-/** The call that waits longest. Must not be asked for when nothing waits. */
+/** Returns the oldest entry. The queue must not be empty. */
 export function headOf({ slots, head }: PendingCalls): number {
   return slots[head]!;
 }

@@ -1,6 +1,6 @@
 /**
- * The averages that a limit is made of, worked out once more from the arrivals and completions that an engine reports, by
- * their definition alone: what I13 is held against.
+ * The reference for I13. It recomputes the averages behind the concurrency limit from the arrivals and
+ * completions that an engine reports, independently of the engine's estimator.
  */
 
 import type { NightcoreConfig } from "../protocol/config.ts";
@@ -25,7 +25,7 @@ export function noAverages(): ExpectedAverages {
   return { rate: empty(), lastArrivalMicros: undefined, running: empty(), processing: empty() };
 }
 
-/** The plain mean of the first samples, from then on each new one counts with its weight. */
+/** Adds a sample: an arithmetic mean for the `first` samples, then an exponential moving average. */
 function take(average: ExpectedAverage, sample: number, weight: number, first: number): void {
   if (average.count < first) {
     average.value = (average.value * average.count + sample) / (average.count + 1);
@@ -71,20 +71,23 @@ interface Completion {
   readonly queueingMicros: number;
 }
 
-/** Arrivals per second; 0: not known yet. */
+/** Returns the rate in arrivals per second, or 0 if it is not known yet. */
 export function rateOf({ rate }: ExpectedAverages, settings: NightcoreConfig): number {
   const { rateExponent, averageSamplesMin } = settings;
   if (rate.count < averageSamplesMin) return 0;
   return rateExponent === 0 ? Math.exp(rate.value) : rate.value ** (1 / rateExponent);
 }
 
-/** The time that a limit takes, in microseconds; 0: not known yet. */
+/** Returns the latency that the limit is based on, in microseconds, or 0 if it is not known yet. */
 export function delayOf({ running, processing }: ExpectedAverages, settings: NightcoreConfig): number {
   const average = settings.limitTime === "running" ? running : processing;
   return average.count < settings.averageSamplesMin ? 0 : average.value;
 }
 
-/** The limit that follows. Two values where rounding may go either way. */
+/**
+ * Returns the expected concurrency limit. There are two values if floating-point error could change the
+ * rounding.
+ */
 export function limitsOf(
   averages: ExpectedAverages,
   settings: NightcoreConfig,

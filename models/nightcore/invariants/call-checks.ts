@@ -1,4 +1,4 @@
-/** I2, I3 and I15: calls between functions, by what workers say of them. */
+/** Checks I2, I3 and I15, which concern internal calls, mainly against the workers' observations. */
 
 import type { Nanos } from "../../../sim/units.ts";
 import { type CallId, type ClientId, clientOf } from "../protocol/messages.ts";
@@ -18,13 +18,13 @@ export interface CallChecks {
   finish(nowNanos: Nanos): void;
 }
 
-/** On one node. */
+/** The checker's state for one node. */
 interface Node {
-  /** Calls that workers have made and have no result of, since when. */
+  /** The internal calls that have no result yet, with their arrival times. */
   readonly open: Map<CallId, Nanos>;
-  /** The newest that have one. */
+  /** The most recent calls that have returned. */
   readonly returned: Set<CallId>;
-  /** What each worker says it runs. */
+  /** The call that each worker reports it is running. */
   readonly running: Map<ClientId, CallId>;
 }
 
@@ -46,20 +46,20 @@ export function createCallChecks(violations: Violations, calmFromNanos: Nanos): 
   function taken(seen: Extract<Seen, { kind: "resultTaken" }>, nowNanos: Nanos): void {
     const { node: number, client, call, of, request, outputRequest } = seen;
     const node = nodeOf(number);
-    const name = `node ${number}: worker ${client}, which called ${call},`;
-    if (of !== call) violations.report("I2", nowNanos, `${name} takes the result of call ${of} for its own`);
+    const name = `node ${number}: worker ${client}, waiting for call ${call},`;
+    if (of !== call) violations.report("I2", nowNanos, `${name} accepted the result of call ${of}`);
     if (outputRequest !== request) {
       violations.report(
         "I2",
         nowNanos,
-        `${name} works for request ${request} and is given what was made for request ${outputRequest}`,
+        `${name} is serving request ${request} but received the output of request ${outputRequest}`,
       );
     }
     if (clientOf(call) !== client) {
       violations.report("I2", nowNanos, `${name} did not make that call: worker ${clientOf(call)} did`);
     }
     if (!node.open.delete(call) && node.returned.has(call)) {
-      violations.report("I2", nowNanos, `${name} has had its result already`);
+      violations.report("I2", nowNanos, `${name} has already received that call's result`);
     }
     node.returned.add(call);
     if (node.returned.size > REMEMBERED_MAX) {
@@ -77,9 +77,9 @@ export function createCallChecks(violations: Violations, calmFromNanos: Nanos): 
           const { call, internal } = seen;
           if (internal !== (clientOf(call) !== 0)) {
             const where = internal ? "from a worker" : "from the gateway";
-            violations.report("I15", nowNanos, `call ${call} of client ${clientOf(call)} comes ${where}`);
+            violations.report("I15", nowNanos, `call ${call}, whose ID names client ${clientOf(call)}, arrived ${where}`);
           }
-          // With a pipe of its own, whoever made it may have given it up before it came.
+          // With `nestedPipes`, the caller may have timed out before the call even reached the engine.
           if (internal && !node.returned.has(call)) node.open.set(call, nowNanos);
           return;
         }
@@ -89,7 +89,7 @@ export function createCallChecks(violations: Violations, calmFromNanos: Nanos): 
             violations.report(
               "I3",
               nowNanos,
-              `node ${seen.node}: worker ${seen.client} begins call ${seen.call} while it runs call ${before}`,
+              `node ${seen.node}: worker ${seen.client} started call ${seen.call} while running call ${before}`,
             );
           }
           node.running.set(seen.client, seen.call);
@@ -102,11 +102,11 @@ export function createCallChecks(violations: Violations, calmFromNanos: Nanos): 
           taken(seen, nowNanos);
           return;
         case "callDropped":
-          // Who made it is gone, or is told by the result that says so.
+          // For any other reason, the caller must still receive a failure result.
           if (seen.reason === "callerGone") node.open.delete(seen.call);
           return;
         case "workerConnected":
-          // What a worker of this number ran for an earlier life of the engine has ended with its process.
+          // A restarted engine reuses worker IDs. The earlier worker's call ended with its process.
           node.running.delete(seen.client);
           return;
         case "workerDisconnected":
@@ -127,7 +127,7 @@ export function createCallChecks(violations: Violations, calmFromNanos: Nanos): 
           violations.report(
             "I2",
             nowNanos,
-            `node ${number}: call ${call} of worker ${clientOf(call)}, made at ${(madeNanos / 1e9).toFixed(6)} s, has no result`,
+            `node ${number}: call ${call} of worker ${clientOf(call)}, made at ${(madeNanos / 1e9).toFixed(6)} s, never returned`,
           );
         }
       }

@@ -1,4 +1,4 @@
-/** I12: files of payloads that do not fit a message. */
+/** Checks I12, which concerns the files of payloads that are too large for a message. */
 
 import type { Nanos } from "../../../sim/units.ts";
 import { type ClientId, clientOf, INLINE_BYTES_MAX } from "../protocol/messages.ts";
@@ -17,7 +17,7 @@ export interface FileChecks {
 
 export function createFileChecks(violations: Violations, calmFromNanos: Nanos): FileChecks {
   const files = new Map<string, File>();
-  /** By node: workers that have died. What is removed of theirs may be gone. */
+  /** The dead workers of each node. Their files may already have been swept when a removal is reported. */
   const dead = new Map<number, Set<ClientId>>();
   let lastNanos: Nanos = 0;
   const nameOf = ({ node, call, direction }: Pick<File, "node" | "call" | "direction">) =>
@@ -26,7 +26,7 @@ export function createFileChecks(violations: Violations, calmFromNanos: Nanos): 
   return {
     observe(seen, nowNanos) {
       if (seen.kind === "engineStarted") {
-        // Its folder is made anew with it.
+        // A restarted engine recreates its directory.
         for (const [name, { node }] of files) if (node === seen.node) files.delete(name);
         dead.delete(seen.node);
         return;
@@ -46,24 +46,24 @@ export function createFileChecks(violations: Violations, calmFromNanos: Nanos): 
       if (seen.kind === "fileRemoved") {
         const isSwept = dead.get(seen.node)?.has(clientOf(seen.call)) === true;
         if (!files.delete(name) && !isSwept)
-          violations.report("I12", nowNanos, `${name} is removed, but is not there`);
+          violations.report("I12", nowNanos, `${name} was removed but did not exist`);
         return;
       }
       if (seen.sizeBytes <= INLINE_BYTES_MAX) {
-        violations.report("I12", nowNanos, `${name} has ${seen.sizeBytes} B, which fit a message`);
+        violations.report("I12", nowNanos, `${name} has only ${seen.sizeBytes} B, which would fit in a message`);
       }
-      if (files.has(name)) violations.report("I12", nowNanos, `${name} is made, but is there already`);
+      if (files.has(name)) violations.report("I12", nowNanos, `${name} was created but already existed`);
       files.set(name, { ...seen, madeNanos: nowNanos });
     },
 
     finish(nowNanos) {
-      // Calls that are under way have files; only once all is quiet is none of them needed.
+      // Calls in flight still need their files, so leaks can be detected only once the system is idle.
       if (nowNanos - Math.max(lastNanos, calmFromNanos) <= QUIET_NANOS) return;
       for (const [name, { madeNanos }] of files) {
         violations.report(
           "I12",
           nowNanos,
-          `${name}, made at ${(madeNanos / 1e9).toFixed(6)} s, is still there`,
+          `${name}, created at ${(madeNanos / 1e9).toFixed(6)} s, was never removed`,
         );
       }
     },

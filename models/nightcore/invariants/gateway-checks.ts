@@ -1,28 +1,31 @@
-/** I1 and I9: what the gateway makes of calls from outside, and whether their clients hear of it. */
+/**
+ * Checks I1 and I9: the gateway admits external calls within its limit, and each client gets exactly one
+ * response.
+ */
 
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { type CallId, clientOf } from "../protocol/messages.ts";
 import type { GatewayObservation } from "../protocol/observations.ts";
 import type { Violations } from "./violations.ts";
 
-/** A call that is open for longer than this while others are answered, and with nothing wrong, is taken to be lost. */
+/** While load continues, a call counts as lost if it stays open for this long without faults. */
 export const STUCK_NANOS: Nanos = 10 * SECOND;
-/** Once no calls come any more, what is open is taken to be lost after this. */
+/** Once no call has arrived for this long, any call that is still open counts as lost. */
 export const QUIET_NANOS: Nanos = 2 * SECOND;
 
 export interface GatewayChecks {
   observe(observation: GatewayObservation, nowNanos: Nanos): void;
-  /** The end of the run: calls that should have been answered by then. */
+  /** Reports the calls that should have ended by the end of the run. */
   finish(nowNanos: Nanos): void;
 }
 
-/** What a client has asked for and has not had. */
+/** A client operation that has not ended. */
 export interface PendingOperation {
   readonly name: string;
   readonly startNanos: Nanos;
 }
 
-/** `calmFromNanos`: from when on nothing is wrong with the system any more. */
+/** Creates the checks. `calmFromNanos` is the time at which the last fault has healed. */
 export function createGatewayChecks(
   violations: Violations,
   calmFromNanos: Nanos,
@@ -31,7 +34,10 @@ export function createGatewayChecks(
   const open = new Map<CallId, Nanos>();
   const ended = new Set<CallId>();
   let lastReceivedNanos: Nanos = 0;
-  /** Whether the step under way has given a call to a node: the limit falls with a node that is lost, what runs does not. */
+  /**
+   * Whether the current step has dispatched a call. The limit is checked only then, because losing a node
+   * lowers the limit without stopping calls.
+   */
   let dispatched = false;
 
   return {
@@ -40,20 +46,20 @@ export function createGatewayChecks(
         case "externalReceived":
           lastReceivedNanos = nowNanos;
           if (clientOf(seen.call) !== 0) {
-            violations.report("I15", nowNanos, `call ${seen.call} of a worker has come to the gateway`);
+            violations.report("I15", nowNanos, `internal call ${seen.call} reached the gateway`);
           }
           if (open.has(seen.call)) {
-            violations.report("I1", nowNanos, `two calls from outside have the number ${seen.call}`);
+            violations.report("I1", nowNanos, `two external calls have the ID ${seen.call}`);
           }
           open.set(seen.call, nowNanos);
           return;
         case "externalEnded":
           if (!open.delete(seen.call)) {
-            const how = ended.has(seen.call) ? "has been answered already" : "never came";
+            const how = ended.has(seen.call) ? "had already ended" : "was never received";
             violations.report(
               "I1",
               nowNanos,
-              `call ${seen.call} is answered with ${seen.status}, but it ${how}`,
+              `call ${seen.call} ended with status ${seen.status}, but it ${how}`,
             );
           }
           remember(ended, seen.call);
@@ -66,20 +72,21 @@ export function createGatewayChecks(
           const wasDispatched = dispatched;
           dispatched = false;
           if (wasDispatched && running > limit) {
-            violations.report("I9", nowNanos, `${running} calls from outside run, ${limit} may`);
+            violations.report("I9", nowNanos, `${running} external calls are running, but the limit is ${limit}`);
           }
           const atNodes = inFlight.reduce((sum, each) => sum + each, 0);
           if (atNodes !== running) {
             violations.report(
               "I9",
               nowNanos,
-              `${running} calls from outside run, but the counts of the nodes [${inFlight.join(", ")}] make ${atNodes}`,
+              `${running} external calls are running, but the per-node counts [${inFlight.join(", ")}] sum to ${atNodes}`,
             );
           }
           return;
         }
         case "gatewayStarted":
-          // Whoever called the one before has lost its connection, and knows.
+          // The clients of the previous incarnation have seen their connections break, so their calls have
+          // ended.
           open.clear();
           return;
         default:
@@ -95,7 +102,7 @@ export function createGatewayChecks(
         violations.report(
           "I1",
           nowNanos,
-          `a client's ${name}, made at ${(startNanos / 1e9).toFixed(6)} s, has no end after ${(openNanos / 1e9).toFixed(1)} s in which nothing was wrong`,
+          `a client's ${name}, sent at ${(startNanos / 1e9).toFixed(6)} s, has not ended after ${(openNanos / 1e9).toFixed(1)} s without faults`,
         );
       }
       for (const [call, receivedNanos] of open) {
@@ -104,7 +111,7 @@ export function createGatewayChecks(
         violations.report(
           "I1",
           nowNanos,
-          `call ${call}, received at ${(receivedNanos / 1e9).toFixed(6)} s, has no answer after ${(openNanos / 1e9).toFixed(1)} s in which nothing was wrong`,
+          `call ${call}, received at ${(receivedNanos / 1e9).toFixed(6)} s, has no response after ${(openNanos / 1e9).toFixed(1)} s without faults`,
         );
       }
     },
@@ -113,7 +120,7 @@ export function createGatewayChecks(
 
 const REMEMBERED_MAX = 4_096;
 
-/** Only the newest: a call that is answered twice is so soon, and a long run must not keep them all. */
+/** Keeps only recent calls, to bound memory. A duplicate response follows soon after the first. */
 function remember(ended: Set<CallId>, call: CallId): void {
   ended.add(call);
   if (ended.size <= REMEMBERED_MAX) return;

@@ -1,14 +1,15 @@
 /**
- * The invariants of the runtime, checked while a run goes on (docs/models/nightcore.md, "Invariants").
+ * Checks Nightcore's invariants during a run (docs/models/nightcore.md).
  *
- * An observer: it hears what engines, workers and the gateway report, counts for itself, and compares. One file per family:
+ * The checker observes the events that engines, workers and the gateway report, keeps its own counts, and
+ * compares them with the roles' state. Each file covers one family:
  *
- * - gateway-checks.ts: I1, I9: what becomes of calls from outside
- * - call-checks.ts: I2, I15: what becomes of calls between functions, by what workers say
- * - pool-checks.ts: I3 to I8, I10, I11, I13, I14: calls and workers of one function at one engine
- * - file-checks.ts: I12: payloads that do not fit a message
+ * - gateway-checks.ts: external calls (I1, I9)
+ * - call-checks.ts: internal calls (I2, I15)
+ * - pool-checks.ts: the calls and workers of one dispatcher (I3 to I8, I10, I11, I13, I14)
+ * - file-checks.ts: payload files (I12)
  *
- * Observing changes nothing: a run has the same digest with and without.
+ * Observing does not change a run's digest.
  */
 
 import type { Nanos } from "../../../sim/units.ts";
@@ -23,11 +24,11 @@ import { RUNTIME_INVARIANTS, type RuntimeInvariant, type Violations } from "./vi
 
 export interface RuntimeInvariantOptions {
   readonly settings: NightcoreConfig;
-  /** Names of the application's functions. */
+  /** The names of the application's functions. */
   readonly functions: readonly string[];
-  /** When the last fault ends; what is promised of liveness counts from there. Infinity: nothing is promised. */
+  /** When the last fault ends. Liveness deadlines count from this time, and Infinity disables them. */
   readonly calmFromNanos?: Nanos;
-  /** Operations of clients that have not ended; default: nobody asks. */
+  /** Returns the client operations that have not ended. Default: none. */
   readonly pending?: () => readonly PendingOperation[];
 }
 

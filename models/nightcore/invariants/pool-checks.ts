@@ -1,6 +1,7 @@
 /**
- * I3 to I8, I10, I11, I13, I14: calls and workers of one function at one engine. Everything is counted once more from what the
- * engine reports, call by call, and compared with what it says of itself at the end of each step.
+ * Checks I3 to I8, I10, I11, I13 and I14, which concern the calls and workers of one dispatcher. The checker
+ * rebuilds the dispatcher's state from the engine's events, and compares it with the state that the engine
+ * reports after each step.
  */
 
 import type { Nanos } from "../../../sim/units.ts";
@@ -18,26 +19,26 @@ import {
 } from "./averages.ts";
 import type { Violations } from "./violations.ts";
 
-/** Relative difference between two ways to compute an average in doubles. */
+/** The relative tolerance between two floating-point computations of an average. */
 const CLOSE = 1e-6;
 
 interface KnownCall {
   readonly parent: CallId;
-  /** From its arrival to its dispatch, in microseconds. */
+  /** The time from arrival to dispatch. */
   queueingMicros: number;
-  /** Of finished calls below it. */
+  /** The total queueing time of the call's finished descendants. */
   childQueueingMicros: number;
 }
 
 const NO_QUEUEING = { queueingMicros: 0, childQueueingMicros: 0 };
 
 interface Pool {
-  /** Calls that wait, in the order of their arrival. */
+  /** The queued calls, in arrival order. */
   readonly waiting: Set<CallId>;
-  /** Connected workers, and the call that each runs; 0: none. */
+  /** The call that each connected worker runs, or 0 if it is idle. */
   readonly workers: Map<ClientId, CallId>;
   readonly averages: ExpectedAverages;
-  /** The limit that the arrival under way goes by. */
+  /** The concurrency limit that was computed for the current arrival. */
   limit: number;
   lastGrowthNanos: Nanos;
 }
@@ -54,7 +55,7 @@ export function createPoolChecks(
   violations: Violations,
 ): PoolChecks {
   const pools = new Map<number, Map<number, Pool>>();
-  /** By node: calls that have arrived and not ended. */
+  /** The calls in flight on each node. */
   const calls = new Map<number, Map<CallId, KnownCall>>();
 
   function poolOf({ node, fn }: { readonly node: number; readonly fn: number }): Pool {
@@ -98,14 +99,14 @@ export function createPoolChecks(
       violations.report(
         "I13",
         nowNanos,
-        `${name}: the rate reads ${ratePerSecond}/s, but its arrivals make ${rate}/s`,
+        `${name}: the engine's rate estimate is ${ratePerSecond}/s, but the observed arrivals give ${rate}/s`,
       );
     }
     if (!isClose(delayMicros, delay)) {
       violations.report(
         "I13",
         nowNanos,
-        `${name}: the ${settings.limitTime} time reads ${delayMicros} us, but its completions make ${delay} us`,
+        `${name}: the engine's ${settings.limitTime} time is ${delayMicros} us, but the observed completions give ${delay} us`,
       );
     }
     const expected = limitsOf(pool.averages, settings, min, max);
@@ -113,7 +114,7 @@ export function createPoolChecks(
       violations.report(
         "I13",
         nowNanos,
-        `${name}: the limit is ${limit}, but ${rate}/s of ${delay} us between ${min} and ${max} make ${expected[0]}`,
+        `${name}: the concurrency limit is ${limit}, but ${rate}/s times ${delay} us, clamped to [${min}, ${max}], gives ${expected[0]}`,
       );
     }
   }
@@ -129,32 +130,32 @@ export function createPoolChecks(
       violations.report(
         "I6",
         nowNanos,
-        `${name} begins before call ${first}, which arrived earlier and waits`,
+        `${name} overtook call ${first}, which arrived earlier and is still queued`,
       );
     }
     if (!pool.waiting.delete(call)) {
       violations.report(
         "I7",
         nowNanos,
-        `${name} is dispatched, but does not wait: it never came, or has begun`,
+        `${name} was dispatched but was not queued: it never arrived, or had already started`,
       );
     }
     const running0 = pool.workers.get(client);
     if (running0 === undefined) {
-      violations.report("I8", nowNanos, `${name} is given to worker ${client}, which is not connected`);
+      violations.report("I8", nowNanos, `${name} was dispatched to worker ${client}, which is not connected`);
     } else if (running0 !== 0) {
-      violations.report("I3", nowNanos, `${name} is given to worker ${client}, which runs call ${running0}`);
+      violations.report("I3", nowNanos, `${name} was dispatched to worker ${client}, which is running call ${running0}`);
     }
     pool.workers.set(client, call);
     if (at === "arrival" && running > pool.limit) {
       violations.report(
         "I4",
         nowNanos,
-        `${name} runs on arrival as number ${running}, with a limit of ${pool.limit}`,
+        `${name} was dispatched on arrival, so ${running} calls are running with a limit of ${pool.limit}`,
       );
     }
     if (running > workers) {
-      violations.report("I4", nowNanos, `${name} makes ${running} that run, with ${workers} workers`);
+      violations.report("I4", nowNanos, `${name} was dispatched, so ${running} calls are running on only ${workers} workers`);
     }
     if (receivedMicros * 1_000 > nowNanos) {
       violations.report("I11", nowNanos, `${name} was received at ${receivedMicros} us, after its dispatch`);
@@ -170,14 +171,14 @@ export function createPoolChecks(
       violations.report(
         "I7",
         nowNanos,
-        `${name} ends at worker ${client}, which runs call ${pool.workers.get(client) ?? "none"}`,
+        `${name} ended on worker ${client}, which is running call ${pool.workers.get(client) ?? "none"}`,
       );
     } else pool.workers.set(client, 0);
     if (!(receivedMicros <= dispatchedMicros && dispatchedMicros <= finishedMicros)) {
       violations.report(
         "I11",
         nowNanos,
-        `${name} was received at ${receivedMicros}, dispatched at ${dispatchedMicros} and ended at ${finishedMicros} us`,
+        `${name} has timestamps out of order: received at ${receivedMicros}, dispatched at ${dispatchedMicros}, ended at ${finishedMicros} us`,
       );
     }
     const expected = dispatchedMicros - receivedMicros + (callsOf(node).get(call)?.childQueueingMicros ?? 0);
@@ -185,14 +186,16 @@ export function createPoolChecks(
       violations.report(
         "I11",
         nowNanos,
-        `${name} and the calls below it waited ${queueingMicros} us as the engine has it, but their waits make ${expected} us`,
+        `${name} and its descendants were queued for ${expected} us, but the engine reports ${queueingMicros} us`,
       );
     }
     if (ok) noteCompletion(pool.averages, seen, settings);
     forget(node, call, expected);
   }
 
-  /** A call has ended; its caller, if it has not, has waited with it. */
+  /**
+   * Removes a call that has ended, and adds its queueing time to its parent if the parent is still running.
+   */
   function forget(node: number, call: CallId, queueingMicros: number): void {
     const known = callsOf(node);
     const parent = known.get(known.get(call)?.parent ?? 0);
@@ -205,7 +208,7 @@ export function createPoolChecks(
     pool.waiting.delete(seen.call);
     for (const [client, call] of pool.workers) if (call === seen.call) pool.workers.set(client, 0);
     const { queueingMicros, childQueueingMicros } = callsOf(seen.node).get(seen.call) ?? NO_QUEUEING;
-    // Only calls that have run count as having waited.
+    // Only calls that were dispatched contribute queueing time.
     forget(seen.node, seen.call, seen.reason === "workerLost" ? queueingMicros + childQueueingMicros : 0);
   }
 
@@ -219,21 +222,21 @@ export function createPoolChecks(
       violations.report(
         "I7",
         nowNanos,
-        `${name}: ${pending} wait and ${running} run as the engine has it, but of those that came ${pool.waiting.size} wait and ${busy} run`,
+        `${name}: the engine reports ${pending} queued and ${running} running calls, but its events give ${pool.waiting.size} queued and ${busy} running`,
       );
     }
     if (workers !== pool.workers.size || idle + busy !== workers) {
       violations.report(
         "I8",
         nowNanos,
-        `${name}: ${workers} workers, ${idle} of them idle, as the engine has it, but ${pool.workers.size} are connected and ${busy} run calls`,
+        `${name}: the engine reports ${workers} workers, ${idle} of them idle, but ${pool.workers.size} are connected and ${busy} are busy`,
       );
     }
     if (pending > 0 && idle > 0 && running < limit) {
       violations.report(
         "I5",
         nowNanos,
-        `${name}: ${pending} calls wait while ${idle} workers are idle and ${running} run, fewer than the limit of ${limit}`,
+        `${name}: ${pending} calls are queued although ${idle} workers are idle and only ${running} calls are running with a limit of ${limit}`,
       );
     }
   }
@@ -246,7 +249,7 @@ export function createPoolChecks(
       violations.report(
         "I10",
         nowNanos,
-        `${name}: one more worker is asked for, with ${workers} there and ${asked} on their way, and ${max} allowed`,
+        `${name}: another worker was requested with ${workers} connected and ${asked} starting, but the maximum is ${max}`,
       );
     }
     if (why !== "growth") return;
@@ -255,7 +258,7 @@ export function createPoolChecks(
       violations.report(
         "I14",
         nowNanos,
-        `${name}: a worker is asked for ${sinceNanos / 1e6} ms after the last one, less than ${settings.growthIntervalNanos / 1e6} ms`,
+        `${name}: a worker was requested ${sinceNanos / 1e6} ms after the previous one, but the growth interval is ${settings.growthIntervalNanos / 1e6} ms`,
       );
     }
     pool.lastGrowthNanos = nowNanos;

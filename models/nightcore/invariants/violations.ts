@@ -1,26 +1,29 @@
-/** The invariants of docs/models/nightcore.md, "Invariants", and what each says in a line. */
+/** Nightcore's invariants, each with a one-line description (docs/models/nightcore.md). */
 
 import type { Reporter } from "../../system/invariants.ts";
 
 export const RUNTIME_INVARIANTS = {
-  I1: "every call from outside is answered, and answered once",
-  I2: "every call that a function makes returns once, with its own result, to the worker that made it",
+  I1: "every external call gets exactly one response",
+  I2: "every internal call returns exactly once, with its own result, to the worker that made it",
   I3: "a worker runs one call at a time",
-  I4: "no arriving call runs beyond the limit, and no more run than there are workers, nor more workers than may be",
-  I5: "no call waits while a worker is idle and the limit allows it to run",
-  I6: "calls of a function on a node begin in the order of their arrival",
-  I7: "calls that have arrived wait, run, or have ended: none is counted otherwise",
-  I8: "workers that are connected run a call or are idle, and only they are given calls",
-  I9: "no more calls from outside run than may, and each counts at its node",
-  I10: "no worker is asked for beyond the bound of its pool",
-  I11: "a call arrives, is dispatched and ends in this order, and waits as long as its parts have waited",
-  I12: "a payload is in a file if it does not fit a message, and the file does not outlive its call",
-  I13: "the limit follows from the measured averages, within the bounds of the pool",
-  I14: "a pool asks for a worker at most once in an interval",
-  I15: "calls of functions stay on their node and do not come by the gateway",
+  I4: "an arriving call is dispatched only within the concurrency limit, and running calls never outnumber workers",
+  I5: "no call stays queued while a worker is idle and the concurrency limit allows it to run",
+  I6: "the calls of a function on a node start in arrival order",
+  I7: "every call that has arrived is counted as exactly one of queued, running or ended",
+  I8: "every connected worker is either busy or idle, and only connected workers receive calls",
+  I9: "running external calls stay within the gateway's limit and match its per-node counts",
+  I10: "no worker is requested beyond its pool's maximum size",
+  I11: "a call arrives, is dispatched and ends in that order, and its queueing time is its own plus its descendants'",
+  I12: "a payload uses a file only if it is too large for a message, and the file does not outlive its call",
+  I13: "the concurrency limit follows from the measured averages and stays within the pool's bounds",
+  I14: "a pool grows by at most one worker per growth interval",
+  I15: "internal calls stay on their node and never pass through the gateway",
 } as const;
 
 export type RuntimeInvariant = keyof typeof RUNTIME_INVARIANTS;
-/** What a run is faulted for: a broken invariant, a state that the author of a role held to be impossible, or an engine that stops itself. */
+/**
+ * The ways in which a run can fail: an invariant violation, an uncaught exception in a role, or an engine
+ * abort.
+ */
 export type RuntimeFailure = RuntimeInvariant | "exception" | "abort";
 export type Violations = Reporter<RuntimeInvariant>;

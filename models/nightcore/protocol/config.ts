@@ -1,6 +1,6 @@
 /**
- * The configuration of a Nightcore deployment, as plain numbers: every flag of the release with its default, and a switch for
- * each point in which the released code departs from the design (docs/models/nightcore.md, "Design and release").
+ * Nightcore's settings: every flag of the released code with its default, and one setting for each point in
+ * which that code deviates from the design (docs/models/nightcore.md).
  */
 
 import type { Distribution } from "../../../sim/random/distribution.ts";
@@ -22,7 +22,7 @@ import {
 
 const COUNT_MAX = 1_000_000;
 
-/** The settings of Nightcore. Names are those that the models have for them; a scenario says `growthInterval: 200ms`. */
+/** The keys are the model's names. Scenarios omit the unit suffix, as in `growthInterval: 200ms`. */
 export const NIGHTCORE_SETTINGS = {
   engineThreads: ioThreads("an engine"),
   gatewayThreads: ioThreads("the gateway"),
@@ -31,147 +31,146 @@ export const NIGHTCORE_SETTINGS = {
     min: 1,
     max: COUNT_MAX,
   }),
-  // Nodes that were ever connected count.
-  maxRunningPerNode: count(0, "Calls from outside that may run at a time, for each node; 0: any number.", {
+  // As released, the limit counts every node that has ever connected.
+  maxRunningPerNode: count(0, "Maximum number of running external calls per node; 0 means unlimited.", {
     source: flag("max_running_requests"),
     max: COUNT_MAX,
   }),
-  balancing: oneOf(["random", "roundRobin", "leastLoad"], "Which node gets a call from outside."),
+  balancing: oneOf(["random", "roundRobin", "leastLoad"], "How the gateway chooses the node for an external call."),
   front: oneOf(
     ["http", "grpc"],
-    "How clients that ask the gateway themselves speak to it: over HTTP/1.1, a call at a time on each connection, or gRPC, up to 32. Web servers use HTTP/1.1.",
+    "Protocol between clients and the gateway: HTTP/1.1 with one call per connection, or gRPC with up to 32. Web servers always use HTTP/1.1.",
   ),
 
-  rateExponent: number(1, "Exponent of the power mean of instant arrival rates; 0: their geometric mean.", {
+  rateExponent: number(1, "Exponent of the power mean of instantaneous arrival rates; 0 selects the geometric mean.", {
     source: flag("instant_rps_p_norm"),
   }),
-  averageWeight: fraction(0.001, "Weight of a new sample in the averages.", {
+  averageWeight: fraction(0.001, "Weight of a new sample in the exponential moving averages.", {
     source: flag("instant_rps_ema_alpha"),
   }),
-  rateTimeConstantNanos: time(0, "Time constant of the rate's average; 0: `averageWeight` instead.", {
+  rateTimeConstantNanos: time(0, "Time constant of the arrival rate's moving average; 0 uses `averageWeight` instead.", {
     source: flag("instant_rps_ema_tau_ms"),
   }),
-  averageSamplesMin: count(128, "Samples before an average is used.", {
+  averageSamplesMin: count(128, "Number of samples that a moving average needs before it is used.", {
     source: "constant of the release",
     min: 1,
     max: COUNT_MAX,
   }),
-  limitCoefficient: number(1, "Factor of the concurrency limit.", {
+  limitCoefficient: number(1, "Multiplier on the concurrency limit.", {
     source: flag("concurrency_limit_coef"),
     min: 0,
   }),
-  expectedCoefficient: number(1, "Factor of the expected concurrency.", {
+  expectedCoefficient: number(1, "Multiplier on the concurrency hint that sizes the worker pool.", {
     source: flag("expected_concurrency_coef"),
     min: 0,
   }),
-  concurrencyLimiter: onOff(true, "Limit how many calls of a function run at a time.", {
+  concurrencyLimiter: onOff(true, "Limit the number of concurrent calls of each function.", {
     source: flag("disable_concurrency_limiter"),
   }),
-  growthIntervalNanos: time(200 * MILLISECOND, "Least time between two demands for a worker.", {
+  growthIntervalNanos: time(200 * MILLISECOND, "Minimum time between two requests to grow a worker pool.", {
     source: flag("min_worker_request_interval_ms"),
   }),
   growthThrottle: oneOf(
     ["intended", "shipped", "none"],
-    "How that interval is kept: as intended, as shipped (the wrong way round), or not.",
+    "How `growthInterval` is enforced: as intended, as shipped (with the comparison inverted), or not at all.",
   ),
-  alwaysGrow: onOff(false, "Ask for workers as long as there may be more.", {
+  alwaysGrow: onOff(false, "Grow a worker pool up to its maximum size, ignoring the concurrency hint.", {
     source: flag("always_request_worker_if_possible"),
   }),
   queueingLimit: number(
     0,
-    "Calls from inside that have waited longer than this multiple of the handler's time are dropped; 0: never.",
+    "Drop internal calls that have been queued for longer than this multiple of the mean handler time; 0 never drops.",
     { source: flag("max_relative_queueing_delay"), min: 0 },
   ),
-  directWrite: onOff(false, "Any engine thread writes a worker's channel itself.", {
+  directWrite: onOff(false, "Let any engine thread write to a worker's message channel, without a hand-off.", {
     source: flag("func_worker_pipe_direct_write"),
   }),
-  socketChannels: onOff(false, "Workers are connected by sockets instead of pipes.", {
+  socketChannels: onOff(false, "Use sockets instead of pipes for message channels.", {
     source: flag("func_worker_use_engine_socket"),
   }),
-  nestedPipes: onOff(false, "Results of nested calls come over a pipe of their own.", {
+  nestedPipes: onOff(false, "Return the result of each internal call over a dedicated pipe.", {
     source: flag("use_fifo_for_nested_call"),
   }),
-  internalFastPath: onOff(true, "Calls of functions stay on their node; off: they enter by the gateway."),
+  internalFastPath: onOff(true, "Keep internal calls on their node. If off, they go through the gateway."),
   goSlotsPerThread: count(8, "Workers of a Go function that share one thread.", {
     source: flag("FAAS_GO_MAX_PROC_FACTOR"),
     min: 1,
     max: COUNT_MAX,
   }),
-  // As with a raised CPU weight of its container.
-  engineFirst: onOff(false, "The engine goes first where it and functions wait for a core."),
+  // Models a higher CPU weight for the engine's container.
+  engineFirst: onOff(false, "Give the engine priority over functions when they wait for a core."),
 
   limitTime: oneOf(
     ["processing", "running"],
-    "The time that the limit takes: without or with the queueing of nested calls.",
+    "Latency used for the concurrency limit: `processing` excludes the queueing of internal calls, and `running` includes it.",
   ),
-  limitRounding: oneOf(["up", "nearest"], "How Little's law is rounded, for limit and growth."),
-  limitOnDrain: onOff(true, "The limit holds for calls from the queue, too, and is looked at when it rises."),
-  fifo: onOff(true, "A call waits behind those that wait already."),
-  // A limit of 0 strands what is queued.
-  limitAtLeastOne: onOff(true, "One call may always run."),
-  shrinking: onOff(true, "Workers beyond twice the target are stopped."),
-  // Of workers, launchers, engines and the gateway.
-  failureHandling: onOff(true, "Failures are noticed and answered."),
-  waitForNode: onOff(true, "Calls wait for a node while there is none; off: they get 500."),
-  admitOneMore: onOff(false, "One call more than `maxRunningPerNode` allows may run."),
-  gatewayFifo: onOff(true, "A call that comes to the gateway waits behind those that wait already."),
-  drainAll: onOff(false, "A reply admits as many calls at the gateway as may run; off: one at most."),
-  nodesLeave: onOff(true, "A node that is gone leaves the gateway's list."),
+  limitRounding: oneOf(["up", "nearest"], "How the concurrency limit and the concurrency hint are rounded."),
+  limitOnDrain: onOff(true, "Apply the concurrency limit to queued calls too, and dispatch them when the limit rises."),
+  fifo: onOff(true, "Keep arriving calls from overtaking those in the dispatch queue."),
+  // A limit of 0 would strand the queued calls.
+  limitAtLeastOne: onOff(true, "Keep the concurrency limit at 1 or more."),
+  shrinking: onOff(true, "Stop idle workers while a pool is more than twice its concurrency hint."),
+  failureHandling: onOff(true, "Detect and recover from failures of workers, launchers, engines and the gateway."),
+  waitForNode: onOff(true, "Queue calls at the gateway while no node is available. If off, they fail with status 500."),
+  admitOneMore: onOff(false, "Admit one more call than `maxRunningPerNode` allows."),
+  gatewayFifo: onOff(true, "Keep arriving calls from overtaking those queued at the gateway."),
+  drainAll: onOff(false, "After each reply, the gateway admits as many queued calls as its limit allows. If off, it admits at most one."),
+  nodesLeave: onOff(true, "Remove failed nodes from the gateway's node list."),
   membership: oneOf(
     ["connections", "zookeeper"],
-    "By what the gateway knows its nodes: their connections, or ZooKeeper as well, which is what `nightcore-boki` does unless this says otherwise.",
+    "How the gateway discovers nodes: from their connections, or also from ZooKeeper (the default for `nightcore-boki`).",
   ),
   gatewayLost: oneOf(
     ["reconnect", "continue", "stop"],
-    "An engine whose gateway is gone looks for it, goes on alone, or stops.",
+    "What an engine does when it loses the gateway: reconnect, continue without it, or abort.",
     { formerValues: { goOn: "continue" } },
   ),
   workerLost: oneOf(
     ["fail", "forget", "stop"],
-    "A call whose worker has died fails, or nobody hears of it again, or the engine stops.",
+    "What an engine does when a worker dies during a call: fail the call, forget it without a result, or abort.",
   ),
   droppedCalls: oneOf(
     ["fail", "forget", "stop"],
-    "A call that `queueingLimit` drops fails, or nobody hears of it again, or the engine stops.",
+    "What an engine does with a call that `queueingLimit` drops: fail it, forget it without a result, or abort.",
   ),
   callerChecked: onOff(
     true,
-    "The engine asks whether a result's worker is still there; off: it stops where it is not.",
+    "Check that the caller is still connected before forwarding a result. If off, a missing caller aborts the engine.",
   ),
-  callTimeoutNanos: time(30 * SECOND, "The gateway answers 504 after this long; 0: never."),
-  restartNanos: time(SECOND, "From the end of a process until its container has started it again."),
+  callTimeoutNanos: time(30 * SECOND, "Time after which the gateway ends a call with status 504; 0 disables the timeout."),
+  restartNanos: time(SECOND, "Time that a container takes to restart a process that has exited."),
 };
 
 export interface NightcoreConfig extends ValuesOf<typeof NIGHTCORE_SETTINGS> {
-  /** From a request for a worker to its handshake, by language, once the container is up. */
+  /** The time from requesting a worker to its handshake in a running container, for each language. */
   readonly launchDelay: Readonly<Record<Language, Distribution>>;
 }
 
-/** So many calls a client connection carries at a time; over HTTP/2 the release allows that many streams. */
+/** The concurrent calls per client connection. For gRPC, this is the released code's HTTP/2 stream limit. */
 export const CALLS_PER_CONNECTION: Readonly<Record<NightcoreConfig["front"], number>> = { http: 1, grpc: 32 };
 
 export const LAUNCH_DELAYS = {
   launchDelayCpp: times(
     { kind: "lognormal", median: 21 * MILLISECOND, sigma: 0.68 },
-    "From the request for another C++ worker to its handshake.",
+    "Time from requesting a C++ worker to its handshake.",
     measured("887 launches in the authors' logs."),
   ),
   launchDelayShared: times(
     { kind: "lognormal", median: 2_400 * MICROSECOND, sigma: 1.3 },
-    "The same in the other languages.",
+    "Time from requesting a Go, Node.js or Python worker to its handshake.",
     measured("1,694 launches in the authors' logs."),
   ),
 };
 
 const { launchDelayCpp: LAUNCH_FORKED, launchDelayShared: LAUNCH_SHARED } = defaultsOf(LAUNCH_DELAYS);
 
-/** The flags as released, and the design where the release departs from it. */
+/** The released flag defaults, with the designed behaviour wherever the released code deviates from it. */
 export const NIGHTCORE_DEFAULTS: NightcoreConfig = {
   ...defaultsOf(NIGHTCORE_SETTINGS),
   launchDelay: { cpp: LAUNCH_FORKED, go: LAUNCH_SHARED, node: LAUNCH_SHARED, python: LAUNCH_SHARED },
 };
 
-/** What the profile `published` changes: each is a field of its own, so that any of them can be had alone. */
+/** The settings that the `published` profile changes. Each can also be set individually. */
 export const RELEASED: Partial<NightcoreConfig> = {
   growthThrottle: "shipped",
   limitTime: "running",
@@ -191,10 +190,13 @@ export const RELEASED: Partial<NightcoreConfig> = {
   callTimeoutNanos: 0,
 };
 
-/** What is other where a log with ZooKeeper is beside the runtime, also as designed. */
+/** The settings that differ in the design when Nightcore runs with Boki's log and ZooKeeper. */
 export const DESIGNED_WITH_BOKI: Partial<NightcoreConfig> = { membership: "zookeeper" };
 
-/** What `published` changes where the runtime is the copy that was released with Boki (docs/models/nightcore-boki.md, "The runtime's copy"). */
+/**
+ * The `published` profile for the version of Nightcore that was released with Boki
+ * (docs/models/nightcore-boki.md).
+ */
 export const RELEASED_WITH_BOKI: Partial<NightcoreConfig> = {
   ...RELEASED,
   ...DESIGNED_WITH_BOKI,
@@ -208,7 +210,10 @@ export const RELEASED_WITH_BOKI: Partial<NightcoreConfig> = {
   callerChecked: true,
 };
 
-/** A function's pool before any field says otherwise (constant of the release). */
+/** The initial pool size of a function without `minWorkers` (a constant in the released code). */
 export const INITIAL_WORKERS = 4;
-/** Connections that the channels of a function process are numbered over: a worker's is its number modulo this. */
+/**
+ * The number of connections between an engine and a function process. A worker's message channel uses its ID
+ * modulo this number.
+ */
 export const CHANNELS_PER_PROCESS = 64;

@@ -1,4 +1,4 @@
-/** Messages of the runtime (docs/models/nightcore.md, "Messages"). */
+/** Nightcore's messages (docs/models/nightcore.md). */
 
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { ApplicationMessage, CallInput } from "../../applications/messages.ts";
@@ -6,44 +6,53 @@ import type { LogAsk } from "../../boki/client/log-client.ts";
 import type { LogBookId } from "../../boki/protocol/identifiers.ts";
 import type { CallId as LogCallId, EngineToWorker as LogToWorker } from "../../boki/protocol/messages.ts";
 
-/** Number of a worker on its engine, from 1, never used twice; 0 stands for the gateway. */
+/**
+ * A worker's ID on its engine, which Nightcore calls the client ID. IDs start at 1 and are never reused. 0
+ * stands for the gateway.
+ */
 export type ClientId = number;
 
-/** `client * 2^32 + counter`: unique on an engine; those of client 0 everywhere, within one life of the gateway. */
+/**
+ * `client * 2^32 + counter`, unique within an engine. External calls (client 0) are unique across all nodes
+ * within one incarnation of the gateway.
+ */
 export type CallId = number;
 
-/** The largest worker number that 14 bits hold. */
+/** The largest worker ID that fits in 14 bits. */
 export const CLIENT_MAX: ClientId = 16_383;
-/** Payload that fits the 1,024 bytes of a channel's message; a larger one travels in a file. */
+/** The largest payload that fits in a channel's 1,024-byte message. Larger payloads go through a file. */
 export const INLINE_BYTES_MAX: Bytes = 960;
 export const CHANNEL_MESSAGE_BYTES: Bytes = 1_024;
-/** Header of a message between gateway and engine. */
+/** The header size of a message between the gateway and an engine. */
 export const GATEWAY_HEADER_BYTES: Bytes = 16;
 
-/** A call as the log knows it, where there is one: calls have numbers there that are unique everywhere. */
+/** A call's identity in the shared log, where call IDs are globally unique. */
 export interface LogSession {
   readonly call: LogCallId;
   readonly logBook: LogBookId;
 }
 
-/** Operations of the log go through the engine and come back over the worker's channel; `client` is `callIdOf` worker and count. */
+/**
+ * The result of a log operation, sent over the worker's message channel. Its `client` field is
+ * `callIdOf(worker ID, operation counter)`.
+ */
 export type LogAnswer = Extract<LogToWorker, { kind: "opResult" }>;
 
-/** What a call came to, for whoever asked for it. */
+/** The output that a call returns to its caller. */
 export interface CallOutput {
   readonly bytes: Bytes;
-  /** For checkers: the call that made it. */
+  /** The call that produced the output; used only by checkers. */
   readonly of: CallId;
-  /** For checkers: the client's request it was made for. */
+  /** The client request that the output was computed from; used only by checkers. */
   readonly request: number;
-  /** What its program has returned; absent: nothing. */
+  /** The program's return value, if any. */
   readonly value?: unknown;
 }
 
 export type GatewayToEngine = {
   readonly kind: "externalCall";
   readonly call: CallId;
-  /** Connection between gateway and engine that it uses. */
+  /** The gateway connection that carries the call. */
   readonly connection: number;
   readonly method: number;
   readonly input: CallInput;
@@ -52,7 +61,7 @@ export type GatewayToEngine = {
 };
 
 export type EngineToGateway =
-  /** First on each connection; the gateway learns the node by it. */
+  /** The handshake, sent first on each connection to identify the node. */
   | { readonly kind: "engineHello"; readonly node: number; readonly connection: number }
   | {
       readonly kind: "externalDone";
@@ -60,37 +69,40 @@ export type EngineToGateway =
       readonly connection: number;
       readonly ok: boolean;
       readonly output: CallOutput;
-      /** Time in the handler, as the worker reported it. */
+      /** The handler time that the worker reported. */
       readonly processingNanos: Nanos;
     };
 
 export type LauncherMessage =
-  /** Launcher to engine. */
+  /** The launcher's handshake with the engine. */
   | { readonly kind: "launcherHello"; readonly fn: number }
-  /** Engine to launcher; refused: there is one for this function already. */
+  /** The engine's response. It rejects the launcher if the function already has one. */
   | { readonly kind: "launcherWelcome"; readonly accepted: boolean }
   | { readonly kind: "createWorker"; readonly client: ClientId }
-  /** The design's; the release has no way to stop a worker. */
+  /** Exists only in the design. The released code cannot stop a worker. */
   | { readonly kind: "stopWorker"; readonly client: ClientId }
-  /** Launcher to a function process: be this worker, or one more. */
+  /** Tells a function process to host a worker with this ID. */
   | { readonly kind: "startWorker"; readonly client: ClientId };
 
 export type WorkerToEngine =
   | { readonly kind: "workerHello"; readonly client: ClientId; readonly fn: number }
-  /** The system's answer to what is written to a channel that nobody reads: there is no such worker in the process. */
+  /**
+   * Models the operating system's error for a write to a channel without a reader: the process has no such
+   * worker.
+   */
   | { readonly kind: "workerGone"; readonly client: ClientId }
   | {
       readonly kind: "invoke";
       readonly client: ClientId;
       readonly call: CallId;
-      /** The call that the worker executes. */
+      /** The call that the calling worker is executing. */
       readonly parent: CallId;
       readonly method: number;
       readonly input: CallInput;
       readonly inputBytes: Bytes;
       readonly async: boolean;
       readonly sentNanos: Nanos;
-      /** The log's numbers of the call that is made and of the one that makes it; where there is a log. */
+      /** The shared log's IDs of the new call and of its parent, if there is a log. */
       readonly session?: { readonly call: LogCallId; readonly parent: LogCallId };
     }
   | {
@@ -100,7 +112,7 @@ export type WorkerToEngine =
       readonly ok: boolean;
       readonly output: CallOutput;
       readonly processingNanos: Nanos;
-      /** From the engine's write to the worker's read. */
+      /** The time from the engine's write to the worker's read. */
       readonly dispatchDelayNanos: Nanos;
       readonly sentNanos: Nanos;
     };
@@ -115,12 +127,12 @@ export type EngineToWorker =
       readonly input: CallInput;
       readonly inputBytes: Bytes;
       readonly sentNanos: Nanos;
-      /** Where to write the output to directly; only with `nestedPipes`. */
+      /** The worker to send the output to directly; set only with `nestedPipes`. */
       readonly replyTo?: { readonly process: number; readonly client: ClientId };
-      /** Where there is a log. */
+      /** Set only if there is a log. */
       readonly session?: LogSession;
     }
-  /** The result of a call that the worker made; the completion, forwarded. */
+  /** The result of an internal call that the worker made, forwarded from the callee's `done`. */
   | {
       readonly kind: "returned";
       readonly client: ClientId;
@@ -138,12 +150,12 @@ export type NightcoreMessage =
   | WorkerToEngine
   | EngineToWorker;
 
-/** What else goes over the channel of a worker whose runtime has a log. */
+/** The additional messages on a worker's channel if the runtime has a log. */
 export type LogMessage = LogAsk | LogAnswer;
 
 const COUNTER = 2 ** 32;
 
-/** The id of a client's n-th call; counters wrap after 2^32. */
+/** Returns the ID of a client's nth call. Counters wrap at 2^32. */
 export function callIdOf(client: ClientId, counter: number): CallId {
   return client * COUNTER + (counter % COUNTER);
 }

@@ -1,40 +1,40 @@
 /**
- * What the roles of the runtime report of their inner life to whoever observes a run: the invariant checkers and the anatomy of
- * a request. Nothing in the runtime depends on it, and a run that nobody observes does not even build these objects.
+ * The internal events that Nightcore's roles report to observers, such as the invariant checkers. No role
+ * depends on them, and a run without observers does not even allocate them.
  */
 
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { HttpStatus } from "../../applications/messages.ts";
 import type { CallId, ClientId } from "./messages.ts";
 
-/** Why an engine gives up a call that has not run to its end. */
+/** The reasons for which an engine drops a call before it completes. */
 export const DROP_REASONS = [
-  /** It has waited longer than the queueing limit. */
+  /** The call was queued for longer than the queueing limit. */
   "queueingLimit",
-  /** Whoever asked for it is gone, and it had not begun. */
+  /** The caller was gone before the call started. */
   "callerGone",
-  /** Its worker has died. */
+  /** The call's worker died. */
   "workerLost",
 ] as const;
 export type DropReason = (typeof DROP_REASONS)[number];
 
-/** What an engine as released does not reckon with, so that its process ends there. */
+/** The situations that the released engine does not handle, and in which it aborts. */
 export const CRASH_CAUSES = {
-  callerGone: "a call had ended whose caller was gone",
-  workerLost: "a worker had died while it ran a call",
-  gatewayLost: "its gateway was gone",
-  waitedTooLong: "a call from inside had waited too long",
-  noClientLeft: "no number was left for another worker",
+  callerGone: "a call ended after its caller was gone",
+  workerLost: "a worker died while running a call",
+  gatewayLost: "it lost its connection to the gateway",
+  waitedTooLong: "an internal call exceeded the queueing limit",
+  noClientLeft: "it ran out of worker IDs",
 } as const;
 export type CrashCause = keyof typeof CRASH_CAUSES;
 
-/** The counter of engines that have ended so. */
+/** Returns the name of the counter for engine aborts with this cause. */
 export const crashCounter = (cause: CrashCause): string => `engine.crash.${cause}`;
 
-/** Directions of a payload's file: into the call, and out of it. */
+/** Whether a payload file holds a call's input or its output. */
 export type FileDirection = "input" | "output";
 
-/** At the engine of a node, about a call of one of its functions. */
+/** The fields that identify a call on a node. */
 interface OfCall {
   readonly node: number;
   readonly fn: number;
@@ -48,7 +48,7 @@ interface OfWorker {
 }
 
 export type EngineObservation =
-  /** The limit that an arrival or a look at the queue goes by, and what it was computed from; 0: not known yet. */
+  /** The concurrency limit for an arrival, and the averages behind it. An average of 0 is not known yet. */
   | {
       readonly kind: "limitComputed";
       readonly node: number;
@@ -59,22 +59,27 @@ export type EngineObservation =
       readonly min: number;
       readonly max: number;
     }
-  /** A call has come to its dispatcher. `parent`: the call that made it, 0 if it is from outside or asynchronous. */
+  /**
+   * A call reached its dispatcher. `parent` is the calling call, or 0 for an external or asynchronous call.
+   */
   | (OfCall & { readonly kind: "callArrived"; readonly parent: CallId; readonly internal: boolean })
-  /** It waits: no worker was free, or the limit did not allow one. `behind`: so many wait before it. */
+  /** A call entered the dispatch queue, after `behind` other calls. */
   | (OfCall & { readonly kind: "callQueued"; readonly behind: number })
-  /** A worker is told to run it. `running`, `workers`, `pending`: of the function, with this one running. */
+  /**
+   * A call was sent to a worker. `running`, `workers` and `pending` are the function's counts after the
+   * dispatch.
+   */
   | (OfCall & {
       readonly kind: "callDispatched";
       readonly client: ClientId;
       readonly receivedMicros: number;
-      /** Which decision it was: on arrival, or for one that waited. */
+      /** Whether the call was dispatched on arrival or from the queue. */
       readonly at: "arrival" | "queue";
       readonly running: number;
       readonly workers: number;
       readonly pending: number;
     })
-  /** The worker has reported its end. Times as the engine measures them, in whole microseconds. */
+  /** A worker reported that a call has ended. The times are the engine's, in whole microseconds. */
   | (OfCall & {
       readonly kind: "callFinished";
       readonly client: ClientId;
@@ -82,26 +87,26 @@ export type EngineObservation =
       readonly receivedMicros: number;
       readonly dispatchedMicros: number;
       readonly finishedMicros: number;
-      /** Its own queueing and that of the calls it made which have finished, theirs included. */
+      /** The queueing time of the call and its finished descendants. */
       readonly queueingMicros: number;
     })
   | (OfCall & { readonly kind: "callDropped"; readonly reason: DropReason })
-  /** No function has such a method. */
+  /** A call named a method that no function has. */
   | { readonly kind: "methodUnknown"; readonly node: number; readonly call: CallId; readonly method: number }
-  /** A completion of a call that its worker does not run. */
+  /** A worker reported the end of a call that it was not running. */
   | {
       readonly kind: "completionIgnored";
       readonly node: number;
       readonly call: CallId;
       readonly client: ClientId;
     }
-  /** The result of a call goes to the worker that made it. */
+  /** An internal call's result was sent to its caller. */
   | (OfCall & { readonly kind: "resultForwarded"; readonly to: ClientId; readonly ok: boolean })
-  /** The reply to a call from outside goes to the gateway. */
+  /** An external call's result was sent to the gateway. */
   | (OfCall & { readonly kind: "replySent"; readonly ok: boolean })
-  /** There is nobody to reply to any more. */
+  /** A result was discarded because its recipient is gone. */
   | (OfCall & { readonly kind: "replyDropped" })
-  /** A step of the dispatcher is over. `idle`: connected workers that run nothing. */
+  /** The dispatcher's state at the end of a step. `idle` is the number of idle workers. */
   | {
       readonly kind: "dispatcherSettled";
       readonly node: number;
@@ -110,20 +115,20 @@ export type EngineObservation =
       readonly running: number;
       readonly idle: number;
       readonly workers: number;
-      /** As it is now; Infinity: none. */
+      /** The current concurrency limit; Infinity if there is none. */
       readonly limit: number;
     }
   | (OfWorker & { readonly kind: "workerConnected" })
   | (OfWorker & {
       readonly kind: "workerDisconnected";
       readonly how: "died" | "stopped";
-      /** The call it ran; 0: none. */
+      /** The call that the worker was running, or 0. */
       readonly running: CallId;
     })
-  /** A worker is asked for; `workers` and `requested` are counted before. */
+  /** A worker was requested. `workers` and `requested` are the counts before the request. */
   | (OfWorker & {
       readonly kind: "workerRequested";
-      /** For the pool's first workers, to fill it up again, or because calls need it. */
+      /** Whether the worker is one of the initial ones, replaces a lost one, or is needed because of load. */
       readonly why: "initial" | "refill" | "growth";
       readonly workers: number;
       readonly requested: number;
@@ -133,7 +138,7 @@ export type EngineObservation =
   | { readonly kind: "engineStarted"; readonly node: number }
   | { readonly kind: "engineCrashed"; readonly node: number; readonly why: string };
 
-/** Files of payloads that do not fit a message, by whoever makes or removes them. */
+/** The creation and removal of the files for payloads that are too large for a message. */
 export type FileObservation =
   | {
       readonly kind: "fileCreated";
@@ -149,8 +154,9 @@ export type FileObservation =
       readonly direction: FileDirection;
     }
   /**
-   * A worker has died: the files of calls that it made, which have its number in their names, are removed, but for those of calls
-   * that are carried out all the same. And so is the output of the call that it ran, if it was written; 0: it ran none.
+   * The engine cleaned up after the dead worker `client`. It removed the files of the calls that the worker
+   * had made, apart from those in `except`, which still run. It also removed the output file of the call
+   * `output` (0 if none), if that file existed.
    */
   | {
       readonly kind: "filesSwept";
@@ -161,14 +167,14 @@ export type FileObservation =
     };
 
 export type WorkerObservation =
-  /** A worker begins the handler of a call, made for a client's request. */
+  /** A worker started the handler of a call, on behalf of the client request `request`. */
   | (OfCall & {
       readonly kind: "callBegun";
       readonly client: ClientId;
       readonly method: number;
       readonly request: number;
     })
-  /** The handler is through. `processingNanos`: what nested calls took included. */
+  /** A handler finished. `processingNanos` includes the time spent waiting for internal calls. */
   | (OfCall & {
       readonly kind: "callEnded";
       readonly client: ClientId;
@@ -176,8 +182,9 @@ export type WorkerObservation =
       readonly processingNanos: Nanos;
     })
   /**
-   * A worker takes a result for that of `call`, which it made for `parent`, or has waited long enough and takes it for failed. `of`: the call that it is of; `request`,
-   * `outputRequest`: the client's requests that the caller and the output are for.
+   * A worker accepted a result for `call`, which it had made while running `parent`, or timed out waiting for
+   * one. `of` is the call that actually produced the result. `request` and `outputRequest` are the client
+   * requests that the caller and the output belong to.
    */
   | {
       readonly kind: "resultTaken";
@@ -192,18 +199,21 @@ export type WorkerObservation =
     };
 
 export type GatewayObservation =
-  /** It knows of nothing. */
+  /** The gateway booted with empty state. */
   | { readonly kind: "gatewayStarted" }
-  /** A call from outside has a number now. */
+  /** An external call arrived and was assigned an ID. */
   | {
       readonly kind: "externalReceived";
       readonly call: CallId;
       readonly method: number;
       readonly async: boolean;
     }
-  /** As many run as may, or there is no node. `behind`: so many are before it in the queue, ended ones included. */
+  /**
+   * A call was queued because of the admission limit or because no node is available. `behind` counts the
+   * earlier queue entries, including ended calls.
+   */
   | { readonly kind: "externalQueued"; readonly call: CallId; readonly behind: number }
-  /** The client of an asynchronous call has been told that it is taken over. */
+  /** An asynchronous call was acknowledged to its client. */
   | { readonly kind: "externalAccepted"; readonly call: CallId }
   | {
       readonly kind: "externalDispatched";
@@ -211,14 +221,17 @@ export type GatewayObservation =
       readonly node: number;
       readonly queueingNanos: Nanos;
     }
-  /** A node's reply. `overheadNanos`: since the dispatch, without the time in the handler. */
+  /** A node replied. `overheadNanos` is the time since the dispatch, minus the handler time. */
   | {
       readonly kind: "externalReplied";
       readonly call: CallId;
       readonly ok: boolean;
       readonly overheadNanos: Nanos;
     }
-  /** Once a call. `told`: the client gets this status; otherwise it is gone, or waits for no end. */
+  /**
+   * Emitted once for each call. `told` is false if no response was sent, because the client is gone or the
+   * call is asynchronous.
+   */
   | {
       readonly kind: "externalEnded";
       readonly call: CallId;
@@ -227,7 +240,10 @@ export type GatewayObservation =
     }
   | { readonly kind: "nodeListed"; readonly node: number }
   | { readonly kind: "nodeUnlisted"; readonly node: number }
-  /** A step of the gateway is over. `inFlight`: calls of each node, in the order in which they first came. */
+  /**
+   * The gateway's state at the end of a step. `inFlight` has each node's calls, in the order in which the
+   * nodes first connected.
+   */
   | {
       readonly kind: "gatewaySettled";
       readonly running: number;

@@ -1,14 +1,14 @@
 /**
- * The launcher of one function on one node: starts the function's workers when the engine asks for them
- * (docs/models/nightcore.md, "Workers").
+ * The launcher of one function on one node. It starts function workers when the engine requests them
+ * (docs/models/nightcore.md).
  *
- * In C++ every worker is a process, forked from the launcher: here one of the node's dormant processes is told to be it. In the
- * other languages the first worker starts the function's only process, and each further one is one more of its slots. From the
- * engine's request to the worker's own word of it a drawn time goes by, for any number of workers at once.
+ * In C++ each worker is a forked process, which the model represents by activating one of the node's dormant
+ * processes. In the other languages, the first worker starts the function's only process, and later workers
+ * are added to it. Each launch takes a random delay, and any number of launches can overlap.
  *
- * A launcher is the main process of its container. When its engine is gone, when it is refused, or when the process that all
- * workers share has died, it ends; its workers end with it, and the container starts it again. A C++ worker that dies is
- * forgotten: who needs another one is for the engine to say.
+ * The launcher is its container's main process. It exits if it loses the engine, if the engine rejects it, or
+ * if the shared function process dies. Its workers exit with it, and the container restarts it. The launcher
+ * does not replace a dead C++ worker unless the engine requests one.
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
@@ -21,37 +21,40 @@ export interface LauncherConfig {
   readonly fn: number;
   readonly language: Language;
   readonly engine: Address;
-  /** C++: as many as there can be workers. Otherwise: the only one. */
+  /** In C++, one process for each possible worker. In the other languages, the single shared process. */
   readonly processes: readonly Address[];
-  /** From a request for a worker to its start. */
+  /** The time from a worker request to the worker's start. */
   readonly launchDelay: Distribution;
-  /** From the end of the launcher to its container having started it again. */
+  /** The time that the container takes to restart the launcher. */
   readonly restartNanos: Nanos;
 }
 
-/** What a C++ worker's process is doing, unless it is a worker: then its number, which is positive. */
+/**
+ * The process is up and available. An entry of `workers` is either a positive worker ID or one of these three
+ * states.
+ */
 const DORMANT = 0;
-/** It has ended. It is there again as soon as it lets itself be watched. */
+/** The process is down. The next probe watches it again. */
 const ENDED = -1;
-/** It is watched again; if it is still down, word of that is on its way. */
+/** The process is being watched again. If it is still down, a `closed` notification will arrive. */
 const WATCHED = -2;
 
 export interface LauncherState {
   readonly config: LauncherConfig;
-  /** C++: of each process, the worker that it is, or why it is none. */
+  /** C++ only: the worker ID or the state of each process. */
   readonly workers: ClientId[];
-  /** C++: workers that are due and have found no process, the one that has waited longest first. */
+  /** C++ only: the workers that are due to start but have no free process, oldest first. */
   readonly waiting: ClientId[];
 }
 
-/** Looks for processes that have ended. A timer that is a number: the worker of this number starts. */
+/** The timer that checks whether dead processes are back. A numeric timer starts the worker with that ID. */
 const PROBE = "probe";
 type LauncherTimer = typeof PROBE | ClientId;
 type LauncherEffects = Effects<NightcoreMessage, LauncherTimer>;
 
-/** Far more than word of a process that is down takes. */
+/** Much longer than the `closed` notification of a dead process takes to arrive. */
 const PROBE_ANSWER_NANOS: Nanos = MILLISECOND;
-/** A process that is down, as only a fault can keep it, is tried this often. */
+/** The retry interval for a process that stays down, which happens only during a fault. */
 const PROBE_NANOS: Nanos = 100 * MILLISECOND;
 
 export const launcher: Machine<LauncherConfig, LauncherState, NightcoreMessage, LauncherTimer> = {
@@ -78,7 +81,7 @@ export const launcher: Machine<LauncherConfig, LauncherState, NightcoreMessage, 
         takeClosed(state, from, out);
         return;
       default:
-        throw new Error(`a launcher does not take ${message.kind}`);
+        throw new Error(`a launcher cannot handle a ${message.kind} message`);
     }
   },
 
@@ -102,11 +105,14 @@ function launch(state: LauncherState, client: ClientId, out: LauncherEffects): v
   }
   out.count("launcher.noProcess");
   state.waiting.push(client);
-  // The engine does not wait for ever: whoever has waited longest is the first to be forgotten.
+  // The engine's launch requests time out, so drop the oldest to bound the list.
   if (state.waiting.length > processes.length) state.waiting.shift();
 }
 
-/** Only a C++ worker's process ends by it, and word of that will come. */
+/**
+ * Stops a worker or cancels its launch. A C++ worker's process then exits, and the launcher receives
+ * `closed`.
+ */
 function stop({ config, workers, waiting }: LauncherState, client: ClientId, out: LauncherEffects): void {
   const { language, processes } = config;
   out.cancelTimer(client);
@@ -123,7 +129,7 @@ function takeClosed(state: LauncherState, from: Address, out: LauncherEffects): 
     return;
   }
   const process = processes.indexOf(from);
-  // A fork finds a process in any case, so one that has merely ended is soon dormant again.
+  // A real fork always gets a new process, so a process that simply exited becomes available again quickly.
   if (state.workers[process]! > 0) {
     state.workers[process] = WATCHED;
     out.watch(from);
@@ -134,7 +140,10 @@ function takeClosed(state: LauncherState, from: Address, out: LauncherEffects): 
   }
 }
 
-/** Who has been watched for a while without word of its end is up. */
+/**
+ * Marks the watched processes as available, since no `closed` has arrived for them, and watches the dead ones
+ * again.
+ */
 function probe(state: LauncherState, out: LauncherEffects): void {
   const { workers, config } = state;
   let watched = false;

@@ -1,10 +1,10 @@
 /**
- * Operations of the shared log that a worker's code asks for, where the runtime has a log (docs/models/nightcore-boki.md, "Operations"):
- * what the log's own worker library does (models/boki/client/log-client.ts), for the slots of a process.
+ * The shared log's client library in a function process (docs/models/nightcore-boki.md). It does for
+ * Nightcore's workers what models/boki/client/log-client.ts does in the Boki model.
  *
- * An operation goes over the slot's channel as one message and its result comes back as one, told apart by a number that is
- * never used twice. An append that was discarded is certainly not in the log and is tried again, a few times. An operation that
- * takes too long ends without anybody knowing whether it took place.
+ * An operation and its result are each one message on the worker's channel, matched by a unique ID. A
+ * discarded append is certainly not in the log, so it is retried a few times. If an operation times out, its
+ * outcome is unknown.
  */
 
 import { add, find, numbersOf, remove } from "../../../sim/structures/in-flight.ts";
@@ -39,7 +39,7 @@ import {
   type WorkerState,
 } from "./state.ts";
 
-/** A task of a slot has what it has asked the log for, or has not got it. */
+/** The outcome of a log operation, with the worker and task that wait for it. */
 export interface LogEnd {
   readonly client: ClientId;
   readonly task: number;
@@ -47,15 +47,15 @@ export interface LogEnd {
   readonly result: LogResult;
 }
 
-/** A body that has not asked the log for anything yet. */
+/** Returns the initial log state of a call, or undefined if there is no log. */
 export function startSession(session: LogSession | undefined): SessionRun | undefined {
   if (session === undefined) return undefined;
   return { session, request: 0, open: 0, appended: undefined, found: undefined };
 }
 
 /**
- * A number for what a body asks for. `request`: the number of the first thing it has asked for since it last waited for
- * nothing. Branches ask for things at once, and what one of them is given tells the others nothing yet.
+ * Allocates a number for a log operation or an internal call. Overlapping ones share `run.request`, the
+ * number of the first, because concurrent branches do not see each other's results.
  */
 function ask(state: WorkerState, run: SessionRun): number {
   const number = state.nextLogNumber++;
@@ -64,7 +64,7 @@ function ask(state: WorkerState, run: SessionRun): number {
   return number;
 }
 
-/** What a step asks for. */
+/** Starts the operation of a `log` step. */
 export function askLog(
   state: WorkerState,
   task: number,
@@ -78,7 +78,7 @@ export function askLog(
   operate(state, task, run, number, requestOf(step, amounts, run, data), data, out);
 }
 
-/** What a program asks for. */
+/** Starts an operation that a program requested. */
 export function askOperation(
   state: WorkerState,
   task: number,
@@ -95,7 +95,7 @@ function sessionOf(state: WorkerState, asked: string): SessionRun {
   if (log !== undefined) return log;
   const { name } = state.config.application.functions[state.config.fn]!;
   throw userCodeError(
-    `the function ${name} asks for ${asked}, and this system has no log; nightcore-boki has`,
+    `the function ${name} uses the log operation ${asked}, but this system has no log; use the system nightcore-boki`,
   );
 }
 
@@ -130,7 +130,8 @@ function operate(
   };
   const id = callIdOf(client, number);
   add(state.operations, id, operation);
-  // What the library refuses itself is answered in a step of its own: nothing is answered while it is asked.
+  // The library rejects the operation in a later step, because a host must never deliver a result during the
+  // request.
   if (operation.refused) {
     out.setTimer(`${RETRY}${id}`, 0);
     return;
@@ -181,7 +182,10 @@ function send({ config }: WorkerState, id: number, operation: OpenLogOperation, 
   out.send(config.engine, askOf(request, call, id, data), client % CHANNELS_PER_PROCESS);
 }
 
-/** Undefined: nobody waits for it any more, or it is not over. */
+/**
+ * Handles the engine's response to an operation. Returns undefined if the response is late or the operation
+ * will be retried.
+ */
 export function takeLogAnswer(
   state: WorkerState,
   { client: id, outcome, seqnum, record, aux, progress }: LogAnswer,
@@ -200,7 +204,7 @@ export function takeLogAnswer(
   return end(state, id, operation, { outcome, seqnum, record, aux }, progress, out);
 }
 
-/** A timer of the log's has expired: what has ended by it. */
+/** Handles a retry or timeout timer. Returns the operations that it ended. */
 export function takeLogTimer(state: WorkerState, timer: LogTimer, out: WorkerEffects): readonly LogEnd[] {
   if (timer === LOG_TIMEOUT) return endOverdue(state, out);
   const id = Number(timer.slice(RETRY.length));
@@ -249,7 +253,7 @@ function end(
   remove(state.operations, id);
   out.complete(measured, outcomeOf(outcome), { outcome, seqnum, record, aux, progress });
   if (!refused) observeReturned(operation, result, out);
-  // A slot is stopped only while it is idle.
+  // The slot still exists, because only idle workers are stopped.
   const run = state.slots.get(client)!.run!.log!;
   run.open--;
   if (outcome === "ok" && request.op === "append") run.appended = seqnum;
@@ -257,9 +261,9 @@ function end(
   return { client, task, ok, result };
 }
 
-// ---- Calls that carry what has been seen -----------------------------------------------------------------------------
+// ---- Sessions of internal calls ----
 
-/** The log's numbers for a call that a body makes; undefined: there is no log. */
+/** Returns the log's IDs for a new internal call and its parent, or undefined if there is no log. */
 export function sessionForCall(
   state: WorkerState,
   run: Run,
@@ -273,7 +277,9 @@ export function sessionForCall(
   return { call: child, parent: call };
 }
 
-/** A call that a body made is over for it. Of an asynchronous one it is shown nothing. */
+/**
+ * Records that an internal call has returned. The caller inherits no log progress from an asynchronous call.
+ */
 export function endCallOf(
   run: Run,
   { session, async }: { readonly session: LogCallId | undefined; readonly async: boolean },

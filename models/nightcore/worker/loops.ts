@@ -1,4 +1,6 @@
-/** Calls that last as long as the load (docs/guides/functions.md). Looking changes nothing. */
+/**
+ * Finds calls that loop for as long as the load lasts (docs/guides/functions.md), without changing any state.
+ */
 
 import type { OperationId } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
@@ -6,7 +8,10 @@ import type { ClientState } from "../../applications/client.ts";
 import type { NightcoreDeployment } from "../deployment/cluster.ts";
 import type { WorkerState } from "./state.ts";
 
-/** Requests that are meant to have no answer yet: those of closed loops whose programs have begun another round since a moment. */
+/**
+ * Returns the closed-loop requests whose programs have started a new round since `sinceNanos`. They are
+ * making progress, so they are not stuck even though they have no response.
+ */
 export function loopingSince({ simulation, clients }: NightcoreDeployment, sinceNanos: Nanos): OperationId[] {
   const goingOn = new Set<number>();
   for (const { role, address } of simulation.processes) {

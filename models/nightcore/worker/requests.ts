@@ -1,9 +1,10 @@
 /**
- * What the code of a worker asks of others (docs/models/nightcore.md, "Workers"): calls of methods, through its engine or,
- * without the internal fast path, through the gateway, and requests to stores and queues.
+ * The outgoing requests of function code (docs/models/nightcore.md): internal calls, and requests to stores
+ * and queues.
  *
- * Calls go over the slot's channel. Everything else goes over connections that the process keeps and opens when it first needs
- * them, with one request under way on each.
+ * Internal calls use the worker's message channel to the engine, or go through the gateway if
+ * `internalFastPath` is off. Everything else uses the process's connection pools, which are opened on first
+ * use and carry one request per connection.
  */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
@@ -37,11 +38,11 @@ import {
   type WorkerState,
 } from "./state.ts";
 
-/** How long a C++ worker waits for a pipe of a call's own. */
+/** How long a C++ worker waits for a result with `nestedPipes`. */
 export const NESTED_PIPE_NANOS: Nanos = 100 * MILLISECOND;
 
 const GATEWAY = 0;
-/** Places of one method that are come to only once have smaller numbers. */
+/** An upper bound on the `once` numbers within one method. */
 const PLACES_MAX = 65_536;
 
 export const HOST: ExecutionHost<WorkerState> = {
@@ -147,7 +148,7 @@ function invoke(
   const call = callIdOf(client, slot.counter++);
   const parent = slot.run!.call;
   if (state.language === "cpp" && slot.open.length > 0) {
-    throw new Error(`worker ${client} is written in C++ and calls ${method} while it waits for another call`);
+    throw new Error(`C++ worker ${client} called method ${method} while it was waiting for another call`);
   }
   const session = sessionForCall(state, slot.run!, out);
   slot.open.push({ call, request: input.request, task, inputBytes, async, session: session?.call });
@@ -172,8 +173,8 @@ function invoke(
 }
 
 /**
- * A call of a slot is over, and the slot removes its input's file. That of an asynchronous call is the engine's. `at`: its place
- * among those that are open.
+ * Removes and returns the open call at index `at`, and deletes its input file. The engine deletes the input
+ * file of an asynchronous call.
  */
 export function closeCall(
   state: WorkerState,
@@ -221,7 +222,7 @@ export function noteFileRemoved(
 
 // ---- Services --------------------------------------------------------------------------------------------------------
 
-/** A connection for a request to a peer; NO_CONNECTION: it waits for one. */
+/** Acquires a connection to a peer. Returns `NO_CONNECTION` if the request has to wait for one. */
 function connect(state: WorkerState, peer: number, exchange: number, out: Effects): number {
   let connections = state.peers[peer];
   if (connections === undefined) {
@@ -259,7 +260,10 @@ function ask(
   else out.send(state.peers[peer]!.peer, message, connection);
 }
 
-/** The answer to a request is here: its connection goes to the next. Undefined: nobody waits for it any more. */
+/**
+ * Removes and returns the request that a response belongs to, and releases its connection. Returns undefined
+ * for a late response.
+ */
 export function takeAsk(state: WorkerState, exchange: number, out: WorkerEffects): Ask | undefined {
   const taken = remove(state.asks, exchange);
   if (taken === undefined) {
@@ -270,7 +274,7 @@ export function takeAsk(state: WorkerState, exchange: number, out: WorkerEffects
   return taken;
 }
 
-/** A connection is free for who waits longest. */
+/** Releases a connection, and sends the oldest queued request over it. */
 function handOn(
   { asks }: WorkerState,
   connections: Connections,
@@ -286,7 +290,10 @@ function handOn(
   out.send(connections.peer, message, connection);
 }
 
-/** A peer is gone, with all that was under way to it: this. What waits for a connection waits on until there is one again. */
+/**
+ * Removes and returns the requests in flight to a disconnected peer. Queued requests keep waiting for the
+ * reconnection.
+ */
 export function loseConnections(state: WorkerState, from: Address, out: WorkerEffects): Ask[] {
   const peer = state.peers.findIndex((each) => each?.peer === from);
   const connections = state.peers[peer];
@@ -303,7 +310,7 @@ export function loseConnections(state: WorkerState, from: Address, out: WorkerEf
   return lost;
 }
 
-/** The connections to a peer are opened again, and everybody who waits gets one of them, as far as they go. */
+/** Reopens the connections to a peer, and sends the queued requests over them. */
 export function reconnect(state: WorkerState, peer: number, out: WorkerEffects): void {
   const connections = state.peers[peer]!;
   out.watch(connections.peer);

@@ -1,6 +1,6 @@
 /**
- * What a function process knows (docs/models/nightcore.md, "Workers"): its slots, each of which is a worker of the engine, and
- * what their code has asked of others and waits for.
+ * The state of a function process (docs/models/nightcore.md). It has one slot for each function worker that
+ * it hosts, and tracks the requests that their code is waiting for.
  */
 
 import type { Address, Effects, OperationId } from "../../../sim/machine.ts";
@@ -17,11 +17,11 @@ import type { CallId as LogCallId } from "../../boki/protocol/messages.ts";
 import type { NightcoreConfig } from "../protocol/config.ts";
 import type { CallId, ClientId, LogMessage, LogSession, NightcoreMessage } from "../protocol/messages.ts";
 
-/** What the library of the shared log goes by. */
+/** The settings of the shared log's client library. */
 export interface LogSettings {
   readonly appendBytesMax: Bytes;
   readonly auxBytesMax: Bytes;
-  /** A function stops waiting for an operation after this long, and does not know what became of it. */
+  /** An operation times out after this long, with an unknown outcome. */
   readonly operationTimeoutNanos: Nanos;
 }
 
@@ -30,53 +30,59 @@ export interface WorkerConfig {
   readonly fn: number;
   readonly engine: Address;
   readonly launcher: Address;
-  /** Whom calls are made over without the internal fast path. */
+  /** Receives internal calls if `internalFastPath` is off. */
   readonly gateway: Address;
   readonly application: Application;
   readonly services: ServiceAddresses;
-  /** Connections that the process keeps to each store and queue, and to the gateway: one for each slot there may be. */
+  /** The pool size for each store, each queue and the gateway: one connection for each possible worker. */
   readonly connections: number;
-  /** Go: threads of its pool, as many as the most slots call for. */
+  /** Go only: the number of threads needed for the maximum number of workers. */
   readonly threads: number;
   readonly settings: NightcoreConfig;
-  /** Number of a bug that is built in; 0: none. */
+  /** The number of the injected bug, or 0 for none. */
   readonly mutation: number;
-  /** Undefined: the runtime has no log, and its code must not ask for any. */
+  /** Undefined if the runtime has no log, in which case the code must not use log operations. */
   readonly log?: LogSettings | undefined;
 }
 
 export type Dispatch = Extract<NightcoreMessage, { kind: "dispatch" }>;
 
-/** A call that a slot's code has made, and that has not come back. */
+/** An internal call that has not returned yet. */
 export interface OpenCall {
   readonly call: CallId;
-  /** For checkers: that it was made for, which is another than its caller's where lost work is done again. */
+  /**
+   * The client request that the call was made for; used only by checkers. It differs from the caller's
+   * request when lost work is re-executed.
+   */
   readonly request: number;
   readonly task: number;
   readonly inputBytes: Bytes;
   readonly async: boolean;
-  /** As the log knows it; undefined: there is no log. */
+  /** The call's ID in the shared log; undefined if there is no log. */
   readonly session: LogCallId | undefined;
 }
 
-/** A worker. */
+/** The state of one function worker within its process. */
 export interface Slot {
   readonly client: ClientId;
-  /** The engine has answered its handshake: from now on it reads its channel. */
+  /** Whether the engine has answered the handshake. The worker reads its channel only afterwards. */
   welcomed: boolean;
-  /** What its channel has brought that it cannot begin yet. */
+  /** The calls that were dispatched to the worker but cannot start yet. */
   readonly held: Dispatch[];
-  /** The call that it executes; undefined: it is idle. */
+  /** The call being executed; undefined while the worker is idle. */
   run: Run | undefined;
-  /** Calls that it has made and waits for; C++ never has more than one. Empty while it is idle, as is `outputs`. */
+  /**
+   * The internal calls that the worker waits for, at most one in C++. Empty while it is idle, as is
+   * `outputs`.
+   */
   readonly open: OpenCall[];
-  /** C++: calls whose outputs are in files, which it removes when its own call ends. */
+  /** C++ only: the callees whose output files the worker removes when its own call ends. */
   readonly outputs: CallId[];
-  /** Calls that it has made in its life. */
+  /** The number of internal calls that the worker has made. */
   counter: number;
-  /** It has executed a call. */
+  /** Whether the worker has executed a call. */
   used: boolean;
-  /** Places of code that it has come to once. */
+  /** The `ifFirst` steps that the worker has reached. */
   readonly seen: Set<number>;
 }
 
@@ -87,44 +93,50 @@ export interface Run {
   readonly execution: Execution;
   readonly startedNanos: Nanos;
   readonly dispatchDelayNanos: Nanos;
-  /** For checkers: whose request its output comes from; another than its own if a call brought another's. */
+  /**
+   * The request that this call's output was computed from; used only by checkers. It differs from the call's
+   * own request if an internal call returned another request's output.
+   */
   outputRequest: number;
-  /** Undefined: there is no log. */
+  /** Undefined if there is no log. */
   readonly log: SessionRun | undefined;
 }
 
-/** What a body has to do with the log. */
+/** The log state of a running call. */
 export interface SessionRun {
   readonly session: LogSession;
-  /** Operations and calls that it waits for, and the number of the first that it has asked for since it waited for none. */
+  /**
+   * `open` counts the outstanding log operations and internal calls. `request` is the number of the first one
+   * issued since `open` was last 0.
+   */
   open: number;
   request: number;
-  /** The record that it has appended last, and the one that it was shown last. */
+  /** The seqnums of the records that the call last appended and last read. */
   appended: Seqnum | undefined;
   found: Seqnum | undefined;
 }
 
-/** An operation of the log that has no result yet. */
+/** A log operation that has no result yet. */
 export interface OpenLogOperation extends ObservedOperation {
   readonly request: LogOperation;
   readonly client: ClientId;
   readonly task: number;
   readonly measured: OperationId;
   readonly begunNanos: Nanos;
-  /** How often it was tried again. */
+  /** The number of retries so far. */
   attempt: number;
-  /** Its arguments are not valid, so it never reaches the engine. */
+  /** Whether the arguments are invalid, in which case the operation is never sent to the engine. */
   readonly refused: boolean;
 }
 
-/** A request to a service over a connection of the process. */
+/** An outstanding request on one of the process's pooled connections. */
 export interface Ask {
   readonly client: ClientId;
   readonly task: number;
   /** Index in `peers`. */
   readonly peer: number;
   connection: number;
-  /** What is sent once there is a connection. */
+  /** The message to send as soon as a connection is free. */
   unsent: NightcoreMessage | undefined;
 }
 
@@ -132,52 +144,55 @@ export interface WorkerState {
   readonly config: WorkerConfig;
   readonly language: Language;
   readonly slots: Map<ClientId, Slot>;
-  /** The gateway, then the stores, then the queues; undefined: it has not been asked for anything. */
+  /** The connection pools for the gateway, then the stores, then the queues. Each is created on first use. */
   readonly peers: (Connections | undefined)[];
-  /** By exchange. */
+  /** Keyed by exchange number. */
   readonly asks: InFlight<Ask>;
-  /** When this life began. */
+  /** When this incarnation booted. */
   readonly bornNanos: Nanos;
   nextExchange: number;
-  /** The slot whose code is executed in this step. */
+  /** The worker whose code is executing in this step. */
   current: ClientId;
-  /** Calls that it has begun in this life. */
+  /** The number of calls that this incarnation has started. */
   calls: number;
-  /** Go: threads that may run handlers at a time. */
+  /** Go only: the number of threads that may run handlers in parallel (GOMAXPROCS). */
   parallelism: number;
-  /** Operations of the log by their numbers, which name the slot as well. */
+  /** The open log operations, keyed by an ID that includes the worker's ID. */
   readonly operations: InFlight<OpenLogOperation>;
   nextLogNumber: number;
-  /** The timer that looks for operations that take too long is set. */
+  /** Whether the timer that checks for timed-out operations is set. */
   logTimeoutArmed: boolean;
 }
 
 export const LOG_TIMEOUT = "log";
-/** `retry 17`: an append that was discarded is tried again. */
+/** For example, `retry 17` retries the discarded append with ID 17. */
 export const RETRY = "retry ";
 export type LogTimer = typeof LOG_TIMEOUT | `${typeof RETRY}${number}`;
 
-/** `sleep 17 0`: task 0 of what worker 17 runs has slept. */
+/** For example, `sleep 17 0` wakes task 0 of worker 17. */
 export const SLEEP = "sleep ";
 export type SleepTimer = `${typeof SLEEP}${ClientId} ${number}`;
 
-/** 0 or more: time to connect to a peer again. Negative: the time that worker -n waits for a pipe of its own is over. */
+/** Timer n >= 0 reconnects to peer n. Timer n < 0 is the `nestedPipes` timeout of worker -n. */
 export type WorkerTimer = number | SleepTimer | LogTimer;
 
-/** The runtime's, and where there is a log those of its operations. */
+/** The runtime's messages, plus those of log operations. */
 export type WorkerMessage = NightcoreMessage | LogMessage;
 
 export type WorkerEffects = Effects<WorkerMessage, WorkerTimer>;
 
-/** Kinds of work that a worker reports besides its messages, its code and the files that it removes (`ENGINE_WORK.removeFile`). */
+/**
+ * The kinds of work that a worker charges in addition to messages, function code and
+ * `ENGINE_WORK.removeFile`.
+ */
 export const WORKER_WORK = {
-  /** The first call of a worker: everything is touched for the first time. */
+  /** The cold-start cost of a worker's first call. */
   firstCall: "firstCall",
-  /** A pipe for one nested call: create, open, close and remove it. */
+  /** Creates, opens, closes and removes the pipe of one internal call. */
   nestedPipe: "nestedPipe",
 } as const;
 
-/** What a program reads that looks at its clock now. */
+/** Returns the time that function code sees, which includes the CPU time spent so far in this step. */
 export function clock(out: Effects): Nanos {
   return out.now + out.spentNanos;
 }

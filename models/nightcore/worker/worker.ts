@@ -1,16 +1,18 @@
 /**
- * A function process: runs the handlers of one function (docs/models/nightcore.md, "Workers").
+ * A function process runs the handlers of one function (docs/models/nightcore.md).
  *
- * It hosts slots, each of which is a worker for the engine: one in C++, where every worker is a process of its own, and all of
- * the function's on the node in the other languages. A slot executes one call at a time; what it is asked to run before it can
- * stays in its channel. Its code is run by models/applications/execution.ts; what that asks of others is in worker-requests.ts.
+ * It has one slot for each function worker that it hosts. A C++ process hosts a single worker. In the other
+ * languages, one process hosts all workers of the function on the node. A worker executes one call at a time,
+ * and any further call waits in its message channel. models/applications/execution.ts interprets the
+ * function's code, and requests.ts sends the code's requests.
  *
- * A process is dormant until its launcher starts a worker in it. It ends with its engine or its launcher, as pipes and
- * containers have it, and lies dormant again. Whoever watches it hears of that.
+ * A process is dormant until its launcher starts a worker in it. It exits when its engine or launcher does,
+ * as broken pipes and a stopped container would make it, and then becomes dormant again. Processes that watch
+ * it receive `closed`.
  *
- * Why it is safe: a slot's run is in one place, and leaves it with the one `done` that it sends. A result is taken only by the run
- * that has the call it is of among its open ones, and takes it from there; exchanges are numbered and never used twice. So
- * every task is given one result of what it asked for, and what comes late or twice finds nothing.
+ * Safety: a slot holds its running call until it sends that call's single `done`. A result is accepted only
+ * if its call ID is among the slot's open calls, and accepting it removes the ID. Exchange numbers are never
+ * reused. Each task therefore gets one result per request, and late or duplicate results are ignored.
  */
 
 import type { Address, Machine } from "../../../sim/machine.ts";
@@ -57,7 +59,7 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
   start(config, out) {
     const { application, fn, services } = config;
     const { language } = application.functions[fn]!;
-    // The runtime of a new process has one thread until slots call for more.
+    // A new Go process has one thread, and gains more as workers are added.
     if (language === "go") out.setParallelism(0, 1);
     return {
       config,
@@ -66,7 +68,7 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
       peers: new Array(1 + services.stores.length + services.queues.length).fill(undefined),
       asks: createInFlight(),
       bornNanos: out.now,
-      // No two lives count from the same, so that an answer to an earlier one belongs to nothing of this.
+      // Numbering from the boot time keeps responses to an earlier incarnation from matching.
       nextExchange: Math.max(0, Math.floor(out.now / MICROSECOND)),
       current: 0,
       calls: 0,
@@ -124,7 +126,7 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
         takeClosed(state, from, out);
         return;
       default:
-        throw new Error(`a worker does not take ${message.kind}`);
+        throw new Error(`a function process cannot handle a ${message.kind} message`);
     }
   },
 
@@ -149,7 +151,7 @@ function startSlot(state: WorkerState, client: ClientId, out: WorkerEffects): vo
   const { config, language, slots } = state;
   const { engine, launcher, fn } = config;
   if (language === "cpp" && slots.size > 0) {
-    throw new Error(`worker ${client} is to be a process that is worker ${[...slots.keys()].join()} already`);
+    throw new Error(`cannot start worker ${client} in a C++ process that already hosts worker ${[...slots.keys()].join()}`);
   }
   if (slots.size === 0) {
     out.watch(engine);
@@ -171,7 +173,7 @@ function startSlot(state: WorkerState, client: ClientId, out: WorkerEffects): vo
   out.send(engine, { kind: "workerHello", client, fn }, client % CHANNELS_PER_PROCESS);
 }
 
-/** Go: some slots share a thread. There are never fewer threads than there were. */
+/** Go only: raises the thread count to one per `goSlotsPerThread` workers. It is never lowered. */
 function raiseParallelism(state: WorkerState, out: WorkerEffects): void {
   const { settings, threads } = state.config;
   const wanted = Math.min(threads, Math.floor((state.slots.size - 1) / settings.goSlotsPerThread) + 1);
@@ -180,7 +182,7 @@ function raiseParallelism(state: WorkerState, out: WorkerEffects): void {
   out.setParallelism(0, wanted);
 }
 
-/** The engine and the launcher are what a process lives by. */
+/** Exits if the engine or the launcher is gone. For any other peer, fails the requests in flight to it. */
 function takeClosed(state: WorkerState, from: Address, out: WorkerEffects): void {
   const { engine, launcher } = state.config;
   if (from === engine || from === launcher) {
@@ -191,7 +193,7 @@ function takeClosed(state: WorkerState, from: Address, out: WorkerEffects): void
     goOn(state, client, task, false, false, out);
 }
 
-/** The process ends, with all that it had open. Another one is there to be started in its place. */
+/** Exits the process. It restarts immediately as a dormant process. */
 function end(out: WorkerEffects): void {
   out.count("worker.ended");
   out.crash(0);
@@ -213,7 +215,10 @@ function takeDispatch(state: WorkerState, message: Dispatch, out: WorkerEffects)
   }
 }
 
-/** The engine takes this process for a worker that was in an earlier life of it, or has been stopped. */
+/**
+ * Tells the engine that this process has no such worker: it was stopped, or belonged to an earlier
+ * incarnation.
+ */
 function refuse({ config }: WorkerState, client: ClientId, out: WorkerEffects): void {
   out.send(config.engine, { kind: "workerGone", client }, client % CHANNELS_PER_PROCESS);
 }
@@ -252,7 +257,10 @@ function codeOf({ config }: WorkerState, method: number): Code {
   return config.application.methods[method]!.code;
 }
 
-/** A task of a slot's run has what it has waited for, or has not got it. `result`: for programs, where there is more to it. */
+/**
+ * Delivers a success or failure to a task, and finishes the call if its code has ended. `result` is the value
+ * for a program, if there is one.
+ */
 function goOn(
   state: WorkerState,
   client: ClientId,
@@ -263,7 +271,7 @@ function goOn(
   result?: RequestResult,
 ): void {
   const slot = state.slots.get(client);
-  // It was stopped meanwhile.
+  // The worker was stopped in the meantime.
   if (slot === undefined) return;
   const { execution, method } = slot.run!;
   const code = codeOf(state, method);
@@ -274,7 +282,7 @@ function goOn(
   if (ended) finish(state, slot, out);
 }
 
-/** The handler is through: its output is written, and the channel may have the next call. */
+/** Sends the output of a finished handler, and starts the next buffered call. */
 function finish(state: WorkerState, slot: Slot, out: WorkerEffects): void {
   const { client, outputs } = slot;
   const { call, method, replyTo, execution, startedNanos, dispatchDelayNanos, outputRequest } = slot.run!;
@@ -314,7 +322,7 @@ function takeReturned(state: WorkerState, message: Returned, out: WorkerEffects)
   const at = slot === undefined ? -1 : placeOf(state, slot.open, call);
   if (at < 0) {
     out.count("worker.strangeResult");
-    // Its own pipe was given up, and nobody else knows of the file.
+    // The call's pipe has timed out, and no other process knows about the output file.
     if (settings.nestedPipes && output.bytes > INLINE_BYTES_MAX) noteFileRemoved(state, call, "output", out);
     return;
   }
@@ -339,20 +347,29 @@ function takeReturned(state: WorkerState, message: Returned, out: WorkerEffects)
   goOn(state, client, taken.task, ok, false, out, ok ? resultOf(output.value) : undefined);
 }
 
-/** Which of the open calls a result is of; -1: none. The release's C++ library takes whatever comes for what it waits for. */
+/**
+ * Returns the index of the open call that a result belongs to, or -1. The released C++ library does not
+ * compare call IDs, which `resultUncompared` reproduces.
+ */
 function placeOf({ language, config }: WorkerState, open: readonly OpenCall[], call: CallId): number {
   if (config.mutation === Bug.resultUncompared && language === "cpp") return open.length - 1;
   for (let i = 0; i < open.length; i++) if (open[i]!.call === call) return i;
   return -1;
 }
 
-/** For checkers: a run hands on whose output it was given, if it was another request's than `wanted`. */
+/**
+ * For checkers: if a result came from another request than `wanted`, marks the running call's output as
+ * coming from that request too.
+ */
 function noteOutput(slot: Slot | undefined, request: number, wanted = slot?.run?.execution.request): void {
   const run = slot?.run;
   if (run !== undefined && wanted !== request) run.outputRequest = request;
 }
 
-/** C++: a pipe of a call's own has brought nothing in time. The call has failed for who made it, whatever becomes of it. */
+/**
+ * C++ only: handles the `nestedPipes` timeout. The call fails for the caller, even if the callee completes it
+ * later.
+ */
 function giveUpPipe(state: WorkerState, client: ClientId, out: WorkerEffects): void {
   const slot = state.slots.get(client);
   if (slot === undefined || slot.open.length === 0) return;
