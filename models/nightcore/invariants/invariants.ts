@@ -2,7 +2,7 @@
  * Checks Nightcore's invariants during a run (docs/models/nightcore.md).
  *
  * The checker observes the events that engines, workers and the gateway report, keeps its own counts, and
- * compares them with the roles' state. Each file covers one family:
+ * compares them with what the roles report. Each file covers one family:
  *
  * - gateway-checks.ts: external calls (I1, I9)
  * - call-checks.ts: internal calls (I2, I15)

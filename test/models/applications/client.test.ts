@@ -27,7 +27,7 @@ interface Setup {
   readonly service?: Distribution;
   readonly answer?: (message: ApplicationMessage) => ApplicationMessage | undefined;
   readonly targets?: number;
-  /** By request, if not all go to all targets. */
+  /** The entry for each kind of request, if they do not all use every target. */
   readonly entries?: readonly (readonly number[])[];
   readonly stopNanos?: Nanos;
   readonly startNanos?: Nanos;
@@ -59,7 +59,7 @@ function createTest(setup: Setup) {
   return {
     simulation,
     state: () => simulation.stateOf(0) as ClientState,
-    /** What has come to a target, at the moment at which it was sent. */
+    /** Returns the requests that a target received, with their send times. */
     sent: (target = 0) =>
       (receivedBy(simulation, 1 + target) as Arrived[])
         .filter(({ message }) => message.kind === "httpRequest")
@@ -71,7 +71,7 @@ function createTest(setup: Setup) {
 const CLOSED: Load = { kind: "closedLoop", clients: 1, think: NONE };
 
 describe("a closed loop", () => {
-  test("has each client wait for its answer, think, and go on", () => {
+  test("makes each client wait for its response and think before the next request", () => {
     const load: Load = { kind: "closedLoop", clients: 3, think: { kind: "constant", value: MILLISECOND } };
     const { simulation, sent, results } = createTest({ load, startNanos: MILLISECOND });
     simulation.run(100 * MILLISECOND);
@@ -83,7 +83,7 @@ describe("a closed loop", () => {
     expect(results()!.sumNanos / results()!.count).toBe(2 * LATENCY_NANOS);
   });
 
-  test("stops when it is to", () => {
+  test("stops at its stop time", () => {
     const { simulation, sent } = createTest({ load: CLOSED, stopNanos: 10 * MILLISECOND });
     simulation.run(50 * MILLISECOND);
     expect(sent().at(-1)!.atNanos).toBeLessThan(10 * MILLISECOND);
@@ -92,7 +92,7 @@ describe("a closed loop", () => {
 });
 
 describe("a request", () => {
-  test("is drawn from the mix, with its variables, under the number that the target knows", () => {
+  test("is sampled from the mix with its variables, and carries the target's number for its kind", () => {
     const drawn = (name: string, variable: number): RequestSpec => ({
       ...REQUEST,
       name,
@@ -114,7 +114,7 @@ describe("a request", () => {
     expect(new Set(messages.map(({ input }) => input.request)).size).toBe(messages.length);
   });
 
-  test("knows the number of its client, which a client keeps", () => {
+  test("can carry its client's index, which stays the same", () => {
     const requests: RequestSpec[] = [
       { ...REQUEST, draws: [{ variable: 0, value: { kind: "client", count: 2 } }] },
     ];
@@ -134,14 +134,14 @@ describe("a request", () => {
     [500, "failed"],
     [503, "failed"],
     [504, "unknown"],
-  ])("that is answered by %d has ended as %s", (status, outcome) => {
+  ])("with status %d ends as %s", (status, outcome) => {
     const answer = (message: ApplicationMessage) => ({ ...agree(message)!, status }) as ApplicationMessage;
     const { simulation } = createTest({ load: CLOSED, answer, stopNanos: 1 });
     simulation.run(MILLISECOND);
     expect(simulation.recorder.history.map(({ type }) => type)).toEqual(["invoke", outcome]);
   });
 
-  test("whose connection breaks has ended as unknown, and the connection is opened again", () => {
+  test("whose connection breaks ends as unknown, and the connection is reopened", () => {
     const service: Distribution = { kind: "constant", value: MILLISECOND };
     const { simulation, sent, state } = createTest({
       load: { kind: "closedLoop", clients: 4, think: NONE },
@@ -165,7 +165,7 @@ describe("a request", () => {
     { kind: "poisson", rate: 1_000, connections: 6 },
     { kind: "constantRate", rate: 1_000, connections: 6 },
     { kind: "timetable", rate: 1_000, connections: 6, threads: 2 },
-  ])("of a load of the kind $kind goes on after all connections have broken, twice", (load) => {
+  ])("of a $kind load is still sent after all connections have broken twice", (load) => {
     const { simulation, sent, state, results } = createTest({ load, targets: 2 });
     simulation.run(100 * MILLISECOND);
     const busyBefore = sent(0).length + sent(1).length;
@@ -186,7 +186,7 @@ describe("a request", () => {
     expect(results()!.count + results()!.unknown).toBeGreaterThan(250);
   });
 
-  test("with another request's output is noticed", () => {
+  test("that returns another request's output is counted", () => {
     const answer = (message: ApplicationMessage) =>
       ({ ...agree(message)!, output: -7 }) as ApplicationMessage;
     const { simulation } = createTest({ load: CLOSED, answer, stopNanos: 1 });
@@ -195,8 +195,8 @@ describe("a request", () => {
   });
 });
 
-describe("an open load", () => {
-  test("at a constant rate keeps its pace whatever the answers do", () => {
+describe("an open loop", () => {
+  test("at a constant rate keeps its rate regardless of the responses", () => {
     const service: Distribution = { kind: "constant", value: 3 * MILLISECOND };
     const load: Load = { kind: "constantRate", rate: 1_000, connections: 10 };
     const { simulation, sent } = createTest({ load, service });
@@ -204,7 +204,7 @@ describe("an open load", () => {
     expect(sent().map(({ atNanos }) => atNanos)).toEqual(sent().map((_, i) => (i + 1) * MILLISECOND));
   });
 
-  test("takes the connections in turn", () => {
+  test("uses its connections round-robin", () => {
     const load: Load = { kind: "constantRate", rate: 1_000, connections: 6 };
     const { simulation, sent } = createTest({ load, targets: 2 });
     simulation.run(50 * MILLISECOND);
@@ -216,17 +216,17 @@ describe("an open load", () => {
     expect(sent(0)[1]!.atNanos - sent(0)[0]!.atNanos).toBe(2 * MILLISECOND);
   });
 
-  test("makes requests wait that find no connection, and counts their time from when they came", () => {
+  test("queues requests that find no free connection, and measures them from their arrival", () => {
     const service: Distribution = { kind: "constant", value: 2 * MILLISECOND - 2 * LATENCY_NANOS };
     const load: Load = { kind: "constantRate", rate: 1_000, connections: 1 };
     const { simulation, results, sent } = createTest({ load, service });
     simulation.run(20.5 * MILLISECOND);
-    // Request n comes at n ms, leaves at 2n - 1 and is back at 2n + 1.
+    // Request n arrives at n ms, is sent at 2n - 1 and returns at 2n + 1.
     expect(sent().map(({ atNanos }) => atNanos)).toEqual(sent().map((_, i) => (2 * i + 1) * MILLISECOND));
     expect(results()!.maxNanos).toBe(10 * MILLISECOND);
   });
 
-  test("of the kind poisson has exponential gaps", () => {
+  test("with Poisson arrivals has exponential gaps", () => {
     const load: Load = { kind: "poisson", rate: 2_000, connections: 50 };
     const { simulation, sent } = createTest({ load });
     simulation.run(10 * SECOND);
@@ -234,19 +234,19 @@ describe("an open load", () => {
     const gaps = moments.map((at, i) => at - (moments[i - 1] ?? 0));
     const mean = moments.at(-1)! / gaps.length;
     expect(mean / (SECOND / 2_000)).toBeCloseTo(1, 1);
-    // Of exponential gaps the deviation is the mean, and e to the -1 are longer.
+    // For exponential gaps the standard deviation equals the mean, and a fraction 1/e exceeds the mean.
     const deviation = Math.sqrt(gaps.reduce((sum, gap) => sum + (gap - mean) ** 2, 0) / gaps.length);
     expect(deviation / mean).toBeCloseTo(1, 1);
     expect(gaps.filter((gap) => gap > mean).length / gaps.length).toBeCloseTo(1 / Math.E, 1);
   });
 
-  test("at given moments makes its requests then, several at once where a moment is given twice", () => {
+  test("with explicit times sends at those times, including repeated ones", () => {
     const atNanos = [1, 3, 3, 3, 8].map((millis) => millis * MILLISECOND);
     const load: Load = { kind: "moments", atNanos, connections: 2 };
     const service: Distribution = { kind: "constant", value: MILLISECOND - 2 * LATENCY_NANOS };
     const { simulation, sent, results } = createTest({ load, service });
     simulation.run(50 * MILLISECOND);
-    // The third at once finds both connections busy.
+    // The third simultaneous request finds both connections busy.
     expect(sent().map((each) => each.atNanos / MILLISECOND)).toEqual([1, 3, 3, 4, 8]);
     expect(results()).toMatchObject({ count: 5, maxNanos: 2 * MILLISECOND });
   });
@@ -269,15 +269,15 @@ describe("an open load", () => {
   });
 });
 
-describe("the published client", () => {
+describe("the authors' wrk2 client", () => {
   const load: Load = { kind: "timetable", rate: 1_000, connections: 8, threads: 4 };
 
-  test("has every connection follow its timetable, as late as its timers make it", () => {
+  test("follows each connection's schedule, delayed by its timer resolution", () => {
     const { simulation, sent, results, state } = createTest({ load });
     simulation.run(20 * SECOND);
     const late: number[] = [];
     for (let connection = 0; connection < 8; connection++) {
-      // It is opened by the same event loop, up to a millisecond late.
+      // The same event loop opens the connection, up to 1 ms late.
       const { firstNanos } = state().schedule.timetable[connection]!;
       const openedLate = firstNanos - (connection % 2) * 5 * MILLISECOND;
       expect(openedLate).toBeGreaterThanOrEqual(0);
@@ -296,8 +296,9 @@ describe("the published client", () => {
     expect(results()!.sumNanos / results()!.count - mean).toBeCloseTo(2 * LATENCY_NANOS, -3);
   });
 
-  // Due at 0, 10, 20 ms and so on: the second is under way when the stall begins, nine more are due when it ends.
-  test("makes what has become due during a stall at once, and counts it from when it was due", () => {
+  // Requests are due at 0, 10, 20 ms and so on. The second is in flight when the stall begins, and nine more
+  // are due when it ends.
+  test("catches up immediately after a stall, and measures each request from when it was due", () => {
     const { simulation, sent, state, results } = createTest({
       load: { kind: "timetable", rate: 100, connections: 1, threads: 1 },
     });
@@ -315,8 +316,8 @@ describe("the published client", () => {
     expect(atOnce).toHaveLength(9);
   });
 
-  test("keeps its rate where the late wake-ups of its timer are as long as its period", () => {
-    // One answer in twenty takes longer than two periods.
+  test("keeps its rate when its timer's wake-up delay is as long as its period", () => {
+    // One response in 20 takes longer than two periods.
     const service: Distribution = {
       kind: "mixture",
       weights: [0.95, 0.05],
@@ -361,7 +362,7 @@ describe("requests that enter at different servers", () => {
     return { kind: "constant", value };
   }
 
-  test("go each to their own", () => {
+  test("each go to their own servers", () => {
     const { simulation, sent, results } = createTest({ ...split, stopNanos: SECOND });
     simulation.run(2 * SECOND);
     const kinds = [0, 1, 2].map((target) => new Set(sent(target).map(({ message }) => message.target)));
@@ -372,7 +373,7 @@ describe("requests that enter at different servers", () => {
     expect(used.map(({ size }) => size)).toEqual([CONNECTIONS / 2, CONNECTIONS / 2, CONNECTIONS]);
   });
 
-  test("fail only where the server is that has ended, and come again when all connections are open", () => {
+  test("fail only at the crashed server, and resume when all connections are open", () => {
     const { simulation, sent, state, results } = createTest({ ...split, stopNanos: SECOND });
     simulation.run(200 * MILLISECOND);
     simulation.crash(1);
@@ -383,7 +384,7 @@ describe("requests that enter at different servers", () => {
     simulation.run(220 * MILLISECOND);
     expect(state().connections.every(({ broken }) => broken)).toBe(true);
     simulation.boot(1);
-    // The third is still away when the first connections are opened again.
+    // The third server is still down when the first connections are reopened.
     simulation.run(308 * MILLISECOND);
     expect(state().connections.every(({ broken }) => broken)).toBe(true);
     simulation.boot(3);
@@ -398,8 +399,8 @@ describe("requests that enter at different servers", () => {
   });
 });
 
-describe("a generator in Go", () => {
-  test("counts being woken by an answer, but not being woken to ask", () => {
+describe("a load generator in Go", () => {
+  test("measures its wake-up for a response, but not its wake-up to send", () => {
     const wakeLatency: Distribution = { kind: "constant", value: 50 * MICROSECOND };
     const costs = { ...clientCosts(), sizeBytes: () => 0 };
     const { simulation } = createTest({
@@ -407,12 +408,12 @@ describe("a generator in Go", () => {
       process: { costs, wakeLatency },
     });
     simulation.run(20 * MILLISECOND);
-    // Of the second request: for the first the client was awake.
+    // Check the second request, because the client was already awake for the first.
     const [, , begun, ended] = simulation.recorder.history;
     expect(ended!.timeNanos - begun!.timeNanos).toBe(2 * LATENCY_NANOS + wakeLatency.value);
   });
 
-  test("holds its clients up at any time between two collections, so that they do not fall into step", () => {
+  test("pauses at a random time between two collections, so that its clients do not synchronize", () => {
     const { simulation, state } = createTest({
       load: { ...CLOSED, clients: 64, generator: "go" },
       service: { kind: "exponential", mean: 1_500 * MICROSECOND },

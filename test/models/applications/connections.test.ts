@@ -11,8 +11,8 @@ import {
 
 type Act = "ask" | "answer" | "giveUp" | "break" | "reopen";
 
-describe("kept connections", () => {
-  test("carry one exchange each, in the order of asking, whatever ends, breaks and opens", () => {
+describe("pooled connections", () => {
+  test("carry one exchange each in FIFO order, under any sequence of releases, breaks and reconnections", () => {
     const acts = fc.array(
       fc.record({
         act: fc.oneof(
@@ -70,7 +70,7 @@ describe("kept connections", () => {
     );
   });
 
-  test("are used again as soon as possible, so that as few as possible are in use", () => {
+  test("are reused in LIFO order, so that as few as possible are in use", () => {
     const connections = openConnections(9, 3);
     expect(occupy(connections, 1)).toBe(0);
     release(connections, 0, () => false);

@@ -35,7 +35,7 @@ const deliver: ApplicationMessage = {
 };
 
 describe("application work", () => {
-  test("of every kind costs something in every language, and twice the amount no less", () => {
+  test("of every kind has a cost in every language, which never falls as the amount grows", () => {
     for (const language of LANGUAGES) {
       const nanos = applicationNanos(COSTS, language);
       for (const kind of [...Object.keys(WORKS), ...Object.values(CLIENT_WORK)]) {
@@ -45,7 +45,7 @@ describe("application work", () => {
     }
   });
 
-  test("of a kind that is not known is a bug", () => {
+  test("of an unknown kind throws", () => {
     expect(() => applicationNanos(COSTS, "go")("tea", 1)).toThrow("no cost is known of work that is tea");
   });
 
@@ -54,7 +54,7 @@ describe("application work", () => {
     expect(nanos).toEqual([10_000, 17_000, 20_000, 110_000]);
   });
 
-  test("on JSON takes longest where it becomes messages, and least where the fields are known", () => {
+  test("on JSON costs most when decoding into messages, and least when writing known fields", () => {
     const go = applicationNanos(COSTS, "go");
     expect(go("jsonMessage", 212)).toBeGreaterThanOrEqual(16_000);
     expect(go("jsonMessage", 212)).toBeLessThanOrEqual(28_000);
@@ -69,24 +69,24 @@ describe("application work", () => {
     expect(cpp("regexScan", 1_000)).toBeGreaterThan(cpp("regexCompile", 1));
   });
 
-  test("on a table takes less for a lookup than for an entry that is looked at", () => {
+  test("on a table costs less for a hash lookup than for a scanned entry", () => {
     for (const language of LANGUAGES) {
       const nanos = applicationNanos(COSTS, language);
       expect(nanos("lookup", 1)).toBeLessThan(nanos("search", 1));
     }
   });
 
-  test("that is given as a time takes that time, whatever the language", () => {
+  test("given as CPU time takes that time in every language", () => {
     for (const language of LANGUAGES) expect(applicationNanos(COSTS, language)(CPU_TIME, 2_500)).toBe(2_500);
   });
 
-  test("follows an override", () => {
+  test("uses an overridden cost", () => {
     expect(applicationNanos({ ...COSTS, regexScanCpp: 200 }, "cpp")("regexScan", 512)).toBe(102_400);
   });
 });
 
 describe("a store", () => {
-  test("takes what such a store takes for a command, with its sockets", () => {
+  test("uses a realistic CPU time per command, including its sockets", () => {
     const total = (kind: (typeof STORE_KINDS)[number], command: string, units = 1) => {
       const model = storeCosts(COSTS, kind);
       const reply: ApplicationMessage = {
@@ -106,7 +106,7 @@ describe("a store", () => {
   });
 
   test("of every kind has a cost for each of its commands", () => {
-    // These are services: their requests take time, and none of them takes another's.
+    // Managed services have service times instead of CPU costs, so their requests do not contend.
     for (const kind of STORE_KINDS.filter((each) => each !== "dynamodb" && each !== "sqs")) {
       const { receiveNanos } = storeCosts(COSTS, kind);
       for (const command of COMMANDS[kind]) {
@@ -118,7 +118,7 @@ describe("a store", () => {
   });
 });
 
-test("who takes a message in pays for what it does with it", () => {
+test("the receiver of a message pays for processing it", () => {
   const { sendNanos } = queueCosts(COSTS);
   const { receiveNanos } = consumerCosts(COSTS);
   const bytes = 140 * COSTS.perByte;

@@ -61,7 +61,7 @@ interface Context {
   readonly stored: unknown[];
 }
 
-/** For code without programs. */
+/** The host methods that code without programs never calls. */
 const NO_PROGRAMS = {
   operate: () => {},
   nextRun: () => 0,
@@ -94,7 +94,7 @@ const host: ExecutionHost<Context> = {
 
 const contextOf = (): Context => ({ waiting: [], seen: new Set(), calls: new Map(), stored: [] });
 
-/** Runs code to its end, answering in an order that `pick` decides. */
+/** Runs code to completion, delivering results in the order that `pick` chooses. */
 function run(code: Code, pick: (n: number) => number, context: Context, variables: number[] = []) {
   const out = fakeEffects();
   const execution: Execution = startExecution({ request: 7, variables });
@@ -115,7 +115,7 @@ function samplePlain(drawn: number, distribution: Distribution | undefined): num
   return distribution.low + drawn * (distribution.high - distribution.low);
 }
 
-/** The compiled form of steps, with a trace as the direct evaluation keeps it. */
+/** Runs the compiled form of the steps, and records the same trace as the reference interpreter. */
 function compiled(body: readonly Step[], sample: Effects["sample"]) {
   const code = compile(body);
   const trace: string[] = [];
@@ -163,7 +163,7 @@ function compiled(body: readonly Step[], sample: Effects["sample"]) {
 }
 
 describe("executing a body", () => {
-  test("does what its steps say in the order of a direct evaluation, however it is answered", () => {
+  test("matches the reference interpreter for any order of results", () => {
     const answers = fc.infiniteStream(
       fc.record({ pick: fc.nat(), ok: fc.integer({ min: 0, max: 15 }), last: fc.boolean() }),
     );
@@ -206,14 +206,14 @@ describe("executing a body", () => {
     );
   });
 
-  test("runs branches at the same time, and goes on when the last has ended", () => {
+  test("runs branches concurrently, and continues when the last has ended", () => {
     const body: Step[] = [{ op: "parallel", branches: [[call(0)], [call(1), call(2)], []] }, call(3)];
     const context = contextOf();
     expect(run(compile(body), () => 0, context).most).toBe(2);
     expect([...context.calls.keys()]).toEqual(["call 0", "call 1", "call 2", "call 3"]);
   });
 
-  test("does not take a branch that has yet to begin for one that has ended", () => {
+  test("does not mistake a branch that has not started for one that has ended", () => {
     const nothing: Step = { op: "parallel", branches: [] };
     const body: Step[] = [{ op: "parallel", branches: [[nothing], [call(1)]] }];
     const context = contextOf();
@@ -221,7 +221,7 @@ describe("executing a body", () => {
     expect(context.calls.get("call 1")).toBe(1);
   });
 
-  test("ends what a failure happens in, after the branches beside it, and not what is before", () => {
+  test("stops after a failure, once the sibling branches have finished", () => {
     const inner: Step = {
       op: "parallel",
       branches: [
@@ -255,14 +255,14 @@ describe("executing a body", () => {
     expect(hasFailed(execution)).toBe(true);
   });
 
-  test("comes to a place that is for the first time only once in a life", () => {
+  test("runs a first-time-only step once per incarnation", () => {
     const code = compile([{ op: "once", once: 4, body: [work("w", 5)] }]);
     const context = contextOf();
     expect(run(code, () => 0, context).out.worked.get("w")).toBe(5);
     expect(run(code, () => 0, context).out.worked.get("w")).toBeUndefined();
   });
 
-  test("draws variables for what follows, and leaves those of the caller alone", () => {
+  test("samples variables for later steps without changing the caller's", () => {
     const code: Code = [
       { op: "draw", variable: 1, value: { kind: "constant", value: 3.9 } },
       {
@@ -283,7 +283,7 @@ describe("executing a body", () => {
     expect(variables).toEqual([5, 0]);
   });
 
-  test("takes a branch by its share, and the last arrival's way", () => {
+  test("branches by probability and on the last arrival", () => {
     const code: Code = [
       {
         op: "store",

@@ -15,9 +15,9 @@ const STORE: Address = 3;
 
 interface Setup {
   readonly codes: readonly (readonly Step[])[];
-  /** Requests of the client by their numbers, one a microsecond. */
+  /** Scripts the client's requests by kind, 1 us apart. */
   readonly targets?: readonly number[];
-  /** Nobody waits for the end of these requests. */
+  /** The requests that are asynchronous. */
   readonly async?: boolean;
   readonly deliveries?: number;
   readonly connections?: number;
@@ -71,7 +71,7 @@ const failing = (method: number) => (message: ApplicationMessage) => {
 };
 
 describe("a web server", () => {
-  test("runs the code of a request, branches at the same time, and answers when all is done", () => {
+  test("runs a request's code with concurrent branches, and responds when all have finished", () => {
     const code: Step[] = [{ op: "parallel", branches: [[call(1)], [store(0, "get"), call(2)]] }, call(3)];
     const { simulation, responses, calls, state } = createTest({ codes: [code], targets: [0] });
     simulation.run(100 * MILLISECOND);
@@ -86,7 +86,7 @@ describe("a web server", () => {
     expect([state().runs.count, state().asks.count]).toEqual([0, 0]);
   });
 
-  test("sleeps without holding up other branches or requests", () => {
+  test("sleeps without blocking other branches or requests", () => {
     const sleep = (nanos: Nanos): Step => ({
       op: "sleep",
       time: { nanos: { kind: "constant", value: nanos }, times: fixed(1) },
@@ -105,7 +105,7 @@ describe("a web server", () => {
     expect(calls().map(({ atNanos }) => atNanos)).toEqual([first, first + 1_000]);
   });
 
-  test("answers 500 if a call has failed, after the branches beside it and without what follows", () => {
+  test("responds with 500 after a failed call, finishing sibling branches and skipping later steps", () => {
     const code: Step[] = [
       {
         op: "parallel",
@@ -122,7 +122,7 @@ describe("a web server", () => {
     expect(calls().map(({ message }) => (message as { target: number }).target)).toEqual([1, 2, 3]);
   });
 
-  test("answers a call that nobody waits for when it has begun it", () => {
+  test("acknowledges an asynchronous call when it starts", () => {
     const { simulation, calls, responses, state } = createTest({
       codes: [[{ op: "callAsync", method: 3, inputBytes: fixed(1) }, call(4)]],
       targets: [0],
@@ -138,7 +138,7 @@ describe("a web server", () => {
     expect(state().runs.count).toBe(0);
   });
 
-  test("does not know a request that has no code", () => {
+  test("rejects a request for which it has no code", () => {
     const { simulation, responses } = createTest({ codes: [[]], targets: [0, 1] });
     simulation.run(100 * MILLISECOND);
     expect(responses()).toEqual([
@@ -147,7 +147,7 @@ describe("a web server", () => {
     ]);
   });
 
-  test("has as many calls under way as connections; the others wait, first in, first out", () => {
+  test("has one call in flight per connection, and queues the others in FIFO order", () => {
     const targets = Array.from({ length: 7 }, () => 0);
     const { simulation, calls, responses } = createTest({ codes: [[call(1)]], targets, connections: 2 });
     simulation.run(100 * MILLISECOND);
@@ -155,14 +155,14 @@ describe("a web server", () => {
       targets.map((_, i) => 70 + i),
     );
     const moments = calls().map(({ atNanos }) => atNanos);
-    // One more can come when one of the two connections has carried its answer back.
+    // Another call can be sent when one of the two connections has returned its response.
     for (let i = 2; i < moments.length; i++) {
       expect(moments[i]! - moments[i - 2]!).toBe(MILLISECOND + 2 * LATENCY_NANOS);
     }
     expect(responses()).toHaveLength(7);
   });
 
-  test("gives up a call that has no answer in time, and takes no notice of the late one", () => {
+  test("times out a call and ignores its late response", () => {
     const slow = (message: ApplicationMessage) =>
       message.kind === "httpRequest" && message.target === 1 ? undefined : agree(message);
     const { simulation, responses, state, count } = createTest({
@@ -173,7 +173,7 @@ describe("a web server", () => {
       callTimeoutNanos: 10 * MILLISECOND,
     });
     simulation.run(100 * MILLISECOND);
-    // The second waits for the connection of the first, and loses its own time by that.
+    // The second call waits for the first one's connection, which uses up its own timeout.
     expect(responses()).toEqual([
       [0, 500],
       [1, 500],
@@ -184,7 +184,7 @@ describe("a web server", () => {
     expect(state().peers.get(0)).toMatchObject({ free: [0], unused: 1, end: 1 });
   });
 
-  test("a late answer is nobody's", () => {
+  test("ignores a late response", () => {
     const { simulation, responses, count } = createTest({
       codes: [[call(1)]],
       targets: [0],
@@ -196,7 +196,7 @@ describe("a web server", () => {
     expect(count("frontEnd.lateAnswer")).toBe(1);
   });
 
-  test("fails what was under way when its connections break, and opens them again", () => {
+  test("fails the calls in flight when its connections break, and reopens them", () => {
     const targets = [0, 0, 0];
     const { simulation, responses, state } = createTest({ codes: [[call(1)]], targets, connections: 2 });
     simulation.run(MILLISECOND);
@@ -208,14 +208,14 @@ describe("a web server", () => {
     ]);
     simulation.boot(RUNTIME);
     simulation.run(SECOND);
-    // The third has waited for a connection all the time.
+    // The third call was queued for a connection throughout.
     expect(responses()[2]).toEqual([2, 200]);
     expect(state().peers.get(0)).toMatchObject({ open: true, count: 2, free: [1], unused: 0, end: 1 });
   });
 });
 
 describe("a consumer", () => {
-  test("works on as many deliveries as it has threads, and acknowledges each", () => {
+  test("processes as many deliveries concurrently as it has threads, and acknowledges each", () => {
     const { simulation, calls } = createTest({ codes: [[call(1)]], deliveries: 5 });
     simulation.run(100 * MILLISECOND);
     expect(ofKind(simulation, CLIENT, "acknowledge").map(({ delivery }) => delivery)).toEqual([
@@ -227,7 +227,7 @@ describe("a consumer", () => {
     }
   });
 
-  test("acknowledges what has failed as well", () => {
+  test("also acknowledges a message whose processing failed", () => {
     const { simulation, count } = createTest({ codes: [[call(1)]], deliveries: 1, answer: failing(1) });
     simulation.run(100 * MILLISECOND);
     expect(ofKind(simulation, CLIENT, "acknowledge")).toHaveLength(1);

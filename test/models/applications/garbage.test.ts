@@ -4,7 +4,7 @@ import { applicationNanos, COSTS } from "../../../models/applications/costs.ts";
 import { CALLS_PER_COLLECTION, COLLECTION, collectGarbage } from "../../../models/applications/garbage.ts";
 import type { Effects } from "../../../sim/machine.ts";
 
-test("a collection comes every so many calls of a process, and is work of a drawn size", () => {
+test("a process collects garbage after a fixed number of calls, with a random size", () => {
   const worked: [string, number][] = [];
   const out = { work: (...each: [string, number]) => worked.push(each), sample: () => 1.5 };
   for (let calls = 0; calls < 150; calls++) collectGarbage(50, calls, out as unknown as Effects);
@@ -13,7 +13,7 @@ test("a collection comes every so many calls of a process, and is work of a draw
   expect(worked).toHaveLength(3);
 });
 
-test("only Go and Node.js have any, and it costs a call less than that its runtime falls asleep and wakes", () => {
+test("only Go and Node.js collect garbage, at a lower cost per call than going idle and waking up", () => {
   for (const language of LANGUAGES) {
     const nanos = applicationNanos(COSTS, language);
     const calls = CALLS_PER_COLLECTION[language];

@@ -7,7 +7,7 @@ import {
 } from "../../../models/applications/go-generator.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 
-/** How long bodies come after their headers, for a client that asks again as soon as it has its answer. */
+/** Returns the delays between header and body for a client that sends again as soon as it has a response. */
 function delays(answerNanos: number, requests: number, conversation: Conversation = newConversation()) {
   let now = 100 * MILLISECOND;
   return Array.from({ length: requests }, () => {
@@ -24,8 +24,8 @@ const shareHeldUp = (answerNanos: number): number => {
   return all.filter((delay) => delay > 30).length / all.length;
 };
 
-describe("a client whose answers come in two parts", () => {
-  test("waits for a round trip, and now and then for an acknowledgement that is 40 to 44 ms late", () => {
+describe("a client whose responses arrive in two parts", () => {
+  test("waits one round trip, and occasionally 40 to 44 ms for a delayed ACK", () => {
     for (const delay of delays(700 * MICROSECOND, 1_000)) {
       if (delay > 1) expect(delay).toBeGreaterThan(40);
       else expect(delay).toBe(0.12);
@@ -33,8 +33,8 @@ describe("a client whose answers come in two parts", () => {
     }
   });
 
-  test("is held up the more often the longer answers take, as the published clients were", () => {
-    // Where medians of all requests are 1.5 and 3.0 ms, 16 and 24 % have had to wait.
+  test("stalls more often at higher latencies, as in the published runs", () => {
+    // At median latencies of 1.5 and 3.0 ms, 16% and 24% of the requests stalled.
     expect(shareHeldUp(1_500 * MICROSECOND)).toBeGreaterThan(0.12);
     expect(shareHeldUp(1_500 * MICROSECOND)).toBeLessThan(0.22);
     expect(shareHeldUp(3_000 * MICROSECOND)).toBeGreaterThan(0.2);

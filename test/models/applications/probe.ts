@@ -1,4 +1,7 @@
-/** A process that sends what a test wants it to, keeps what it gets, and answers it if it is told how; and a bare network. */
+/**
+ * A test process that sends scripted messages, records what it receives and optionally responds, and a
+ * minimal network for it.
+ */
 
 import type { ApplicationMessage } from "../../../models/applications/messages.ts";
 import type { Address, Machine } from "../../../sim/machine.ts";
@@ -21,7 +24,7 @@ export interface Received {
 
 export interface ProbeConfig {
   readonly script?: readonly Line[];
-  /** Every message that it answers is answered so long after it came. */
+  /** The delay before each response. */
   readonly service?: Distribution;
   readonly answer?: (message: ApplicationMessage) => ApplicationMessage | undefined;
 }
@@ -31,7 +34,7 @@ interface ProbeState {
   readonly received: Received[];
 }
 
-/** Timers from 0 are lines of the script; those below, answers to what it has received. */
+/** Timers from 0 up are script entries. Negative timers send responses. */
 export const probe: Machine<ProbeConfig, ProbeState, ApplicationMessage, number> = {
   start(config, out) {
     config.script?.forEach(({ atNanos }, i) => {
@@ -57,7 +60,7 @@ export const probe: Machine<ProbeConfig, ProbeState, ApplicationMessage, number>
   },
 };
 
-/** What answers calls with 200 and stores' requests with replies. */
+/** Responds to calls with 200, and to store requests with a reply. */
 export function agree(message: ApplicationMessage): ApplicationMessage | undefined {
   switch (message.kind) {
     case "httpRequest": {
@@ -83,7 +86,7 @@ export function agree(message: ApplicationMessage): ApplicationMessage | undefin
 
 export const LATENCY_NANOS: Nanos = 50 * MICROSECOND;
 
-/** Everybody is connected with everybody by as many connections as they like, and every message takes as long. */
+/** A fully connected network with any number of connections per link and a constant latency. */
 export function bareNetwork(options: Partial<SimulationOptions> = {}): Simulation {
   return new Simulation({
     seed: 1,
@@ -106,7 +109,7 @@ export function receivedBy(simulation: Simulation, address: Address): readonly R
   return (simulation.stateOf(address) as ProbeState).received;
 }
 
-/** What came to it of one kind. */
+/** Returns the messages of one kind that a probe has received. */
 export function ofKind<Kind extends ApplicationMessage["kind"]>(
   simulation: Simulation,
   address: Address,

@@ -45,7 +45,7 @@ function createTest({ published, everyNanos = 0, consumers = 1, prefetch = 2, se
 const numbers = (count: number) => Array.from({ length: count }, (_, i) => i);
 
 describe("a queue", () => {
-  test("acknowledges what it takes, and delivers it first in, first out", () => {
+  test("acknowledges published messages and delivers them in FIFO order", () => {
     const service: Distribution = { kind: "constant", value: MILLISECOND };
     const { simulation, publisher, deliveredTo } = createTest({ published: 20, service });
     simulation.run(100 * MILLISECOND);
@@ -53,7 +53,7 @@ describe("a queue", () => {
     expect(deliveredTo(2)).toEqual(numbers(20));
   });
 
-  test("lets a consumer have as many as it may, no more, and no fewer while something waits", () => {
+  test("fills a consumer up to its prefetch limit, and no further", () => {
     const some = fc.integer({ min: 1, max: 4 });
     fc.assert(
       fc.property(some, some, fc.nat(), (prefetch, consumers, seed) => {
@@ -84,7 +84,7 @@ describe("a queue", () => {
     );
   });
 
-  test("gives what a consumer had that has crashed to others, before what waits", () => {
+  test("redelivers a crashed consumer's messages ahead of the waiting ones", () => {
     const service: Distribution = { kind: "constant", value: 10 * MILLISECOND };
     const { simulation, deliveredTo } = createTest({
       published: 6,
@@ -100,7 +100,7 @@ describe("a queue", () => {
     expect(deliveredTo(3)).toEqual([1, 0, 2, 3, 4, 5]);
   });
 
-  test("tries a consumer again that was gone, and loses nothing", () => {
+  test("reconnects to a lost consumer, and loses no message", () => {
     const service: Distribution = { kind: "constant", value: 10 * MILLISECOND };
     const { simulation, deliveredTo } = createTest({ published: 9, prefetch: 3, service });
     simulation.run(15 * MILLISECOND);

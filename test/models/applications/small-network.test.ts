@@ -27,7 +27,7 @@ describe("composing a post", () => {
     const { count, failed, unknown } = finished(simulation);
     expect(count).toBeGreaterThan(3_500);
     expect([failed, unknown]).toEqual([0, 0]);
-    // Beside the calls there is the client's own request.
+    // The count also includes the client's own request.
     expect(messages(simulation, "httpRequest") / count).toBe(1 + PUBLISHED.calls);
     expect(messages(simulation, "httpResponse") / count).toBe(1 + PUBLISHED.calls);
     expect(messages(simulation, "publish") / count).toBe(PUBLISHED.published);
@@ -40,7 +40,7 @@ describe("composing a post", () => {
     }
   });
 
-  test("keeps Little's law between the client and what is open in it", () => {
+  test("satisfies Little's law at the client", () => {
     const clients = 12;
     const load: Load = { kind: "closedLoop", clients, think: { kind: "constant", value: 0 } };
     const simulation = run({ load }, 2 * SECOND);
@@ -50,7 +50,7 @@ describe("composing a post", () => {
     expect(perSecond * meanSeconds).toBeCloseTo(clients, 1);
   });
 
-  test("is slower where more of it comes", () => {
+  test("is slower under higher load", () => {
     const p50 = (rate: number) => {
       const load: Load = { kind: "timetable", rate, connections: 48, threads: 4 };
       return finished(run({ load }, 2 * SECOND)).latency.getValueAtPercentile(50);
@@ -59,7 +59,7 @@ describe("composing a post", () => {
   });
 });
 
-describe("both modes", () => {
+describe("fast and checked mode", () => {
   test("give the same run", () => {
     const loads: Load[] = [
       { kind: "closedLoop", clients: 6, think: { kind: "exponential", mean: MILLISECOND } },

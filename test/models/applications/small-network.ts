@@ -1,6 +1,7 @@
 /**
- * A small social network, after the published one's request to compose a post, with everything around a runtime: a client, two
- * processes of a web server, a queue with its consumer, stores. The runtime is a stand-in that runs methods at once, in any number.
+ * A small social network modelled on the published compose-post request. It has everything that surrounds a
+ * runtime: a client, two web server processes, a queue with its consumer, and stores. The runtime is a
+ * stand-in that starts every call immediately.
  */
 
 import type { Amount, Application, Code } from "../../../models/applications/application.ts";
@@ -33,7 +34,7 @@ const STORES = [
 ] as const;
 const [COMPOSED, DOCUMENTS, USERS, USER_TIMELINE, GRAPH, HOME_TIMELINE] = [0, 1, 2, 3, 4, 5] as const;
 const [URLS, MENTIONS] = [0, 1];
-/** What the six parts of a post go to. */
+/** The steps that collect the six parts of a post. */
 const PUT_TOGETHER = 6;
 
 const METHODS: readonly { readonly name: string; readonly steps: readonly Step[] }[] = [
@@ -77,7 +78,7 @@ const METHODS: readonly { readonly name: string; readonly steps: readonly Step[]
 const COMPOSE: Step[] = [{ op: "parallel", branches: [[call(0)], [call(1)], [call(3)], [call(2)]] }];
 const CONSUME: Step[] = [call(9), ask(HOME_TIMELINE, "pipeline", { units: 2 })];
 
-/** Means per request, as published. */
+/** The published means per request. */
 export const PUBLISHED = {
   calls: 15,
   roundTrips: { composed: 7, documents: 4, users: 3.5, userTimeline: 1, graph: 2, homeTimeline: 1 },
@@ -109,7 +110,7 @@ export interface SmallNetwork {
   readonly mode?: Mode;
   readonly seed?: number;
   readonly load: Load;
-  /** Without costs a step takes no time. */
+  /** Disables CPU costs. */
   readonly costs?: boolean;
   readonly stopNanos?: number;
 }

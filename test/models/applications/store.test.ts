@@ -4,7 +4,7 @@ import { COUNTED_REQUESTS_MAX, type StoreState, store } from "../../../models/ap
 import { MILLISECOND } from "../../../sim/units.ts";
 import { addProbe, bareNetwork, ofKind } from "./probe.ts";
 
-/** Sends these requests, one a microsecond, and returns which replies said that they were the last. */
+/** Sends the requests 1 us apart, and returns which replies were marked as the last arrival. */
 function lasts(requests: readonly { request: number; arrivalOf?: number }[]) {
   const simulation = bareNetwork();
   const address = 1;
@@ -34,7 +34,7 @@ function lasts(requests: readonly { request: number; arrivalOf?: number }[]) {
 }
 
 describe("a store", () => {
-  test("says which arrival of a request is the last, and forgets it then", () => {
+  test("marks the last arrival of a request, and then forgets the request", () => {
     const of3 = (request: number) => ({ request, arrivalOf: 3 });
     expect(lasts([of3(1), of3(2), of3(1), of3(1), of3(2), of3(1), of3(2)])).toEqual({
       lasts: [3, 6],
@@ -42,11 +42,11 @@ describe("a store", () => {
     });
   });
 
-  test("counts nothing where the application does not", () => {
+  test("counts nothing unless the application asks it to", () => {
     expect(lasts([{ request: 1 }, { request: 1 }])).toEqual({ lasts: [], open: 0 });
   });
 
-  test("forgets the oldest of too many requests that never came to their last", () => {
+  test("evicts the oldest incomplete request when it has too many", () => {
     const halves = Array.from({ length: COUNTED_REQUESTS_MAX + 1 }, (_, request) => ({
       request,
       arrivalOf: 2,

@@ -1,4 +1,6 @@
-/** Code of applications as nested steps: compiled, and evaluated directly as anybody would write it, to compare the two. */
+/**
+ * Application code as nested steps, with a compiler and a simple reference interpreter to compare it against.
+ */
 
 import {
   type Amount,
@@ -45,7 +47,7 @@ export const store = (
   return { op: "store", store: number, command, units: fixed(units), ...rest };
 };
 
-/** Stores ask with 10 bytes a unit and are answered with 20. */
+/** Store requests have 10 bytes per unit, and replies have 20. */
 export function compile(steps: readonly Step[]): Instruction[] {
   const code: Instruction[] = [];
   const emit = (instruction: Instruction) => code.push(instruction) - 1;
@@ -100,7 +102,7 @@ export function compile(steps: readonly Step[]): Instruction[] {
   }
 }
 
-/** What the direct evaluation has to do with the world. */
+/** The environment of the reference interpreter. */
 export interface Body {
   variables: number[];
   readonly seen: Set<number>;
@@ -108,7 +110,7 @@ export interface Body {
   sample(distribution?: Distribution): number;
 }
 
-/** A task waits for its answer, or for the branches it has begun. */
+/** A task waits for a result, or for the branches that it has forked. */
 type Wait = { readonly fork: readonly Running[] } | "answer";
 type Answer = { readonly last: boolean };
 type Running = Generator<Wait, void, Answer>;
@@ -119,7 +121,7 @@ function amount({ factor, variables }: Amount, body: Body): number {
   return variables.reduce((product, variable) => product * body.variables[variable]!, factor);
 }
 
-/** Nested steps by nested calls; a failure is an exception. */
+/** Interprets nested steps recursively. A failure is an exception. */
 function* evaluate(steps: readonly Step[], body: Body, task: { last: boolean }): Running {
   for (const step of steps) {
     switch (step.op) {
@@ -185,7 +187,7 @@ interface Task {
   failed: boolean;
 }
 
-/** Evaluates steps directly. `waiting`: tasks without their answers, in the order in which they asked. */
+/** Runs the reference interpreter. `waiting` lists the tasks that have no result yet, in request order. */
 export function evaluation(steps: readonly Step[], body: Body) {
   const root = newTask(evaluate(steps, body, { last: false }), undefined);
   const waiting: Task[] = [];

@@ -1,4 +1,4 @@
-/** Deployments of the systems that Nightcore is compared with, for tests. */
+/** Test deployments of Nightcore's baselines. */
 
 import { CLUSTER_DEFAULTS, type DeploymentConfig } from "../../../models/applications/deployment.ts";
 import { NETWORK_DEFAULTS } from "../../../models/applications/network.ts";
@@ -12,7 +12,7 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { noopApplication, ONE_AT_A_TIME } from "../nightcore/noop.ts";
 
-/** A system that has not been started: `noop` called by one client at a time, if nothing else is said. */
+/** Builds a baseline without starting it. By default, one closed-loop client calls `noop`. */
 export function createBaseline(system: Baseline, more: Partial<DeploymentConfig> = {}): Simulation {
   const config = {
     seed: 1,

@@ -1,4 +1,4 @@
-/** RPC servers, an OpenFaaS-like and a Lambda-like service, from their clients to their stores. */
+/** End-to-end tests of the RPC, OpenFaaS and Lambda baselines, from clients to stores. */
 
 import { describe, expect, test } from "vitest";
 import { CLUSTER_DEFAULTS, type DeploymentConfig } from "../../../models/applications/deployment.ts";
@@ -24,7 +24,7 @@ function sent(simulation: Simulation, kind: string): number {
 }
 
 describe.each(BASELINES)("%s", (system) => {
-  test("answers every request once, with its own output", () => {
+  test("responds to every request once, with its own output", () => {
     const simulation = run(createBaseline(system, MIXED), 3 * SECOND);
     const { count, failed, unknown } = requestsOf(simulation);
     expect(count).toBeGreaterThan(60);
@@ -35,14 +35,14 @@ describe.each(BASELINES)("%s", (system) => {
     expect(new Set(ended.map(({ operation }) => operation)).size).toBe(ended.length);
   });
 
-  test("does the same in both modes, and the same again", () => {
+  test("is deterministic, in both fast and checked mode", () => {
     const digestOf = (mode: "fast" | "checked") =>
       `${run(createBaseline(system, { ...MIXED, mode }), 2 * SECOND).digest}`;
     const [first, ...others] = [digestOf("fast"), digestOf("fast"), digestOf("checked")];
     expect(others).toEqual([first, first]);
   });
 
-  test("does something else with another seed", () => {
+  test("gives a different run with another seed", () => {
     const digestOf = (seed: number) =>
       `${run(createBaseline(system, { ...MIXED, seed }), 500 * MILLISECOND).digest}`;
     expect(digestOf(1)).not.toBe(digestOf(2));
@@ -55,7 +55,7 @@ describe.each(BASELINES)("%s", (system) => {
     expect(carrying.map(({ name }) => name)).toEqual(baselineProcesses(system, functions, 2));
   });
 
-  test("answers again after all its processes have crashed and have been started", () => {
+  test("serves requests again after all its processes have crashed and restarted", () => {
     const simulation = createBaseline(system, { clients: [{ name: "one", load: POISSON }] });
     run(simulation, 200 * MILLISECOND);
     const carrying = simulation.processes
@@ -71,7 +71,7 @@ describe.each(BASELINES)("%s", (system) => {
   });
 });
 
-describe("a warm call that does nothing takes about what was published", () => {
+describe("a warm no-op call takes about the published time", () => {
   test.each([
     ["openfaas", 60, [1.09, 3.66, 5.54]],
     ["lambda", 600, [10.4, 25.8, 59.9]],
@@ -85,8 +85,8 @@ describe("a warm call that does nothing takes about what was published", () => {
   });
 });
 
-describe("a server of C++ functions", () => {
-  test("never runs more calls than it has handlers, and runs that many when more come", () => {
+describe("a C++ RPC server", () => {
+  test("runs as many concurrent calls as it has handler threads, and no more", () => {
     const simulation = createBaseline("rpc", {
       application: busyApplication(),
       cluster: { ...CLUSTER_DEFAULTS, coresPerNode: 4 },
@@ -104,21 +104,21 @@ describe("a server of C++ functions", () => {
     expect(most).toBe(RPC_SETTINGS.handlers.byDefault);
   });
 
-  test("leaves reading requests and writing answers to its I/O threads, and asks others itself", () => {
+  test("reads requests and writes responses on its I/O threads, and makes its own calls on handler threads", () => {
     const simulation = run(createBaseline("rpc", { application: noopApplication(3) }), 5 * SECOND);
     const jobsPerRequest = (of: string) => {
       const row = simulation.stations().filter(({ station }) => station.startsWith(`server-1.${of}`));
       return row.reduce((sum, { counts }) => sum + counts.jobs, 0) / requestsOf(simulation).count;
     };
     expect(jobsPerRequest("caller/io")).toBeCloseTo(2, 1);
-    // The request, and the answers to what it has asked.
+    // The request, and the responses to the handler's own calls.
     expect(jobsPerRequest("caller/handlers")).toBeCloseTo(1 + 3, 1);
     expect(jobsPerRequest("noop/io")).toBeCloseTo(3 * 2, 1);
     expect(jobsPerRequest("noop/handlers")).toBeCloseTo(3, 1);
   });
 });
 
-describe("a call of another function", () => {
+describe("an internal call", () => {
   const calls = (system: (typeof BASELINES)[number], nested: number) => {
     const simulation = run(
       createBaseline(system, { application: noopApplication(nested), free: true }),
@@ -131,19 +131,19 @@ describe("a call of another function", () => {
     return sent(simulation, "httpRequest") / requestsOf(simulation).count;
   };
 
-  test("goes from server to server, and by gateway and watchdog or the front", () => {
+  test("goes directly between RPC servers, and through the gateway on OpenFaaS and Lambda", () => {
     expect(messages("rpc", 1) - messages("rpc", 0)).toBeCloseTo(1, 1);
     expect(messages("openfaas", 1) - messages("openfaas", 0)).toBeCloseTo(3, 1);
     expect(messages("lambda", 1) - messages("lambda", 0)).toBeCloseTo(2, 1);
   });
 
-  test("waits for the delay of an OpenFaaS gateway or a Lambda front again", () => {
+  test("pays the gateway's delay again on OpenFaaS and Lambda", () => {
     const mean = ({ sumNanos, count }: { sumNanos: number; count: number }) => sumNanos / count;
     expect(mean(calls("openfaas", 1)) / mean(calls("openfaas", 0))).toBeGreaterThan(1.7);
     expect(mean(calls("lambda", 1)) / mean(calls("lambda", 0))).toBeGreaterThan(1.9);
   });
 
-  test("of RPC servers on two machines goes to both in turn", () => {
+  test("alternates between the RPC servers of two nodes", () => {
     const simulation = run(
       createBaseline("rpc", {
         application: noopApplication(10),

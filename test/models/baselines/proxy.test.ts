@@ -8,7 +8,7 @@ import type { LinkProfile } from "../../../sim/network/network.ts";
 import { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 
-/** Answers each request after a millisecond, one on each connection at a time. */
+/** An upstream that responds to each request after 1 ms, with one request at a time per connection. */
 const upstream: Machine<undefined, { most: number; open: Set<number> }, ApplicationMessage, number> = {
   start: () => ({ most: 0, open: new Set() }),
   receive(state, from, message, out) {
@@ -83,7 +83,7 @@ function build(calls: readonly { at: number; target: number }[], delayNanos?: nu
 }
 
 describe("a proxy", () => {
-  test("passes a call on and its answer back, with its delay in between", () => {
+  test("forwards a call after its delay, and returns the response", () => {
     for (const delay of [undefined, 5_000]) {
       const { simulation, answers } = build([{ at: 0, target: 0 }], delay);
       simulation.start();
@@ -92,7 +92,7 @@ describe("a proxy", () => {
     }
   });
 
-  test("lets the places of a method take turns, and has one call on a connection at a time", () => {
+  test("uses a method's upstreams round-robin, with one call at a time per connection", () => {
     const calls = Array.from({ length: 8 }, () => ({ at: 0, target: 1 }));
     const { simulation, answers, most } = build(calls);
     simulation.start();
@@ -101,7 +101,7 @@ describe("a proxy", () => {
     expect(answers()).toHaveLength(8);
   });
 
-  test("answers a method that nobody carries out with 404", () => {
+  test("responds with 404 to a method without an upstream", () => {
     const { simulation, answers } = build([
       { at: 0, target: 2 },
       { at: 0, target: 7 },
@@ -111,7 +111,7 @@ describe("a proxy", () => {
     expect(answers().map(([, , status]) => status)).toEqual([404, 404]);
   });
 
-  test("answers each call once, whoever it passes it on to crashes when", () => {
+  test("responds to each call exactly once, whenever its upstreams crash", () => {
     fc.assert(
       fc.property(
         fc.array(fc.record({ at: fc.nat(20 * MILLISECOND), target: fc.nat(1) }), { maxLength: 30 }),

@@ -21,14 +21,14 @@ const runtime = engineCosts(COSTS, NIGHTCORE_DEFAULTS);
 const log = logEngineCosts(LOG_COSTS);
 const costs = joinedCosts(runtime, log);
 
-describe("an engine with a log in it", () => {
-  test("knows whose timers are whose", () => {
+describe("an engine with a shared log", () => {
+  test("tells the runtime's timers from the log's", () => {
     for (const timer of [RECONNECT, LAUNCHES, CALL_TIMEOUT]) expect(isRuntimeTimer(timer)).toBe(true);
-    // Those of indexes are the numbers of their logs.
+    // Index timers are named by their log's number.
     for (const timer of [PING, "repair", 0, 65_537]) expect(isRuntimeTimer(timer)).toBe(false);
   });
 
-  test("has what ZooKeeper says on a thread of its own, and everything else on the I/O threads", () => {
+  test("handles ZooKeeper events on a dedicated thread, and everything else on the I/O threads", () => {
     const poolOf = (message: object) => costs.pool!(message as StackMessage, undefined);
     expect(poolOf({ kind: "zkEvents" })).toBe(1);
     for (const kind of ["dispatch", "invoke", "append", "metalogs"]) expect(poolOf({ kind })).toBe(0);
@@ -36,7 +36,7 @@ describe("an engine with a log in it", () => {
     expect(costs.pool!(undefined, RECONNECT)).toBe(0);
   });
 
-  test("takes for messages what they take in the model that they are of", () => {
+  test("charges each message as the model that it belongs to does", () => {
     const append = { kind: "append", dataBytes: 100, tags: [] } as unknown as StackMessage;
     const done = { kind: "done", output: { bytes: 10 } } as unknown as StackMessage;
     expect([append, done].map((each) => isOfRuntime(each))).toEqual([false, true]);
@@ -48,14 +48,14 @@ describe("an engine with a log in it", () => {
     expect(costs.receiveNanos(append)).not.toBe(costs.receiveNanos(done));
   });
 
-  test("writes what is the log's as the log's engine does, and what is the runtime's as Nightcore's does", () => {
+  test("writes log messages as Boki's engine does, and runtime messages as Nightcore's does", () => {
     const sent = ["replicate", "opResult", "done"].map((kind) => ({ kind }) as unknown as StackMessage);
     expect(sent.map((each) => costs.writerNanos!(each) > 0)).toEqual([false, true, false]);
     expect(costs.writeNanos!(sent[0]!)).toBe(LOG_COSTS.tcpSend);
     expect(costs.writeNanos!(sent[2]!)).toBe(0);
   });
 
-  test("counts no work twice: its kinds have other names in both models", () => {
+  test("charges no work twice, because the two models' kinds of work are disjoint", () => {
     for (const kind of Object.values(ENGINE_WORK)) {
       expect(costs.workNanos(kind, 3)).toBe(runtime.workNanos(kind, 3));
       expect(runtime.workNanos(kind, 3)).toBeGreaterThan(0);
@@ -74,7 +74,7 @@ describe("a function process whose code uses the log", () => {
   const ofLog = logWorkerCosts(LOG_COSTS);
   const ofBoth = workerCosts(ofRuntime, ofLog);
 
-  test("pays for operations of the log what Boki's library takes, and for everything else what its own language takes", () => {
+  test("is charged as Boki's library for log operations, and by its own language for everything else", () => {
     const read = { kind: "read" } as unknown as StackMessage;
     const result = { kind: "opResult", record: undefined } as unknown as StackMessage;
     const invoke = { kind: "invoke", inputBytes: 10 } as unknown as StackMessage;

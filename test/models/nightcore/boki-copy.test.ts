@@ -1,4 +1,6 @@
-/** In what the runtime that was released with Boki departs from Nightcore's, and from the design: a switch each. */
+/**
+ * The settings in which the runtime released with Boki differs from Nightcore's release and from the design.
+ */
 
 import { describe, expect, test } from "vitest";
 import { RECONNECT } from "../../../models/nightcore/engine/state.ts";
@@ -23,12 +25,12 @@ import {
 } from "./fake-engine.ts";
 import { engineOf, fakeGateway } from "./fake-gateway.ts";
 
-/** The copy, where nobody asks ZooKeeper. */
+/** The settings of Boki's version, without ZooKeeper membership. */
 const COPY: Partial<NightcoreConfig> = { ...RELEASED_WITH_BOKI, membership: "connections" };
 const ONE = { minWorkers: 1, maxWorkers: 1 };
 
-describe("the gateway of the copy", () => {
-  test("lets a call wait for a node while there is none", () => {
+describe("the gateway released with Boki", () => {
+  test("queues a call while there is no node", () => {
     const gate = fakeGateway(COPY);
     gate.request(1);
     gate.request(2);
@@ -40,7 +42,7 @@ describe("the gateway of the copy", () => {
     ]);
   });
 
-  test("lets one call more run than the limit says", () => {
+  test("admits one call more than the limit", () => {
     const admitted = (settings: Partial<NightcoreConfig>) => {
       const gate = fakeGateway({ ...settings, maxRunningPerNode: 2 });
       gate.hello(0, 0);
@@ -52,12 +54,12 @@ describe("the gateway of the copy", () => {
     expect(admitted({ admitOneMore: true })).toBe(3);
   });
 
-  test("admits with a reply whatever there is room for, where Nightcore admits one", () => {
+  test("admits as many calls as fit after a reply, where Nightcore admits one", () => {
     const admitted = (settings: Partial<NightcoreConfig>) => {
       const gate = fakeGateway({ ...settings, maxRunningPerNode: 2, waitForNode: false });
       gate.hello(0, 0);
       for (let exchange = 1; exchange <= 6; exchange++) gate.request(exchange);
-      // Room for two more, of which nobody makes use by itself here.
+      // There is now room for two more calls, but nothing triggers their admission.
       gate.hello(1, 0);
       gate.dispatched();
       gate.done(1);
@@ -67,7 +69,7 @@ describe("the gateway of the copy", () => {
     expect(admitted({ drainAll: true })).toEqual([3, 4, 5]);
   });
 
-  test("lets a call that comes overtake those that wait, if there is room", () => {
+  test("lets an arriving call overtake queued ones if there is room", () => {
     const first = (settings: Partial<NightcoreConfig>) => {
       const gate = fakeGateway({ ...settings, maxRunningPerNode: 1, waitForNode: false });
       gate.hello(0, 0);
@@ -82,7 +84,7 @@ describe("the gateway of the copy", () => {
     expect(first({ gatewayFifo: false })).toEqual([3]);
   });
 
-  test("forgets a node that is gone, and goes on counting the calls that it had", () => {
+  test("removes a dead node but keeps counting its calls", () => {
     const gate = fakeGateway({ ...COPY, balancing: "roundRobin" });
     gate.hello(0, 0);
     gate.hello(1, 0);
@@ -98,10 +100,10 @@ describe("the gateway of the copy", () => {
   });
 });
 
-describe("a gateway that asks ZooKeeper which nodes there are", () => {
+describe("a gateway with ZooKeeper membership", () => {
   const membership = "zookeeper" as const;
 
-  test("gives calls to a node once it is connected and online, whichever comes first", () => {
+  test("uses a node once it is both connected and online, in either order", () => {
     const gate = fakeGateway({ membership, balancing: "roundRobin" });
     gate.request(1);
     gate.hello(0, 0);
@@ -120,7 +122,7 @@ describe("a gateway that asks ZooKeeper which nodes there are", () => {
     ).toEqual([0, 1]);
   });
 
-  test("gives none to a node that ZooKeeper has given up, though its connections are whole, until it is online again", () => {
+  test("does not use a node that ZooKeeper reports offline, even if it is still connected", () => {
     const gate = fakeGateway({ membership });
     gate.hello(0, 0);
     gate.online(0);
@@ -136,7 +138,7 @@ describe("a gateway that asks ZooKeeper which nodes there are", () => {
     expect(gate.state.running).toBe(1);
   });
 
-  test("as released waits for its word: until then calls go where no connection is, and what the node had is lost", () => {
+  test("as released, keeps routing to a disconnected node until ZooKeeper reports it, and loses its calls", () => {
     const gate = fakeGateway({ ...RELEASED_WITH_BOKI, membership });
     gate.hello(0, 0);
     gate.online(0);
@@ -152,11 +154,11 @@ describe("a gateway that asks ZooKeeper which nodes there are", () => {
     expect(gate.dispatched()).toEqual([]);
     gate.online(0);
     expect(gate.dispatched()).toEqual([[0, 3]]);
-    // Of the first nobody will hear.
+    // The first call never gets a response.
     expect(gate.state.running).toBe(2);
   });
 
-  test("as designed goes by what it hears first: a node whose connections are gone is gone", () => {
+  test("as designed, removes a disconnected node without waiting for ZooKeeper", () => {
     const gate = fakeGateway({ membership });
     gate.hello(0, 0);
     gate.online(0);
@@ -170,8 +172,8 @@ describe("a gateway that asks ZooKeeper which nodes there are", () => {
   });
 });
 
-describe("the engine of the copy", () => {
-  test("stops when its gateway is gone, and does not look for it", () => {
+describe("the engine released with Boki", () => {
+  test("aborts when it loses the gateway, instead of reconnecting", () => {
     for (const [settings, crashed] of [
       [{}, undefined],
       [RELEASED, undefined],
@@ -185,7 +187,7 @@ describe("the engine of the copy", () => {
     }
   });
 
-  test("stops when a worker has died that runs a call, and only then", () => {
+  test("aborts when a running worker dies, but not when an idle one does", () => {
     const fake = fakeEngine([{ minWorkers: 2, maxWorkers: 2 }], RELEASED_WITH_BOKI);
     const [[first, second]] = startWorkers(fake) as [[number, number]];
     callFromGateway(fake, 1);
@@ -196,7 +198,7 @@ describe("the engine of the copy", () => {
     expect(fake.crashed).toBe(NIGHTCORE_DEFAULTS.restartNanos);
   });
 
-  test("asks whether the worker that made a call is there when the call ends, and drops the result if it is not", () => {
+  test("drops a result whose caller is gone", () => {
     const fake = fakeEngine([ONE, ONE], { ...RELEASED_WITH_BOKI, workerLost: "forget" });
     const [[a], [b]] = startWorkers(fake) as [[number], [number]];
     callFromGateway(fake, 1);
@@ -209,7 +211,7 @@ describe("the engine of the copy", () => {
     expect(fake.counters.get("engine.replyDropped")).toBe(1);
   });
 
-  test("stops when a call from inside has waited too long; Nightcore's forgets the call, and as designed its caller is told", () => {
+  test("aborts when an internal call exceeds the queueing limit; Nightcore forgets the call, and the design fails it", () => {
     for (const [droppedCalls, told, crashed] of [
       ["fail", 1, undefined],
       ["forget", 0, undefined],
@@ -236,7 +238,7 @@ describe("the engine of the copy", () => {
   });
 });
 
-test("a worker's death alone can be forgotten, and alone be answered, whatever else is handled", () => {
+test("workerLost forgets or fails a call independently of failureHandling", () => {
   const outcome = (settings: Partial<NightcoreConfig>) => {
     const fake = fakeEngine([ONE], settings);
     const [[worker]] = startWorkers(fake) as [[number]];

@@ -1,4 +1,7 @@
-/** The critical path of requests: what each of them waited for, at every moment, on the runtime and on its rivals. */
+/**
+ * The critical paths of requests on Nightcore and its baselines: what each request was waiting for at every
+ * moment.
+ */
 
 import { describe, expect, test } from "vitest";
 import type { Load } from "../../../models/applications/load.ts";
@@ -16,7 +19,7 @@ interface Followed {
   readonly phases: ReadonlyMap<string, number>;
 }
 
-/** Requests of a deployment, followed when they complete; each path is checked to be whole. */
+/** Traces a deployment's requests as they complete, and checks that each path has no gaps. */
 function followed(
   application: Parameters<typeof deploy>[0],
   load: Load,
@@ -57,8 +60,8 @@ const closedLoop = (clients: number): Load => ({
   think: { kind: "constant", value: 0 },
 });
 
-describe("the path of a request", () => {
-  test("of an empty function is the way there and back", () => {
+describe("the critical path of a request", () => {
+  test("to an empty function is the round trip", () => {
     const requests = followed(noopApplication(0), closedLoop(1));
     expect(requests.length).toBeGreaterThan(50);
     expect(requests.every(({ complete }) => complete)).toBe(true);
@@ -73,7 +76,7 @@ describe("the path of a request", () => {
     ]);
   });
 
-  test("of a function that sleeps has the sleep as one phase, whichever worker it is", () => {
+  test("to a function that sleeps has the sleep as one phase, on any worker", () => {
     const idle = noopApplication(0);
     const time = {
       nanos: { kind: "constant", value: MILLISECOND },
@@ -88,7 +91,7 @@ describe("the path of a request", () => {
     for (const { phases } of requests) expect(phases.get("function sleeps")).toBe(MILLISECOND);
   });
 
-  test("leads through stores, queues and calls side by side", () => {
+  test("passes through stores, queues and parallel calls", () => {
     const requests = followed(mixedApplication(), closedLoop(8));
     expect(requests.length).toBeGreaterThan(100);
     const names = new Set(requests.flatMap(({ phases }) => [...phases.keys()]));
@@ -98,7 +101,7 @@ describe("the path of a request", () => {
     expect(requests.filter(({ complete }) => complete).length / requests.length).toBeGreaterThan(0.99);
   });
 
-  test("of calls that find every worker busy is waiting for one", () => {
+  test("includes the wait for a worker when all workers are busy", () => {
     const requests = followed(busyApplication(), closedLoop(40), { concurrencyLimiter: false });
     const waited = requests.filter(
       ({ phases }) => (phases.get("wait for a worker or the concurrency limit") ?? 0) > 2 * MILLISECOND,

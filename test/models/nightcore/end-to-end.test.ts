@@ -1,4 +1,4 @@
-/** Whole deployments: what a call does on its way, how long that takes, and what becomes of calls when parts end. */
+/** End-to-end tests of Nightcore: the messages, wake-ups and latency of a call. */
 
 import { describe, expect, test } from "vitest";
 import { COSTS as APPLICATION_COSTS } from "../../../models/applications/costs.ts";
@@ -26,16 +26,16 @@ function requestsOf({ simulation }: NightcoreDeployment) {
   return simulation.recorder.results().find(({ name }) => name === "request")!;
 }
 
-/** Messages of a kind for each completed request. */
+/** Returns the number of messages of a kind per completed request. */
 function perRequest(deployment: NightcoreDeployment, kind: string): number {
   const { count = 0 } = deployment.simulation.messageCounts().find((each) => each.kind === kind) ?? {};
   return count / requestsOf(deployment).count;
 }
 
-describe("a call from outside", () => {
+describe("an external call", () => {
   const clients = [{ name: "one", load: ONE_AT_A_TIME, stopNanos: SECOND }];
 
-  test("is six messages: two each to the gateway, the engine and the worker, and back", () => {
+  test("takes six messages: to the gateway, the engine and the worker, and back", () => {
     const deployment = run(deploy(noopApplication(0), {}, { clients }), 2 * SECOND);
     expect(requestsOf(deployment).count).toBeGreaterThan(700);
     expect(requestsOf(deployment).failed).toBe(0);
@@ -45,7 +45,7 @@ describe("a call from outside", () => {
     expect(perRequest(deployment, "invoke")).toBe(0);
   });
 
-  test("that calls another function adds four messages, none of them to the gateway", () => {
+  test("that makes an internal call takes four more messages, none of them to the gateway", () => {
     const deployment = run(deploy(noopApplication(3), {}, { clients }), 2 * SECOND);
     for (const kind of ["invoke", "returned"])
       expect([kind, perRequest(deployment, kind)]).toEqual([kind, 3]);
@@ -55,7 +55,7 @@ describe("a call from outside", () => {
     }
   });
 
-  test("without the internal fast path calls through the gateway", () => {
+  test("makes its internal calls through the gateway without the fast path", () => {
     const deployment = run(deploy(noopApplication(3), { internalFastPath: false }, { clients }), 2 * SECOND);
     expect(perRequest(deployment, "invoke")).toBe(0);
     for (const kind of ["httpRequest", "externalCall", "externalDone", "httpResponse"]) {
@@ -68,7 +68,7 @@ test.each([
   { front: "http", connections: 100 },
   { front: "grpc", connections: 4 },
 ] as const)(
-  "over $front a hundred clients have $connections connections, and each its own answers",
+  "over $front, 100 clients share $connections connections and each gets its own responses",
   ({ front, connections }) => {
     const load = { ...ONE_AT_A_TIME, clients: 100 };
     const deployment = run(
@@ -89,16 +89,16 @@ test.each([
   },
 );
 
-describe("without costs a call takes what its links take", () => {
+describe("without CPU costs, a call's latency is the sum of its link latencies", () => {
   const network = {
     ...NETWORK_DEFAULTS,
     latency: { kind: "constant", value: 70 * MICROSECOND },
     pipeLatency: { kind: "constant", value: 3 * MICROSECOND },
   } as const;
-  test.each([0, 1, 3])("with %i calls of another function", (calls) => {
+  test.each([0, 1, 3])("with %i internal calls", (calls) => {
     const deployment = run(deploy(noopApplication(calls), {}, { network, free: true }), SECOND);
     const { latency, maxNanos, sumNanos, count } = requestsOf(deployment);
-    // The client asks by a published port, there and back.
+    // The client goes through the ingress in both directions.
     const expected = (4 * 70 + 2 * 25 + 2 * 3 + calls * 4 * 3) * MICROSECOND;
     expect(latency.minNonZeroValue).toBeGreaterThan(0);
     expect(maxNanos).toBe(expected);
@@ -106,8 +106,8 @@ describe("without costs a call takes what its links take", () => {
   });
 });
 
-describe("threads that are idle are woken", () => {
-  /** Nothing takes time but wake-ups, so that a latency counts them. */
+describe("wake-ups of idle threads", () => {
+  /** Only wake-ups take time, so the latency counts them. */
   const WAKE = MILLISECOND;
   const nothing = { kind: "constant", value: 0 } as const;
   function wakeUps(calls: number, settings: Partial<NightcoreConfig>): number {
@@ -136,40 +136,40 @@ describe("threads that are idle are woken", () => {
     return sumNanos / count / WAKE;
   }
 
-  test("five by a call from outside: gateway, engine, worker, engine, gateway", () => {
+  test("number five for an external call: gateway, engine, worker, engine, gateway", () => {
     expect(wakeUps(0, {})).toBeCloseTo(5, 2);
   });
 
-  test("and four by a call of another function: engine, worker, engine, worker", () => {
+  test("number four for an internal call: engine, worker, engine, worker", () => {
     expect(wakeUps(1, {})).toBeCloseTo(5 + 4, 2);
   });
 
-  test("and one more for each hand-over to another thread", () => {
-    // Half of the calls come to the engine by the thread that has no channel to the worker; and one of two threads of the
-    // gateway has the client's connection.
+  test("increase by one for each hand-off to another thread", () => {
+    // Half of the calls reach the engine on the thread that does not own the worker's channel. Likewise, only
+    // one of the gateway's two threads owns the client's connection.
     expect(wakeUps(0, { engineThreads: 2 })).toBeCloseTo(5 + 1 / 2, 1);
     expect(wakeUps(0, { engineThreads: 2, gatewayThreads: 2 })).toBeLessThanOrEqual(7);
   });
 
-  test("but none for a channel that any thread writes", () => {
+  test("do not increase for a channel that any thread may write", () => {
     expect(wakeUps(0, { engineThreads: 2, directWrite: true })).toBeCloseTo(5, 2);
   });
 });
 
-describe("a warm call that does nothing takes about what was published", () => {
+describe("a warm no-op call takes about the published time", () => {
   function quantiles(values: number[]): number[] {
     const sorted = values.toSorted((a, b) => a - b);
     return [0.5, 0.99].map((share) => sorted[Math.floor(share * sorted.length)]! / MICROSECOND);
   }
 
-  test("from outside: 285 us, and 536 us at the 99th percentile", () => {
+  test("external: 285 us, and 536 us at the 99th percentile", () => {
     const deployment = run(deploy(noopApplication(0), {}, { completions: true }), 10 * SECOND);
     const [p50, p99] = quantiles([...requestsOf(deployment).latenciesNanos]);
     expect(Math.abs(p50! / 285 - 1)).toBeLessThan(0.15);
     expect(Math.abs(p99! / 536 - 1)).toBeLessThan(0.3);
   });
 
-  test("from another function: 39 us, and 107 us at the 99th percentile", () => {
+  test("internal: 39 us, and 107 us at the 99th percentile", () => {
     const handlers: number[] = [];
     const observer = (_at: Address, observed: unknown) => {
       const observation = observed as Observation;
@@ -183,7 +183,7 @@ describe("a warm call that does nothing takes about what was published", () => {
   });
 });
 
-describe("a deployment with everything in it", () => {
+describe("a deployment with every kind of process", () => {
   const CONFIG: Partial<NightcoreDeploymentConfig> = {
     clients: [
       {
@@ -201,7 +201,7 @@ describe("a deployment with everything in it", () => {
     maxRunningPerNode: 8,
   } as const;
 
-  test("answers every request", () => {
+  test("responds to every request", () => {
     const deployment = run(deploy(mixedApplication(), settings, CONFIG), SECOND);
     const { count, failed, unknown } = requestsOf(deployment);
     expect(count).toBeGreaterThan(40);
@@ -209,7 +209,7 @@ describe("a deployment with everything in it", () => {
     expect(deployment.simulation.recorder.pending()).toEqual([]);
   });
 
-  test("runs twice to the same digest, and to another with another seed", () => {
+  test("gives the same digest twice, and a different one with another seed", () => {
     const digests = [1, 1, 2].map((seed) =>
       run(
         deploy(mixedApplication(), settings, { ...CONFIG, seed }),
@@ -220,7 +220,7 @@ describe("a deployment with everything in it", () => {
     expect(digests[2]).not.toBe(digests[0]);
   });
 
-  test("runs the same in checked mode, with the same states at its end", () => {
+  test("gives the same run and final states in checked mode", () => {
     const [fast, checked] = (["fast", "checked"] as const).map((mode) =>
       run(deploy(mixedApplication(), settings, { ...CONFIG, mode }), 200 * MILLISECOND),
     );
@@ -231,7 +231,7 @@ describe("a deployment with everything in it", () => {
   });
 });
 
-test("hundreds of workers are there by the end of the start-up", () => {
+test("hundreds of workers have connected by the end of start-up", () => {
   const deployment = run(deploy(noopApplication(0, { workers: 150 })), 0);
   const { dispatchers } = deployment.simulation.stateOf(deployment.nodes[0]!.engine) as EngineState;
   expect(dispatchers.map(({ workers }) => workers)).toEqual([150, 150]);

@@ -1,4 +1,4 @@
-/** What becomes of calls when parts of a whole deployment end, as designed and as released. */
+/** What happens to calls when processes of a full deployment crash, as designed and as released. */
 
 import { describe, expect, test } from "vitest";
 import type { NightcoreDeployment } from "../../../models/nightcore/deployment/cluster.ts";
@@ -16,8 +16,8 @@ const SETTINGS = { maxRunningPerNode: 8, balancing: "leastLoad" } as const;
 const DOWN: Nanos = 500 * MILLISECOND;
 
 /**
- * A client that asks all the time, of a function that works for two milliseconds and calls another that does as well. A second
- * after its beginning whoever plays the part ends, and boots again.
+ * A client continuously calls a function that computes for 2 ms and calls another one that does the same.
+ * After one second, the selected process crashes and restarts.
  */
 function disturbed(
   part: string,
@@ -59,7 +59,7 @@ function disturbed(
   return deployment;
 }
 
-/** A node's machine loses power for a while; nobody tells the gateway. */
+/** A node's host loses power for a while, and the gateway is not notified. */
 function powerLoss(settings: Partial<NightcoreConfig> = {}): NightcoreDeployment {
   const deployment = deploy(
     busyApplication(),
@@ -87,7 +87,7 @@ function outcomes({ simulation }: NightcoreDeployment) {
   return { ok: count, failed, unknown, open: simulation.recorder.pending().length };
 }
 
-describe("as designed every request ends once, and later ones as if nothing had been, when there ends", () => {
+describe("as designed, every request ends exactly once and later requests are unaffected, after a crash of", () => {
   test.each([
     "gateway",
     "engine",
@@ -101,15 +101,16 @@ describe("as designed every request ends once, and later ones as if nothing had 
     const { ok, failed, unknown, open } = outcomes(disturbed(part));
     expect(open).toBe(0);
     expect(ok + failed + unknown).toBeGreaterThan(2_000);
-    // A part of what was under way, and of what came while it was away.
+    // Only requests that were in flight, or that arrived during the downtime, can fail.
     expect(failed + unknown).toBeLessThan(300);
   });
 });
 
-test("as designed a node that comes back after a loss of power gets calls again, and keeps them when word of its end is late", () => {
+test("as designed, a node gets calls again after a power loss, and a late disconnection notice does not remove it", () => {
   const deployment = powerLoss();
   const { ok, failed, unknown, open } = outcomes(deployment);
-  // Lost once, when its engine says hello again; the late word of its end, after ten seconds, is of its last life.
+  // The node is lost once, at its engine's new handshake. The notification 10 s later concerns the old
+  // incarnation.
   expect(deployment.simulation.recorder.counts().get("gateway.nodeLost")).toBe(1);
   expect(open).toBe(0);
   expect(ok).toBeGreaterThan(7_000);
@@ -124,8 +125,8 @@ test("as designed a node that comes back after a loss of power gets calls again,
 });
 
 describe("as released", () => {
-  test("a worker that ends while it waits for a call takes its engine along when that call ends", () => {
-    // Early in its call: later the result may be on its way already.
+  test("a worker that dies while waiting for a call aborts its engine when that call ends", () => {
+    // Crash early in the call, because later the result may already be in flight.
     const deployment = disturbed("running worker of caller", RELEASED, 2, (state, nowNanos) =>
       [...(state as WorkerState).slots.values()].some(
         ({ run }) => run && nowNanos - run.startedNanos < MILLISECOND,
@@ -136,13 +137,13 @@ describe("as released", () => {
     expect(outcomes(deployment).open).toBeGreaterThan(0);
   });
 
-  test("a node whose engine is gone is given calls, which fail, and those that it had never end", () => {
+  test("a node whose engine is down still gets calls, which fail, and its earlier calls never end", () => {
     const { open, failed } = outcomes(disturbed("engine", RELEASED));
     expect(open).toBeGreaterThan(0);
     expect(failed).toBeGreaterThan(0);
   });
 
-  test("nobody runs anything any more once the gateway has ended", () => {
+  test("no call runs again after the gateway has crashed", () => {
     const { ok } = outcomes(disturbed("gateway", RELEASED));
     const { ok: designed } = outcomes(disturbed("gateway"));
     expect(ok).toBeLessThan(500);

@@ -1,6 +1,6 @@
 /**
- * An engine in a test's hands: its machine is called like any function, and what a step does to the world is a record to look at.
- * Time stands where the test puts it.
+ * A test harness that calls the engine's state machine directly and records its effects. The test controls
+ * the clock.
  */
 
 import type { Application, FunctionSpec } from "../../../models/applications/application.ts";
@@ -35,13 +35,13 @@ export interface FakeEngine {
   readonly worked: Map<string, number>;
   readonly watched: Set<Address>;
   readonly observed: Observation[];
-  /** After how long it starts again; undefined: it has not crashed. */
+  /** The restart delay; undefined unless the engine has crashed. */
   crashed: Nanos | undefined;
   receive(from: Address, message: NightcoreMessage): void;
   timeout(timer: EngineTimer): void;
 }
 
-/** Where everybody is: the launcher of function f, and the process of its worker c. */
+/** The addresses of the launcher of function f and the process of its worker c. */
 export const GATEWAY: Address = 1;
 export const launcherOf = (fn: number): Address => 100 + fn;
 export const processOf = (client: ClientId): Address => 1_000 + client;
@@ -115,7 +115,7 @@ export function takeSent(fake: FakeEngine): Sent[] {
   return fake.sent.splice(0);
 }
 
-/** The messages of one kind among those sent since the last time; forgets all. */
+/** Returns the messages of one kind that were sent since the last call, and clears all sent messages. */
 export function takeKind<Kind extends NightcoreMessage["kind"]>(
   fake: FakeEngine,
   kind: Kind,
@@ -125,7 +125,7 @@ export function takeKind<Kind extends NightcoreMessage["kind"]>(
     .filter((each): each is Extract<NightcoreMessage, { kind: Kind }> => each.kind === kind);
 }
 
-/** Launchers come, and all workers that they are asked for connect. Returns these, by function. */
+/** Connects the launchers and all workers that the engine requests. Returns the workers by function. */
 export function startWorkers(fake: FakeEngine): ClientId[][] {
   takeSent(fake);
   return fake.state.dispatchers.map(({ fn }) => {

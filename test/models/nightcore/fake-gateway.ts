@@ -1,6 +1,6 @@
 /**
- * A gateway in a test's hands: its machine is called like any function, and what a step does to the world is a record to look
- * at. Choices are read from a script, time and thread are what the test says.
+ * A test harness that calls the gateway's state machine directly and records its effects. The test controls
+ * the clock, the thread and the random choices.
  */
 
 import type { HttpMessage } from "../../../models/applications/messages.ts";
@@ -27,12 +27,12 @@ export interface FakeGateway {
   now: Nanos;
   thread: number;
   readonly choices: number[];
-  /** Since they were last taken, in order. */
+  /** The messages sent since they were last taken, in order. */
   readonly sent: Sent[];
   readonly observed: Observation[];
   readonly counters: Map<string, number>;
   readonly watched: Set<Address>;
-  /** After which the timer for timeouts expires; undefined: it is not set. */
+  /** The delay of the timeout timer; undefined if it is not set. */
   timeoutAfter: Nanos | undefined;
   /** The engine of a node opens connections. */
   hello(node: number, ...connections: number[]): void;
@@ -43,12 +43,12 @@ export interface FakeGateway {
   ): void;
   done(call: CallId, extra?: Partial<Extract<NightcoreMessage, { kind: "externalDone" }>>): void;
   closed(peer: Address): void;
-  /** ZooKeeper tells that the engines of these nodes are online, and no others. */
+  /** Reports from ZooKeeper that exactly these nodes' engines are online. */
   online(...nodes: number[]): void;
   timeout(): void;
-  /** What was dispatched since the last time: to which node which call; forgets all that was sent. */
+  /** Returns the node and call of each dispatch since the last call, and clears all sent messages. */
   dispatched(): [node: number, call: CallId][];
-  /** What was answered since the last time: which exchange with which status; forgets all that was sent. */
+  /** Returns the exchange and status of each response since the last call, and clears all sent messages. */
   answered(): [exchange: number, status: number][];
 }
 

@@ -1,6 +1,6 @@
 /**
- * A launcher or a function process in a test's hands, in either mode: what a step does to the world is a record to look at, and time
- * stands where the test puts it.
+ * A test harness that runs a launcher or a function process in fast or checked mode and records its effects.
+ * The test controls the clock.
  */
 
 import type { Amount, Application, Code, Language } from "../../../models/applications/application.ts";
@@ -23,20 +23,23 @@ import type { Sent } from "./fake-engine.ts";
 export interface FakeProcess<State> {
   readonly state: State;
   now: Nanos;
-  /** What the steps that follow have taken by the time they look at their clock again. */
+  /** The CPU time that the following steps appear to have spent when they read the clock. */
   spentNanos: Nanos;
   /** Everything sent since it was last taken, in order. */
   readonly sent: Sent[];
   readonly timers: Map<TimerName, Nanos>;
   readonly counters: Map<string, number>;
   readonly worked: [kind: string, amount: number][];
-  /** How often a worker came to its first call; kept apart, as it would stand in every list of work. */
+  /**
+   * The number of first-call charges. They are counted separately, because they would appear in every list of
+   * work.
+   */
   firstCalls: number;
   readonly watched: Address[];
   readonly observed: Observation[];
-  /** Threads that it lets work, as it has set them one after the other. */
+  /** The parallelism values that the process has set, in order. */
   readonly parallelism: number[];
-  /** After how long it starts again; undefined: it has not ended. */
+  /** The restart delay; undefined unless the process has exited. */
   crashed: Nanos | undefined;
   receive(from: Address, message: NightcoreMessage): void;
   timeout(timer: TimerName): void;
@@ -117,7 +120,7 @@ export function takeMessages<Kind extends NightcoreMessage["kind"]>(
 export const ENGINE: Address = 1;
 export const LAUNCHER: Address = 2;
 export const GATEWAY: Address = 3;
-/** A memcached, and a queue. */
+/** A Memcached store and a queue. */
 export const STORE: Address = 4;
 export const QUEUE: Address = 5;
 export const OTHER_PROCESS: Address = 6;
@@ -129,7 +132,7 @@ export interface FakeMethod {
   readonly outputBytes?: number;
 }
 
-/** A function with these methods, which may call any of them, and one of another function behind them. */
+/** An application with one function that has these methods, followed by one method of a second function. */
 export function fakeWorker(
   language: Language,
   methods: readonly FakeMethod[],
@@ -210,7 +213,7 @@ export function dispatch(
   fake.receive(ENGINE, replyTo === undefined ? message : { ...message, replyTo });
 }
 
-/** The result of the n-th call that a worker has made. */
+/** Returns the result message for a worker's nth call. */
 export function returned(
   fake: FakeProcess<WorkerState>,
   client: ClientId,

@@ -1,4 +1,7 @@
-/** Every checker fires: in a run with a bug that breaks its invariant, or on observations that do. */
+/**
+ * Every checker fires, either in a run with an injected bug or on constructed observations that violate its
+ * invariant.
+ */
 
 import { describe, expect, test } from "vitest";
 import { createRuntimeInvariants } from "../../../models/nightcore/invariants/invariants.ts";
@@ -13,7 +16,7 @@ import { runCase } from "../../../scenarios/cases/run-case.ts";
 import type { Observed } from "../../../sim/machine.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 
-/** By invariant: a bug that breaks it, and a run of the campaign that shows it. */
+/** For each invariant, a bug that violates it and a campaign run that triggers the bug. */
 const SHOWN_BY = {
   I1: ["sharedContext", 0],
   I2: ["messageNotCleared", 1],
@@ -30,7 +33,7 @@ const SHOWN_BY = {
   I14: ["throttleInverted", 7],
 } as const satisfies Partial<Record<keyof typeof RUNTIME_INVARIANTS, readonly [BugName, number]>>;
 
-describe("an invariant is broken by a bug, and without it kept in the same run", () => {
+describe("an invariant is violated with a bug, and holds in the same run without it", () => {
   test.each(Object.entries(SHOWN_BY))("%s by %s", (invariant, [bug, run]) => {
     const campaign = { system: "nightcore", seed: 1, mutation: bug, calm: false, given: {} };
     const subject = drawCase(RUNTIME, campaign, run);
@@ -39,7 +42,7 @@ describe("an invariant is broken by a bug, and without it kept in the same run",
   });
 });
 
-/** What the checkers say of observations a millisecond apart, and of a quiet time after them. */
+/** Returns the violations for observations that are 1 ms apart and followed by an idle period. */
 function violationsOf(...observations: readonly Observation[]): string[] {
   const invariants = createRuntimeInvariants({ settings: NIGHTCORE_DEFAULTS, functions: ["f"] });
   for (const [i, observation] of observations.entries()) {
@@ -53,7 +56,7 @@ const NODE = { node: 1, fn: 0 } as const;
 const requested = { kind: "workerRequested", ...NODE, why: "refill", max: 4, expected: 0 } as const;
 
 describe("I10", () => {
-  test("holds for the last worker that there may be, not for one more", () => {
+  test("holds for the last allowed worker, and is violated by one more", () => {
     expect(violationsOf({ ...requested, client: 1, workers: 1, requested: 2 })).toEqual([]);
     expect(violationsOf({ ...requested, client: 1, workers: 2, requested: 2 })).toEqual([
       "I10: f: one more worker is asked for, with 2 there and 2 on their way, and 4 allowed",
@@ -62,14 +65,14 @@ describe("I10", () => {
 });
 
 describe("I15", () => {
-  test("is broken by a call of a worker that comes to the gateway", () => {
+  test("is violated by an internal call that reaches the gateway", () => {
     const call = callIdOf(3, 7);
     const received = { kind: "externalReceived", call, method: 0, async: false } as const;
     const ended = { kind: "externalEnded", call, status: 200, told: true } as const;
     expect(violationsOf(received, ended)).toEqual([`I15: call ${call} of a worker has come to the gateway`]);
   });
 
-  test("is broken by a call of a worker that comes to an engine from the gateway", () => {
+  test("is violated by an internal call that reaches an engine from the gateway", () => {
     const call = callIdOf(3, 7);
     expect(violationsOf({ kind: "callArrived", ...NODE, call, parent: 0, internal: false })).toEqual([
       `I15: call ${call} of client 3 comes from the gateway`,
@@ -78,7 +81,7 @@ describe("I15", () => {
 });
 
 describe("I1", () => {
-  test("is broken by a client that waits for ever, long after everything is whole", () => {
+  test("is violated by a client that still waits long after all faults have healed", () => {
     const pending = [{ name: "request", startNanos: SECOND }];
     const create = (calmFromNanos: number) =>
       createRuntimeInvariants({
@@ -95,7 +98,7 @@ describe("I1", () => {
     expect(early.violations).toEqual([]);
   });
 
-  test("is broken by a second answer", () => {
+  test("is violated by a second response", () => {
     const received = { kind: "externalReceived", call: 1, method: 0, async: false } as const;
     const ended = { kind: "externalEnded", call: 1, status: 200, told: true } as const;
     expect(violationsOf(received, ended)).toEqual([]);
@@ -109,7 +112,7 @@ describe("I9", () => {
   const settled = { kind: "gatewaySettled", waiting: 0, limit: 1 } as const;
   const dispatched = { kind: "externalDispatched", node: 1, queueingNanos: 0 } as const;
 
-  test("is not broken by a limit that falls with a node, only by a call that is given out beyond it", () => {
+  test("is violated by a dispatch beyond the limit, but not when losing a node lowers the limit", () => {
     expect(violationsOf({ ...settled, running: 2, inFlight: [2] })).toEqual([]);
     expect(violationsOf({ ...dispatched, call: 1 }, { ...settled, running: 2, inFlight: [2] })).toEqual([
       "I9: 2 calls from outside run, 1 may",
@@ -128,7 +131,7 @@ describe("I12", () => {
   const removed = { kind: "fileRemoved", node: 1, call: made.call, direction: "output" } as const;
   const swept = { kind: "filesSwept", node: 1, client: 2, output: 0, except: [] } as const;
 
-  test("is kept by whoever removes what was made: its reader, the engine after a worker's death, or a new engine", () => {
+  test("holds if a file is removed by its reader, by the engine after a worker's death, or by a restart", () => {
     expect(violationsOf(made, removed)).toEqual([]);
     expect(violationsOf(made, swept)).toEqual([]);
     const another = callIdOf(3, 0);
@@ -139,7 +142,7 @@ describe("I12", () => {
     expect(violationsOf(made, { kind: "engineStarted", node: 1 })).toEqual([]);
   });
 
-  test("is broken by what stays, is removed twice, or would have fit a message", () => {
+  test("is violated by a file that is leaked, removed twice, or small enough for a message", () => {
     expect(violationsOf(made)).toHaveLength(1);
     expect(violationsOf(made, { ...swept, except: [made.call] })).toHaveLength(1);
     expect(violationsOf(made, removed, removed)).toEqual([

@@ -1,6 +1,7 @@
 /**
- * Little's law for every table of the runtime: what a table holds on average is what comes times how long it stays. The tables are
- * counters that the roles keep; how long a call stays is told by the calls.
+ * Checks Little's law for each of the runtime's queues and running sets: mean occupancy equals arrival rate
+ * times mean residence time. Occupancy comes from the roles' counters, and residence times from the calls'
+ * events.
  */
 
 import { expect, test } from "vitest";
@@ -9,13 +10,13 @@ import type { Observation } from "../../../models/nightcore/protocol/observation
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { deploy, mixedApplication } from "./noop.ts";
 
-/** Sums by table: what it holds over time, and how long each call was in it. */
+/** For each table, the integral of its occupancy and the sum of its calls' residence times. */
 class Tables {
   readonly held = new Map<string, number>();
   readonly stayed = new Map<string, number>();
   private readonly now = new Map<string, { readonly since: number; readonly count: number }>();
 
-  /** A table holds so many from now on. */
+  /** Records a table's occupancy from now on. */
   holds(table: string, count: number, nowNanos: number): void {
     const { since, count: before } = this.now.get(table) ?? { since: nowNanos, count: 0 };
     this.held.set(table, (this.held.get(table) ?? 0) + before * (nowNanos - since));
@@ -30,7 +31,7 @@ class Tables {
 test.each([
   ["as designed", {}],
   ["as released", RELEASED],
-])("what waits and what runs, at the gateway and of each function, %s", (_name, settings) => {
+])("holds for queued and running calls, at the gateway and for each function, %s", (_name, settings) => {
   const tables = new Tables();
   const dispatched = new Map<number, number>();
   const observer = (_at: unknown, observed: unknown, nowNanos: number): void => {
@@ -66,7 +67,7 @@ test.each([
   simulation.run(6 * SECOND);
   expect([...tables.held.keys()].sort()).toEqual([...tables.stayed.keys()].sort());
   for (const [table, held] of tables.held) {
-    // Nothing is under way at the end. A call's times are in whole microseconds at its engine.
+    // No call is in flight at the end. The engine measures times in whole microseconds.
     const difference = Math.abs(held - tables.stayed.get(table)!);
     expect(difference, table).toBeLessThan(Math.max(0.01 * held, 100 * MICROSECOND));
   }

@@ -1,6 +1,6 @@
 /**
- * A node without costs: an engine between a gateway that does nothing but call, and for each function a process that is its
- * launcher and all its workers. What the engine decides shows undisturbed.
+ * A node without CPU costs, which shows the engine's decisions in isolation. A stub gateway only sends calls,
+ * and each function has one stub process that acts as its launcher and all its workers.
  */
 
 import type { FunctionSpec } from "../../../models/applications/application.ts";
@@ -36,7 +36,7 @@ interface CallerState {
   readonly open: Map<CallId, OperationId>;
 }
 
-/** Calls function 0, as often as its phases say. */
+/** Calls function 0 at the rate of the current phase. */
 const caller: Machine<Pick<CallerState, "phases" | "engine">, CallerState, NightcoreMessage> = {
   start({ phases, engine: to }, out) {
     out.setTimer("call", phases[0]!.fromNanos);
@@ -61,7 +61,9 @@ const caller: Machine<Pick<CallerState, "phases" | "engine">, CallerState, Night
   },
 };
 
-/** What one of the pool's workers does with every call: first half its time, then what it calls, then the other half. */
+/**
+ * A stub worker spends half of its service time, makes its internal calls, and then spends the other half.
+ */
 export interface Work {
   readonly service: Distribution;
   readonly calls?: readonly number[];
@@ -77,7 +79,7 @@ interface PoolConfig {
 interface PoolWorker {
   call: CallId;
   called: number;
-  /** Calls that it has made in its life. */
+  /** The number of calls that it has made. */
   counter: number;
   startedNanos: Nanos;
 }
@@ -89,7 +91,7 @@ interface PoolState {
 
 type PoolEffects = Effects<NightcoreMessage>;
 
-/** A timer is a worker's number: negative until it has been launched. */
+/** A timer is a worker's ID, negated until the worker has been launched. */
 const pool: Machine<PoolConfig, PoolState, NightcoreMessage> = {
   start(config, out) {
     out.send(config.engine, { kind: "launcherHello", fn: config.fn }, config.fn);
@@ -184,11 +186,11 @@ export interface LoneNodeOptions {
   readonly seed?: number;
   readonly launch?: Distribution;
   readonly latency?: Distribution;
-  /** Kinds to keep; default: none. */
+  /** The kinds of observation to record. Default: none. */
   readonly observe?: readonly Observation["kind"][];
 }
 
-/** Everybody is up; phases should begin when the first workers are there. */
+/** All processes start at time 0. Phases should begin after the initial workers have connected. */
 export function loneNode({
   functions,
   phases,
@@ -245,5 +247,5 @@ export function perSecond(rate: number): Distribution {
   return { kind: "exponential", mean: SECOND / rate };
 }
 
-/** No more calls. */
+/** When the load stops. */
 export const NEVER: Distribution = { kind: "constant", value: FOREVER / 2 };

@@ -1,4 +1,4 @@
-/** A deployment in which functions do nothing: one that clients call, and one that calls another. */
+/** Test deployments, most of them with no-op functions. */
 
 import type { Application, Code, Language } from "../../../models/applications/application.ts";
 import { CLUSTER_DEFAULTS } from "../../../models/applications/deployment.ts";
@@ -15,7 +15,7 @@ import { MILLISECOND } from "../../../sim/units.ts";
 const NOTHING = { factor: 0, variables: [] };
 const bytes = (factor: number) => ({ factor, variables: [] });
 
-/** `noop`, and `caller`, which calls it `calls` times, one after the other. */
+/** Two functions: `noop`, and `caller`, which calls `noop` `calls` times sequentially. */
 export function noopApplication(
   calls: number,
   {
@@ -71,8 +71,8 @@ export function busyApplication(): Application {
 }
 
 /**
- * Web servers call a function in Go, which asks a store, and two others at the same time: one in C++ that gives a message to a
- * queue, and one in Node.js with large payloads. The queue's consumer calls one in Python.
+ * Web servers call a Go function, which uses a store and then calls two functions in parallel: a C++ one that
+ * publishes to a queue, and a Node.js one with large payloads. The queue's consumer calls a Python function.
  */
 export function mixedApplication(): Application {
   const work = { op: "work", work: "compute", amount: bytes(50) } as const;
@@ -140,7 +140,7 @@ export function mixedApplication(): Application {
   };
 }
 
-/** One client at a time, with a pause between. */
+/** One closed-loop client with a think time. */
 export const ONE_AT_A_TIME: Load = {
   kind: "closedLoop",
   clients: 1,

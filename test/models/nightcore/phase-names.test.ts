@@ -3,10 +3,10 @@
 import { expect, test } from "vitest";
 import { RUNTIME_PHASES } from "../../../models/nightcore/deployment/phases.ts";
 
-test("no timer of stores and clients is without a name", () => {
+test("every timer of stores and clients has a phase name", () => {
   const waitFor = (role: string, name: string | number) =>
     RUNTIME_PHASES.phaseOf(role, "timer", name, "timer");
-  // Of DynamoDB and SQS by number, of MongoDB, of Pulsar, and of a client in Go.
+  // The numeric timers of DynamoDB and SQS, then those of MongoDB, Pulsar and the Go client.
   expect([waitFor("store", 17), waitFor("store", "written"), waitFor("store", "receive 4 inbox")]).toEqual([
     "stores",
     "copies of MongoDB",

@@ -1,6 +1,6 @@
 /**
- * The dispatcher of one function as its description reads (docs/models/nightcore.md, "Dispatch and concurrency"), with lists of all
- * samples and no care for speed: what the real one is compared with. Calls are from outside or from workers that never die.
+ * A reference implementation of one function's dispatcher, written directly from docs/models/nightcore.md. It
+ * stores every sample and ignores speed. Calls are external, or come from workers that never die.
  */
 
 import type { NightcoreConfig } from "../../../models/nightcore/protocol/config.ts";

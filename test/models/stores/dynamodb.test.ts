@@ -7,7 +7,7 @@ import { addProbe, bareNetwork, ofKind } from "../applications/probe.ts";
 
 type Ask = { [Command in keyof Questions]: readonly [Command, Questions[Command]] }[keyof Questions];
 
-/** Asks one after the other, or all at once, and returns the answers and what the tables hold. */
+/** Sends commands sequentially or concurrently, and returns their results and the final tables. */
 function ask(questions: readonly Ask[], everyNanos = SECOND) {
   const simulation = bareNetwork();
   const script = questions.map(([command, question], exchange) => ({
@@ -36,7 +36,7 @@ function ask(questions: readonly Ask[], everyNanos = SECOND) {
 const seat = { table: "seats", key: "7" };
 
 describe("DynamoDB", () => {
-  test("changes an item where the conditions hold, and says whether they did", () => {
+  test("updates an item only if the conditions hold, and returns whether they did", () => {
     const { answers } = ask([
       ["get", seat],
       [
@@ -51,7 +51,7 @@ describe("DynamoDB", () => {
     expect(answers).toEqual([undefined, true, false, true, true, { version: 5 }]);
   });
 
-  test("has the items of a partition and of a table, and fields of attributes", () => {
+  test("supports queries, scans and map attributes", () => {
     const log = (sort: string) => ({ table: "log", key: "a", sort });
     const { answers } = ask([
       ["update", { ...log("1"), setFields: { calls: { x: 1 } } }],
@@ -67,7 +67,7 @@ describe("DynamoDB", () => {
     expect(answers).toEqual([true, true, false, true, [item], [item, { n: 1 }], true, []]);
   });
 
-  test("carries out changes of one item one after the other, however they overlap", () => {
+  test("applies concurrent updates of one item atomically", () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 20 }), (amounts) => {
         const { state } = ask(

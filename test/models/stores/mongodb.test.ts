@@ -16,7 +16,7 @@ import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { addProbe, bareNetwork, ofKind } from "../applications/probe.ts";
 import { createWorld } from "../libraries/driver.ts";
 
-/** A database that answers functions at once. Writes outside transactions that have to wait are not needed here. */
+/** A database that replies to functions immediately. These tests have no writes that block on a lock. */
 function createDatabase(choose?: (options: number) => number) {
   const data = noData();
   const answer = (command: string, question: unknown) =>
@@ -33,7 +33,7 @@ const prepare = () =>
   );
 
 describe("MongoDB", () => {
-  test("finds documents by what no two have the same of, and the newest", () => {
+  test("finds documents by a unique field, and finds the newest documents", () => {
     const world = createDatabase();
     const users = [1, 2, 3].map((n) => ({ _id: `u${n}`, name: `n${n}`, age: n }));
     const found = world.run(
@@ -57,7 +57,7 @@ describe("MongoDB", () => {
     );
   });
 
-  test("tries a transaction again that meets another, which has snapshot isolation and may show write skew", () => {
+  test("retries a conflicting transaction, with snapshot isolation that allows write skew", () => {
     const anomalies = new Set<string>();
     const change = fc.record({ read: fc.constantFrom(...LISTS), write: fc.constantFrom(...LISTS) });
     fc.assert(
@@ -86,7 +86,7 @@ describe("MongoDB", () => {
                   const operations = yield* mongodbTransaction("db", process, run);
                   committed.push({ process, outcome: "ok", invoked: 0, returned: 1, operations });
                 } catch (error) {
-                  // So many others were in the way that its driver has given up.
+                  // The driver ran out of attempts because of repeated conflicts.
                   if (!(error instanceof WriteConflict)) throw error;
                 }
               })(),
@@ -105,7 +105,7 @@ describe("MongoDB", () => {
   });
 });
 
-/** A primary with secondaries that is asked these, one after the other. */
+/** Sends these commands sequentially to a primary with secondaries. */
 function ask(
   questions: readonly (readonly [MongodbCommand, unknown])[],
   secondaries: number,
@@ -154,7 +154,7 @@ const add = (transaction?: string) =>
   ] as const;
 
 describe("a replica set", () => {
-  test("answers writes when a secondary has them, and reads see them only then", () => {
+  test("acknowledges a write and makes it visible only once a secondary has it", () => {
     const find = ["find", { collection: "a", where: { _id: "1" } }] as const;
     const alone = ask([insert, find], 0, 0);
     expect(alone.replies.map(({ value }) => value)).toEqual([
@@ -162,13 +162,13 @@ describe("a replica set", () => {
       { value: { _id: "1", n: 0 } },
     ]);
     const copied = ask([insert, find, find], 2, MILLISECOND / 10);
-    // The finds come before the insert is anywhere else, and overtake it.
+    // The finds arrive before the insert has been replicated, and complete first.
     expect(copied.replies.map(({ exchange }) => exchange)).toEqual([1, 2, 0]);
     expect(copied.replies[0]!.value).toEqual({ value: undefined });
     expect([...copied.state.copied.values()]).toEqual([1, 1]);
   });
 
-  test("lets a write wait for the transaction that has its document", () => {
+  test("blocks a write until the transaction that locked its document ends", () => {
     const commit = ["commit", { transaction: "t" }] as const;
     const { replies, state } = ask([insert, add("t"), add(), commit], 2, 10 * MILLISECOND);
     expect(replies.map(({ exchange }) => exchange)).toEqual([0, 1, 3, 2]);

@@ -15,7 +15,9 @@ const TOPIC = "jobs of today";
 const BROKER = 3;
 const PARTITIONS = 3;
 
-/** Three bookies, a broker, and consumers. A message comes every two milliseconds, to the partitions in turn. */
+/**
+ * Three bookies, a broker and consumers. A message is published every 2 ms, round-robin over the partitions.
+ */
 function consume(
   consumers: number,
   messages: number,
@@ -57,7 +59,7 @@ function consume(
 const all = (count: number) => Array.from({ length: count }, (_, i) => i);
 
 describe("Pulsar", () => {
-  test("delivers each message once, and those of a partition in their order", () => {
+  test("delivers each message once, in order within each partition", () => {
     const { deliveries, pushes, state } = consume(1, 90);
     expect(pushes).toHaveLength(90);
     const taken = deliveries.map(({ message }) => message as number);
@@ -68,13 +70,13 @@ describe("Pulsar", () => {
     expect([state.entries.size, state.unacknowledged.size]).toEqual([0, 0]);
   });
 
-  test("acknowledges a message when it is on the disks of all bookies, which write in groups", () => {
+  test("acknowledges a message once all bookies have synced it with group commit", () => {
     const { pushes } = consume(0, 200);
     expect(Math.min(...pushes)).toBeGreaterThan(MILLISECOND);
     expect(pushes.toSorted((a, b) => a - b)[100]).toBeLessThan(3 * MILLISECOND);
   });
 
-  test("looks for messages at the end of a partition every ten milliseconds, and at once after a pause", () => {
+  test("polls a partition every 10 ms, and reads immediately after an idle period", () => {
     const took = (everyNanos: number) =>
       consume(4, 60, [], everyNanos)
         .deliveries.map(({ message, atNanos }) => atNanos - (message as number) * everyNanos)
@@ -86,7 +88,7 @@ describe("Pulsar", () => {
     expect(took(8 * MILLISECOND)[30]).toBeLessThan(3 * MILLISECOND);
   });
 
-  test("loses nothing with consumers and bookies that crash", () => {
+  test("loses no message when consumers and bookies crash", () => {
     let twice = 0;
     const who = fc.constantFrom(0, 1, 2, 4, 5);
     const crash = fc.record({ atMillis: fc.integer({ min: 0, max: 250 }), who });

@@ -1,4 +1,4 @@
-/** Consumers of a queue service that take one message after the other, and may crash at any moment. */
+/** Test consumers for a queue service. Each processes one message at a time, and may crash at any moment. */
 
 import type { ApplicationMessage } from "../../../models/applications/messages.ts";
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
@@ -15,12 +15,12 @@ export interface Delivery {
 
 export interface UserConfig {
   readonly to: Address;
-  /** What it asks next, when this has come of what it asked last; at its start nothing has. */
+  /** Returns the next request, given the result of the previous one. There is no result at the start. */
   next(answer: unknown): Command;
-  /** The message in an answer, if there is one. */
+  /** Returns the message in a reply, if there is one. */
   messageOf(answer: unknown): unknown;
   readonly deliveries: Delivery[];
-  /** How long it works on a message before it asks for anything else. */
+  /** How long the consumer processes a message before its next request. */
   readonly workNanos: Nanos;
 }
 
@@ -66,7 +66,7 @@ export const requestOf = (exchange: number, command: string, question: unknown):
 export const addUser = (simulation: Simulation, name: string, config: UserConfig): Address =>
   simulation.addProcess({ name, role: "probe", machine: user, config });
 
-/** Crashes and boots again what is named, at moments in milliseconds. */
+/** Crashes and restarts the named processes at the given times in milliseconds. */
 export function runWithCrashes(
   simulation: Simulation,
   crashes: readonly { readonly atMillis: number; readonly who: Address }[],

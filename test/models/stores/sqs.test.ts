@@ -7,7 +7,7 @@ import { addUser, type Command, type Delivery, requestOf, runWithCrashes } from 
 
 const QUEUE = "jobs";
 
-/** A message every two milliseconds, and consumers that delete each before they take the next. */
+/** Sends a message every 2 ms. Consumers delete each message before they receive the next. */
 function consume(consumers: number, messages: number, crashes: Parameters<typeof runWithCrashes>[1]) {
   const simulation = bareNetwork();
   const service = 0;
@@ -43,7 +43,7 @@ function consume(consumers: number, messages: number, crashes: Parameters<typeof
 }
 
 describe("SQS", () => {
-  test("delivers each message once to consumers that live and delete it in time", () => {
+  test("delivers each message once if consumers delete it in time", () => {
     const { deliveries, state } = consume(4, 100, []);
     expect(deliveries.map(({ message }) => message as number).sort((a, b) => a - b)).toEqual(
       Array.from({ length: 100 }, (_, i) => i),
@@ -51,7 +51,7 @@ describe("SQS", () => {
     expect(state.hidden.size).toBe(0);
   });
 
-  test("loses nothing with consumers that crash: what they had is there again", () => {
+  test("redelivers the messages of consumers that crash", () => {
     let twice = 0;
     const crash = fc.record({
       atMillis: fc.integer({ min: 0, max: 250 }),
@@ -69,7 +69,7 @@ describe("SQS", () => {
     expect(twice).toBeGreaterThan(5);
   });
 
-  test("answers a receive that does not wait at once, at times with nothing although there is a message", () => {
+  test("returns from a short poll immediately, sometimes empty although the queue has a message", () => {
     const simulation = bareNetwork();
     simulation.addProcess({ name: "sqs", role: "store", machine: sqs, config: undefined });
     const receive = { queue: QUEUE, visibilityNanos: MILLISECOND };
@@ -89,7 +89,7 @@ describe("SQS", () => {
     expect(counts).toEqual(counts.map((_, i) => i + 1));
   });
 
-  test("has many that send at once connect again and again, and one that sends alone once", () => {
+  test("makes a concurrent sender reconnect repeatedly, and a sequential one connect once", () => {
     const medianOf = (senders: number) => {
       const simulation = bareNetwork();
       simulation.addProcess({ name: "sqs", role: "store", machine: sqs, config: undefined });

@@ -1,4 +1,4 @@
-/** Names of tables that are misspelt: known by the end of a run, when nothing was ever written there. */
+/** A misspelt table name is detected at the end of a run, because nothing was ever written to the table. */
 
 import { expect, test } from "vitest";
 import { tablesNeverWritten } from "../../../../models/applications/hosting/unwritten-tables.ts";
@@ -19,33 +19,33 @@ function tables(read: readonly string[], ...updates: readonly Update[]) {
   return { tables: all, read: new Set(read) };
 }
 
-test("a table that only its readers know is told, with the name that was meant", () => {
+test("a table that is read but never written is reported, with a suggested name", () => {
   expect(said("dynamodb", tables(["stok"]))).toEqual([
     'Functions read the table "stok" of "data", and nothing was ever written there; did you mean "stock"?',
   ]);
 });
 
-test("one that was there, or was first written later, is not", () => {
+test("a table that was preloaded or written later is not reported", () => {
   const order = { table: "orders", key: "1", set: { V: 1 } };
   expect(said("dynamodb", tables(["stock", "orders"], order))).toEqual([]);
 });
 
-test("nor one whose items are gone again", () => {
+test("a table whose items were deleted is not reported", () => {
   const state = tables(["orders"], { table: "orders", key: "1", set: { V: 1 } });
   answerOfTables(state.tables, "delete", { table: "orders", key: "1" });
   expect(said("dynamodb", state)).toEqual([]);
 });
 
-test("an item that Beldi has made to lock it is nobody's value", () => {
+test("an item that Beldi created only as a lock does not count as a write", () => {
   const lock = { table: "stok", key: "1", set: { MADE: true, HOLDER: 7 } };
   expect(said("dynamodb", tables(["stok", "beldi.log"], lock))).toHaveLength(1);
 });
 
-test("a store that has lost its data tells nothing", () => {
+test("a store that has restarted reports nothing", () => {
   expect(said("dynamodb", tables(["stok"]), 2)).toEqual([]);
 });
 
-test("collections of MongoDB are told as well", () => {
+test("MongoDB collections are reported too", () => {
   const data = noData();
   carryOut(data, "insert", { collection: "users", documents: [{ _id: 1 }] }, 0);
   for (const collection of ["users", "user"])

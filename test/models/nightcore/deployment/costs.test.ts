@@ -39,7 +39,7 @@ const invoke = (inputBytes: number): NightcoreMessage => ({
   sentNanos: 0,
 });
 
-test("a message on a channel has one size, whatever it carries", () => {
+test("a message on a channel has a fixed size, whatever its payload", () => {
   expect([0, INLINE_BYTES_MAX, 100_000].map((bytes) => sizeBytes(invoke(bytes)))).toEqual(
     new Array(3).fill(CHANNEL_MESSAGE_BYTES),
   );
@@ -49,7 +49,7 @@ describe("a payload above 960 bytes", () => {
   const worker = workerCosts(COSTS, PIPES, "cpp", nothing);
   const costOf = (bytes: number) => worker.sendNanos(invoke(bytes)) + worker.receiveNanos(dispatch(bytes));
 
-  test("costs both sides a file, about 31 us and 2.5 us for a KiB", () => {
+  test("goes through a file, which costs both sides together about 31 us plus 2.5 us per KiB", () => {
     const inline = costOf(INLINE_BYTES_MAX);
     expect(costOf(0)).toBe(inline);
     const beyond = costOf(INLINE_BYTES_MAX + 1) + worker.workNanos("removeFile", 1) - inline;
@@ -59,7 +59,7 @@ describe("a payload above 960 bytes", () => {
   });
 });
 
-test("a message over a socket costs so much more that 13 us go by instead of 3.4", () => {
+test("a message takes 13 us over a socket instead of 3.4 us over a pipe", () => {
   const [pipe, socket] = [PIPES, SOCKETS].map((settings) => {
     const engine = engineCosts(COSTS, settings);
     const worker = workerCosts(COSTS, settings, "cpp", nothing);
@@ -68,7 +68,7 @@ test("a message over a socket costs so much more that 13 us go by instead of 3.4
   expect(socket! - pipe!).toBe(13_000 - 3_400);
 });
 
-test("languages differ in what their libraries do with a message", () => {
+test("the worker library's cost per message depends on the language", () => {
   const costs = LANGUAGES.map((language) =>
     workerCosts(COSTS, PIPES, language, nothing).receiveNanos(dispatch(0)),
   );
@@ -76,7 +76,7 @@ test("languages differ in what their libraries do with a message", () => {
   expect(new Set(costs).size).toBe(LANGUAGES.length);
 });
 
-test("what is no work of the runtime is the application's", () => {
+test("work that the runtime does not know is charged by the application's model", () => {
   const worker = workerCosts(COSTS, PIPES, "go", (kind, amount) => (kind === "compute" ? 10 * amount : 0));
   expect(worker.workNanos("compute", 7)).toBe(70);
 });

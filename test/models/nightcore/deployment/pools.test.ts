@@ -5,7 +5,7 @@ import { START_UP_NANOS, startUpOf } from "../../../../models/nightcore/deployme
 import { MILLISECOND, SECOND } from "../../../../sim/units.ts";
 import { busyApplication, deploy } from "../noop.ts";
 
-test("a function's pool is counted on all nodes, with the calls that run and those that wait", () => {
+test("a function's pool size sums its workers, running calls and queued calls over all nodes", () => {
   const think = { kind: "constant", value: 0 } as const;
   const clients = [{ name: "many", load: { kind: "closedLoop", clients: 60, think } as const }];
   const deployment = deploy(busyApplication(), {}, { clients }, 2);
@@ -15,7 +15,8 @@ test("a function's pool is counted on all nodes, with the calls that run and tho
     { workers: 0, running: 0, waiting: 0 },
   ]);
   deployment.simulation.run(START_UP_NANOS + 50 * MILLISECOND);
-  // Eight workers a node and function; each of the 60 clients has one request, most of them at the caller.
+  // There are 8 workers per node and function. Each of the 60 clients has one request, and most are at the
+  // caller.
   const [callee, caller] = poolSizes(deployment, 2);
   expect([callee!.workers, caller!.workers]).toEqual([16, 16]);
   expect(caller!.running).toBeGreaterThan(8);
@@ -24,7 +25,7 @@ test("a function's pool is counted on all nodes, with the calls that run and tho
   expect(caller!.running + caller!.waiting).toBeLessThanOrEqual(60);
 });
 
-test("workers in C++ are not given parallel branches", () => {
+test("a C++ function with parallel branches is rejected", () => {
   const { functions, methods, ...rest } = busyApplication();
   const code = [{ op: "parallel", branches: [1], behind: 2 }, { op: "end" }, { op: "end" }] as const;
   const application = {
@@ -42,7 +43,7 @@ test.each([
   ["cpp", 8, 1],
   ["go", 8, 2],
 ] as const)(
-  "the first workers in %s have all connected when the load begins, on %i cores",
+  "the initial %s workers have all connected when the load begins, on %i cores",
   (language, cores, seconds) => {
     const { functions, ...rest } = busyApplication();
     const minWorkers = language === "cpp" ? 250 : 8_000;

@@ -4,7 +4,7 @@ import { START_UP_NANOS } from "../../../../models/nightcore/deployment/start-up
 import { SECOND } from "../../../../sim/units.ts";
 import { busyApplication, deploy, mixedApplication } from "../noop.ts";
 
-describe("a part by its name", () => {
+describe("parsing a role selector", () => {
   test.each([
     ["gateway", { part: "gateway" }],
     ["engine on node 2", { part: "engine", node: 2 }],
@@ -17,14 +17,14 @@ describe("a part by its name", () => {
   });
 
   test.each(["worker", "gateway on node 1", "engine of front", "engine on node 0", "processes of front", ""])(
-    "is none: %s",
+    "rejects %s",
     (words) => {
       expect(readPart(words)).toBeUndefined();
     },
   );
 });
 
-describe("who plays a part", () => {
+describe("resolving a role selector", () => {
   const application = mixedApplication();
   const names = application.functions.map(({ name }) => name);
   const deployment = deploy(application, {}, {}, 2);
@@ -34,14 +34,14 @@ describe("who plays a part", () => {
   const players = (words: string) =>
     playersOf(words, deployment, names).map((each) => simulation.processes[each]!.name);
 
-  test("is known of the gateway, engines and launchers by where they are", () => {
+  test("finds the gateway, engines and launchers by node and function", () => {
     expect(playersOf("gateway", deployment, names)).toEqual([gateway]);
     expect(players("engine")).toEqual(["engine-1", "engine-2"]);
     expect(players("engine on node 2")).toEqual(["engine-2"]);
     expect(players("launcher of writer")).toEqual(["launcher-1.writer", "launcher-2.writer"]);
   });
 
-  test("is, of idle workers, one process for each in C++ and one for all in other languages", () => {
+  test("finds one process per idle worker in C++, and one per function in other languages", () => {
     expect(players("idle worker of writer on node 1").sort()).toEqual([
       "worker-1.writer.1",
       "worker-1.writer.2",
@@ -50,14 +50,15 @@ describe("who plays a part", () => {
     expect(players("running worker")).toEqual([]);
   });
 
-  test("is everybody of the runtime who is one of its processes", () => {
+  test("finds all of the runtime's processes", () => {
     const { length } = playersOf("processes", deployment, names);
-    // Of each node: engine, launchers, four processes that C++ workers may be, and one for each of the other functions.
+    // Each node has an engine, launchers, four processes for C++ workers, and one process for each other
+    // function.
     expect(length).toBe(1 + 2 * (1 + 4 + 4 + 3));
     expect(playersOf("processes on node 1", deployment, names)).toContain(nodes[0]!.processes[1]![3]);
   });
 
-  test("changes with what runs", () => {
+  test("depends on which workers are running calls", () => {
     const busy = busyApplication();
     const load = { kind: "closedLoop", clients: 3, think: { kind: "constant", value: 0 } } as const;
     const running = deploy(busy, {}, { clients: [{ name: "three", load }] });
@@ -72,7 +73,7 @@ describe("who plays a part", () => {
     expect(callers.length).toBeLessThanOrEqual(3);
   });
 
-  test("is nobody's of an engine that is down, and an error for a part that there is not", () => {
+  test("finds no workers at an engine that is down, and throws for an unknown role", () => {
     const down = deploy(application);
     expect(playersOf("idle worker", down, names)).toEqual([]);
     expect(() => playersOf("primary", down, names)).toThrow('Nightcore has no part "primary"');

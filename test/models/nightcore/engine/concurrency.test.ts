@@ -1,4 +1,4 @@
-/** Managed concurrency over time: an engine, its pools and a load, on the kernel. */
+/** Managed concurrency over time: an engine and its worker pools under simulated load. */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -19,7 +19,7 @@ function exponential(mean: number): Distribution {
   return { kind: "exponential", mean };
 }
 
-/** How long each call took, in the order in which they ended. */
+/** The latency of each call, in completion order. */
 function latenciesNanos({ simulation }: LoneNode): readonly number[] {
   return simulation.recorder.results().find(({ name }) => name === "call")!.latenciesNanos;
 }
@@ -43,7 +43,7 @@ describe("a pool of a fixed size", () => {
     ["as designed", 1, 0.7, {}],
     ["as designed", 4, 3.2, {}],
     ["as released", 4, 3.2, RELEASED],
-  ])("%s is M/M/%d: at a load of %d the mean wait is Erlang's", (_name, servers, load, settings) => {
+  ])("%s is an M/M/%d queue: at utilization %d the mean wait matches Erlang's C formula", (_name, servers, load, settings) => {
     const workers = { minWorkers: servers, maxWorkers: servers };
     const node = loneNode({
       functions: [{ ...workers, service: exponential(MILLISECOND) }],
@@ -56,7 +56,7 @@ describe("a pool of a fixed size", () => {
       .slice(2_000)
       .map((latency) => latency / MILLISECOND);
     const { mean, high } = estimate(batchMeans(sojourn, 32));
-    // 99 %, with Student's t of 31 degrees of freedom.
+    // A 99% confidence interval, using Student's t with 31 degrees of freedom.
     const halfWidth = ((high! - mean) * 2.744) / 2.04;
     const expected = 1 + erlangWait(servers, load);
     expect(Math.abs(mean - expected), `${mean} +- ${halfWidth}, expected ${expected}`).toBeLessThan(
@@ -67,7 +67,7 @@ describe("a pool of a fixed size", () => {
 });
 
 describe("after a load step", () => {
-  /** 700, then 1,000, then 6,000 calls a second of 1.5 ms each. */
+  /** 700, then 1,000, then 6,000 calls/s of 1.5 ms each. */
   function step(settings: Partial<NightcoreConfig>): LoneNode {
     const node = loneNode({
       functions: [{ minWorkers: 4, maxWorkers: 40, service: exponential(1.5 * MILLISECOND) }],
@@ -83,7 +83,7 @@ describe("after a load step", () => {
     return node;
   }
 
-  test("the released throttle has frozen the pool; the intended one lets it grow, and keeps its interval", () => {
+  test("the released throttle freezes the pool, and the intended one lets it grow once per interval", () => {
     const [shipped, intended] = (["shipped", "intended"] as const).map((growthThrottle) =>
       step({ ...RELEASED, growthThrottle }),
     ) as [LoneNode, LoneNode];
@@ -95,9 +95,9 @@ describe("after a load step", () => {
   });
 
   test.each(NIGHTCORE_SETTINGS.growthThrottle.words)(
-    "gaps between demands for workers are as the throttle says: %s",
+    "the gaps between worker requests follow the throttle: %s",
     (growthThrottle) => {
-      // The step of a pool that has not been asked to grow before.
+      // The load step hits a pool that has never grown before.
       const node = loneNode({
         functions: [{ minWorkers: 2, maxWorkers: 40, service: exponential(5 * MILLISECOND) }],
         phases: [
@@ -122,8 +122,8 @@ describe("after a load step", () => {
   );
 });
 
-describe("a function without a minimum of workers", () => {
-  /** 20 calls a second of 5 ms, evenly spaced: on average a tenth of a call runs. */
+describe("a function without minWorkers", () => {
+  /** 20 evenly spaced calls/s of 5 ms each, so the mean concurrency is 0.1. */
   function quiet(settings: Partial<NightcoreConfig>): LoneNode {
     const node = loneNode({
       functions: [{ service: { kind: "constant", value: 5 * MILLISECOND } }],
@@ -138,18 +138,18 @@ describe("a function without a minimum of workers", () => {
     const node = quiet(RELEASED);
     const { idle, running, pending } = node.engine().dispatchers[0]!;
     expect([idle.length, running]).toEqual([4, 0]);
-    // 129 arrivals make 128 gaps, and then nothing runs any more.
+    // 129 arrivals give 128 gaps, after which no call runs.
     expect(latenciesNanos(node)).toHaveLength(128);
     expect(pendingCount(pending)).toBe(11_871);
   });
 
-  test("serves them all if one may always run", () => {
+  test("serves all calls if the limit is at least 1", () => {
     const node = quiet({ ...RELEASED, limitAtLeastOne: true });
     expect(latenciesNanos(node)).toHaveLength(11_998);
   });
 });
 
-test("a limit that is rounded to the nearest lets a queue of evenly spaced calls grow, one that is rounded up does not", () => {
+test("evenly spaced calls build up a queue if the limit is rounded to nearest, but not if it is rounded up", () => {
   const runs = [
     [2_400, "nearest"],
     [2_600, "nearest"],
@@ -166,14 +166,14 @@ test("a limit that is rounded to the nearest lets a queue of evenly spaced calls
     node.simulation.run(20 * SECOND);
     return node.engine().dispatchers[0]!;
   });
-  // 2.4 calls run on average, two may; 2.6 do, three may, once there are three workers.
+  // A mean concurrency of 2.4 gives a limit of 2. One of 2.6 gives 3, once there are three workers.
   expect(pendingCount(needed!.pending)).toBeGreaterThan(3_000);
   expect(pendingCount(over!.pending)).toBe(0);
   expect(pendingCount(up!.pending)).toBe(0);
 });
 
 describe("the order of calls", () => {
-  /** A quiet function, then a step up and down again; limits follow slowly. */
+  /** A low load, then a step up and down again. The limit follows slowly. */
   function steps(settings: Partial<NightcoreConfig>) {
     const node = loneNode({
       functions: [{ minWorkers: 1, maxWorkers: 20, service: exponential(2 * MILLISECOND) }],
@@ -200,23 +200,23 @@ describe("the order of calls", () => {
     return { overtakes, idleBesideQueue };
   }
 
-  test("is that of their arrival as designed, and nobody is idle beside a queue that the limit would let run", () => {
+  test("is FIFO as designed, and no worker is idle while the limit would let a queued call run", () => {
     expect(steps({})).toEqual({ overtakes: 0, idleBesideQueue: 0 });
   });
 
-  test("as released, new calls overtake queued ones, and workers stay idle beside a queue", () => {
+  test("as released, new calls overtake queued ones, and workers stay idle while calls are queued", () => {
     const { overtakes, idleBesideQueue } = steps(RELEASED);
     expect(overtakes).toBeGreaterThan(0);
     expect(idleBesideQueue).toBeGreaterThan(0);
-    // The one comes of the other, and either switch has its own part.
+    // Idle workers cause the overtaking, and each setting fixes its own part.
     expect(steps({ ...RELEASED, fifo: true }).overtakes).toBe(0);
     expect(steps({ ...RELEASED, limitOnDrain: true }).idleBesideQueue).toBe(0);
   });
 });
 
-test("a pool that is far larger than its load needs shrinks to twice that, and not below its minimum", () => {
+test("an oversized pool shrinks to twice the concurrency hint, but not below its minimum", () => {
   for (const [minWorkers, least] of [
-    // A little more than 2 calls run: 3 is the next whole number.
+    // The mean concurrency is slightly above 2, which rounds up to 3.
     [1, 6],
     [7, 7],
   ] as const) {

@@ -16,7 +16,7 @@ import {
 } from "../fake-engine.ts";
 import { type Decision, ReferenceDispatcher } from "../reference-dispatcher.ts";
 
-/** What the engine has decided about function 0, in order. */
+/** Returns the engine's decisions for function 0, in order. */
 function takeDecisions(fake: FakeEngine): Decision[] {
   const decisions: Decision[] = [];
   for (const { message } of takeSent(fake)) {
@@ -78,7 +78,7 @@ const poolArbitrary = fc.record({
 });
 
 describe("the dispatcher", () => {
-  test("decides as its description does, whatever the switches and the order of events", () => {
+  test("matches the reference dispatcher for any settings and order of events", () => {
     fc.assert(
       fc.property(
         settingsArbitrary,
@@ -96,7 +96,7 @@ describe("the dispatcher", () => {
             micros += gap;
             fake.now = micros * MICROSECOND;
             carryOut(event);
-            // What is written to a worker that is just being greeted leaves at the end of the step.
+            // A message to a worker that has just connected is sent at the end of the step.
             const order = event.kind === "connect" ? byKind : (decisions: Decision[]) => decisions;
             expect(order(takeDecisions(fake))).toEqual(order(reference.take()));
           }

@@ -22,7 +22,7 @@ const ONE = { minWorkers: 1, maxWorkers: 1 };
 const TWO = { minWorkers: 2, maxWorkers: 2 };
 
 describe("an engine and its gateway", () => {
-  test("greets the gateway over each connection of each of its threads", () => {
+  test("sends a handshake over every connection of every thread", () => {
     const fake = fakeEngine([ONE], { engineThreads: 2, connectionsPerThread: 3 });
     const hellos = takeSent(fake);
     expect(hellos.map(({ connection }) => connection)).toEqual([0, 1, 2, 3, 4, 5]);
@@ -30,7 +30,7 @@ describe("an engine and its gateway", () => {
     expect(fake.watched).toContain(GATEWAY);
   });
 
-  test("a call from outside goes to an idle worker, and its result to the gateway", () => {
+  test("an external call goes to an idle worker, and its result to the gateway", () => {
     const fake = fakeEngine([ONE]);
     const [[worker]] = startWorkers(fake) as [[number]];
     callFromGateway(fake, 5);
@@ -58,7 +58,7 @@ describe("an engine and its gateway", () => {
     ]);
   });
 
-  test("replies take the connections of their own thread in turn", () => {
+  test("replies use their own thread's connections round-robin", () => {
     const fake = fakeEngine([ONE], { engineThreads: 2, connectionsPerThread: 2 });
     const [[worker]] = startWorkers(fake) as [[number]];
     const used = [1, 1, 0, 1, 0].map((thread, i) => {
@@ -70,7 +70,7 @@ describe("an engine and its gateway", () => {
     expect(used).toEqual([1, 3, 0, 1, 2]);
   });
 
-  test("a worker that becomes free gets its next call before the result of the last leaves", () => {
+  test("a freed worker gets its next call before the previous result is sent", () => {
     const fake = fakeEngine([ONE]);
     const [[worker]] = startWorkers(fake) as [[number]];
     callFromGateway(fake, 1);
@@ -83,7 +83,7 @@ describe("an engine and its gateway", () => {
     ]);
   });
 
-  test("a payload that does not fit a message is a file, which the engine makes and removes", () => {
+  test("a large payload goes through a file, which the engine creates and removes", () => {
     const fake = fakeEngine([ONE]);
     const [[worker]] = startWorkers(fake) as [[number]];
     fake.worked.clear();
@@ -101,7 +101,7 @@ describe("an engine and its gateway", () => {
     );
   });
 
-  test("a completion counts only from the worker that runs the call, and once", () => {
+  test("a completion is accepted only once, and only from the worker that runs the call", () => {
     const fake = fakeEngine([TWO]);
     const [[first, second]] = startWorkers(fake) as [[number, number]];
     callFromGateway(fake, 1);
@@ -117,7 +117,7 @@ describe("an engine and its gateway", () => {
   });
 });
 
-describe("a call between functions", () => {
+describe("an internal call", () => {
   test("goes to a worker of its function, and its result to the worker that made it", () => {
     const fake = fakeEngine([ONE, ONE]);
     const [[a], [b]] = startWorkers(fake) as [[number], [number]];
@@ -134,11 +134,11 @@ describe("a call between functions", () => {
         message: expect.objectContaining({ kind: "returned", client: a, call, ok: false }),
       },
     ]);
-    // The caller has kept its place: its function still runs one call.
+    // The caller still holds its worker, so its function still has one running call.
     expect(fake.state.dispatchers.map(({ running }) => running)).toEqual([1, 0]);
   });
 
-  test("with pipes of their own carries where to reply, and its result is not forwarded", () => {
+  test("with nestedPipes names its reply address, and the engine does not forward its result", () => {
     const fake = fakeEngine([ONE, ONE], { nestedPipes: true });
     const [[a], [b]] = startWorkers(fake) as [[number], [number]];
     callFromGateway(fake, 1);
@@ -149,7 +149,7 @@ describe("a call between functions", () => {
     expect(takeSent(fake)).toEqual([]);
   });
 
-  test("that is asynchronous is acknowledged at once, and nobody gets its result", () => {
+  test("that is asynchronous is acknowledged immediately, and its result is discarded", () => {
     const fake = fakeEngine([ONE, ONE]);
     const [[a], [b]] = startWorkers(fake) as [[number], [number]];
     callFromGateway(fake, 1);
@@ -167,7 +167,7 @@ describe("a call between functions", () => {
     expect(takeSent(fake)).toEqual([]);
   });
 
-  test("of an unknown method fails; as released nobody hears of it", () => {
+  test("to an unknown method fails; as released, the caller is not notified", () => {
     for (const [settings, answers] of [
       [{}, ["returned"]],
       [RELEASED, []],
@@ -182,13 +182,13 @@ describe("a call between functions", () => {
     }
   });
 
-  test("counts the queueing of what it called, and that of what they called, against its processing time", () => {
+  test("has the queueing of its descendants subtracted from its processing time", () => {
     const fake = fakeEngine([ONE, ONE, ONE]);
     const [[a], [b], [c]] = startWorkers(fake) as [[number], [number], [number]];
     const at = (micros: number) => {
       fake.now = micros * 1_000;
     };
-    // Both lower functions are busy until 50 and 200.
+    // The two callee functions are busy until 50 and 200.
     callFromGateway(fake, 8, 1);
     callFromGateway(fake, 9, 2);
     at(10);
@@ -210,11 +210,11 @@ describe("a call between functions", () => {
     const [top, middle] = fake.state.dispatchers;
     expect(top!.runningMicros.mean).toBe(290);
     expect(top!.processingMicros.mean).toBe(290 - 30 - 140);
-    // Of the two calls that the middle function ended: 50 and 210 - 170.
+    // The middle function completed two calls, with processing times 50 and 210 - 170.
     expect(middle!.processingMicros).toEqual({ samples: 2, mean: 45 });
   });
 
-  test("that has failed teaches nothing about its function", () => {
+  test("that fails does not update its function's averages", () => {
     const fake = fakeEngine([ONE]);
     const [[a]] = startWorkers(fake) as [[number]];
     callFromGateway(fake, 1);
@@ -226,12 +226,12 @@ describe("a call between functions", () => {
 });
 
 describe("launchers and workers", () => {
-  test("a launcher is asked for the first workers: as many as the field says, or four", () => {
+  test("the engine requests minWorkers initial workers from a launcher, or 4 by default", () => {
     const fake = fakeEngine([{ minWorkers: 0 }, {}, { minWorkers: 3 }], RELEASED);
     expect(startWorkers(fake).map((clients) => clients.length)).toEqual([0, 4, 3]);
   });
 
-  test("a second launcher of a function is refused", () => {
+  test("a second launcher for a function is rejected", () => {
     const fake = fakeEngine([ONE]);
     startWorkers(fake);
     fake.receive(55, { kind: "launcherHello", fn: 0 });
@@ -240,7 +240,7 @@ describe("launchers and workers", () => {
     ]);
   });
 
-  test("what a worker is given before its channel is open follows its welcome", () => {
+  test("a call dispatched before the channel is open is sent after the welcome", () => {
     const fake = fakeEngine([ONE]);
     fake.receive(launcherOf(0), { kind: "launcherHello", fn: 0 });
     callFromGateway(fake, 1);
@@ -249,7 +249,7 @@ describe("launchers and workers", () => {
     expect(takeSent(fake).map(({ message }) => message.kind)).toEqual(["workerWelcome", "dispatch"]);
   });
 
-  test("a worker that nobody asked for is not taken", () => {
+  test("a worker that was never requested is ignored", () => {
     const fake = fakeEngine([ONE]);
     startWorkers(fake);
     connect(fake, 77, 0);
@@ -258,7 +258,7 @@ describe("launchers and workers", () => {
     expect(fake.counters.get("engine.strangeWorker")).toBe(2);
   });
 
-  test("a launch that takes too long is given up for another; as released it counts for ever", () => {
+  test("a launch that times out is replaced; as released, it counts forever", () => {
     for (const [settings, again] of [
       [{}, 1],
       [RELEASED, 0],
@@ -270,7 +270,7 @@ describe("launchers and workers", () => {
       if (fake.timers.has(LAUNCHES)) fake.timeout(LAUNCHES);
       expect(takeKind(fake, "createWorker")).toHaveLength(again);
       if (again === 0) continue;
-      // The second one comes, and so does the first: there is no room for it any more.
+      // The second worker connects, and then the first, for which there is no room left.
       connect(fake, 2, 0);
       takeSent(fake);
       connect(fake, 1, 0);
@@ -278,7 +278,7 @@ describe("launchers and workers", () => {
     }
   });
 
-  test("worker numbers end at 16,383: no more are asked for, and as released the engine ends", () => {
+  test("worker IDs end at 16,383: no more workers are requested, and as released the engine aborts", () => {
     for (const [settings, crashed] of [
       [{}, undefined],
       [RELEASED, SECOND],
@@ -292,7 +292,7 @@ describe("launchers and workers", () => {
 });
 
 describe("the death of a worker", () => {
-  test("while it is idle: it is not given calls any more, and the pool is filled up", () => {
+  test("while idle: it gets no more calls, and the pool is refilled", () => {
     const fake = fakeEngine([TWO]);
     const [[first, second]] = startWorkers(fake) as [[number, number]];
     fake.receive(processOf(second), { kind: "closed" });
@@ -301,7 +301,7 @@ describe("the death of a worker", () => {
     expect(takeKind(fake, "dispatch")[0]!.client).toBe(first);
   });
 
-  test("while it runs a call from outside: the call fails", () => {
+  test("while running an external call: the call fails", () => {
     const fake = fakeEngine([ONE]);
     const [[worker]] = startWorkers(fake) as [[number]];
     callFromGateway(fake, 1);
@@ -315,7 +315,7 @@ describe("the death of a worker", () => {
   });
 
   test.each([false, true])(
-    "while it runs a nested call: the caller is told (pipes of their own: %s)",
+    "while running an internal call: the caller is notified (nestedPipes: %s)",
     (nestedPipes) => {
       const fake = fakeEngine([ONE, ONE], { nestedPipes });
       const [[a], [b]] = startWorkers(fake) as [[number], [number]];
@@ -329,7 +329,7 @@ describe("the death of a worker", () => {
     },
   );
 
-  test("as released: its call is never answered, and takes a place under the limit for ever", () => {
+  test("as released: its call never gets a result, and counts against the limit forever", () => {
     const fake = fakeEngine([ONE], RELEASED);
     const [[worker]] = startWorkers(fake) as [[number]];
     callFromGateway(fake, 1);
@@ -337,11 +337,11 @@ describe("the death of a worker", () => {
     fake.receive(processOf(worker), { kind: "closed" });
     expect(takeSent(fake)).toEqual([]);
     expect(fake.state.dispatchers[0]).toMatchObject({ running: 1, workers: 0 });
-    // Its record does not stay.
+    // The call's record is freed nevertheless.
     expect(fake.state.freeSlots).toHaveLength(fake.state.records.length);
   });
 
-  test("while a call that it made runs: nobody gets the result; as released the engine crashes", () => {
+  test("while its callee is running: the result is dropped; as released, the engine aborts", () => {
     for (const settings of [{}, RELEASED]) {
       const fake = fakeEngine([ONE, ONE], settings);
       const [[a], [b]] = startWorkers(fake) as [[number], [number]];
@@ -352,12 +352,13 @@ describe("the death of a worker", () => {
       done(fake, b, callIdOf(a, 0));
       expect(takeSent(fake)).toEqual([]);
       expect(fake.crashed).toBe(settings === RELEASED ? SECOND : undefined);
-      // What the caller has left is looked for, as is its own output, and the file of the input has nobody else who would remove it.
+      // The engine sweeps the caller's files and its output, and removes the input file, which no other
+      // process would.
       expect(fake.worked.get("removeFile")).toBe(settings === RELEASED ? undefined : 3);
     }
   });
 
-  test("while a call that it made waits: the call is not begun", () => {
+  test("while a call that it made is queued: that call is dropped", () => {
     const fake = fakeEngine([ONE, ONE]);
     const [[a], [b]] = startWorkers(fake) as [[number], [number]];
     callFromGateway(fake, 1);
@@ -370,7 +371,7 @@ describe("the death of a worker", () => {
     expect(fake.state.freeSlots).toHaveLength(fake.state.records.length);
   });
 
-  test("of which nobody has told shows when the process does not know the worker", () => {
+  test("without a notification is detected when its process does not know the worker", () => {
     const fake = fakeEngine([ONE]);
     const [[a]] = startWorkers(fake) as [[number]];
     callFromGateway(fake, 1);
@@ -386,7 +387,7 @@ describe("the death of a worker", () => {
     ).toEqual(["createWorker", "externalDone"]);
   });
 
-  test("before its channel was open: as released it stays in the pool, and what it is given is never answered", () => {
+  test("before its channel opens: as released, it stays in the pool and its calls never get a result", () => {
     const fake = fakeEngine([ONE], RELEASED);
     const [[a]] = startWorkers(fake) as [[number]];
     fake.receive(processOf(a), { kind: "workerGone", client: a });
@@ -397,7 +398,7 @@ describe("the death of a worker", () => {
     expect(fake.state.dispatchers[0]).toMatchObject({ workers: 1, running: 1 });
   });
 
-  test("takes all workers of its process with it", () => {
+  test("in a shared process removes all workers of that process", () => {
     const fake = fakeEngine([TWO]);
     fake.receive(launcherOf(0), { kind: "launcherHello", fn: 0 });
     for (const { client } of takeKind(fake, "createWorker"))
@@ -407,8 +408,8 @@ describe("the death of a worker", () => {
   });
 });
 
-describe("the end of others", () => {
-  test("a launcher that comes again fills up the pool; as released it makes the first workers once more", () => {
+describe("the loss of a launcher or the gateway", () => {
+  test("a restarted launcher refills the pool; as released, it starts the initial workers again", () => {
     for (const [settings, created] of [
       [{}, 0],
       [RELEASED, 2],
@@ -421,7 +422,7 @@ describe("the end of others", () => {
     }
   });
 
-  test("without its gateway an engine looks for it, ever less often, and tells a new one nothing of old calls", () => {
+  test("an engine reconnects to the gateway with backoff, and sends it no replies to old calls", () => {
     const fake = fakeEngine([ONE]);
     const [[worker]] = startWorkers(fake) as [[number]];
     callFromGateway(fake, 1);
@@ -434,7 +435,7 @@ describe("the end of others", () => {
     fake.receive(GATEWAY, { kind: "closed" });
     expect(fake.timers.get(RECONNECT)).toBe(200 * MILLISECOND);
     fake.timeout(RECONNECT);
-    // The new gateway counts its calls from 1 as well.
+    // The new gateway also numbers its calls from 1.
     callFromGateway(fake, 1);
     takeSent(fake);
     done(fake, worker, 1);
@@ -445,7 +446,7 @@ describe("the end of others", () => {
     expect(fake.counters.get("engine.callDropped.callerGone")).toBe(1);
   });
 
-  test("an asynchronous call from outside runs although its gateway is gone, and nobody gets its output", () => {
+  test("an asynchronous external call runs although the gateway is gone, and its output is dropped", () => {
     const fake = fakeEngine([ONE]);
     const [[worker]] = startWorkers(fake) as [[number]];
     callFromGateway(fake, 1);
@@ -461,7 +462,7 @@ describe("the end of others", () => {
     expect(takeSent(fake)).toEqual([]);
   });
 
-  test("as released an engine without its gateway stays alone, and its replies are dropped", () => {
+  test("as released, an engine never reconnects to the gateway, and drops its replies", () => {
     const fake = fakeEngine([ONE], RELEASED);
     const [[worker]] = startWorkers(fake) as [[number]];
     callFromGateway(fake, 1);

@@ -16,7 +16,10 @@ import { MICROSECOND, MILLISECOND, SECOND } from "../../../../sim/units.ts";
 
 const SETTINGS = NIGHTCORE_DEFAULTS;
 
-/** Mean reading of the rate over Poisson arrivals, by the rate itself: long enough that the average has forgotten its start. */
+/**
+ * Returns the mean rate estimate for Poisson arrivals, divided by the true rate, over a run long enough to
+ * reach steady state.
+ */
 function inflation({ exponent, ratePerSecond }: { exponent: number; ratePerSecond: number }): number {
   const settings = { ...SETTINGS, rateExponent: exponent };
   const gap = compile({ kind: "exponential", mean: SECOND / ratePerSecond });
@@ -46,7 +49,7 @@ function gamma(x: number): number {
 }
 
 describe("an average", () => {
-  test("reads 0 until 128 samples are in, then their plain mean", () => {
+  test("reads 0 until it has 128 samples, and then their arithmetic mean", () => {
     const average = emptyAverage();
     for (let i = 1; i <= 127; i++) {
       addSample(average, i, 0.001, 128);
@@ -73,9 +76,9 @@ describe("an average", () => {
   });
 });
 
-describe("the rate", () => {
+describe("the rate estimate", () => {
   test.each([-1, 0, 0.5, 0.7, 0.8, 1])(
-    "of evenly spaced arrivals is their rate with exponent %d",
+    "for evenly spaced arrivals is their true rate with exponent %d",
     (exponent) => {
       const settings = { ...SETTINGS, rateExponent: exponent };
       const rate = emptyRate();
@@ -92,30 +95,30 @@ describe("the rate", () => {
     expect(rate.perSecond).toBeCloseTo(1_000, 9);
   });
 
-  test("takes arrivals of one microsecond to be a microsecond apart, on a clock that runs ahead", () => {
+  test("spaces arrivals within one microsecond 1 us apart, so that its clock runs ahead", () => {
     const settings = { ...SETTINGS, averageSamplesMin: 1, averageWeight: 1 };
     const rate = emptyRate();
     for (let i = 0; i < 11; i++) addArrival(rate, 500, settings);
     expect(rate.perSecond).toBe(1_000_000);
     expect(rate.lastMicros).toBe(510);
-    // A gap of 20 from the true moment of the burst, of 10 from where the clock is.
+    // The gap is 20 from the real time of the burst, but 10 from the estimator's clock.
     addArrival(rate, 520, settings);
     expect(rate.perSecond).toBeCloseTo(100_000, 6);
   });
 
-  test("forgets by time, not by arrivals, with a time constant", () => {
+  test("decays with time instead of with arrivals if it has a time constant", () => {
     const settings = { ...SETTINGS, rateTimeConstantNanos: 100 * MILLISECOND, averageSamplesMin: 1 };
     const rate = emptyRate();
     for (let i = 0; i <= 1_000; i++) addArrival(rate, i * 1_000, settings);
     expect(rate.perSecond).toBeCloseTo(1_000, 6);
-    // One time constant of arrivals twice as often: what is left of the difference is 1/e.
+    // After one time constant at twice the rate, 1/e of the difference remains.
     for (let i = 1; i <= 200; i++) addArrival(rate, 1_000_000 + i * 500, settings);
     expect(rate.perSecond).toBeCloseTo(2_000 - 1_000 / Math.E, 0);
   });
 
-  // With exponent p the mean of gap^-p is Gamma(1 - p) times the rate's p-th power, for exponential gaps.
+  // For exponential gaps, the mean of gap^-p is Gamma(1 - p) times rate^p.
   test.each([-0.5, 0.3, 0.5])(
-    "of Poisson arrivals is Gamma(1-p)^(1/p) too high with exponent %d",
+    "for Poisson arrivals is too high by a factor of Gamma(1-p)^(1/p) with exponent %d",
     (exponent) => {
       const theory = gamma(1 - exponent) ** (1 / exponent);
       expect(inflation({ exponent, ratePerSecond: 100 }) / theory).toBeGreaterThan(0.96);
@@ -123,11 +126,11 @@ describe("the rate", () => {
     },
   );
 
-  test("of Poisson arrivals is e^0.577 too high as a geometric mean", () => {
+  test("for Poisson arrivals is too high by a factor of e^0.577 with the geometric mean", () => {
     expect(inflation({ exponent: 0, ratePerSecond: 1_000 })).toBeCloseTo(1.781, 1);
   });
 
-  // The floor of a microsecond on gaps bounds what the power mean would make of short ones.
+  // The minimum gap of 1 us bounds the contribution of short gaps to the power mean.
   test.each([
     [1, 100, 9.5],
     [1, 1_000, 7.4],
@@ -144,7 +147,7 @@ describe("the rate", () => {
     [0, 100, 1.78],
     [0, 5_000, 1.78],
   ])(
-    "with exponent %d of %d Poisson arrivals a second is %d times too high",
+    "with exponent %d and %d Poisson arrivals/s is %d times too high",
     (exponent, ratePerSecond, times) => {
       const measured = inflation({ exponent, ratePerSecond });
       expect(measured / times).toBeGreaterThan(0.94);
@@ -153,7 +156,7 @@ describe("the rate", () => {
   );
 });
 
-describe("the limit", () => {
+describe("the concurrency limit", () => {
   test("is the rounded product of rate and delay for evenly spaced arrivals, within its bounds", () => {
     fc.assert(
       fc.property(
@@ -167,7 +170,7 @@ describe("the limit", () => {
           const delay = emptyAverage();
           for (let i = 0; i < 128; i++) addSample(delay, delayMicros, 0.001, 128);
           const exact = delayMicros / gapMicros;
-          // On the border between two integers, rounding of the average decides.
+          // At the boundary between two integers, floating-point error in the average decides.
           fc.pre(Math.abs((exact % 1) - 0.5) > 1e-6);
           const running = littlesLaw(1, rate.perSecond, readAverage(delay, 128), "nearest");
           expect(running).toBe(Math.round(exact));
@@ -177,7 +180,7 @@ describe("the limit", () => {
     );
   });
 
-  test("is the upper bound while anything is unknown, and where the bounds contradict each other", () => {
+  test("is the upper bound while an average is unknown, and if the bounds contradict each other", () => {
     expect(limitOf(0, false, 2, 8)).toBe(8);
     expect(limitOf(0, false, 0, Infinity)).toBe(Infinity);
     expect(limitOf(3, true, 9, 8)).toBe(8);

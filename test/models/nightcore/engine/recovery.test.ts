@@ -1,4 +1,4 @@
-/** What an engine comes back to when the processes around it die and come again, at any moment. */
+/** How an engine recovers when the processes around it crash and restart at arbitrary times. */
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -10,7 +10,7 @@ import { type LoneNode, loneNode, NEVER, perSecond } from "../lone-node.ts";
 
 const exponential = (mean: number) => ({ kind: "exponential", mean }) as const;
 
-/** A crash of a pool and its launcher: after how long since the last one, which pool, and for how long. */
+/** A crash of a pool and its launcher: the time since the previous crash, the pool, and the downtime. */
 type Crash = readonly [afterMicros: number, pool: number, downMicros: number];
 
 function run(seed: number, crashes: readonly Crash[], settings = {}): LoneNode {
@@ -41,7 +41,7 @@ function run(seed: number, crashes: readonly Crash[], settings = {}): LoneNode {
   return node;
 }
 
-/** Per function: what waits, what runs, and how many workers there are. */
+/** Returns the queued calls, running calls and workers of each function. */
 function leftIn({ dispatchers, records, freeSlots }: EngineState) {
   return {
     records: records.length - freeSlots.length,
@@ -58,13 +58,14 @@ const crashes = fc.array(
   fc.tuple(
     fc.integer({ min: 1, max: 400_000 }),
     fc.nat(2),
-    // Longer than anything is under way: what a process said in an earlier life is not taken for its word.
+    // Longer than any message is in flight, so that messages of an earlier incarnation are gone by the
+    // restart.
     fc.oneof(fc.integer({ min: 1_000, max: 5_000 }), fc.integer({ min: 5_000, max: 300_000 })),
   ),
   { minLength: 1, maxLength: 6 },
 );
 
-test("as designed every call ends once, answered, and nothing of it stays", () => {
+test("as designed, every call ends exactly once with a result and leaves no state behind", () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 1_000 }), crashes, (seed, plan) => {
       const node = run(seed, plan);
@@ -88,21 +89,21 @@ test("as designed every call ends once, answered, and nothing of it stays", () =
   );
 });
 
-test("as released a pool that dies under load leaves calls that are never answered", () => {
+test("as released, a pool that dies under load leaves calls that never get a result", () => {
   const node = run(3, [[500_000, 1, 100_000]], { ...RELEASED, limitAtLeastOne: true });
   const left = leftIn(node.engine());
   expect(node.simulation.recorder.pending().length).toBeGreaterThan(0);
   expect(left.running[1]).toBeGreaterThan(0);
-  // Whoever called them is not free either.
+  // Their callers stay blocked too.
   expect(left.running[0]).toBeGreaterThan(0);
 });
 
-test("as released an engine crashes when the result of a dead worker's call comes in, and starts with nothing", () => {
+test("as released, an engine aborts on the result of a dead worker's call, and restarts with empty state", () => {
   const node = run(3, [[500_000, 0, 5_000]], { ...RELEASED, limitAtLeastOne: true });
   const { simulation } = node;
   expect(simulation.recorder.counts().get("engine.crash.callerGone")).toBe(1);
   expect(simulation.recorder.pending().length).toBeGreaterThan(0);
-  // Nobody has told it of the workers that are still there, and what they say is not taken.
+  // The new engine does not know the surviving workers, and ignores their messages.
   expect(node.engine().workers).toEqual([undefined]);
   expect(leftIn(node.engine())).toEqual(NOTHING);
 });

@@ -1,4 +1,7 @@
-/** A slice of the runtime's campaign: the design keeps every promise, and what breaks one is found and made small. */
+/**
+ * A small Nightcore fuzzing campaign: the design satisfies every invariant, and violations are found and
+ * shrunk.
+ */
 
 import { beforeAll, describe, expect, test } from "vitest";
 import { runBatch } from "../../../../experiments/fuzz/batch.ts";
@@ -20,7 +23,7 @@ const parsed = (text: string) => openCase(text, "x.yaml").case as RuntimeCase;
 const RUNS = 400;
 type Batch = ReturnType<typeof runBatch>;
 
-describe("a slice of the campaign, as designed", () => {
+describe("a small campaign on the design", () => {
   let failed: Batch["failed"];
   let marks: Batch["marks"];
   let settledNanosMax: Batch["settledNanosMax"];
@@ -28,13 +31,13 @@ describe("a slice of the campaign, as designed", () => {
     ({ failed, marks, settledNanosMax } = runBatch(INTENDED, 0, RUNS));
   });
 
-  test("breaks no invariant, takes the same course twice, and answers everything", () => {
+  test("violates no invariant, is deterministic, and responds to every request", () => {
     expect(failed).toEqual([]);
     expect(settledNanosMax).toBeGreaterThan(0);
   });
 
-  // Silence means something only if there was something to break.
-  test("reaches every situation that it has to", () => {
+  // Finding nothing is meaningful only if the cases exercised the system.
+  test("reaches every coverage mark", () => {
     expect(Object.keys(RUNTIME_MARKS).filter((name) => !Object.hasOwn(marks, name))).toEqual([]);
     expect(Object.keys(marks).filter((name) => !Object.hasOwn(RUNTIME_MARKS, name))).toEqual([]);
   });
@@ -43,12 +46,12 @@ describe("a slice of the campaign, as designed", () => {
 describe("cases", () => {
   const cases = Array.from({ length: 300 }, (_, run) => drawCase(RUNTIME, INTENDED, run));
 
-  test("are the same whichever bug is on", () => {
+  test("are the same whichever bug is injected", () => {
     const withBug = drawCase(RUNTIME, { ...INTENDED, mutation: "freedIdle" }, 3);
     expect({ ...withBug, mutation: "none" }).toEqual(cases[3]);
   });
 
-  test("reach what a runtime has to cope with", () => {
+  test("cover the situations that a runtime must handle", () => {
     const some = (is: (of: RuntimeCase) => boolean) => cases.some(is);
     expect(some(({ functions }) => new Set(functions.map(({ name }) => name[1])).size === 4)).toBe(true);
     expect(
@@ -67,7 +70,7 @@ describe("cases", () => {
     expect([...kinds].sort()).toEqual(["crash", "pause", "reset", "slowCpu"]);
   });
 
-  test("have parallel calls only where a language has them", () => {
+  test("have parallel calls only in languages that support them", () => {
     for (const { functions } of cases) {
       for (const { language, steps } of functions) {
         if (language === "cpp") expect(steps.some(({ op }) => op === "parallel")).toBe(false);
@@ -75,7 +78,7 @@ describe("cases", () => {
     }
   });
 
-  test("name functions that there are", () => {
+  test("call only functions that exist", () => {
     expect(() =>
       applicationOf({
         ...cases[0]!,
@@ -86,19 +89,19 @@ describe("cases", () => {
 });
 
 describe("a bug", () => {
-  test("is found and made small", () => {
+  test("is found and shrunk", () => {
     const campaign = { ...INTENDED, seed: 1, mutation: "newWorkerTwice" };
     const { runs, found } = hunt({ campaign, runs: 100, shrinkAttempts: 200 });
     expect(runs).toBeLessThan(20);
     expect(found!.shrunk).toEqual({ faults: 0, requests: 1, functions: 1, nodes: 1 });
   });
 
-  test("that does not show is not found", () => {
+  test("that the cases do not trigger is not reported", () => {
     const { runs, found } = hunt({ campaign: INTENDED, runs: 20, shrinkAttempts: 1 });
     expect([runs, found]).toEqual([20, undefined]);
   });
 
-  test("is still the same when its case is small, and without the bug the case is harmless", () => {
+  test("fails in the same way after shrinking, and the shrunk case passes without the bug", () => {
     const subject = drawCase(RUNTIME, { ...INTENDED, seed: 1, mutation: "messageNotCleared" }, 1);
     const { case: small, verdict } = shrinkCase(RUNTIME, subject, "I2", { attempts: 200 });
     expect(verdict.counts.I2).toBeGreaterThan(0);
@@ -107,8 +110,8 @@ describe("a bug", () => {
   });
 });
 
-describe("a case as a file", () => {
-  test("is the same case again, whatever was drawn", () => {
+describe("a case file", () => {
+  test("round-trips every generated case", () => {
     for (let run = 0; run < 150; run++) {
       const given = run % 3 === 0 ? RUNTIME.fuzz.published! : {};
       const subject = drawCase(RUNTIME, { ...INTENDED, mutation: "freedIdle", given }, run);
@@ -146,7 +149,7 @@ describe("a case as a file", () => {
       "case.settings.balancing",
       "allowed: random, roundRobin",
     ],
-  ])("has %s; %s is a mistake at its place", (from, to, path, message) => {
+  ])("with %s replaced by %s is rejected at the right field", (from, to, path, message) => {
     expect(parsed(right).functions).toHaveLength(2);
     expect(right).toContain(from);
     const wrong = () => parsed(right.replace(from, to));
@@ -155,7 +158,7 @@ describe("a case as a file", () => {
     expect(wrong).toThrow(message);
   });
 
-  test("has a diagram, with what never got an answer", () => {
+  test("has a diagram that shows the requests without a response", () => {
     const subject = parsed(right.replace("nightcore", "nightcore\n  mutation: dropSilent"));
     const diagram = caseDiagram(RUNTIME, subject, "x.yaml")!;
     expect(diagram.digest).toBe(runCase(subject).digest);
@@ -174,7 +177,7 @@ describe("as released", () => {
     return names;
   };
 
-  test("queues stay beside idle workers and are overtaken, pools grow at the wrong time, calls are forgotten", () => {
+  test("workers idle while calls are queued, calls overtake, pools grow at the wrong time, and calls are lost", () => {
     const names = broken(false);
     for (const name of ["I1", "I5", "I6", "I9", "I14"]) expect(names).toContain(name);
     // These hold without faults.
@@ -183,7 +186,7 @@ describe("as released", () => {
     }
   });
 
-  test("after faults more is lost: what runs is not what is counted, and engines crash", () => {
+  test("with faults, the counts of running calls also go wrong and engines abort", () => {
     const names = broken(true);
     for (const name of ["I2", "I4", "I7", "I12", "abort"]) expect(names).toContain(name);
   });

@@ -9,8 +9,8 @@ import { oldestFirst } from "../../../../sim/structures/in-flight.ts";
 import { MILLISECOND, SECOND } from "../../../../sim/units.ts";
 import { CLIENT, engineOf, fakeGateway } from "../fake-gateway.ts";
 
-describe("a call from outside", () => {
-  test("goes to a node, and its output back over the connection that it came by", () => {
+describe("an external call", () => {
+  test("goes to a node, and its output returns on the request's connection", () => {
     const gate = fakeGateway();
     gate.hello(0, 0);
     gate.request(5, { target: 2, connection: 3, inputBytes: 2_000 });
@@ -58,7 +58,7 @@ describe("a call from outside", () => {
     ]);
   });
 
-  test("is answered once: a second reply is ignored", () => {
+  test("gets one response, and a second reply is ignored", () => {
     const gate = fakeGateway();
     gate.hello(0, 0);
     gate.request(1);
@@ -68,7 +68,7 @@ describe("a call from outside", () => {
     expect(gate.counters.get("gateway.lateReply")).toBe(1);
   });
 
-  test("is answered at once if it is asynchronous, and its output goes to nobody", () => {
+  test("is acknowledged immediately if it is asynchronous, and its output is discarded", () => {
     const gate = fakeGateway();
     gate.hello(0, 0);
     gate.request(1, { async: true });
@@ -90,7 +90,7 @@ describe("a call from outside", () => {
     expect(designed.dispatched()).toEqual([[4, 1]]);
   });
 
-  test("has a number that no earlier life of the gateway gave", () => {
+  test("gets an ID that no earlier incarnation of the gateway used", () => {
     const gate = fakeGateway({}, 3 * MILLISECOND);
     gate.hello(0, 0);
     gate.request(1);
@@ -119,7 +119,7 @@ describe("the nodes are balanced", () => {
     ).toEqual([0, 2, 1]);
   });
 
-  test("in turn, function by function, in the order in which they came", () => {
+  test("round-robin for each function, in the order in which they connected", () => {
     expect(
       dispatchedTo("roundRobin", [0, 0, 1, 0, 1, 0])
         .dispatched()
@@ -127,7 +127,7 @@ describe("the nodes are balanced", () => {
     ).toEqual([2, 0, 2, 1, 0, 2]);
   });
 
-  test("by what they have in flight, and the first of those that have as little", () => {
+  test("by fewest calls in flight, with ties going to the first node", () => {
     const gate = dispatchedTo("leastLoad", [0, 0, 0, 0]);
     expect(gate.dispatched().map(([node]) => node)).toEqual([2, 0, 1, 2]);
     gate.done(3);
@@ -137,7 +137,7 @@ describe("the nodes are balanced", () => {
 });
 
 describe("connections belong to threads", () => {
-  test("a thread uses its own in turn", () => {
+  test("a thread uses its own connections round-robin", () => {
     const gate = fakeGateway({ gatewayThreads: 2 });
     gate.hello(0, 0, 1, 2, 3);
     const used = [0, 1, 0, 1, 0].map((thread, exchange) => {
@@ -148,7 +148,7 @@ describe("connections belong to threads", () => {
     expect(used).toEqual([0, 1, 2, 3, 0]);
   });
 
-  test("a thread that has none answers 404 in the release; the node's count keeps the call, and nobody takes its turn", () => {
+  test("as released, a thread without a connection responds with 404, leaks the node's count, and admits no other call", () => {
     const gate = fakeGateway({ ...RELEASED, gatewayThreads: 2 });
     gate.hello(0, 0);
     gate.thread = 1;
@@ -158,7 +158,7 @@ describe("connections belong to threads", () => {
     expect(gate.state.nodes.known[0]!.inFlight).toBe(1);
   });
 
-  test("a thread that has none hands the call to one that has, in the design", () => {
+  test("as designed, a thread without a connection hands the call to one that has one", () => {
     const gate = fakeGateway({ gatewayThreads: 2 });
     gate.hello(0, 0);
     gate.thread = 1;
@@ -168,7 +168,7 @@ describe("connections belong to threads", () => {
 });
 
 describe("admission", () => {
-  test("lets as many run as the flag says for each node; the others wait in one queue", () => {
+  test("runs up to the limit per node, and queues the other calls in one queue", () => {
     const gate = fakeGateway({ maxRunningPerNode: 1, balancing: "leastLoad" });
     gate.hello(0, 0);
     gate.hello(1, 0);
@@ -182,7 +182,7 @@ describe("admission", () => {
     expect(gate.dispatched()).toEqual([[1, 3]]);
   });
 
-  test("passes over those whose clients are gone", () => {
+  test("skips queued calls whose clients have disconnected", () => {
     const gate = fakeGateway({ maxRunningPerNode: 1 });
     gate.hello(0, 0);
     gate.request(1);
@@ -195,12 +195,12 @@ describe("admission", () => {
     expect(gate.dispatched()).toEqual([[0, 3]]);
   });
 
-  test("a client that is back before word of its end is answered; what its last life still asked for is not", () => {
+  test("responds to a client that restarts before its disconnection is noticed, but not to its old requests", () => {
     const gate = fakeGateway();
     gate.hello(0, 0);
     gate.request(1, { bornNanos: 0 });
     gate.request(2, { bornNanos: 50 });
-    // By a thread that was behind.
+    // Delivered by a thread that was lagging.
     gate.request(3, { bornNanos: 0 });
     gate.closed(CLIENT);
     gate.request(4, { bornNanos: 50 });
@@ -215,7 +215,7 @@ describe("admission", () => {
     expect(gate.answered()).toEqual([]);
   });
 
-  test("a client that is gone gets nothing, and its running call keeps its place until its reply", () => {
+  test("sends nothing to a disconnected client, whose running call counts until its reply", () => {
     const gate = fakeGateway({ maxRunningPerNode: 1 });
     gate.hello(0, 0);
     gate.request(1);
@@ -229,8 +229,8 @@ describe("admission", () => {
   });
 });
 
-describe("a node that is gone", () => {
-  test("leaves the list in the design: its calls get 500, others take their turn elsewhere", () => {
+describe("a dead node", () => {
+  test("is removed in the design: its calls get 500, and queued calls go to other nodes", () => {
     const gate = fakeGateway({ maxRunningPerNode: 2, balancing: "leastLoad" });
     gate.hello(0, 0);
     gate.hello(1, 0);
@@ -250,7 +250,7 @@ describe("a node that is gone", () => {
     expect(gate.dispatched()).toEqual([[0, 6]]);
   });
 
-  test("whose end nobody noticed is lost when it says hello again, and word of it comes too late then", () => {
+  test("whose crash went unnoticed is detected by its next handshake, and the late notification is ignored", () => {
     const gate = fakeGateway();
     gate.hello(0, 0, 1);
     gate.request(1);
@@ -263,7 +263,7 @@ describe("a node that is gone", () => {
     expect(gate.answered()).toEqual([[2, 500]]);
   });
 
-  test("that lost power several times before anybody noticed keeps what its last life has", () => {
+  test("that lost power several times unnoticed keeps the calls of its latest incarnation", () => {
     const gate = fakeGateway();
     for (let life = 0; life < 3; life++) gate.hello(0, 0, 1);
     gate.request(1);
@@ -274,7 +274,7 @@ describe("a node that is gone", () => {
     expect(gate.answered()).toEqual([[1, 500]]);
   });
 
-  test("stays in the list in the release: 404 for what is sent there, nothing for what it had", () => {
+  test("stays listed in the release: new calls to it get 404, and its old calls get no response", () => {
     const gate = fakeGateway({ ...RELEASED, balancing: "roundRobin" });
     gate.hello(0, 0);
     gate.hello(1, 0);
@@ -293,7 +293,7 @@ describe("a node that is gone", () => {
 });
 
 describe("timeouts", () => {
-  test("answer 504 to who has waited long enough, whether in the queue or at a node, and free the place", () => {
+  test("end queued and running calls with 504, and make room for other calls", () => {
     const gate = fakeGateway({ callTimeoutNanos: SECOND, maxRunningPerNode: 1 });
     gate.hello(0, 0);
     gate.request(1);
@@ -318,7 +318,7 @@ describe("timeouts", () => {
   });
 });
 
-/** What can happen to a gateway; numbers are taken modulo what there is. */
+/** The events that a gateway can receive. Indices are taken modulo the number of candidates. */
 const event = fc.oneof(
   {
     weight: 5,
@@ -334,7 +334,7 @@ const event = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("later" as const) }) },
 );
 
-test("whatever happens, calls are answered at most once, as many run as may, and nodes are counted right", () => {
+test("for any sequence of events, calls get at most one response, the limit is used, and node counts are correct", () => {
   fc.assert(
     fc.property(
       fc.array(event, { maxLength: 60 }),
@@ -380,7 +380,7 @@ test("whatever happens, calls are answered at most once, as many run as may, and
             if (started) expect(running).toBeLessThanOrEqual(maxRunningPerNode * nodes.listed.length);
           }
         }
-        // At the end everybody has waited too long.
+        // Finally, let every remaining call time out.
         gate.now += 2 * SECOND;
         if (gate.timeoutAfter !== undefined) gate.timeout();
         const answers = gate.answered().map(([of]) => of);

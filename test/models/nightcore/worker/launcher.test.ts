@@ -34,7 +34,7 @@ function alone(language: Language, processes: number) {
 
 type Alone = ReturnType<typeof alone>;
 
-/** The engine asks for this worker, and its time comes. Returns the process that is told, if any. */
+/** Requests a worker and fires its launch timer. Returns the process that is told to start it, if any. */
 function launch(fake: Alone, client: number): number | undefined {
   fake.receive(ENGINE, { kind: "createWorker", client });
   fake.timeout(client);
@@ -50,13 +50,13 @@ function startedBy(fake: Alone): [process: number, client: number][] {
 }
 
 describe("a launcher", () => {
-  test("says hello to its engine over the connection of its function, and watches it and its processes", () => {
+  test("sends its handshake on its function's connection, and watches the engine and its processes", () => {
     const fake = alone("cpp", 2);
     expect(fake.sent).toEqual([{ to: ENGINE, connection: 2, message: { kind: "launcherHello", fn: 2 } }]);
     expect(fake.watched).toEqual([ENGINE, 10, 11]);
   });
 
-  test("ends when the engine has another one, and starts again", () => {
+  test("exits and restarts if the engine already has a launcher for its function", () => {
     const fake = alone("cpp", 1);
     fake.receive(ENGINE, { kind: "launcherWelcome", accepted: true });
     expect(fake.crashed).toBeUndefined();
@@ -64,7 +64,7 @@ describe("a launcher", () => {
     expect(fake.crashed).toBe(RESTART);
   });
 
-  test("launches any number of workers at a time, each after its own delay", () => {
+  test("launches any number of workers concurrently, each after its own delay", () => {
     const fake = alone("cpp", 3);
     fake.sent.length = 0;
     for (const client of [5, 6, 7]) fake.receive(ENGINE, { kind: "createWorker", client });
@@ -82,14 +82,14 @@ describe("a launcher", () => {
     ]);
   });
 
-  test("starts all workers in the only process, except in C++", () => {
+  test("starts all workers in one process, except in C++", () => {
     for (const language of ["go", "node", "python"] as const) {
       const fake = alone(language, 1);
       expect([1, 2, 3].map((client) => launch(fake, client))).toEqual([10, 10, 10]);
     }
   });
 
-  test("does not start a worker that is to stop before its time has come", () => {
+  test("cancels the launch of a worker that is stopped before it starts", () => {
     const fake = alone("go", 1);
     fake.receive(ENGINE, { kind: "createWorker", client: 5 });
     fake.receive(ENGINE, { kind: "stopWorker", client: 5 });
@@ -97,7 +97,7 @@ describe("a launcher", () => {
     expect(startedBy(fake)).toEqual([]);
   });
 
-  test("tells the process of a worker that it is to stop", () => {
+  test("forwards a stop request to the worker's process", () => {
     const fake = alone("cpp", 2);
     for (const client of [5, 6]) launch(fake, client);
     fake.receive(ENGINE, { kind: "stopWorker", client: 6 });
@@ -107,7 +107,7 @@ describe("a launcher", () => {
     ]);
   });
 
-  test("ends with its engine, and with the process that all workers share", () => {
+  test("exits when its engine or the shared function process dies", () => {
     for (const [language, from] of [
       ["cpp", ENGINE],
       ["go", ENGINE],
@@ -121,25 +121,25 @@ describe("a launcher", () => {
     }
   });
 
-  test("forgets a C++ worker that has died, and uses its process again once it is known to be up", () => {
+  test("forgets a dead C++ worker, and reuses its process once that is known to be up", () => {
     const fake = alone("cpp", 2);
     launch(fake, 5);
     fake.receive(10, { kind: "closed" });
     expect(fake.crashed).toBeUndefined();
     expect(fake.watched.at(-1)).toBe(10);
     expect(launch(fake, 6)).toBe(11);
-    // There is none left for the next one, until the first is tried.
+    // No process is free for the next worker until the first has been probed.
     expect(launch(fake, 7)).toBeUndefined();
     fake.timeout("probe");
     expect(startedBy(fake)).toEqual([[10, 7]]);
   });
 
-  test("tries a process that stays down until it is up", () => {
+  test("keeps probing a process that stays down", () => {
     const fake = alone("cpp", 1);
     launch(fake, 5);
     fake.receive(10, { kind: "closed" });
     launch(fake, 6);
-    // The watch of a process that is down is answered at once.
+    // Watching a process that is down triggers `closed` immediately.
     fake.receive(10, { kind: "closed" });
     for (let i = 0; i < 3; i++) {
       fake.timeout("probe");
@@ -170,7 +170,7 @@ const silent: Machine<undefined, null, NightcoreMessage> = {
   timeout() {},
 };
 
-/** A node of one function without costs, its gateway silent. Addresses are in the order of the fields. */
+/** A node with one function, no CPU costs and a silent gateway. Addresses are in the order of the fields. */
 function node(language: Language, processes: number, mode: "fast" | "checked" = "fast") {
   const application: Application = {
     name: "test",
@@ -233,7 +233,7 @@ function node(language: Language, processes: number, mode: "fast" | "checked" = 
     addresses,
     engine: engineAddress,
     launcher: launcherAddress,
-    /** What the engine has, and what the processes are. */
+    /** Returns the workers that the engine knows and those that the processes host. */
     workers(): { connected: number[]; slots: number[][] } {
       const { workers } = simulation.stateOf(engineAddress) as EngineState;
       const connected = [...workers.keys()].filter((client) => workers[client] !== undefined);
@@ -251,12 +251,12 @@ function node(language: Language, processes: number, mode: "fast" | "checked" = 
 }
 
 describe("a node", () => {
-  test("brings up a function's first workers, as processes or slots", () => {
+  test("starts a function's initial workers, as processes or slots", () => {
     expect(node("cpp", 4).workers()).toEqual({ connected: [1, 2], slots: [[1], [2], [], []] });
     expect(node("go", 1).workers()).toEqual({ connected: [1, 2], slots: [[1, 2]] });
   });
 
-  test("has another process be the worker in the place of one that has died", () => {
+  test("replaces a dead worker using another process", () => {
     for (const mode of ["fast", "checked"] as const) {
       const parts = node("cpp", 4, mode);
       parts.crash(parts.addresses[0]!, 50 * MILLISECOND);
@@ -264,7 +264,7 @@ describe("a node", () => {
     }
   });
 
-  test("waits for a process to be there again if it has no other", () => {
+  test("waits for a process to restart if no other is free", () => {
     const parts = node("cpp", 2);
     parts.crash(parts.addresses[0]!, SECOND);
     expect(parts.workers()).toEqual({ connected: [2], slots: [[], [2]] });
@@ -272,18 +272,18 @@ describe("a node", () => {
     expect(parts.workers()).toEqual({ connected: [2, 3], slots: [[3], [2]] });
   });
 
-  test("starts a launcher, and by it the workers, again after the process that they share has died", () => {
+  test("restarts the launcher and its workers after their shared process has died", () => {
     const parts = node("go", 1);
     parts.crash(parts.addresses[0]!, 50 * MILLISECOND);
     parts.run(RESTART - 100 * MILLISECOND);
     expect(parts.workers()).toEqual({ connected: [], slots: [[]] });
     expect(parts.simulation.isUp(parts.launcher)).toBe(false);
     parts.run(150 * MILLISECOND);
-    // The engine had asked the old launcher for two in their place.
+    // The engine had already requested two replacements from the old launcher.
     expect(parts.workers()).toEqual({ connected: [5, 6], slots: [[5, 6]] });
   });
 
-  test("loses all workers of a function with its launcher", () => {
+  test("loses all workers of a function when its launcher dies", () => {
     for (const [language, processes, slots] of [
       ["cpp", 3, [[3], [4], []]],
       ["python", 1, [[3, 4]]],
@@ -296,7 +296,7 @@ describe("a node", () => {
     }
   });
 
-  test("loses everything with its engine, and is there again with a new one however long that takes", () => {
+  test("loses all workers when its engine dies, and recovers with a new engine after any downtime", () => {
     for (const downNanos of [100 * MILLISECOND, 2 * SECOND]) {
       for (const [language, processes, slots] of [
         ["cpp", 3, [[1], [2], []]],

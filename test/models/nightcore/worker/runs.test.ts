@@ -55,7 +55,7 @@ function compile(steps: readonly Step[], code: Instruction[] = []): Instruction[
   return code;
 }
 
-/** How many answers a body waits for if none of them is a failure. */
+/** Returns how many results a body waits for if none of them fails. */
 function answersTo(steps: readonly Step[]): number {
   return steps.reduce<number>(
     (sum, step) =>
@@ -100,7 +100,7 @@ const scenario = fc.constantFrom(...LANGUAGES).chain((language) =>
 
 type Request = Extract<NightcoreMessage, { kind: "invoke" | "storeRequest" | "publish" | "httpRequest" }>;
 
-/** A process in both modes, given the same; they must do the same. */
+/** Runs a process in fast and checked mode on the same inputs, and requires the same effects. */
 class Both {
   readonly fakes: readonly FakeProcess<WorkerState>[];
   readonly open: Request[] = [];
@@ -127,7 +127,7 @@ class Both {
     this.step((fake) => answer(fake, request, ok));
   }
 
-  /** Of stores and queues, everything that is under way breaks: so much. */
+  /** Breaks the connections to stores and queues, and returns the number of requests that were in flight. */
   close(): number {
     let broken = 0;
     for (const peer of [STORE, QUEUE]) {
@@ -172,7 +172,7 @@ function answer(fake: FakeProcess<WorkerState>, request: Request, ok: boolean): 
   }
 }
 
-describe("whatever the order of answers", () => {
+describe("for any order of results", () => {
   test("each call ends exactly once, a slot runs one at a time, and both modes agree", () => {
     fc.assert(
       fc.property(scenario, ({ language, steps, slots, connections, internalFastPath, actions }) => {
@@ -198,7 +198,7 @@ describe("whatever the order of answers", () => {
               break;
             }
             case "again":
-              // A second answer to what has had one.
+              // A duplicate result.
               if (both.answered.length > 0) both.answer(both.answered[pick % both.answered.length]!, true);
               break;
             case "closed":
@@ -241,7 +241,7 @@ describe("whatever the order of answers", () => {
   });
 });
 
-/** One call at a time in a slot, and nothing is left behind. */
+/** Checks that a slot runs one call at a time and leaks nothing. */
 function expectTidy({ observed, state }: FakeProcess<WorkerState>): void {
   const running = new Map<ClientId, CallId>();
   const files = new Set<string>();

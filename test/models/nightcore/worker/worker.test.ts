@@ -39,7 +39,7 @@ const store: Instruction = {
 const LEAF: FakeMethod = { code: [work(5), END] };
 const OTHERS: readonly Language[] = ["go", "node", "python"];
 
-/** A process of worker 3 alone. */
+/** A process that hosts only worker 3. */
 function alone(
   language: Language,
   methods: readonly FakeMethod[],
@@ -55,7 +55,7 @@ const messagesOf = (fake: FakeProcess<unknown>) => fake.sent.splice(0).map(({ me
 const kindsOf = (fake: FakeProcess<unknown>) => messagesOf(fake).map(({ kind }) => kind);
 
 describe("a worker and its engine", () => {
-  test("says who it is over its own connection, and then waits for its welcome", () => {
+  test("sends its handshake on its own channel, and then waits for the welcome", () => {
     const fake = fakeWorker("cpp", [LEAF]);
     expect(fake.sent).toEqual([]);
     expect(fake.watched).toEqual([]);
@@ -70,7 +70,7 @@ describe("a worker and its engine", () => {
     expect(takeMessages(fake, "done")).toEqual([expect.objectContaining({ client: 67, call: 9, ok: true })]);
   });
 
-  test("runs what it is given and reports its output, how long it took and how late it began", () => {
+  test("runs a dispatched call, and reports its output, handler time and dispatch delay", () => {
     const fake = alone("cpp", [{ code: [work(5), END], outputBytes: 40 }]);
     fake.now = 1_000;
     dispatch(fake, 3, 9);
@@ -93,14 +93,14 @@ describe("a worker and its engine", () => {
     ]);
   });
 
-  test("pays for what a worker does before its first call once in its life", () => {
+  test("pays the first-call cost only once", () => {
     const fake = alone("cpp", [LEAF]);
     expect(fake.firstCalls).toBe(0);
     for (let call = 9; call < 12; call++) dispatch(fake, 3, call);
     expect(fake.firstCalls).toBe(1);
   });
 
-  test("measures by a clock that goes on while it works, and over everything that it waits for", () => {
+  test("measures handler time including both CPU work and waiting", () => {
     const fake = alone("cpp", [code(call(0))]);
     fake.now = 1_000;
     fake.spentNanos = 80;
@@ -113,7 +113,7 @@ describe("a worker and its engine", () => {
     ]);
   });
 
-  test("numbers its calls from 0 over its whole life and names the call that they are made for", () => {
+  test("numbers its internal calls consecutively from 0, and names their parent call", () => {
     const fake = alone("cpp", [code(call(1, 20))]);
     for (let i = 0; i < 3; i++) {
       dispatch(fake, 3, 100 + i);
@@ -135,7 +135,7 @@ describe("a worker and its engine", () => {
     }
   });
 
-  test("leaves in its channel what comes while it executes, and begins it when it is through", () => {
+  test("buffers a call that arrives while it is busy, and starts it afterwards", () => {
     for (const language of ["cpp", ...OTHERS] as const) {
       const fake = alone(language, [code(call(1))]);
       dispatch(fake, 3, 100);
@@ -149,18 +149,18 @@ describe("a worker and its engine", () => {
     }
   });
 
-  test("goes on after an asynchronous call when it has been taken over", () => {
+  test("continues after an asynchronous call as soon as that is accepted", () => {
     const fake = alone("cpp", [code({ op: "callAsync", method: 1, inputBytes: fixed(2_000) }, work(1))]);
     dispatch(fake, 3, 9);
     expect(messagesOf(fake)).toEqual([expect.objectContaining({ kind: "invoke", async: true })]);
     expect(fake.worked).toEqual([]);
     returned(fake, 3, 0);
     expect(kindsOf(fake)).toEqual(["done"]);
-    // Its file is the engine's business from then on.
+    // The engine now owns the call's input file.
     expect(fake.observed.map(({ kind }) => kind)).not.toContain("fileRemoved");
   });
 
-  test("ignores a result of a call that it has not made, or whose result it has", () => {
+  test("ignores a result for an unknown or already completed call", () => {
     for (const language of ["cpp", "go"] as const) {
       const fake = alone(language, [code(call(1), call(1))]);
       returned(fake, 3, 0);
@@ -173,7 +173,7 @@ describe("a worker and its engine", () => {
     }
   });
 
-  test("with the C++ library that compares nothing, takes the next result for its own (B16)", () => {
+  test("with the C++ library that does not compare call IDs, accepts any result (B16)", () => {
     const results = (language: Language) => {
       const fake = alone(language, [code(call(1), call(1))], { mutation: Bug.resultUncompared });
       dispatch(fake, 3, 9);
@@ -197,8 +197,8 @@ describe("a worker and its engine", () => {
   });
 });
 
-describe("the code of a worker", () => {
-  test("fails if a call that it makes has failed, and has no output", () => {
+describe("function code", () => {
+  test("fails without output if one of its internal calls fails", () => {
     const fake = alone("cpp", [{ code: [call(1), work(9), END], outputBytes: 40 }]);
     dispatch(fake, 3, 9);
     returned(fake, 3, 0, { ok: false });
@@ -208,7 +208,7 @@ describe("the code of a worker", () => {
     expect(fake.worked).toEqual([]);
   });
 
-  test("has branches under way at the same time, and takes their results in any order", () => {
+  test("runs branches concurrently, and accepts their results in any order", () => {
     const branches: Code = [{ op: "parallel", branches: [1, 3], behind: 5 }, call(1), END, call(1), END, END];
     for (const language of OTHERS) {
       const fake = alone(language, [{ code: branches }]);
@@ -221,14 +221,14 @@ describe("the code of a worker", () => {
     }
   });
 
-  test("comes to a place for the first time once in the life of a worker", () => {
+  test("runs a first-time-only step once per worker", () => {
     const fake = alone("go", [code({ op: "ifFirst", once: 0, otherwise: 2 }, work(1))]);
     startWorker(fake, 4);
     for (const client of [3, 3, 4, 4]) dispatch(fake, client, 9);
     expect(fake.worked).toHaveLength(2);
   });
 
-  test("asks stores and queues over kept connections, with the work of the client's library", () => {
+  test("uses stores and queues over pooled connections, and pays for the client library", () => {
     const fake = alone("cpp", [code(store, { op: "publish", queue: 0, bytes: fixed(70) })]);
     dispatch(fake, 3, 9);
     expect(fake.sent.splice(0)).toEqual([
@@ -268,7 +268,7 @@ describe("the code of a worker", () => {
     ]);
   });
 
-  test("has its arrival at a store counted where it says so", () => {
+  test("asks the store to count its arrival if the step has arrivalOf", () => {
     const counted = { ...store, arrivalOf: 4 } as Instruction;
     const fake = alone("cpp", [code(counted, { op: "ifLast", otherwise: 3 }, work(1))]);
     for (const last of [false, true]) {
@@ -281,7 +281,7 @@ describe("the code of a worker", () => {
     }
   });
 
-  test("waits for a connection while all are taken", () => {
+  test("waits for a connection while all are in use", () => {
     const fake = alone("go", [code(store)], { connections: 2 });
     for (const client of [4, 5]) startWorker(fake, client);
     for (const client of [3, 4, 5]) dispatch(fake, client, client);
@@ -294,7 +294,7 @@ describe("the code of a worker", () => {
     ]);
   });
 
-  test("fails with the store it has asked; who waits for a connection gets one when it is open again", () => {
+  test("fails if its store crashes, while queued requests wait for the reconnection", () => {
     const fake = alone("go", [code(store)]);
     startWorker(fake, 4);
     dispatch(fake, 3, 100);
@@ -320,7 +320,7 @@ describe("payloads that do not fit a message", () => {
         : [],
     );
 
-  test("are files from 961 bytes on, the input the caller's and the output the callee's", () => {
+  test("use files from 961 bytes up: the caller creates the input, and the callee the output", () => {
     for (const [bytes, files] of [
       [960, []],
       [961, [`fileCreated input ${callIdOf(3, 0)}`]],
@@ -339,7 +339,7 @@ describe("payloads that do not fit a message", () => {
     }
   });
 
-  test("are removed by the caller: the input when the call returns, the output with it or, in C++, at its own end", () => {
+  test("are removed by the caller when the call returns, except that C++ removes outputs when its own call ends", () => {
     const [first, second] = [callIdOf(3, 0), callIdOf(3, 1)];
     const methods = [code(call(1, 5_000), call(1))];
     const through = (language: Language) => {
@@ -372,10 +372,10 @@ describe("payloads that do not fit a message", () => {
   });
 });
 
-describe("pipes of a nested call's own", () => {
+describe("nested pipes", () => {
   const settings = { nestedPipes: true };
 
-  test("have the callee write its output to its caller, before it tells the engine", () => {
+  test("make the callee write its output to the caller before it notifies the engine", () => {
     const fake = alone("cpp", [{ ...LEAF, outputBytes: 12 }], { settings });
     dispatch(fake, 3, 9, { replyTo: { process: OTHER_PROCESS, client: 70 } });
     const output = { bytes: 12, of: 9, request: 7 };
@@ -399,7 +399,7 @@ describe("pipes of a nested call's own", () => {
     expect(fake.timers.size).toBe(0);
   });
 
-  test("are given up by a C++ caller after 100 ms; what comes late is nobody's", () => {
+  test("time out after 100 ms in a C++ caller, which ignores the late result", () => {
     const fake = alone("cpp", [code(call(1, 2_000))], { settings });
     dispatch(fake, 3, 9);
     expect([...fake.timers]).toEqual([[-3, NESTED_PIPE_NANOS]]);
@@ -408,7 +408,7 @@ describe("pipes of a nested call's own", () => {
     expect(messagesOf(fake)).toEqual([expect.objectContaining({ kind: "done", call: 9, ok: false })]);
     returned(fake, 3, 0, { from: OTHER_PROCESS, bytes: 5_000 });
     expect(fake.counters.get("worker.strangeResult")).toBe(1);
-    // Nobody else would remove the file that the callee has made.
+    // No other process would remove the callee's output file.
     expect(fake.observed.at(-1)).toMatchObject({ kind: "fileRemoved", direction: "output" });
     dispatch(fake, 3, 10);
     returned(fake, 3, 1, { from: OTHER_PROCESS });
@@ -446,14 +446,14 @@ describe("without the internal fast path", () => {
     answer(fake, 0, 200);
     expect(kindsOf(fake)).toEqual(["httpRequest", "done"]);
     answer(fake, 1, 200, 8);
-    // It was given another request's output, and hands it on.
+    // The call returned another request's output, which the worker passes on.
     expect(takeMessages(fake, "done")).toEqual([
       expect.objectContaining({ call: 101, ok: true, output: { bytes: 0, of: 101, request: 8 } }),
     ]);
     expect(fake.observed.map(({ kind }) => kind)).not.toContain("fileCreated");
   });
 
-  test("asynchronous ones are asked for as such, and anything but 200 is a failure", () => {
+  test("asynchronous calls are marked as such, and any status other than 200 is a failure", () => {
     const fake = alone("cpp", [code({ op: "callAsync", method: 1, inputBytes: fixed(0) })], { settings });
     dispatch(fake, 3, 9);
     expect(takeMessages(fake, "httpRequest")).toEqual([expect.objectContaining({ async: true })]);
@@ -461,7 +461,7 @@ describe("without the internal fast path", () => {
     expect(takeMessages(fake, "done")).toEqual([expect.objectContaining({ ok: false })]);
   });
 
-  test("fail with the gateway", () => {
+  test("calls fail if the gateway crashes", () => {
     const fake = alone("cpp", [code(call(1))], { settings });
     dispatch(fake, 3, 9);
     fake.sent.length = 0;
@@ -473,7 +473,7 @@ describe("without the internal fast path", () => {
 });
 
 describe("a function process", () => {
-  test("ends with its engine and with its launcher, and is dormant again at once", () => {
+  test("exits when its engine or launcher dies, and immediately becomes dormant", () => {
     for (const peer of [ENGINE, LAUNCHER]) {
       const fake = alone("cpp", [code(call(1))]);
       dispatch(fake, 3, 9);
@@ -485,13 +485,13 @@ describe("a function process", () => {
     expect(dormant.crashed).toBeUndefined();
   });
 
-  test("ends when its only worker is to stop, if it is written in C++", () => {
+  test("in C++ exits when its only worker is stopped", () => {
     const fake = alone("cpp", [LEAF]);
     fake.receive(LAUNCHER, { kind: "stopWorker", client: 3 });
     expect(fake.crashed).toBe(0);
   });
 
-  test("has one slot less when a worker is to stop, in the other languages", () => {
+  test("in other languages removes the slot of a stopped worker", () => {
     for (const language of OTHERS) {
       const fake = alone(language, [LEAF]);
       startWorker(fake, 4);
@@ -499,21 +499,21 @@ describe("a function process", () => {
       expect(fake.crashed).toBeUndefined();
       expect([...fake.state.slots.keys()]).toEqual([4]);
       dispatch(fake, 3, 9);
-      // As the system answers who writes to a pipe that nobody reads.
+      // This models the error from writing to a pipe without a reader.
       expect(kindsOf(fake)).toEqual(["workerGone"]);
       dispatch(fake, 4, 10);
       expect(kindsOf(fake)).toContain("done");
     }
   });
 
-  test("is one worker in C++ and no other", () => {
+  test("in C++ cannot host a second worker", () => {
     const fake = alone("cpp", [LEAF]);
     expect(() => fake.receive(LAUNCHER, { kind: "startWorker", client: 4 })).toThrow(
       "worker 4 is to be a process that is worker 3 already",
     );
   });
 
-  test("has a thread for every so many slots in Go, never fewer than before and never more than there are", () => {
+  test("in Go adds a thread per goSlotsPerThread workers, up to its maximum, and never removes one", () => {
     const settings = { goSlotsPerThread: 2 };
     const fake = fakeWorker("go", [LEAF], { settings, threads: 3 });
     expect(fake.parallelism).toEqual([1]);
