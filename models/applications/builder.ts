@@ -6,7 +6,7 @@ import { type Host, Simulation } from "../../sim/simulation.ts";
 import type { SimulationOptions } from "../../sim/simulation-options.ts";
 import { type Processors, processorsOf } from "../system/hardware.ts";
 import type { DeploymentConfig } from "./deployment.ts";
-import type { NetworkConfig, Place, Routing } from "./network.ts";
+import type { Endpoint, NetworkConfig, Routing } from "./network.ts";
 
 export interface Builder {
   readonly simulation: Simulation;
@@ -19,7 +19,12 @@ export interface Builder {
    * Adds a process. `keeps` gives its connections to each server (default: none) and its index within its
    * role.
    */
-  add(role: string, host: Host, options: RoleOptions, keeps?: Pick<Place, "connections" | "index">): Address;
+  add(
+    role: string,
+    host: Host,
+    options: RoleOptions,
+    keeps?: Pick<Endpoint, "connections" | "index">,
+  ): Address;
   /**
    * Adds `count` processes that start on demand, each with `connections` connections. A number is appended to
    * each name.
@@ -33,11 +38,11 @@ export type RoleOptions = Omit<ProcessOptions, "role" | "host" | "wakeLatency" |
  * Describes one process, or a run of processes with consecutive addresses. `index` is that of the process at
  * `first`.
  */
-interface Places extends Place {
+interface EndpointRange extends Endpoint {
   readonly first: Address;
 }
 
-const KEEPS_NONE = { connections: 0, index: 0 };
+const NO_CONNECTIONS = { connections: 0, index: 0 };
 
 /** Creates a builder. With `free`, CPU work and data transfer take no simulated time. */
 export function createBuilder(
@@ -46,15 +51,15 @@ export function createBuilder(
   routing: Routing,
   free: boolean,
 ): Builder {
-  const places: Places[] = [];
-  const placeOf = ({ address }: { readonly address: Address }): Place => {
-    const { role, host, connections, index, first } = places[address]!;
+  const endpoints: EndpointRange[] = [];
+  const endpointOf = ({ address }: { readonly address: Address }): Endpoint => {
+    const { role, host, connections, index, first } = endpoints[address]!;
     return { role, host, connections, index: index + address - first };
   };
   const hosts = new Map<string, Host>();
   const simulation = new Simulation({
     ...options,
-    routing: (from, to) => routing(placeOf(from), placeOf(to)),
+    routing: (from, to) => routing(endpointOf(from), endpointOf(to)),
   });
   const { bitsPerSecond, wakeLatency, cpuJitter } = network;
   const completed = (role: string, host: Host, { costs, ...rest }: RoleOptions) => {
@@ -78,13 +83,13 @@ export function createBuilder(
       }
       return host;
     },
-    add(role, host, options, { connections, index } = KEEPS_NONE) {
-      places.push({ role, host: host.index, connections, index, first: places.length });
+    add(role, host, options, { connections, index } = NO_CONNECTIONS) {
+      endpoints.push({ role, host: host.index, connections, index, first: endpoints.length });
       return simulation.addProcess(completed(role, host, options));
     },
     addSleepers(role, host, options, count, connections) {
-      const all = { role, host: host.index, connections, index: 0, first: places.length };
-      for (let i = 0; i < count; i++) places.push(all);
+      const all = { role, host: host.index, connections, index: 0, first: endpoints.length };
+      for (let i = 0; i < count; i++) endpoints.push(all);
       simulation.addSleepers(completed(role, host, options), count);
     },
   };

@@ -3,9 +3,9 @@
  * (docs/models/applications.md, "Clients"). A connection carries one request at a time, unless its entry
  * multiplexes several.
  *
- * Each kind of request has an entry, which is the list of servers that accept it. Connection i goes to server i
- * modulo the number of servers. If kinds have different entries, the connection stands for one connection to each
- * entry, and is unusable while any of them is broken.
+ * Each kind of request has an entry, which is the list of servers that accept it. Connection i goes to server
+ * i modulo the number of servers. If kinds have different entries, the connection stands for one connection
+ * to each entry, and is unusable while any of them is broken.
  *
  * Every request is measured both as `request` and under its own name. Failed requests are not retried. If a
  * connection breaks, the outcome of its request is unknown.
@@ -31,11 +31,11 @@ import { emptyFifo, type Fifo, keepOnly, push, take } from "./fifo.ts";
 import {
   bodyDelay,
   COLLECTION_PER_CLIENT,
-  type Conversation,
-  HELD_UP_EVERY,
-  newConversation,
+  type DelayedAckState,
+  newDelayedAckState,
   noteRequest,
   REQUESTS_PER_COLLECTION,
+  STALL_INTERVAL,
 } from "./go-generator.ts";
 import type { Load } from "./load.ts";
 import { type ApplicationMessage, type CallInput, type HttpStatus, RECONNECT_NANOS } from "./messages.ts";
@@ -64,7 +64,7 @@ export interface ClientConfig {
 }
 
 /** A request that has been generated. */
-interface Drawn {
+interface GeneratedRequest {
   /** Its number in the application. */
   readonly kind: number;
   readonly input: CallInput;
@@ -83,7 +83,7 @@ interface Connection {
   /** Broken, and not opened again yet. */
   broken: boolean;
   /** Only for a Go generator, which receives responses in two parts. */
-  readonly conversation?: Conversation;
+  readonly conversation?: DelayedAckState;
 }
 const NOTHING = -1;
 
@@ -97,7 +97,7 @@ export interface ClientState {
   /** The idle connections of an open loop, longest idle first. */
   readonly free: Fifo<number>;
   /** Requests that wait for a connection. */
-  readonly waiting: Fifo<Drawn>;
+  readonly waiting: Fifo<GeneratedRequest>;
   /** When this incarnation booted. */
   readonly bornNanos: Nanos;
   nextRequest: number;
@@ -155,7 +155,9 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
         operation: 0,
         named: 0,
         broken: false,
-        ...(load.kind === "closedLoop" && load.generator === "go" ? { conversation: newConversation() } : {}),
+        ...(load.kind === "closedLoop" && load.generator === "go"
+          ? { conversation: newDelayedAckState() }
+          : {}),
       });
       if (isOpenLoop(schedule)) push(state.free, i);
     }
@@ -190,14 +192,14 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
       return;
     }
     if (timer === COLLECTS) {
-      holdUp(state, out);
+      pauseForCollection(state, out);
       return;
     }
     if (timer === COLLECTED) {
       const held = state.held!;
       state.held = undefined;
       for (const each of held) {
-        if (typeof each === "number") goOnDue(state, each, out);
+        if (typeof each === "number") sendDue(state, each, out);
         else takeResponse(state, each.from, each.response, out);
       }
       return;
@@ -206,7 +208,7 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
       reconnect(state, state.servers[-1 - timer]!, out);
       return;
     }
-    if (state.held === undefined) goOnDue(state, timer, out);
+    if (state.held === undefined) sendDue(state, timer, out);
     else state.held.push(timer);
   },
 };
@@ -214,24 +216,24 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
 /** Returns how long after the start of the load the generator opens a connection. */
 function openingDelay(load: Load, index: number, out: ClientEffects): Nanos {
   if (load.kind !== "closedLoop") return Math.floor(out.sample(CONNECT));
-  return load.generator === "go" ? Math.floor((HELD_UP_EVERY * index) / load.clients) : 0;
+  return load.generator === "go" ? Math.floor((STALL_INTERVAL * index) / load.clients) : 0;
 }
 
 /** Sends the next request of a connection whose timer has fired. */
-function goOnDue(state: ClientState, index: number, out: ClientEffects): void {
+function sendDue(state: ClientState, index: number, out: ClientEffects): void {
   const { schedule, connections } = state;
   if (hasStopped(schedule, out.now) || connections[index]!.broken) return;
-  send(state, index, draw(state, index, wakeLane(schedule, index, out.now) ?? out.now, out), out);
+  send(state, index, generateRequest(state, index, wakeLane(schedule, index, out.now) ?? out.now, out), out);
 }
 
 /** Schedules a Go generator's stop-the-world pause after every `REQUESTS_PER_COLLECTION` requests. */
-function collect(state: ClientState, out: ClientEffects): void {
+function scheduleCollection(state: ClientState, out: ClientEffects): void {
   if (state.nextRequest % REQUESTS_PER_COLLECTION !== 0) return;
   out.setTimer(COLLECTS, Math.round(out.sample() * Math.max(0, out.now - state.collectedNanos)));
   state.collectedNanos = out.now;
 }
 
-function holdUp(state: ClientState, out: ClientEffects): void {
+function pauseForCollection(state: ClientState, out: ClientEffects): void {
   if (state.held !== undefined) return;
   state.held = [];
   out.setTimer(COLLECTED, Math.round(state.connections.length * out.sample(COLLECTION_PER_CLIENT)));
@@ -239,7 +241,7 @@ function holdUp(state: ClientState, out: ClientEffects): void {
 
 /** Sends the next request of an open loop, or queues it if every connection is busy. */
 function takeArrival(state: ClientState, out: ClientEffects): void {
-  const drawn = draw(state, state.nextRequest, out.now, out);
+  const drawn = generateRequest(state, state.nextRequest, out.now, out);
   const index = take(state.free);
   if (index !== undefined) send(state, index, drawn, out);
   else {
@@ -249,10 +251,15 @@ function takeArrival(state: ClientState, out: ClientEffects): void {
   armNextArrival(state.schedule, out.now, out);
 }
 
-// ---- Requests --------------------------------------------------------------------------------------------------------
+// ---- Requests ---------------------------------------------------------------------------------------------
 
 /** Generates a request. `number` identifies the user, for variables that differ by client. */
-function draw(state: ClientState, number: number, due: Nanos, out: ClientEffects): Drawn {
+function generateRequest(
+  state: ClientState,
+  number: number,
+  due: Nanos,
+  out: ClientEffects,
+): GeneratedRequest {
   const { application, index, clients } = state.config;
   const { shares } = state;
   let kind = 0;
@@ -272,14 +279,14 @@ function namesOf({ requests }: Pick<Application, "requests">): string[] {
   return requests.length === 1 ? [] : requests.map(({ name }) => `request ${name}`);
 }
 
-function send(state: ClientState, index: number, drawn: Drawn, out: ClientEffects): void {
+function send(state: ClientState, index: number, drawn: GeneratedRequest, out: ClientEffects): void {
   const { application, entries, operation = "request" } = state.config;
   const { kind, input } = drawn;
   const connection = state.connections[index]!;
   connection.request = input.request;
   if (connection.conversation !== undefined) {
     noteRequest(connection.conversation, out.now);
-    collect(state, out);
+    scheduleCollection(state, out);
   }
   // A Go generator reads its clock after it has woken up, so it does not measure the wake-up.
   const due = connection.conversation === undefined ? drawn.dueNanos : undefined;
@@ -310,7 +317,7 @@ function takeResponse(
   { exchange, connection: onLink, status, output }: Extract<ApplicationMessage, { kind: "httpResponse" }>,
   out: ClientEffects,
 ): void {
-  const index = whoAwaits(state, from, exchange, onLink);
+  const index = findAwaiting(state, from, exchange, onLink);
   if (index < 0) {
     out.count("client.lateResponse");
     return;
@@ -318,11 +325,11 @@ function takeResponse(
   const connection = state.connections[index]!;
   if (status === 200 && output !== exchange) out.count("client.strangeOutput");
   end(connection, outcomeOf(status), status, out);
-  goOn(state, index, out);
+  continueConnection(state, index, out);
 }
 
 /** Returns the connection of the load that waits for this response, or -1. */
-function whoAwaits(state: ClientState, from: Address, exchange: number, onLink: number): number {
+function findAwaiting(state: ClientState, from: Address, exchange: number, onLink: number): number {
   const { targets, callsPerConnection = 1 } = entryWith(state, from);
   const target = targets.indexOf(from);
   for (let call = 0; call < callsPerConnection; call++) {
@@ -350,7 +357,7 @@ function end(
 }
 
 /** Continues a connection that has become free. */
-function goOn(state: ClientState, index: number, out: ClientEffects): void {
+function continueConnection(state: ClientState, index: number, out: ClientEffects): void {
   const { broken, conversation } = state.connections[index]!;
   // A broken connection continues when it has been reopened.
   if (broken) return;
@@ -362,10 +369,10 @@ function goOn(state: ClientState, index: number, out: ClientEffects): void {
   }
   const bodyNanos = conversation === undefined ? 0 : bodyDelay(conversation, out.now);
   const due = continueLane<ClientTimer>(state.schedule, index, index, out, bodyNanos);
-  if (due !== undefined) send(state, index, draw(state, index, due, out), out);
+  if (due !== undefined) send(state, index, generateRequest(state, index, due, out), out);
 }
 
-// ---- Connections that break ------------------------------------------------------------------------------------------
+// ---- Connections that break -------------------------------------------------------------------------------
 
 function loseConnections(state: ClientState, from: Address, out: ClientEffects): void {
   const { servers, lost, connections } = state;
@@ -393,7 +400,7 @@ function reconnect(state: ClientState, server: Address, out: ClientEffects): voi
   for (let i = targets.indexOf(server); i < connections.length; i += targets.length) {
     const connection = connections[i]!;
     connection.broken = state.config.entries.some(({ targets: each }) => lost.has(each[i % each.length]!));
-    if (!connection.broken && connection.request === NOTHING) goOn(state, i, out);
+    if (!connection.broken && connection.request === NOTHING) continueConnection(state, i, out);
   }
 }
 

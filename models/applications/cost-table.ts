@@ -1,7 +1,7 @@
 /**
- * The CPU time, in nanoseconds, of application code and of the services around a runtime. A cost applies to a language,
- * a kind of work or a kind of command, never to one function. A scenario may override any of them by name.
- * docs/reference/costs.md is generated from this table.
+ * The CPU time, in nanoseconds, of application code and of the services around a runtime. A cost applies to a
+ * language, a kind of work or a kind of command, never to one function. A scenario may override any of them
+ * by name. docs/reference/costs.md is generated from this table.
  */
 
 import { JSON_GO, MACHINE_COST_SETTINGS } from "../system/hardware.ts";

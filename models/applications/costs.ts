@@ -1,6 +1,6 @@
 /**
- * Applies the costs of cost-table.ts to application code, and to the services around a runtime: web servers, consumers,
- * stores and queues.
+ * Applies the costs of cost-table.ts to application code, and to the services around a runtime: web servers,
+ * consumers, stores and queues.
  */
 
 import type { CostModel, IdleCosts } from "../../sim/machine.ts";

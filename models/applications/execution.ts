@@ -21,7 +21,7 @@ import { CPU_TIME } from "./costs.ts";
 import type { ExecutionHost } from "./execution-host.ts";
 import type { CallInput } from "./messages.ts";
 import { answerProgram, beginProgram, replyOf } from "./programs.ts";
-import { ENDED, type Execution, FOR_PROGRAM, giveBack, newTask, type ProgramStep } from "./tasks.ts";
+import { ENDED, type Execution, FOR_PROGRAM, freeEndedTasks, newTask, type ProgramStep } from "./tasks.ts";
 
 export function startExecution({ request, variables, value }: CallInput): Execution {
   return { request, value, variables, tasks: [newTask(0, -1)], output: undefined };
@@ -98,9 +98,9 @@ export function advance<Context>(
       case "program": {
         const given: Record<string, number> = {};
         for (const { name, amount } of step.given) given[name] = amountOf(amount, execution.variables);
-        const went = beginProgram({ execution, task, step, host, context, out }, given);
-        if (went === "waiting") return false;
-        if (went === "failed") return fail(execution, task, code, host, context, out);
+        const status = beginProgram({ execution, task, step, host, context, out }, given);
+        if (status === "waiting") return false;
+        if (status === "failed") return fail(execution, task, code, host, context, out);
         at.pc++;
         break;
       }
@@ -167,7 +167,7 @@ export function resume<Context>(
   const at = execution.tasks[task]!;
   const step = code[at.pc];
   if (step === undefined || step.op === "program")
-    return tellProgram(execution, task, result ?? replyOf(true), code, host, context, out);
+    return deliverToProgram(execution, task, result ?? replyOf(true), code, host, context, out);
   if (step.op === "store" && step.arrivalOf !== undefined) at.last = last;
   at.pc++;
   return advance(execution, task, code, host, context, out);
@@ -188,13 +188,13 @@ export function fail<Context>(
 ): boolean {
   const at = execution.tasks[task]!;
   if (at.program !== undefined || at.pc === FOR_PROGRAM)
-    return tellProgram(execution, task, result ?? replyOf(false), code, host, context, out);
+    return deliverToProgram(execution, task, result ?? replyOf(false), code, host, context, out);
   at.failed = true;
   return end(execution, task, code, host, context, out);
 }
 
 /** Delivers a result to the program that requested it. Returns true if the whole body has ended. */
-function tellProgram<Context>(
+function deliverToProgram<Context>(
   execution: Execution,
   waiting: number,
   result: RequestResult,
@@ -207,9 +207,9 @@ function tellProgram<Context>(
   const task = pc === FOR_PROGRAM ? parent : waiting;
   const at = execution.tasks[task]!;
   const step = code[at.pc] as ProgramStep;
-  const went = answerProgram({ execution, task, step, host, context, out }, waiting, result);
-  if (went === "waiting") return false;
-  if (went === "failed") return fail(execution, task, code, host, context, out);
+  const status = answerProgram({ execution, task, step, host, context, out }, waiting, result);
+  if (status === "waiting") return false;
+  if (status === "failed") return fail(execution, task, code, host, context, out);
   at.pc++;
   return advance(execution, task, code, host, context, out);
 }
@@ -280,7 +280,7 @@ function join<Context>(
   out: Effects,
 ): boolean {
   const { tasks } = execution;
-  giveBack(tasks, task);
+  freeEndedTasks(tasks, task);
   if (tasks[task]!.failed) return end(execution, task, code, host, context, out);
   return advance(execution, task, code, host, context, out);
 }

@@ -39,20 +39,20 @@ import {
   reopen,
 } from "./connections.ts";
 import { CLIENT_WORK } from "./costs.ts";
-import {
-  type Crossings,
-  type CrossingTimer,
-  handBack,
-  handOver,
-  isCrossing,
-  isHandedBack,
-  noCrossings,
-  takeCrossed,
-} from "./crossings.ts";
 import { advance, amountOf, fail, hasFailed, resume, startExecution } from "./execution.ts";
 import type { ExecutionHost } from "./execution-host.ts";
 import { emptyFifo, type Fifo, push, take } from "./fifo.ts";
 import { collectGarbage } from "./garbage.ts";
+import {
+  createHandOffs,
+  type HandOffs,
+  type HandOffTimer,
+  handBack,
+  handOver,
+  isHandedBack,
+  isHandOff,
+  takeHandOff,
+} from "./hand-offs.ts";
 import { type ApplicationMessage, type HttpStatus, RECONNECT_NANOS } from "./messages.ts";
 import { resultOf } from "./programs.ts";
 import type { Execution } from "./tasks.ts";
@@ -122,12 +122,12 @@ interface Run {
 }
 
 /** A request that a task has issued and is waiting for. */
-interface Ask {
+interface OutstandingRequest {
   readonly run: number;
   readonly task: number;
   /** Index in `peers`. */
   readonly peer: number;
-  readonly askedNanos: Nanos;
+  readonly issuedNanos: Nanos;
   connection: number;
   /** The message to send as soon as a connection is free. */
   unsent: ApplicationMessage | undefined;
@@ -141,7 +141,7 @@ export interface FrontEndState {
   readonly peers: Map<number, Connections>;
   readonly runs: InFlight<Run>;
   /** Keyed by exchange number. */
-  readonly asks: InFlight<Ask>;
+  readonly outstanding: InFlight<OutstandingRequest>;
   /** When this incarnation booted. */
   readonly bornNanos: Nanos;
   /** The requests and deliveries that wait for a thread. */
@@ -150,7 +150,7 @@ export interface FrontEndState {
   readonly seen: Set<number>;
   /** The number of calls of each method, for round-robin over its replicas. */
   readonly calls: Map<number, number>;
-  readonly crossings: Crossings;
+  readonly handOffs: HandOffs;
   nextRun: number;
   nextExchange: number;
   /** The run whose code is executing in this step. */
@@ -162,7 +162,7 @@ const CALL_TIMEOUT = "callTimeout";
 /** For example, `sleep 17 0` wakes task 0 of run 17. */
 const SLEEP = "sleep ";
 /** A numeric timer reopens the connections to the peer with that index. */
-type FrontEndTimer = CrossingTimer | typeof CALL_TIMEOUT | `${typeof SLEEP}${number} ${number}` | number;
+type FrontEndTimer = HandOffTimer | typeof CALL_TIMEOUT | `${typeof SLEEP}${number} ${number}` | number;
 type FrontEndEffects = Effects<ApplicationMessage, FrontEndTimer>;
 
 export const frontEnd: Machine<FrontEndConfig, FrontEndState, ApplicationMessage, FrontEndTimer> = {
@@ -174,11 +174,11 @@ export const frontEnd: Machine<FrontEndConfig, FrontEndState, ApplicationMessage
       config,
       peers: new Map(),
       runs: createInFlight(),
-      asks: createInFlight(),
+      outstanding: createInFlight(),
       backlog: emptyFifo(),
       seen: new Set(),
       calls: new Map(),
-      crossings: noCrossings(),
+      handOffs: createHandOffs(),
       nextRun: 0,
       bornNanos: out.now,
       // Numbering from the boot time keeps responses to an earlier incarnation from matching.
@@ -190,7 +190,7 @@ export const frontEnd: Machine<FrontEndConfig, FrontEndState, ApplicationMessage
 
   receive(state, from, message, out) {
     if (state.config.handsOver === true && message.kind === "httpRequest")
-      handOver(state.crossings, from, message, out);
+      handOver(state.handOffs, from, message, out);
     else handle(state, from, message, out);
   },
 
@@ -199,20 +199,20 @@ export const frontEnd: Machine<FrontEndConfig, FrontEndState, ApplicationMessage
       expireCalls(state, out);
       return;
     }
-    if (isCrossing(timer)) {
-      const { peer, message, connection } = takeCrossed(state.crossings, timer);
+    if (isHandOff(timer)) {
+      const { peer, message, connection } = takeHandOff(state.handOffs, timer);
       if (isHandedBack(timer)) out.send(peer, message, connection);
       else handle(state, peer, message, out);
       return;
     }
     if (typeof timer === "string") {
       const [run, task] = timer.slice(SLEEP.length).split(" ").map(Number) as [number, number];
-      goOn(state, { run, task }, true, false, out);
+      resumeTask(state, { run, task }, true, false, out);
       return;
     }
     const connections = peerOf(state, timer);
     out.watch(connections.peer);
-    reopen(connections, (connection) => handOn(state, connections, connection, out));
+    reopen(connections, (connection) => releaseConnection(state, connections, connection, out));
   },
 };
 
@@ -231,17 +231,17 @@ function handle(
       return;
     }
     case "httpResponse": {
-      const ask = takeAsk(state, message.exchange, out);
+      const ask = takeOutstanding(state, message.exchange, out);
       if (ask === undefined) return;
       const run = find(state.runs, ask.run)!;
       run.outputBytes = message.outputBytes;
       if (message.output !== run.execution.request) run.output = message.output;
-      goOn(state, ask, message.status === 200, false, out, resultOf(message.value));
+      resumeTask(state, ask, message.status === 200, false, out, resultOf(message.value));
       return;
     }
     case "storeReply": {
-      const ask = takeAsk(state, message.exchange, out);
-      if (ask !== undefined) goOn(state, ask, true, message.last, out, resultOf(message.value));
+      const ask = takeOutstanding(state, message.exchange, out);
+      if (ask !== undefined) resumeTask(state, ask, true, message.last, out, resultOf(message.value));
       return;
     }
     case "closed":
@@ -252,7 +252,7 @@ function handle(
   }
 }
 
-// ---- Runs ------------------------------------------------------------------------------------------------------------
+// ---- Runs -------------------------------------------------------------------------------------------------
 
 function begin(
   state: FrontEndState,
@@ -291,9 +291,9 @@ function beginFor(
 }
 
 /** Delivers a result to a task, and finishes the run if its code has ended. */
-function goOn(
+function resumeTask(
   state: FrontEndState,
-  { run: number, task }: Pick<Ask, "run" | "task">,
+  { run: number, task }: Pick<OutstandingRequest, "run" | "task">,
   ok: boolean,
   last: boolean,
   out: FrontEndEffects,
@@ -328,7 +328,7 @@ function finish(state: FrontEndState, number: number, out: FrontEndEffects): voi
 }
 
 function respond(
-  { config, crossings }: FrontEndState,
+  { config, handOffs: crossings }: FrontEndState,
   { client, exchange, connection }: Extract<Origin, { kind: "client" }>,
   status: HttpStatus,
   outputBytes: Bytes,
@@ -342,10 +342,10 @@ function respond(
   else out.send(client, message, connection);
 }
 
-// ---- Outgoing requests ----
+// ---- Outgoing requests ------------------------------------------------------------------------------------
 
 /** An upper bound on the `once` numbers within one body. */
-const PLACES_MAX = 65_536;
+const ONCE_STEPS_MAX = 65_536;
 
 const HOST: ExecutionHost<FrontEndState> = {
   log() {
@@ -353,7 +353,9 @@ const HOST: ExecutionHost<FrontEndState> = {
   },
 
   operate(_state, _execution, _task, { op }) {
-    throw userCodeError(`a function uses the log operation ${op}, but this system has no log; use the system nightcore-boki`);
+    throw userCodeError(
+      `a function uses the log operation ${op}, but this system has no log; use the system nightcore-boki`,
+    );
   },
 
   call(state, { request, variables }, task, method, inputBytes, async, out, value) {
@@ -374,7 +376,7 @@ const HOST: ExecutionHost<FrontEndState> = {
       inputBytes,
       bornNanos,
     } as const;
-    ask(state, task, runtime, exchange, connection, async ? { ...common, async } : common, out);
+    sendRequest(state, task, runtime, exchange, connection, async ? { ...common, async } : common, out);
     const { callTimeoutNanos } = state.config;
     if (callTimeoutNanos === 0 || state.timeoutArmed) return;
     state.timeoutArmed = true;
@@ -400,7 +402,7 @@ const HOST: ExecutionHost<FrontEndState> = {
     let message: ApplicationMessage = common;
     if (arrivalOf !== undefined) message = { ...common, request, arrivalOf };
     else if (question !== undefined) message = { ...common, question };
-    ask(state, task, peer, exchange, connection, message, out);
+    sendRequest(state, task, peer, exchange, connection, message, out);
   },
 
   publish(state, { request, variables }, task, queue, bytes, out) {
@@ -410,7 +412,7 @@ const HOST: ExecutionHost<FrontEndState> = {
     const connection = occupy(peerOf(state, peer), exchange);
     out.work(CLIENT_WORK.rabbitmq, 1);
     const input = { request, variables };
-    ask(
+    sendRequest(
       state,
       task,
       peer,
@@ -426,7 +428,7 @@ const HOST: ExecutionHost<FrontEndState> = {
   },
 
   isFirst(state, once) {
-    const place = find(state.runs, state.current)!.code * PLACES_MAX + once;
+    const place = find(state.runs, state.current)!.code * ONCE_STEPS_MAX + once;
     if (state.seen.has(place)) return false;
     state.seen.add(place);
     return true;
@@ -453,7 +455,7 @@ function peerOf({ peers, config }: FrontEndState, peer: number): Connections {
   return known;
 }
 
-function ask(
+function sendRequest(
   state: FrontEndState,
   task: number,
   peer: number,
@@ -463,11 +465,11 @@ function ask(
   out: Effects,
 ): void {
   const waits = connection === NO_CONNECTION;
-  add(state.asks, exchange, {
+  add(state.outstanding, exchange, {
     run: state.current,
     task,
     peer,
-    askedNanos: out.now,
+    issuedNanos: out.now,
     connection,
     unsent: waits ? message : undefined,
   });
@@ -479,19 +481,23 @@ function ask(
  * Removes and returns the request that a response belongs to, and releases its connection. Returns undefined
  * for a late response.
  */
-function takeAsk(state: FrontEndState, exchange: number, out: FrontEndEffects): Ask | undefined {
-  const taken = remove(state.asks, exchange);
+function takeOutstanding(
+  state: FrontEndState,
+  exchange: number,
+  out: FrontEndEffects,
+): OutstandingRequest | undefined {
+  const taken = remove(state.outstanding, exchange);
   if (taken === undefined) {
     out.count("frontEnd.lateAnswer");
     return undefined;
   }
-  handOn(state, peerOf(state, taken.peer), taken.connection, out);
+  releaseConnection(state, peerOf(state, taken.peer), taken.connection, out);
   return taken;
 }
 
 /** Releases a connection, and sends the oldest queued request over it. */
-function handOn(
-  { asks }: FrontEndState,
+function releaseConnection(
+  { outstanding: asks }: FrontEndState,
   connections: Connections,
   connection: number,
   out: FrontEndEffects,
@@ -505,7 +511,7 @@ function handOn(
   out.send(connections.peer, message, connection);
 }
 
-// ---- Timeouts and broken connections ----
+// ---- Timeouts and broken connections ----------------------------------------------------------------------
 
 /**
  * Fails the calls that have timed out. One timer is enough, because all calls have the same timeout and
@@ -515,21 +521,21 @@ function expireCalls(state: FrontEndState, out: FrontEndEffects): void {
   const { callTimeoutNanos, runtimes } = state.config;
   state.timeoutArmed = false;
   // Calls that are issued during this loop are too young to expire, so the snapshot need not include them.
-  for (const exchange of numbersOf(state.asks)) {
-    const waiting = find(state.asks, exchange);
+  for (const exchange of numbersOf(state.outstanding)) {
+    const waiting = find(state.outstanding, exchange);
     if (waiting === undefined || waiting.peer >= runtimes.length) continue;
-    const leftNanos = waiting.askedNanos + callTimeoutNanos - out.now;
+    const leftNanos = waiting.issuedNanos + callTimeoutNanos - out.now;
     if (leftNanos > 0) {
       state.timeoutArmed = true;
       out.setTimer(CALL_TIMEOUT, leftNanos);
       return;
     }
     out.count("frontEnd.callTimeout");
-    remove(state.asks, exchange);
+    remove(state.outstanding, exchange);
     // A real client closes the connection and opens a new one. The model just reuses its number.
     if (waiting.connection !== NO_CONNECTION)
-      handOn(state, peerOf(state, waiting.peer), waiting.connection, out);
-    goOn(state, waiting, false, false, out);
+      releaseConnection(state, peerOf(state, waiting.peer), waiting.connection, out);
+    resumeTask(state, waiting, false, false, out);
   }
 }
 
@@ -541,10 +547,10 @@ function loseConnections(state: FrontEndState, from: Address, out: FrontEndEffec
   const peer = [...runtimes, ...stores, ...queues].findIndex(({ address }) => address === from);
   breakConnections(peerOf(state, peer));
   out.setTimer(peer, RECONNECT_NANOS);
-  for (const exchange of numbersOf(state.asks)) {
-    const lost = find(state.asks, exchange);
+  for (const exchange of numbersOf(state.outstanding)) {
+    const lost = find(state.outstanding, exchange);
     if (lost === undefined || lost.peer !== peer || lost.connection === NO_CONNECTION) continue;
-    remove(state.asks, exchange);
-    goOn(state, lost, false, false, out);
+    remove(state.outstanding, exchange);
+    resumeTask(state, lost, false, false, out);
   }
 }

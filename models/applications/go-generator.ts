@@ -20,7 +20,7 @@ import { fitted } from "../system/provenance.ts";
 import { count, defaultsOf, times } from "../system/settings.ts";
 
 /** The delayed-ACK state that the client's Linux kernel keeps for a connection. */
-export interface Conversation {
+export interface DelayedAckState {
   sentTick: number;
   receivedTick: number;
   exchanges: number;
@@ -36,17 +36,17 @@ const ROUND_TRIP: Nanos = 120 * MICROSECOND;
 /**
  * The typical interval between two stalls of a client. Start times are spread over it, as in steady state.
  */
-export const HELD_UP_EVERY: Nanos = 52 * MILLISECOND;
+export const STALL_INTERVAL: Nanos = 52 * MILLISECOND;
 
-export const newConversation = (): Conversation => ({ sentTick: 0, receivedTick: 0, exchanges: 0 });
+export const newDelayedAckState = (): DelayedAckState => ({ sentTick: 0, receivedTick: 0, exchanges: 0 });
 
-export function noteRequest(conversation: Conversation, now: Nanos): void {
+export function noteRequest(conversation: DelayedAckState, now: Nanos): void {
   if (conversation.sentTick < conversation.receivedTick) conversation.exchanges++;
   conversation.sentTick = Math.floor(now / TICK);
 }
 
 /** Returns the delay until the response body arrives, given that the header arrives at `now`. */
-export function bodyDelay(conversation: Conversation, now: Nanos): Nanos {
+export function bodyDelay(conversation: DelayedAckState, now: Nanos): Nanos {
   let acknowledged = now;
   if (conversation.exchanges >= EXCHANGES) {
     acknowledged = (Math.floor(now / TICK) + DELAY_TICKS) * TICK;

@@ -40,7 +40,7 @@ export type NetworkConfig = ValuesOf<typeof NETWORK_SETTINGS>;
 export const NETWORK_DEFAULTS: NetworkConfig = defaultsOf(NETWORK_SETTINGS);
 
 /** The properties of a process that determine its links. */
-export interface Place {
+export interface Endpoint {
   /** The kind of process. Results are grouped by role. */
   readonly role: string;
   /** The index of its host. */
@@ -54,7 +54,7 @@ export interface Place {
 }
 
 /** Returns the link profile between two processes. */
-export type Routing = (from: Place, to: Place) => LinkProfile;
+export type Routing = (from: Endpoint, to: Endpoint) => LinkProfile;
 
 /**
  * Routes over persistent TCP connections: the loopback interface within a host, and the network between

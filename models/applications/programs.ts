@@ -15,18 +15,18 @@ import { expectNumbers, SLIP, userCodeError } from "../system/user-code-error.ts
 import { COMMANDS, CPU_TIME, WORKS } from "./costs.ts";
 import type { ExecutionHost } from "./execution-host.ts";
 import type { RunningProgram } from "./tasks.ts";
-import { ENDED, type Execution, FOR_PROGRAM, giveBack, newTask, type ProgramStep } from "./tasks.ts";
+import { ENDED, type Execution, FOR_PROGRAM, freeEndedTasks, newTask, type ProgramStep } from "./tasks.ts";
 
 /**
  * A program is `waiting` if a result will arrive in a later step, and `failed` if it did not catch a
  * request's error.
  */
-type Went = "waiting" | "ended" | "failed";
+type ProgramStatus = "waiting" | "ended" | "failed";
 
 /**
  * The limit on consecutive restarts of a program that never waits, which would otherwise hang the simulator.
  */
-const ROUNDS_AT_ONCE_MAX = 10_000;
+const INSTANT_ROUNDS_MAX = 10_000;
 
 const FAILED: Reply = { output: undefined, failed: true };
 const DONE: Reply = { output: undefined };
@@ -38,7 +38,7 @@ export const resultOf = (value: unknown): Reply | undefined =>
   value === undefined ? undefined : { output: value };
 
 /** A program step that is being executed, together with the host that serves its requests. */
-export interface Place<Context> {
+export interface ProgramSite<Context> {
   readonly execution: Execution;
   readonly task: number;
   readonly step: ProgramStep;
@@ -49,13 +49,16 @@ export interface Place<Context> {
 
 type FunctionCode = Program<RunArguments, FunctionRequest, RequestResult, unknown>;
 
-export function beginProgram<Context>(place: Place<Context>, given: RunArguments["given"]): Went {
+export function beginProgram<Context>(
+  place: ProgramSite<Context>,
+  given: RunArguments["given"],
+): ProgramStatus {
   const { execution, task, step, host, context, out } = place;
   const { value, request, variables } = execution;
   const args = { given, value, request, variables, method: step.method };
   const run = { id: host.nextRun(context), args, results: [] };
   execution.tasks[task]!.program = waitingProgram(run);
-  return follow(place, () => startProgram(codeOf(step, out), run, out.programs));
+  return runUntilBlocked(place, () => startProgram(codeOf(step, out), run, out.programs));
 }
 
 const waitingProgram = (run: RunningProgram["run"], roundNanos?: Nanos): RunningProgram => ({
@@ -68,34 +71,41 @@ const waitingProgram = (run: RunningProgram["run"], roundNanos?: Nanos): Running
 });
 
 /** Delivers a result for the task `waiting`, and resumes the program if no other result is outstanding. */
-export function answerProgram<Context>(place: Place<Context>, waiting: number, result: RequestResult): Went {
+export function answerProgram<Context>(
+  place: ProgramSite<Context>,
+  waiting: number,
+  result: RequestResult,
+): ProgramStatus {
   const { execution, task } = place;
   const program = execution.tasks[task]!.program!;
-  if (program.requests === undefined) return goOn(place, result);
+  if (program.requests === undefined) return continueProgram(place, result);
   if (waiting === task) program.results.push(result);
   else {
     program.results[program.tasks.indexOf(waiting)] = result;
     execution.tasks[waiting]!.pc = ENDED;
     program.missing--;
     if (program.missing > 0) return "waiting";
-    giveBack(execution.tasks, task);
+    freeEndedTasks(execution.tasks, task);
   }
   const results = collect(place, program);
-  return results === undefined ? "waiting" : goOn(place, results);
+  return results === undefined ? "waiting" : continueProgram(place, results);
 }
 
 function codeOf({ program }: ProgramStep, { programs }: Effects): FunctionCode {
   return programs.known![program]!;
 }
 
-function goOn<Context>(place: Place<Context>, result: RequestResult): Went {
+function continueProgram<Context>(place: ProgramSite<Context>, result: RequestResult): ProgramStatus {
   const { execution, task, step, out } = place;
   const { run } = execution.tasks[task]!.program!;
-  return follow(place, () => resumeProgram(codeOf(step, out), run, result, out.programs));
+  return runUntilBlocked(place, () => resumeProgram(codeOf(step, out), run, result, out.programs));
 }
 
 /** Runs the program and performs its requests until it has to wait or ends. */
-function follow<Context>(place: Place<Context>, first: () => Progress<FunctionRequest, unknown>): Went {
+function runUntilBlocked<Context>(
+  place: ProgramSite<Context>,
+  first: () => Progress<FunctionRequest, unknown>,
+): ProgramStatus {
   const { execution, task, step, host, context, out } = place;
   const at = execution.tasks[task]!;
   let { run } = at.program!;
@@ -114,7 +124,7 @@ function follow<Context>(place: Place<Context>, first: () => Progress<FunctionRe
     }
     if (progress.done) {
       if (progress.answer instanceof Again) {
-        if (++rounds > ROUNDS_AT_ONCE_MAX)
+        if (++rounds > INSTANT_ROUNDS_MAX)
           throw userCodeError(
             `${step.program} keeps restarting without making a request that takes simulated time`,
           );
@@ -130,7 +140,7 @@ function follow<Context>(place: Place<Context>, first: () => Progress<FunctionRe
     }
     let result: RequestResult | undefined;
     try {
-      result = carryOut(place, progress.request);
+      result = performRequest(place, progress.request);
     } catch (error) {
       // Throwing the error into the generator lets it point at the line that made the request.
       if ((error as Error).message.startsWith(SLIP)) out.programs.get(run.id)?.throw(error);
@@ -142,11 +152,14 @@ function follow<Context>(place: Place<Context>, first: () => Progress<FunctionRe
 }
 
 /** Performs a request. Returns its result if that is available immediately, and otherwise undefined. */
-function carryOut<Context>(place: Place<Context>, request: FunctionRequest): RequestResult | undefined {
+function performRequest<Context>(
+  place: ProgramSite<Context>,
+  request: FunctionRequest,
+): RequestResult | undefined {
   const { execution, task } = place;
   const program = execution.tasks[task]!.program!;
   program.requests = undefined;
-  if (request?.op !== "all") return ask(place, task, request);
+  if (request?.op !== "all") return issueRequest(place, task, request);
   program.requests = request.requests;
   program.results = [];
   program.tasks = [];
@@ -158,7 +171,7 @@ function carryOut<Context>(place: Place<Context>, request: FunctionRequest): Req
  * Returns the results once all have arrived.
  */
 function collect<Context>(
-  place: Place<Context>,
+  place: ProgramSite<Context>,
   program: RunningProgram,
 ): readonly RequestResult[] | undefined {
   const { execution, task, host, context } = place;
@@ -168,7 +181,7 @@ function collect<Context>(
   while (results.length < requests.length) {
     const request = requests[results.length]!;
     const waiting = isSequential ? task : execution.tasks.push(newTask(FOR_PROGRAM, task)) - 1;
-    const result = ask(place, waiting, request);
+    const result = issueRequest(place, waiting, request);
     if (isSequential && result === undefined) return undefined;
     results.push(result);
     tasks.push(waiting);
@@ -180,8 +193,8 @@ function collect<Context>(
 }
 
 /** Passes one request to the host on behalf of a task. Returns the result if it is available immediately. */
-function ask<Context>(
-  place: Place<Context>,
+function issueRequest<Context>(
+  place: ProgramSite<Context>,
   task: number,
   request: FunctionRequest,
 ): RequestResult | undefined {
@@ -200,14 +213,14 @@ function ask<Context>(
       return undefined;
     case "invoke": {
       const { input, inputBytes = 64, async = false, cause } = request;
-      const method = found(names.methods, input.program, `${program} calls`, "method");
+      const method = lookUp(names.methods, input.program, `${program} calls`, "method");
       const caller = cause === undefined ? execution : { ...execution, ...cause };
       host.call(context, caller, task, method, inputBytes, async, out, input.args);
       return undefined;
     }
     case "store": {
       const { command, units, requestBytes, replyBytes, question } = request;
-      const { number, kind } = found(names.stores, request.store, `${program} sends a request to`, "store");
+      const { number, kind } = lookUp(names.stores, request.store, `${program} sends a request to`, "store");
       if (!(COMMANDS[kind] as readonly string[]).includes(command))
         throw userCodeError(
           `${program} sends the command ${command} to ${request.store}, but a ${kind} store has no such command`,
@@ -219,7 +232,7 @@ function ask<Context>(
       return undefined;
     }
     case "publish": {
-      const queue = found(names.queues, request.queue, `${program} publishes to`, "queue");
+      const queue = lookUp(names.queues, request.queue, `${program} publishes to`, "queue");
       host.publish(context, execution, task, queue, request.bytes, out);
       return undefined;
     }
@@ -251,7 +264,7 @@ function ask<Context>(
 /** Returns the time that a program sees, which includes the CPU time spent so far in this step. */
 const clock = (out: Effects): Nanos => out.now + out.spentNanos;
 
-function found<Value>(
+function lookUp<Value>(
   known: Readonly<Record<string, Value>>,
   name: string,
   who: string,

@@ -67,7 +67,7 @@ export function servicesOf(
 }
 
 /** Returns the size of the largest connection pool that a front end has to any peer. */
-export function connectionsKept({ gatewayConnections, storeConnections }: ClusterConfig): number {
+export function largestPoolSize({ gatewayConnections, storeConnections }: ClusterConfig): number {
   return Math.max(gatewayConnections, storeConnections);
 }
 
@@ -117,7 +117,7 @@ export function addServices(
           costs: consumerCosts(applicationCosts),
           pools: [{ name: "handlers", threads, shared: true }],
         },
-        { connections: connectionsKept(cluster), index },
+        { connections: largestPoolSize(cluster), index },
       ),
     );
   });
@@ -151,7 +151,7 @@ export function addWebServers(
         config: { ...frontEnds, codes, threads: 0 },
         costs: webServerCosts(plan.applicationCosts),
       },
-      { connections: connectionsKept(cluster), index: number - 1 },
+      { connections: largestPoolSize(cluster), index: number - 1 },
     ),
   );
 }
@@ -174,7 +174,9 @@ export function addClients(
   const { requests } = application;
   const [first] = requests;
   if (first === undefined || requests.some(({ entry }) => entry !== first.entry)) {
-    throw new Error(`the requests of ${application.name} must either all go to web servers or all go directly to functions`);
+    throw new Error(
+      `the requests of ${application.name} must either all go to web servers or all go directly to functions`,
+    );
   }
   const entries = requests.map(
     ({ entry, method }, number): Entry =>

@@ -17,7 +17,7 @@ import { store } from "./store.ts";
 // biome-ignore lint/suspicious/noExplicitAny: each has a state and a configuration of its own.
 type StoreMachine = Machine<any, any, ApplicationMessage, any>;
 
-const KEEPERS: { readonly [Kind in StoreKind]?: StoreMachine } = {
+const DATA_STORES: { readonly [Kind in StoreKind]?: StoreMachine } = {
   dynamodb,
   mongodb,
   mongodbSecondary,
@@ -26,7 +26,7 @@ const KEEPERS: { readonly [Kind in StoreKind]?: StoreMachine } = {
   bookkeeper: bookie,
 };
 
-export const storeMachine = (kind: StoreKind): StoreMachine => KEEPERS[kind] ?? store;
+export const storeMachine = (kind: StoreKind): StoreMachine => DATA_STORES[kind] ?? store;
 
 /**
  * Returns a store's configuration, including the addresses of its replicas. `addresses` is parallel to

@@ -67,6 +67,6 @@ export function newTask(pc: number, parent: number): Task {
 }
 
 /** Removes ended tasks from the end of the list, stopping at `task`. */
-export function giveBack(tasks: Task[], task: number): void {
+export function freeEndedTasks(tasks: Task[], task: number): void {
   while (tasks.length - 1 > task && tasks.at(-1)!.pc === ENDED) tasks.pop();
 }

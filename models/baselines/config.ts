@@ -18,15 +18,11 @@ export const RPC_SETTINGS = {
     max: 10_000,
   }),
   // The settings file has 1 for most services and 2 for the busiest ones.
-  ioThreads: count(
-    2,
-    "I/O threads of each C++ server, which read requests and write responses.",
-    {
-      ...fromSource(SETTINGS_FILE),
-      min: 1,
-      max: 1_000,
-    },
-  ),
+  ioThreads: count(2, "I/O threads of each C++ server, which read requests and write responses.", {
+    ...fromSource(SETTINGS_FILE),
+    min: 1,
+    max: 1_000,
+  }),
   connections: count(128, "Connections from each process to each server.", {
     ...fromSource(SETTINGS_FILE),
     min: 1,

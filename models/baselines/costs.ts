@@ -1,6 +1,6 @@
 /**
- * The CPU time of calls in the systems that Nightcore is compared with. Only the work between a socket and a function's
- * code is here: TCP, applications and services cost the same on every system.
+ * The CPU time of calls in the systems that Nightcore is compared with. Only the work between a socket and a
+ * function's code is here: TCP, applications and services cost the same on every system.
  */
 
 import type { CostModel } from "../../sim/machine.ts";
@@ -12,8 +12,8 @@ import {
   idleOf,
   sizeBytes,
 } from "../applications/costs.ts";
-import { isHandedBack } from "../applications/crossings.ts";
 import type { DeploymentConfig } from "../applications/deployment.ts";
+import { isHandedBack } from "../applications/hand-offs.ts";
 import type { ApplicationMessage } from "../applications/messages.ts";
 import { assumed, fitted, measured } from "../system/provenance.ts";
 import { cost, defaultsOf } from "../system/settings.ts";
@@ -149,7 +149,7 @@ export function proxyCosts(costs: Costs, application: ApplicationCosts): CostMod
 /**
  * Returns the cost model of a black-box service, which uses no CPU time and is modelled only by its delay.
  */
-export function unknownCosts(): CostModel<ApplicationMessage> {
+export function blackBoxCosts(): CostModel<ApplicationMessage> {
   return { receiveNanos: () => 0, sendNanos: () => 0, timerNanos: () => 0, workNanos: () => 0, sizeBytes };
 }
 

@@ -14,13 +14,13 @@ import {
   addServices,
   addWebServers,
   applicationCostsOf,
-  connectionsKept,
+  largestPoolSize,
   type ServicesPlan,
   serviceAddresses,
   servicesOf,
 } from "../applications/services.ts";
 import { type BaselineConfig, type LambdaConfig, methodsOf } from "./config.ts";
-import { costsOf, httpCosts, unknownCosts } from "./costs.ts";
+import { blackBoxCosts, costsOf, httpCosts } from "./costs.ts";
 import { proxy } from "./proxy.ts";
 
 export interface LambdaDeployment {
@@ -42,7 +42,7 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
   const plan: ServicesPlan = { ...builder, config, applicationCosts: applicationCostsOf(config) };
   const costs = costsOf(config);
   const { gatewayCores } = cluster;
-  const kept = { connections: Math.max(ENVIRONMENTS_MAX, connectionsKept(cluster)), index: 0 };
+  const links = { connections: Math.max(ENVIRONMENTS_MAX, largestPoolSize(cluster)), index: 0 };
 
   const gatewayAddress: Address = 0;
   const workers = functions.map((_, fn) => 1 + fn);
@@ -64,9 +64,9 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
         routes: methods.map(({ fn }) => [fn]),
         delay: lambda.delay,
       },
-      costs: unknownCosts(),
+      costs: blackBoxCosts(),
     },
-    kept,
+    links,
   );
   functions.forEach(({ name, language }, fn) => {
     plan.add(
@@ -79,7 +79,7 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
         costs: httpCosts(costs, plan.applicationCosts, language),
         pools: [{ name: "environments", threads: ENVIRONMENTS_MAX, shared: true }],
       },
-      kept,
+      links,
     );
   });
   addServices(plan, frontEnds);

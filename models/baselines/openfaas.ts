@@ -15,7 +15,7 @@ import {
   addServices,
   addWebServers,
   applicationCostsOf,
-  connectionsKept,
+  largestPoolSize,
   numbered,
   type ServicesPlan,
   serviceAddresses,
@@ -55,7 +55,7 @@ export function createOpenFaas(
   const { applicationCosts } = plan;
   const costs = costsOf(config);
   const { nodes, coresPerNode, gatewayCores, gatewayConnections } = cluster;
-  const kept = { connections: connectionsKept(cluster), index: 0 };
+  const links = { connections: largestPoolSize(cluster), index: 0 };
 
   // Addresses: first the gateway, then for each function and node a watchdog followed by its function
   // process.
@@ -86,7 +86,7 @@ export function createOpenFaas(
       costs: proxyCosts(costs, applicationCosts),
       pools: threadsOf("go", 0, gatewayCores),
     },
-    kept,
+    links,
   );
   for (const [fn, { name, language }] of functions.entries()) {
     const routes = methods.map((method) => (method.fn === fn ? ONLY : NOWHERE));
@@ -108,7 +108,7 @@ export function createOpenFaas(
           costs: proxyCosts(costs, applicationCosts),
           pools: threadsOf("go", 0, coresPerNode),
         },
-        kept,
+        links,
       );
       plan.add(
         "worker",
@@ -120,7 +120,7 @@ export function createOpenFaas(
           costs: httpCosts(costs, applicationCosts, language),
           pools: threadsOf(language, HANDLERS_CPP, coresPerNode),
         },
-        kept,
+        links,
       );
     }
   }

@@ -91,12 +91,12 @@ export const proxy: Machine<ProxyConfig, ProxyState, ApplicationMessage, ProxyTi
 
   timeout(state, timer, out) {
     if (timer >= DELAYS) {
-      if (state.open.has(timer - DELAYS)) passOn(state, timer - DELAYS, out);
+      if (state.open.has(timer - DELAYS)) forward(state, timer - DELAYS, out);
       return;
     }
     const peer = state.peers[timer]!;
     out.watch(peer.peer);
-    reopen(peer, (connection) => handOn(state, peer, connection, out));
+    reopen(peer, (connection) => releaseConnection(state, peer, connection, out));
   },
 };
 
@@ -113,20 +113,20 @@ function takeRequest(state: ProxyState, client: Address, request: Request, out: 
   turns.set(target, turn + 1);
   const exchange = state.nextExchange++;
   state.open.set(exchange, { client, request, upstream, connection: NO_CONNECTION, passedOn: false });
-  if (config.delay === undefined) passOn(state, exchange, out);
+  if (config.delay === undefined) forward(state, exchange, out);
   else out.setTimer(DELAYS + exchange, Math.max(0, Math.round(out.sample(config.delay))));
 }
 
-function passOn(state: ProxyState, exchange: number, out: ProxyEffects): void {
+function forward(state: ProxyState, exchange: number, out: ProxyEffects): void {
   const call = state.open.get(exchange)!;
   const peer = state.peers[call.upstream]!;
   call.passedOn = true;
   const connection = occupy(peer, exchange);
   if (connection === NO_CONNECTION) out.count("proxy.connectionAwaited");
-  else sendOn(state, exchange, call, connection, out);
+  else sendUpstream(state, exchange, call, connection, out);
 }
 
-function sendOn(
+function sendUpstream(
   state: ProxyState,
   exchange: number,
   call: OpenCall,
@@ -138,9 +138,14 @@ function sendOn(
 }
 
 /** Releases a connection, and forwards the oldest queued call over it. */
-function handOn(state: ProxyState, peer: Connections, connection: number, out: ProxyEffects): void {
+function releaseConnection(
+  state: ProxyState,
+  peer: Connections,
+  connection: number,
+  out: ProxyEffects,
+): void {
   const exchange = release(peer, connection, (waiting) => state.open.has(waiting));
-  if (exchange !== undefined) sendOn(state, exchange, state.open.get(exchange)!, connection, out);
+  if (exchange !== undefined) sendUpstream(state, exchange, state.open.get(exchange)!, connection, out);
 }
 
 function takeResponse(
@@ -154,7 +159,7 @@ function takeResponse(
     return;
   }
   state.open.delete(exchange);
-  handOn(state, state.peers[call.upstream]!, call.connection, out);
+  releaseConnection(state, state.peers[call.upstream]!, call.connection, out);
   respond(call.client, call.request, status, outputBytes, output, out);
 }
 

@@ -16,7 +16,7 @@ import {
   addServices,
   addWebServers,
   applicationCostsOf,
-  connectionsKept,
+  largestPoolSize,
   numbered,
   type ServicesPlan,
   serviceAddresses,
@@ -40,7 +40,7 @@ export function createRpc(config: BaselineConfig & { readonly rpc: RpcConfig }):
   const plan: ServicesPlan = { ...builder, config, applicationCosts: applicationCostsOf(config) };
   const costs = costsOf(config);
   const { nodes, coresPerNode, gatewayCores } = cluster;
-  const kept = { connections: Math.max(rpc.connections, connectionsKept(cluster)), index: 0 };
+  const links = { connections: Math.max(rpc.connections, largestPoolSize(cluster)), index: 0 };
 
   // The servers are added first, function by function, so their addresses and those of the services are known
   // in advance.
@@ -70,7 +70,7 @@ export function createRpc(config: BaselineConfig & { readonly rpc: RpcConfig }):
           costs: rpcCosts(costs, plan.applicationCosts, language),
           pools: serverThreads(language, rpc, coresPerNode),
         },
-        kept,
+        links,
       ),
     );
   });

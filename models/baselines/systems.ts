@@ -19,7 +19,7 @@ import {
 import { COSTS } from "./costs.ts";
 import { createLambda } from "./lambda.ts";
 import { createOpenFaas } from "./openfaas.ts";
-import { BASELINE_ROLES, type Baseline, baselinePlayers } from "./parts.ts";
+import { BASELINE_ROLES, type Baseline, selectBaselineProcesses } from "./role-selectors.ts";
 import { createRpc } from "./rpc.ts";
 
 export interface BaselineScenario extends ApplicationScenario {
@@ -51,7 +51,7 @@ function baseline(
         ...runningApplication(simulation, scenario.application),
         // The servers are up from the start.
         startUpNanos: 0,
-        playersOf: () => baselinePlayers(simulation, name),
+        playersOf: () => selectBaselineProcesses(simulation, name),
       };
     },
     scenarioFaults: (scenario) => [

@@ -31,7 +31,7 @@ import { type DefectId, defectsOf } from "../boki/protocol/defects.ts";
 import { driftOf } from "../boki/protocol/node-clock.ts";
 import {
   createNightcore,
-  type LogBeside,
+  type LogExtension,
   type NightcoreDeployment,
   type NightcoreDeploymentConfig,
 } from "../nightcore/deployment/cluster.ts";
@@ -42,15 +42,16 @@ import type { WorkerConfig } from "../nightcore/worker/state.ts";
 import type { DiskConfig } from "../system/hardware.ts";
 import { processorsOf } from "../system/hardware.ts";
 import { joinedCosts, workerCosts } from "./costs.ts";
-import { type StackEngineConfig, stackEngine } from "./engine.ts";
-import { type StackGatewayConfig, stackGateway } from "./gateway.ts";
+import { type CombinedEngineConfig, combinedEngine } from "./engine.ts";
+import { type CombinedGatewayConfig, combinedGateway } from "./gateway.ts";
 
 /**
  * Returns how long the runtime and the log take to start. Scenario time, warm-up and load begin afterwards.
  */
-export const stackStartUpOf: typeof startUpOf = (config) => Math.max(LOG_START_UP_NANOS, startUpOf(config));
+export const combinedStartUpOf: typeof startUpOf = (config) =>
+  Math.max(LOG_START_UP_NANOS, startUpOf(config));
 
-export interface StackDeploymentConfig extends Omit<NightcoreDeploymentConfig, "beside"> {
+export interface NightcoreBokiConfig extends Omit<NightcoreDeploymentConfig, "beside"> {
   readonly boki: BokiConfig;
   /**
    * The log's sequencers and storage nodes. Its engines are not configured here: each worker node has one.
@@ -87,19 +88,19 @@ const LOG_ROLES: ReadonlySet<string> = new Set([
   "storage",
 ]);
 
-export function createStack(config: StackDeploymentConfig): StackDeployment {
+export function createStack(config: NightcoreBokiConfig): StackDeployment {
   const { boki, logCluster, network, zookeeperDelay } = config;
   const { storages, sequencers, spareStorages, spareSequencers } = logCluster;
   const costs: Costs = { ...COSTS, ...(config.costs as Partial<Costs>) };
   const defects = defectsOf(config.defects ?? []);
   const ofLog = createLogRouting(boki, { ...network, zookeeperDelay });
   const ofLogWorker = logWorkerCosts(costs);
-  const startUpNanos = stackStartUpOf(config);
+  const startUpNanos = combinedStartUpOf(config);
   const sharedLists = new SharedLists();
   let zooKeeper: Address = -1;
   let storageAddresses: readonly Address[] = [];
   let sequencerAddresses: readonly Address[] = [];
-  const beside: LogBeside = {
+  const beside: LogExtension = {
     startUpNanos,
     routing:
       (ofRuntime: Routing): Routing =>
@@ -145,12 +146,12 @@ export function createStack(config: StackDeploymentConfig): StackDeployment {
     },
     engine: (node, ofRuntime): RoleOptions => ({
       ...ofRuntime,
-      machine: stackEngine,
+      machine: combinedEngine,
       config: {
         runtime: ofRuntime.config as RuntimeEngineConfig,
         log: engineConfig({ boki, mutation: NO_MUTATION, defects }, zooKeeper, node, [], sharedLists),
         logBook: config.application.logBook,
-      } satisfies StackEngineConfig,
+      } satisfies CombinedEngineConfig,
       costs: joinedCosts(ofRuntime.costs!, logEngineCosts(costs)),
       pools: serverThreads(config.nightcore.engineThreads, "zookeeper"),
     }),
@@ -159,12 +160,12 @@ export function createStack(config: StackDeploymentConfig): StackDeployment {
         ? ofRuntime
         : {
             ...ofRuntime,
-            machine: stackGateway,
+            machine: combinedGateway,
             config: {
               runtime: ofRuntime.config as GatewayConfig,
               zooKeeper,
               sessionTimeoutNanos: boki.zookeeperSessionTimeoutNanos,
-            } satisfies StackGatewayConfig,
+            } satisfies CombinedGatewayConfig,
             costs: joinedCosts(ofRuntime.costs!, logGatewayCosts(costs)),
             pools: [...ofRuntime.pools!, { name: "zookeeper", threads: 1 }],
           },
@@ -181,7 +182,7 @@ export function createStack(config: StackDeploymentConfig): StackDeployment {
       costs: workerCosts(ofRuntime.costs!, ofLogWorker),
     }),
   };
-  const deployment = createNightcore({ ...config, beside });
+  const deployment = createNightcore({ ...config, sharedLog: beside });
   return {
     ...deployment,
     zooKeeper,

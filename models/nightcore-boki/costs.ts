@@ -6,7 +6,7 @@
 import type { CostModel } from "../../sim/machine.ts";
 import type { BokiMessage } from "../boki/protocol/messages.ts";
 import type { NightcoreMessage } from "../nightcore/protocol/messages.ts";
-import { isOfRuntime, type StackMessage } from "./messages.ts";
+import { type CombinedMessage, isRuntimeMessage } from "./messages.ts";
 import { isRuntimeTimer } from "./timers.ts";
 
 /**
@@ -17,22 +17,22 @@ import { isRuntimeTimer } from "./timers.ts";
 export function joinedCosts(
   runtime: CostModel<NightcoreMessage>,
   log: CostModel<BokiMessage>,
-): CostModel<StackMessage> {
+): CostModel<CombinedMessage> {
   return {
     receiveNanos: (message) =>
-      isOfRuntime(message) ? runtime.receiveNanos(message) : log.receiveNanos(message),
-    readNanos: (message) => (isOfRuntime(message) ? 0 : log.readNanos!(message)),
-    skipsReader: isOfRuntime,
-    writerNanos: (message) => (isOfRuntime(message) ? 0 : log.writerNanos!(message)),
-    writeNanos: (message) => (isOfRuntime(message) ? 0 : log.writeNanos!(message)),
-    sendNanos: (message) => (isOfRuntime(message) ? runtime.sendNanos(message) : log.sendNanos(message)),
+      isRuntimeMessage(message) ? runtime.receiveNanos(message) : log.receiveNanos(message),
+    readNanos: (message) => (isRuntimeMessage(message) ? 0 : log.readNanos!(message)),
+    skipsReader: isRuntimeMessage,
+    writerNanos: (message) => (isRuntimeMessage(message) ? 0 : log.writerNanos!(message)),
+    writeNanos: (message) => (isRuntimeMessage(message) ? 0 : log.writeNanos!(message)),
+    sendNanos: (message) => (isRuntimeMessage(message) ? runtime.sendNanos(message) : log.sendNanos(message)),
     timerNanos: (timer) => (isRuntimeTimer(timer) ? runtime.timerNanos(timer) : log.timerNanos(timer)),
     // The two models have disjoint kinds of work, so one term is 0
     // (test/models/nightcore-boki/costs.test.ts).
     workNanos: (kind, amount) => runtime.workNanos(kind, amount) + log.workNanos(kind, amount),
-    sizeBytes: (message) => (isOfRuntime(message) ? runtime.sizeBytes(message) : log.sizeBytes(message)),
+    sizeBytes: (message) => (isRuntimeMessage(message) ? runtime.sizeBytes(message) : log.sizeBytes(message)),
     pool(message, timer) {
-      const ofRuntime = message === undefined ? isRuntimeTimer(timer!) : isOfRuntime(message);
+      const ofRuntime = message === undefined ? isRuntimeTimer(timer!) : isRuntimeMessage(message);
       return ofRuntime ? 0 : log.pool!(message as BokiMessage | undefined, timer);
     },
   };
@@ -45,14 +45,14 @@ export function joinedCosts(
 export function workerCosts(
   runtime: CostModel<NightcoreMessage>,
   log: CostModel<BokiMessage>,
-): CostModel<StackMessage> {
+): CostModel<CombinedMessage> {
   return {
     receiveNanos: (message) =>
-      isOfRuntime(message) ? runtime.receiveNanos(message) : log.receiveNanos(message),
-    sendNanos: (message) => (isOfRuntime(message) ? runtime.sendNanos(message) : log.sendNanos(message)),
+      isRuntimeMessage(message) ? runtime.receiveNanos(message) : log.receiveNanos(message),
+    sendNanos: (message) => (isRuntimeMessage(message) ? runtime.sendNanos(message) : log.sendNanos(message)),
     timerNanos: (timer) => runtime.timerNanos(timer),
     workNanos: (kind, amount) => runtime.workNanos(kind, amount),
-    sizeBytes: (message) => (isOfRuntime(message) ? runtime.sizeBytes(message) : log.sizeBytes(message)),
+    sizeBytes: (message) => (isRuntimeMessage(message) ? runtime.sizeBytes(message) : log.sizeBytes(message)),
     ...(runtime.idle === undefined ? {} : { idle: runtime.idle }),
   };
 }

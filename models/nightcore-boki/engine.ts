@@ -28,10 +28,10 @@ import type {
 } from "../nightcore/engine/state.ts";
 import { firstNumber } from "../system/first-number.ts";
 import { LogEffects } from "./log-effects.ts";
-import { isOfRuntime, type StackMessage } from "./messages.ts";
+import { type CombinedMessage, isRuntimeMessage } from "./messages.ts";
 import { isRuntimeTimer } from "./timers.ts";
 
-export interface StackEngineConfig {
+export interface CombinedEngineConfig {
   readonly runtime: RuntimeEngineConfig;
   /** Has no workers of its own, because the runtime's workers issue the operations. */
   readonly log: LogEngineConfig;
@@ -39,17 +39,17 @@ export interface StackEngineConfig {
   readonly logBook: Amount | undefined;
 }
 
-export interface StackEngineState {
-  readonly config: StackEngineConfig;
+export interface CombinedEngineState {
+  readonly config: CombinedEngineConfig;
   readonly runtime: RuntimeEngineState;
   readonly log: LogEngineState;
   /** The counter for the log's IDs of external calls, which are unique across incarnations. */
   nextCall: number;
 }
 
-type StackEffects = Effects<StackMessage>;
+type CombinedEffects = Effects<CombinedMessage>;
 
-export const stackEngine: Machine<StackEngineConfig, StackEngineState, StackMessage> = {
+export const combinedEngine: Machine<CombinedEngineConfig, CombinedEngineState, CombinedMessage> = {
   start(config, out) {
     return {
       config,
@@ -60,7 +60,7 @@ export const stackEngine: Machine<StackEngineConfig, StackEngineState, StackMess
   },
 
   receive(state, from, message, out) {
-    if (!isOfRuntime(message)) {
+    if (!isRuntimeMessage(message)) {
       logEngine.receive(state.log, from, message, new LogEffects(out));
       return;
     }
@@ -86,9 +86,9 @@ export const stackEngine: Machine<StackEngineConfig, StackEngineState, StackMess
 };
 
 function openSession(
-  state: StackEngineState,
-  message: Extract<StackMessage, { kind: "externalCall" | "invoke" }>,
-  out: StackEffects,
+  state: CombinedEngineState,
+  message: Extract<CombinedMessage, { kind: "externalCall" | "invoke" }>,
+  out: CombinedEffects,
 ): void {
   const { config, runtime, log } = state;
   const effects = new LogEffects(out);
@@ -107,7 +107,7 @@ function openSession(
   runtime.arriving = { call, logBook: log.contexts.get(call)?.logBook ?? 0 };
 }
 
-function closeSessions({ ended }: RuntimeEngineState, log: LogEngineState, out: StackEffects): void {
+function closeSessions({ ended }: RuntimeEngineState, log: LogEngineState, out: CombinedEffects): void {
   if (ended.length === 0) return;
   const effects = new LogEffects(out);
   for (const { call } of ended) closeCall(log, call, effects);

@@ -26,22 +26,22 @@ import {
   type GatewayState,
   gateway,
 } from "../nightcore/gateway/gateway.ts";
-import type { StackMessage } from "./messages.ts";
+import type { CombinedMessage } from "./messages.ts";
 
-export interface StackGatewayConfig {
+export interface CombinedGatewayConfig {
   readonly runtime: GatewayConfig;
   readonly zooKeeper: Address;
   readonly sessionTimeoutNanos: number;
 }
 
-export interface StackGatewayState {
+export interface CombinedGatewayState {
   readonly runtime: GatewayState;
   readonly session: ZooKeeperSession;
   /** The latest view; undefined before the first one. */
   view: View | undefined;
 }
 
-export const stackGateway: Machine<StackGatewayConfig, StackGatewayState, StackMessage> = {
+export const combinedGateway: Machine<CombinedGatewayConfig, CombinedGatewayState, CombinedMessage> = {
   start({ runtime, zooKeeper, sessionTimeoutNanos }, out) {
     const session = {
       zooKeeper,
@@ -86,7 +86,7 @@ export const stackGateway: Machine<StackGatewayConfig, StackGatewayState, StackM
 };
 
 /** Returns the online engines of the current view, or all online engines if the view has none. */
-function enginesOf({ session, view }: StackGatewayState): ReadonlySet<Address> {
+function enginesOf({ session, view }: CombinedGatewayState): ReadonlySet<Address> {
   const { engine: engines = [], births = [] } = session.directory ?? {};
   const online = onlineOf(engines);
   const members = online.filter((id) => view && isMember(view, "engines", id, birthAt(births, engines[id]!)));

@@ -7,12 +7,12 @@ import type { Address, Observed, OperationId } from "../../sim/machine.ts";
 import { type InFlight, oldestFirst } from "../../sim/structures/in-flight.ts";
 import type { WorkerState as LogWorkerState } from "../boki/client/worker.ts";
 import type { Inspected } from "../boki/invariants/context.ts";
-import type { NodesSeen } from "../nightcore/deployment/role-selectors.ts";
+import type { DeploymentView } from "../nightcore/deployment/role-selectors.ts";
 import type { Observation as RuntimeObservation } from "../nightcore/protocol/observations.ts";
 import type { WorkerState as RuntimeWorkerState } from "../nightcore/worker/state.ts";
 import type { StackDeployment } from "./cluster.ts";
-import type { StackEngineState } from "./engine.ts";
-import type { StackGatewayState } from "./gateway.ts";
+import type { CombinedEngineState } from "./engine.ts";
+import type { CombinedGatewayState } from "./gateway.ts";
 
 /** Returns the view for Boki's checkers. */
 export function logPart({ simulation, engines, storages }: StackDeployment): Inspected {
@@ -21,7 +21,7 @@ export function logPart({ simulation, engines, storages }: StackDeployment): Ins
     const state = simulation.stateOf(address);
     switch (processes[address]!.role) {
       case "engine":
-        return (state as StackEngineState | undefined)?.log;
+        return (state as CombinedEngineState | undefined)?.log;
       case "worker": {
         const worker = state as RuntimeWorkerState | undefined;
         return worker && ({ open: worker.operations } satisfies { open: InFlight<OpenOperation> });
@@ -51,12 +51,12 @@ export function hasForgotten(
 type OpenOperation = Pick<LogWorkerState["open"] extends InFlight<infer Each> ? Each : never, "measured">;
 
 /** Returns the view for Nightcore's faults and reports. */
-export function runtimePart({ simulation, gateway, nodes }: StackDeployment): NodesSeen {
+export function runtimePart({ simulation, gateway, nodes }: StackDeployment): DeploymentView {
   const stateOf = (address: Address): unknown => {
     const state = simulation.stateOf(address);
     const { role } = simulation.processes[address]!;
-    if (role === "gateway") return (state as StackGatewayState | undefined)?.runtime;
-    return role === "engine" ? (state as StackEngineState | undefined)?.runtime : state;
+    if (role === "gateway") return (state as CombinedGatewayState | undefined)?.runtime;
+    return role === "engine" ? (state as CombinedEngineState | undefined)?.runtime : state;
   };
   return { simulation: { stateOf }, gateway, nodes };
 }
@@ -65,7 +65,7 @@ export function runtimePart({ simulation, gateway, nodes }: StackDeployment): No
 const BY_ROLE: ReadonlySet<string> = new Set(["callEnded"]);
 
 /** The observation kinds of the runtime. */
-const OF_RUNTIME: { readonly [Kind in RuntimeObservation["kind"]]: true } = {
+const RUNTIME_KINDS: { readonly [Kind in RuntimeObservation["kind"]]: true } = {
   callArrived: true,
   callBegun: true,
   callDispatched: true,
@@ -105,5 +105,5 @@ const OF_RUNTIME: { readonly [Kind in RuntimeObservation["kind"]]: true } = {
 export function isOfLog({ simulation }: StackDeployment, at: Address, observed: Observed): boolean {
   const { kind } = observed as { readonly kind: string };
   if (BY_ROLE.has(kind)) return simulation.processes[at]!.role === "engine";
-  return !Object.hasOwn(OF_RUNTIME, kind);
+  return !Object.hasOwn(RUNTIME_KINDS, kind);
 }

@@ -18,12 +18,12 @@ import type { Bytes, Nanos } from "../../sim/units.ts";
 import type { BokiMessage } from "../boki/protocol/messages.ts";
 import { CHANNELS_PER_PROCESS } from "../nightcore/protocol/config.ts";
 import { clientOf } from "../nightcore/protocol/messages.ts";
-import type { StackMessage } from "./messages.ts";
+import type { CombinedMessage } from "./messages.ts";
 
 export class LogEffects implements Effects<BokiMessage> {
-  private readonly out: Effects<StackMessage>;
+  private readonly out: Effects<CombinedMessage>;
 
-  constructor(out: Effects<StackMessage>) {
+  constructor(out: Effects<CombinedMessage>) {
     this.out = out;
   }
 
@@ -31,7 +31,7 @@ export class LogEffects implements Effects<BokiMessage> {
     if (message.kind === "opResult") {
       this.out.send(to, message, clientOf(message.client) % CHANNELS_PER_PROCESS);
     } else {
-      this.out.send(to, message as StackMessage);
+      this.out.send(to, message as CombinedMessage);
     }
   }
 

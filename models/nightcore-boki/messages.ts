@@ -4,22 +4,22 @@ import type { BokiMessage, CallMessage, EngineToWorker, WorkerToEngine } from ".
 import type { NightcoreMessage } from "../nightcore/protocol/messages.ts";
 
 /** The messages of the Boki model's minimal function runtime, which Nightcore replaces here. */
-type OwnRuntime =
+type ReplacedMessage =
   | CallMessage
   | Exclude<EngineToWorker, { kind: "opResult" }>
   | Extract<WorkerToEngine, { kind: "invoke" | "callDone" | "workerStarted" }>;
 
-export type LogPartMessage = Exclude<BokiMessage, OwnRuntime>;
+export type LogPartMessage = Exclude<BokiMessage, ReplacedMessage>;
 
-export type StackMessage = NightcoreMessage | LogPartMessage;
+export type CombinedMessage = NightcoreMessage | LogPartMessage;
 
-type OfRuntime = Exclude<NightcoreMessage, { kind: LogPartMessage["kind"] }>;
+type RuntimeMessage = Exclude<NightcoreMessage, { kind: LogPartMessage["kind"] }>;
 
 /**
  * The runtime's message kinds; all others are the log's. This is a table because every engine message is
  * looked up several times.
  */
-const OF_RUNTIME: { readonly [Kind in OfRuntime["kind"]]: true } = {
+const RUNTIME_KINDS: { readonly [Kind in RuntimeMessage["kind"]]: true } = {
   acknowledge: true,
   closed: true,
   createWorker: true,
@@ -46,6 +46,6 @@ const OF_RUNTIME: { readonly [Kind in OfRuntime["kind"]]: true } = {
 };
 
 /** Whether a message belongs to the runtime rather than the log. */
-export function isOfRuntime(message: StackMessage): message is OfRuntime {
-  return Object.hasOwn(OF_RUNTIME, message.kind);
+export function isRuntimeMessage(message: CombinedMessage): message is RuntimeMessage {
+  return Object.hasOwn(RUNTIME_KINDS, message.kind);
 }

@@ -8,25 +8,25 @@ import { INVARIANTS } from "../boki/invariants/violations.ts";
 import type { BokiConfig, NetworkConfig } from "../boki/protocol/config.ts";
 import type { DefectId } from "../boki/protocol/defects.ts";
 import { measureHandlers } from "../nightcore/deployment/handler-latency.ts";
-import { poolSizes } from "../nightcore/deployment/pools.ts";
-import { placesOf } from "../nightcore/deployment/resource-pools.ts";
-import { playersOf } from "../nightcore/deployment/role-selectors.ts";
+import { poolSizes } from "../nightcore/deployment/pool-sizes.ts";
+import { resourcePoolsOf } from "../nightcore/deployment/resource-pools.ts";
+import { selectProcesses } from "../nightcore/deployment/role-selectors.ts";
 import type { NightcoreScenario } from "../nightcore/deployment/start.ts";
 import { createRuntimeChecker } from "../nightcore/invariants/invariants.ts";
 import { RUNTIME_INVARIANTS } from "../nightcore/invariants/violations.ts";
-import { loopingSince } from "../nightcore/worker/loops.ts";
+import { loopingSince } from "../nightcore/worker/looping-requests.ts";
 import type { DiskConfig } from "../system/hardware.ts";
 import type { Observer } from "../system/invariants.ts";
 import { type Checker, monitorInvariants, observerOf, type Reporter } from "../system/invariants.ts";
 import type { Running, RunOptions } from "../system/run/running.ts";
 import { injectsFaults } from "../system/scenario.ts";
-import type { StackDeploymentConfig } from "./cluster.ts";
-import { createStack, type StackDeployment, stackStartUpOf } from "./cluster.ts";
+import type { NightcoreBokiConfig } from "./cluster.ts";
+import { combinedStartUpOf, createStack, type StackDeployment } from "./cluster.ts";
 import { hasForgotten, isOfLog, logPart, runtimePart } from "./inspect.ts";
 
 /** The configuration of the shared log. Its engines run on the worker nodes. */
 export interface LogBesideScenario {
-  readonly cluster: StackDeploymentConfig["logCluster"];
+  readonly cluster: NightcoreBokiConfig["logCluster"];
   readonly boki: BokiConfig;
   readonly disk: DiskConfig;
   readonly zookeeperDelay: NetworkConfig["zookeeperDelay"];
@@ -41,15 +41,15 @@ export interface StackScenario extends NightcoreScenario {
 /** Both models have an I1 and an I2, so the log's invariants get a prefix. */
 const ofLog = (invariant: string): string => `log ${invariant}`;
 
-export const STACK_INVARIANTS: Readonly<Record<string, string>> = {
+export const COMBINED_INVARIANTS: Readonly<Record<string, string>> = {
   ...RUNTIME_INVARIANTS,
   ...Object.fromEntries(Object.entries(INVARIANTS).map(([name, rule]) => [ofLog(name), rule])),
 };
 
-export function startStack(scenario: StackScenario, options: RunOptions): Running {
+export function startNightcoreBoki(scenario: StackScenario, options: RunOptions): Running {
   const { application, nightcore, mutation, log } = scenario;
   const functions = application.functions.map(({ name }) => name);
-  const startUpNanos = stackStartUpOf(scenario);
+  const startUpNanos = combinedStartUpOf(scenario);
   const calmFromNanos = startUpNanos + options.calmFromNanos;
   /** Passes each observation to the observer of the model that made it. */
   const byModel =
@@ -78,7 +78,7 @@ export function startStack(scenario: StackScenario, options: RunOptions): Runnin
       },
     };
   };
-  const invariants = scenario.check ? monitorInvariants(STACK_INVARIANTS, createChecker) : undefined;
+  const invariants = scenario.check ? monitorInvariants(COMBINED_INVARIANTS, createChecker) : undefined;
   const viewChanges = injectsFaults(scenario) ? createViewChanges() : undefined;
   const handlers = measureHandlers(scenario, () => deployment.simulation);
   const deployment: StackDeployment = createStack({
@@ -93,12 +93,16 @@ export function startStack(scenario: StackScenario, options: RunOptions): Runnin
     ...observerOf(invariants?.observe, (viewChanges ?? handlers) && byModel(viewChanges?.observe, handlers)),
   });
   return {
-    ...runningApplication(deployment.simulation, application, placesOf(runtimePart(deployment), application)),
+    ...runningApplication(
+      deployment.simulation,
+      application,
+      resourcePoolsOf(runtimePart(deployment), application),
+    ),
     startUpNanos,
     playersOf: (part) =>
       readLogPart(part) !== undefined && part !== "processes"
         ? logPlayersOf(part, deployment)
-        : playersOf(part, runtimePart(deployment), functions),
+        : selectProcesses(part, runtimePart(deployment), functions),
     loopingSince: (nanos) => loopingSince(deployment, nanos),
     hasForgotten: (process, operation) => hasForgotten(deployment, process, operation),
     invariants,

@@ -1,4 +1,7 @@
-/** Nightcore with Boki's log as a `System`: the whole of Boki as its authors deployed it (docs/models/nightcore-boki.md). */
+/**
+ * Nightcore with Boki's log as a `System`: the whole of Boki as its authors deployed it
+ * (docs/models/nightcore-boki.md).
+ */
 
 import { COSTS as APPLICATION_COSTS } from "../applications/costs.ts";
 import { hostsApplications, storeFaults } from "../applications/hosting/system.ts";
@@ -9,8 +12,8 @@ import { NIGHTCORE_SETTINGS } from "../nightcore/protocol/config.ts";
 import { BUGS } from "../nightcore/protocol/mutations.ts";
 import { engineAborts, NIGHTCORE_SCALING, TRANSIENT_FAULTS } from "../nightcore/system.ts";
 import type { System } from "../system/system.ts";
-import { STACK_PHASES } from "./phases.ts";
-import { STACK_INVARIANTS, type StackScenario, startStack } from "./start.ts";
+import { COMBINED_PHASES } from "./phases.ts";
+import { COMBINED_INVARIANTS, type StackScenario, startNightcoreBoki } from "./start.ts";
 
 const hosting = hostsApplications({ costs: RUNTIME_COSTS, hasLog: true, observesHandlers: true });
 const { threads, cores, nic } = NIGHTCORE_SCALING.stations;
@@ -20,11 +23,11 @@ export const nightcoreBoki: System<StackScenario> = {
   name: "nightcore-boki",
   summary: "Nightcore with Boki's shared log",
   settings: NIGHTCORE_SETTINGS,
-  phases: STACK_PHASES,
-  invariants: STACK_INVARIANTS,
+  phases: COMBINED_PHASES,
+  invariants: COMBINED_INVARIANTS,
   mutations: BUGS,
 
-  start: startStack,
+  start: startNightcoreBoki,
   constants: (scenario) => ({ ...hosting.constants(scenario), costs: unambiguousCosts() }),
   scaling: {
     stations: {
@@ -41,7 +44,8 @@ export const nightcoreBoki: System<StackScenario> = {
   },
   warnings: engineAborts,
   historyLines,
-  // Replacing a crashed node of the log takes seconds, so a scenario that is long enough lists such crashes itself.
+  // Replacing a crashed node of the log takes seconds, so a scenario that is long enough lists such crashes
+  // itself.
   scenarioFaults: (scenario) => [
     ...TRANSIENT_FAULTS,
     ...storeFaults(scenario),
@@ -51,7 +55,9 @@ export const nightcoreBoki: System<StackScenario> = {
   ],
 };
 
-/** A field of `costs` sets the cost of that name in both models, so it cannot scale two different defaults. */
+/**
+ * A field of `costs` sets the cost of that name in both models, so it cannot scale two different defaults.
+ */
 function unambiguousCosts(): Record<string, number> {
   const ofRuntime: Readonly<Record<string, number>> = { ...APPLICATION_COSTS, ...RUNTIME_COSTS };
   const ofLog: Readonly<Record<string, number>> = LOG_COSTS;

@@ -26,14 +26,14 @@ const TIMES: Readonly<Record<Command, Distribution>> = {
 };
 const READS: ReadonlySet<Command> = new Set(["get", "query", "scan"]);
 
-type Asked = Extract<ApplicationMessage, { kind: "storeRequest" }>;
+type StoreRequestMessage = Extract<ApplicationMessage, { kind: "storeRequest" }>;
 
 export interface DynamodbState {
   readonly tables: Tables;
   /** The names of the tables that have been read. */
   readonly read: Set<string>;
   /** The requests whose service time has not elapsed, keyed by timer. */
-  readonly waiting: Map<number, { readonly from: number; readonly message: Asked }>;
+  readonly waiting: Map<number, { readonly from: number; readonly message: StoreRequestMessage }>;
   next: number;
 }
 
@@ -68,7 +68,12 @@ export const dynamodb: Machine<Pick<StoreSpec, "items">, DynamodbState, Applicat
   },
 };
 
-function reply(from: number, asked: Asked, value: unknown, out: Effects<ApplicationMessage>): void {
+function reply(
+  from: number,
+  asked: StoreRequestMessage,
+  value: unknown,
+  out: Effects<ApplicationMessage>,
+): void {
   const { exchange, connection, replyBytes } = asked;
   const common = { kind: "storeReply", exchange, connection, replyBytes, last: false } as const;
   out.send(from, value === undefined ? common : { ...common, value }, connection);

@@ -4,7 +4,7 @@ import { RequestError } from "../boki/client/log-api.ts";
 import { ask, type FunctionSteps, type StoreRequest } from "../functions/requests.ts";
 import { type Change, type Document, expectChange } from "../libraries/objects/documents.ts";
 import { expectKey, expectStored } from "../system/stored.ts";
-import type { MongodbAnswer, MongodbCommand, MongodbQuestions, Where } from "./mongodb-data.ts";
+import type { MongodbAnswer, MongodbArguments, MongodbCommand, Where } from "./mongodb-data.ts";
 
 /**
  * Thrown if another client has written a document since the transaction began. The transaction is aborted.
@@ -100,12 +100,13 @@ function expectWhere(collection: string, where: Where): void {
 function* command<Command extends MongodbCommand>(
   store: string,
   name: Command,
-  question: MongodbQuestions[Command],
+  question: MongodbArguments[Command],
   sizes?: StoreRequest,
 ): FunctionSteps<unknown> {
   const answer = (yield* ask(store, name, question, sizes)) as MongodbAnswer;
   if ("value" in answer) return answer.value;
-  if (answer.refused === "conflict") throw new WriteConflict(`${name} on ${store} conflicts with another transaction`);
+  if (answer.refused === "conflict")
+    throw new WriteConflict(`${name} on ${store} conflicts with another transaction`);
   if (answer.refused === "duplicate") throw new DuplicateKey(`${store} already has a document with this key`);
   throw new RequestError(`the transaction is no longer open on ${store}`);
 }

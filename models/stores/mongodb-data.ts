@@ -15,7 +15,7 @@ export type Where = Readonly<Record<string, string | number>>;
  * The arguments of each command. `transaction` is a unique name, and the first command that uses the name
  * begins the transaction.
  */
-export interface MongodbQuestions {
+export interface MongodbArguments {
   /** Finds one document, or the newest documents of a collection. */
   readonly find: InTransaction &
     (
@@ -36,7 +36,7 @@ interface InTransaction {
   readonly collection: string;
   readonly transaction?: string;
 }
-export type MongodbCommand = keyof MongodbQuestions;
+export type MongodbCommand = keyof MongodbArguments;
 
 /** After `conflict`, the transaction is aborted. `unknown` means that the transaction is no longer open. */
 export type MongodbAnswer =
@@ -56,7 +56,7 @@ interface Collection {
   /** The `_id`s of the most recently inserted documents, newest last. */
   newest: readonly string[];
 }
-const NEWEST_KEPT = 200;
+const NEWEST_MAX = 200;
 
 interface OpenTransaction {
   readonly begun: number;
@@ -84,7 +84,7 @@ export const noData = (): MongodbData => ({
  * Executes a command. Returns undefined if the command must wait for a transaction's lock. `until` is the
  * latest change that reads outside transactions may see.
  */
-export function carryOut(
+export function executeCommand(
   data: MongodbData,
   command: MongodbCommand,
   question: unknown,
@@ -101,11 +101,11 @@ export function carryOut(
   };
   switch (command) {
     case "find":
-      return { value: find(data, question as MongodbQuestions["find"], reader) };
+      return { value: find(data, question as MongodbArguments["find"], reader) };
     case "insert":
-      return insert(data, question as MongodbQuestions["insert"]);
+      return insert(data, question as MongodbArguments["insert"]);
     case "findAndModify":
-      return modify(data, question as MongodbQuestions["findAndModify"], reader);
+      return modify(data, question as MongodbArguments["findAndModify"], reader);
   }
 }
 
@@ -114,7 +114,7 @@ interface Reader {
   readonly until: number;
 }
 
-const placeOf = (collection: string, id: string): string => `${collection}/${id}`;
+const lockKeyOf = (collection: string, id: string): string => `${collection}/${id}`;
 const idOf = (document: Document): string => String(document._id);
 
 function collectionOf({ collections }: MongodbData, name: string): Collection {
@@ -134,7 +134,7 @@ function read(
   id: string,
   { transaction, until }: Reader,
 ): Document | undefined {
-  const written = transaction?.writes.get(placeOf(name, id));
+  const written = transaction?.writes.get(lockKeyOf(name, id));
   if (written !== undefined) return written;
   return collectionOf(data, name)
     .documents.get(id)
@@ -143,7 +143,7 @@ function read(
 
 function find(
   data: MongodbData,
-  { collection: name, where, newest = 0 }: MongodbQuestions["find"],
+  { collection: name, where, newest = 0 }: MongodbArguments["find"],
   reader: Reader,
 ): Value | readonly Document[] | undefined {
   const collection = collectionOf(data, name);
@@ -161,14 +161,14 @@ function find(
 
 function insert(
   data: MongodbData,
-  { collection: name, documents, unique = [], transaction }: MongodbQuestions["insert"],
+  { collection: name, documents, unique = [], transaction }: MongodbArguments["insert"],
 ): MongodbAnswer | undefined {
   const collection = collectionOf(data, name);
   const keys = (document: Document) => unique.map((field) => `${field}=${document[field]}`);
   for (const document of documents) {
-    if (data.locks.has(placeOf(name, idOf(document)))) return refuse(data, transaction);
+    if (data.locks.has(lockKeyOf(name, idOf(document)))) return onConflict(data, transaction);
     if (collection.documents.has(idOf(document)) || keys(document).some((key) => collection.index.has(key))) {
-      if (transaction !== undefined) forget(data, transaction);
+      if (transaction !== undefined) discardTransaction(data, transaction);
       return { refused: "duplicate" };
     }
   }
@@ -176,23 +176,23 @@ function insert(
     for (const key of keys(document)) collection.index.set(key, idOf(document));
     put(data, name, idOf(document), document, transaction);
   }
-  const ids = documents.slice(-NEWEST_KEPT).map(idOf);
-  collection.newest = [...collection.newest.slice(ids.length - NEWEST_KEPT), ...ids].slice(-NEWEST_KEPT);
+  const ids = documents.slice(-NEWEST_MAX).map(idOf);
+  collection.newest = [...collection.newest.slice(ids.length - NEWEST_MAX), ...ids].slice(-NEWEST_MAX);
   return { value: undefined };
 }
 
 function modify(
   data: MongodbData,
-  { collection: name, where, changes, transaction }: MongodbQuestions["findAndModify"],
+  { collection: name, where, changes, transaction }: MongodbArguments["findAndModify"],
   reader: Reader,
 ): MongodbAnswer | undefined {
   const collection = collectionOf(data, name);
   const id = located(collection, where);
   if (id === undefined) return { value: undefined };
-  const lock = data.locks.get(placeOf(name, id));
+  const lock = data.locks.get(lockKeyOf(name, id));
   const last = collection.documents.get(id)?.at(-1);
   const isNewer = transaction !== undefined && last !== undefined && last.time > reader.until;
-  if ((lock !== undefined && lock !== transaction) || isNewer) return refuse(data, transaction);
+  if ((lock !== undefined && lock !== transaction) || isNewer) return onConflict(data, transaction);
   const before = transaction === undefined ? last?.document : read(data, name, id, reader);
   if (before === undefined) return { value: undefined };
   const after = changes.reduce((document, change) => applyChange(document, change).document, before);
@@ -204,9 +204,9 @@ function modify(
  * Handles a write conflict. A write outside a transaction waits, and a write inside one aborts the
  * transaction.
  */
-function refuse(data: MongodbData, transaction: string | undefined): MongodbAnswer | undefined {
+function onConflict(data: MongodbData, transaction: string | undefined): MongodbAnswer | undefined {
   if (transaction === undefined) return undefined;
-  forget(data, transaction);
+  discardTransaction(data, transaction);
   return { refused: "conflict" };
 }
 
@@ -219,39 +219,39 @@ function put(
 ): void {
   if (transaction === undefined) {
     data.time++;
-    takeEffect(data, name, id, document);
+    installVersion(data, name, id, document);
     return;
   }
-  const place = placeOf(name, id);
+  const place = lockKeyOf(name, id);
   data.locks.set(place, transaction);
   data.transactions.get(transaction)!.writes.set(place, document);
 }
 
 /** Installs a new version of a document. More old versions are retained while transactions are open. */
-function takeEffect(data: MongodbData, name: string, id: string, document: Document): void {
+function installVersion(data: MongodbData, name: string, id: string, document: Document): void {
   const { documents } = collectionOf(data, name);
   const versions = documents.get(id) ?? [];
-  const kept = data.transactions.size > 0 ? versions.slice(-VERSIONS_KEPT) : versions.slice(-2);
+  const kept = data.transactions.size > 0 ? versions.slice(-VERSIONS_MAX) : versions.slice(-2);
   documents.set(id, [...kept, { time: data.time, document }]);
 }
-const VERSIONS_KEPT = 20;
+const VERSIONS_MAX = 20;
 
 function endTransaction(data: MongodbData, command: "commit" | "abort", name: string): MongodbAnswer {
   const transaction = data.transactions.get(name);
   if (transaction === undefined) return { refused: "unknown" };
-  forget(data, name);
+  discardTransaction(data, name);
   if (command === "commit" && transaction.writes.size > 0) {
     data.time++;
     for (const [place, document] of transaction.writes) {
       const slash = place.indexOf("/");
-      takeEffect(data, place.slice(0, slash), place.slice(slash + 1), document);
+      installVersion(data, place.slice(0, slash), place.slice(slash + 1), document);
     }
   }
   return { value: undefined };
 }
 
 /** Discards a transaction and releases its locks. */
-export function forget(data: MongodbData, name: string): void {
+export function discardTransaction(data: MongodbData, name: string): void {
   for (const place of data.transactions.get(name)?.writes.keys() ?? []) data.locks.delete(place);
   data.transactions.delete(name);
 }

@@ -21,7 +21,8 @@ export const mongodbSecondary: Machine<undefined, SecondaryState, ApplicationMes
   start: () => ({ writing: undefined, waiting: undefined }),
 
   receive(state, from, message, out) {
-    if (message.kind !== "storeRequest") throw new Error(`a MongoDB secondary cannot handle a ${message.kind} message`);
+    if (message.kind !== "storeRequest")
+      throw new Error(`a MongoDB secondary cannot handle a ${message.kind} message`);
     state.waiting = { from, copied: message };
     if (state.writing === undefined) write(state, out);
   },

@@ -14,8 +14,8 @@ import { type Nanos, SECOND } from "../../sim/units.ts";
 import { type ApplicationMessage, RECONNECT_NANOS } from "../applications/messages.ts";
 import { type StoreState, store } from "../applications/store.ts";
 import {
-  carryOut,
-  forget,
+  discardTransaction,
+  executeCommand,
   type MongodbAnswer,
   type MongodbCommand,
   type MongodbData,
@@ -26,11 +26,11 @@ export interface MongodbConfig {
   readonly secondaries: readonly Address[];
 }
 
-type Asked = Extract<ApplicationMessage, { kind: "storeRequest" }>;
+type StoreRequestMessage = Extract<ApplicationMessage, { kind: "storeRequest" }>;
 
 interface Waiting {
   readonly from: Address;
-  readonly asked: Asked;
+  readonly request: StoreRequestMessage;
 }
 
 interface Answered extends Waiting {
@@ -73,11 +73,11 @@ export const mongodb: Machine<MongodbConfig, MongodbState, ApplicationMessage, M
     switch (message.kind) {
       case "storeRequest":
         if (message.question === undefined) store.receive(state, from, message, out);
-        else command(state, { from, asked: message }, out);
+        else command(state, { from, request: message }, out);
         return;
       case "storeReply":
         state.copied.set(from, Math.max(state.copied.get(from)!, message.exchange));
-        answerCopied(state, out);
+        replyIfReplicated(state, out);
         return;
       case "closed":
         if (state.copied.has(from)) out.setTimer(from, RECONNECT_NANOS);
@@ -90,22 +90,22 @@ export const mongodb: Machine<MongodbConfig, MongodbState, ApplicationMessage, M
   timeout(state, timer, out) {
     if (typeof timer === "number") {
       out.watch(timer);
-      copyTo(state, timer, 1, out);
+      replicateTo(state, timer, 1, out);
       return;
     }
-    forget(state.data, timer.slice(timer.indexOf(" ") + 1));
+    discardTransaction(state.data, timer.slice(timer.indexOf(" ") + 1));
     unblock(state, out);
   },
 };
 
 function command(state: MongodbState, waiting: Waiting, out: MongodbEffects): void {
   const { data } = state;
-  const { command, question } = waiting.asked;
+  const { command, question } = waiting.request;
   const { transaction } = question as { readonly transaction?: string };
   const { time } = data;
   const begun = transaction === undefined ? 0 : (data.transactions.get(transaction)?.begun ?? 0);
   const wasOpen = transaction !== undefined && data.transactions.has(transaction);
-  const answer = carryOut(data, command as MongodbCommand, question, timeOfMajority(state));
+  const answer = executeCommand(data, command as MongodbCommand, question, majorityCommitPoint(state));
   if (answer === undefined) {
     state.blocked.push(waiting);
     return;
@@ -114,16 +114,17 @@ function command(state: MongodbState, waiting: Waiting, out: MongodbEffects): vo
   if (isOpen && !wasOpen) out.setTimer(`transaction ${transaction}`, TRANSACTION_NANOS);
   if (wasOpen && !isOpen) out.cancelTimer(`transaction ${transaction}`);
   if (data.time > time)
-    for (const secondary of state.config.secondaries) copyTo(state, secondary, waiting.asked.units, out);
+    for (const secondary of state.config.secondaries)
+      replicateTo(state, secondary, waiting.request.units, out);
   // The commit of a read-only transaction waits until its snapshot has reached a majority.
   const read = command === "commit" ? begun : 0;
   state.answered.push({ ...waiting, answer, time: data.time > time ? data.time : read });
-  answerCopied(state, out);
+  replyIfReplicated(state, out);
   if (wasOpen && !isOpen) unblock(state, out);
 }
 
 /** Replicates all changes so far to a secondary. */
-function copyTo({ data }: MongodbState, secondary: Address, units: number, out: MongodbEffects): void {
+function replicateTo({ data }: MongodbState, secondary: Address, units: number, out: MongodbEffects): void {
   const common = { kind: "storeRequest", connection: 0, command: "copy", replyBytes: 64 } as const;
   out.send(secondary, { ...common, exchange: data.time, units, requestBytes: 200 * units }, 0);
 }
@@ -132,18 +133,18 @@ function copyTo({ data }: MongodbState, secondary: Address, units: number, out: 
  * Returns the majority commit point: the latest change that a majority of the servers has, counting the
  * primary.
  */
-function timeOfMajority({ data, copied }: MongodbState): number {
+function majorityCommitPoint({ data, copied }: MongodbState): number {
   const others = [...copied.values()].sort((a, b) => b - a);
   const needed = Math.floor((others.length + 1) / 2);
   return needed === 0 ? data.time : others[needed - 1]!;
 }
 
-function answerCopied(state: MongodbState, out: MongodbEffects): void {
-  const copied = timeOfMajority(state);
+function replyIfReplicated(state: MongodbState, out: MongodbEffects): void {
+  const copied = majorityCommitPoint(state);
   const ready = state.answered.filter(({ time }) => time <= copied);
   if (ready.length === 0) return;
   state.answered = state.answered.filter(({ time }) => time > copied);
-  for (const { from, asked, answer: value } of ready) {
+  for (const { from, request: asked, answer: value } of ready) {
     const { exchange, connection, replyBytes } = asked;
     out.send(from, { kind: "storeReply", exchange, connection, replyBytes, last: false, value }, connection);
   }

@@ -11,11 +11,11 @@ import type { Nanos } from "../../sim/units.ts";
 import type { ApplicationMessage } from "../applications/messages.ts";
 import { TIMINGS } from "./timings.ts";
 
-type Asked = Extract<ApplicationMessage, { kind: "storeRequest" }>;
+type StoreRequestMessage = Extract<ApplicationMessage, { kind: "storeRequest" }>;
 
 interface Added {
   readonly from: Address;
-  readonly asked: Asked;
+  readonly asked: StoreRequestMessage;
 }
 
 export interface BookieState {

@@ -48,7 +48,7 @@ export interface BrokerConfig {
   readonly bookies: readonly Address[];
 }
 
-type Asked = Extract<ApplicationMessage, { kind: "storeRequest" }>;
+type StoreRequestMessage = Extract<ApplicationMessage, { kind: "storeRequest" }>;
 
 interface Entry {
   readonly topic: string;
@@ -56,7 +56,7 @@ interface Entry {
   readonly message: unknown;
   /** The producer and its request. */
   readonly from: Address;
-  readonly asked: Asked;
+  readonly asked: StoreRequestMessage;
   /** The bookies that have not acknowledged the entry. */
   missing: Address[];
 }
@@ -67,12 +67,12 @@ interface Partition {
   /** The messages that are durable but that the broker has not read. */
   readonly unread: Fifo<PulsarMessage>;
   /** Whether the broker has read to the end and is waiting for the `check` timer. */
-  rests: boolean;
+  awaitingCheck: boolean;
 }
 
 interface Receiver {
   readonly from: Address;
-  readonly asked: Asked;
+  readonly asked: StoreRequestMessage;
 }
 
 interface Topic {
@@ -124,7 +124,7 @@ export const pulsar: Machine<BrokerConfig, BrokerState, ApplicationMessage, Brok
         else receive(state, from, message, out);
         return;
       case "storeReply":
-        takeCopy(state, from, message.exchange, out);
+        takeBookieAck(state, from, message.exchange, out);
         return;
       case "closed":
         if (state.config.bookies.includes(from)) out.setTimer(`bookie ${from}`, RECONNECT_NANOS);
@@ -139,14 +139,14 @@ export const pulsar: Machine<BrokerConfig, BrokerState, ApplicationMessage, Brok
     const [what, written, ...words] = timer.split(" ") as [string, string, ...string[]];
     const number = Number(written);
     if (what === "bookie") {
-      askAgain(state, number, out);
+      resendToBookie(state, number, out);
       return;
     }
     const name = words.join(" ");
     const topic = topicOf(state, name);
     if (what === "check") {
       const partition = partitionOf(topic, number);
-      partition.rests = false;
+      partition.awaitingCheck = false;
       if (fifoLength(partition.unread) > 0) read(state, name, number, out);
       return;
     }
@@ -164,14 +164,14 @@ function topicOf({ topics }: BrokerState, name: string): Topic {
 
 function partitionOf({ partitions }: Topic, number: number): Partition {
   if (!partitions.has(number))
-    partitions.set(number, { written: emptyFifo(), unread: emptyFifo(), rests: false });
+    partitions.set(number, { written: emptyFifo(), unread: emptyFifo(), awaitingCheck: false });
   return partitions.get(number)!;
 }
 
-// ---- Producers -------------------------------------------------------------------------------------------------------
+// ---- Producers --------------------------------------------------------------------------------------------
 
 /** Sends an entry to all bookies. */
-function write(state: BrokerState, from: Address, asked: Asked, out: BrokerEffects): void {
+function write(state: BrokerState, from: Address, asked: StoreRequestMessage, out: BrokerEffects): void {
   const { topic, partition, message } = asked.question as PulsarQuestions["send"];
   const number = state.next++;
   const { bookies } = state.config;
@@ -180,7 +180,12 @@ function write(state: BrokerState, from: Address, asked: Asked, out: BrokerEffec
   for (const bookie of bookies) add(number, asked, bookie, out);
 }
 
-function add(exchange: number, { requestBytes }: Asked, bookie: Address, out: BrokerEffects): void {
+function add(
+  exchange: number,
+  { requestBytes }: StoreRequestMessage,
+  bookie: Address,
+  out: BrokerEffects,
+): void {
   const common = { kind: "storeRequest", exchange, connection: 0, command: "add", units: 1 } as const;
   out.send(bookie, { ...common, requestBytes, replyBytes: 32 }, 0);
 }
@@ -189,7 +194,7 @@ function add(exchange: number, { requestBytes }: Asked, bookie: Address, out: Br
  * Handles a bookie's acknowledgement. Entries in the fully replicated prefix of the partition become
  * readable, and their producers get a reply.
  */
-function takeCopy(state: BrokerState, from: Address, number: number, out: BrokerEffects): void {
+function takeBookieAck(state: BrokerState, from: Address, number: number, out: BrokerEffects): void {
   const entry = state.entries.get(number);
   if (entry === undefined) return;
   entry.missing = entry.missing.filter((bookie) => bookie !== from);
@@ -205,17 +210,17 @@ function takeCopy(state: BrokerState, from: Address, number: number, out: Broker
     push(unread, { message, partition: at, id: first });
     reply(producer, asked, undefined, out);
   }
-  if (!partition.rests && fifoLength(unread) > 0) read(state, topic, at, out);
+  if (!partition.awaitingCheck && fifoLength(unread) > 0) read(state, topic, at, out);
 }
 
 /** Reconnects to a bookie, and resends the entries that it has not acknowledged. */
-function askAgain(state: BrokerState, bookie: Address, out: BrokerEffects): void {
+function resendToBookie(state: BrokerState, bookie: Address, out: BrokerEffects): void {
   out.watch(bookie);
   for (const [number, { missing, asked }] of state.entries)
     if (missing.includes(bookie)) add(number, asked, bookie, out);
 }
 
-// ---- Consumers -------------------------------------------------------------------------------------------------------
+// ---- Consumers --------------------------------------------------------------------------------------------
 
 /** Reads a partition to its end, and schedules the next check. */
 function read(state: BrokerState, name: string, at: number, out: BrokerEffects): void {
@@ -223,7 +228,7 @@ function read(state: BrokerState, name: string, at: number, out: BrokerEffects):
   const partition = partitionOf(topic, at);
   for (let next = take(partition.unread); next !== undefined; next = take(partition.unread))
     push(topic.ready, next);
-  partition.rests = true;
+  partition.awaitingCheck = true;
   out.setTimer(`check ${at} ${name}`, TIMINGS.brokerCheck);
   deliver(state, name, topic, out);
 }
@@ -240,7 +245,7 @@ function deliver(state: BrokerState, name: string, { ready, receivers }: Topic, 
   }
 }
 
-function receive(state: BrokerState, from: Address, asked: Asked, out: BrokerEffects): void {
+function receive(state: BrokerState, from: Address, asked: StoreRequestMessage, out: BrokerEffects): void {
   const { topic: name, waitNanos, acknowledges } = asked.question as PulsarQuestions["receive"];
   if (!state.watched.has(from)) {
     state.watched.add(from);
@@ -276,7 +281,7 @@ function loseConsumer(state: BrokerState, consumer: Address, out: BrokerEffects)
   }
 }
 
-function reply(to: Address, asked: Asked, value: unknown, out: BrokerEffects): void {
+function reply(to: Address, asked: StoreRequestMessage, value: unknown, out: BrokerEffects): void {
   const { exchange, connection, replyBytes } = asked;
   const common = { kind: "storeReply", exchange, connection, replyBytes, last: false } as const;
   out.send(to, value === undefined ? common : { ...common, value }, connection);

@@ -50,10 +50,10 @@ const IDLE_CONNECTIONS = 2;
 
 const SERVERS = 8;
 /** The number of servers that a short poll samples. */
-const SERVERS_ASKED = 4;
+const SHORT_POLL_SERVERS = 4;
 const VISIBILITY_NANOS = 30 * SECOND;
 
-type Asked = Extract<ApplicationMessage, { kind: "storeRequest" }>;
+type StoreRequestMessage = Extract<ApplicationMessage, { kind: "storeRequest" }>;
 
 interface Stored {
   readonly message: unknown;
@@ -69,7 +69,7 @@ interface Queue {
 
 interface Request {
   readonly from: Address;
-  readonly asked: Asked;
+  readonly asked: StoreRequestMessage;
   /** In the phase `answered`, the response is on its way to the client. */
   phase: "begun" | "waiting" | "answered";
   answer: unknown;
@@ -110,7 +110,7 @@ export const sqs: Machine<undefined, SqsState, ApplicationMessage, number> = {
     }
     const request = state.requests.get(number)!;
     if (request.phase === "begun") takeEffect(state, number, request, out);
-    else if (request.phase === "waiting") giveUp(state, number, request, out);
+    else if (request.phase === "waiting") timeOutReceive(state, number, request, out);
     else end(state, number, request, out);
   },
 };
@@ -131,7 +131,7 @@ function takeEffect(state: SqsState, number: number, request: Request, out: SqsE
     }
     case "receive": {
       const { queue: name, waitNanos = 0 } = question as SqsQuestions["receive"];
-      const stored = find(queueOf(state, name), waitNanos > 0 ? SERVERS : SERVERS_ASKED, out);
+      const stored = find(queueOf(state, name), waitNanos > 0 ? SERVERS : SHORT_POLL_SERVERS, out);
       if (stored !== undefined) deliver(state, number, stored, out);
       else if (waitNanos === 0) answer(number, request, undefined, out);
       else {
@@ -197,7 +197,7 @@ function deliver(
 }
 
 /** Ends a long poll that has timed out. */
-function giveUp(state: SqsState, number: number, request: Request, out: SqsEffects): void {
+function timeOutReceive(state: SqsState, number: number, request: Request, out: SqsEffects): void {
   const { queue } = request.asked.question as SqsQuestions["receive"];
   keepOnly(queueOf(state, queue).receivers, (each) => each !== number);
   answer(number, request, undefined, out);

@@ -63,7 +63,7 @@ test("of a deposit it is the call's way, and that of two appends and a read, and
   expect(deposits.length).toBeGreaterThan(150);
   expect(deposits.every(({ complete }) => complete)).toBe(true);
   for (const { latencyNanos, phases } of deposits) expect(sum([...phases.values()])).toBe(latencyNanos);
-  for (const phase of ["caller to gateway", "gateway to engine", "engine to worker", "code of functions"])
+  for (const phase of ["caller to gateway", "gateway to engine", "engine to worker", "function code"])
     expect(mean(deposits, phase)).toBeGreaterThan(0);
   // Clients have connections enough: what is here anyway is the way of another request that this one's has run into.
   expect(mean(deposits, "client")).toBeLessThan(100_000);

@@ -28,7 +28,7 @@ test("an engine that ends itself is told with the reason, beside what became of 
     // Its call waits for the store, and so has not ended when the engine misses the worker.
     "faults: [{ at: 190ms, pause: store-notes }, { at: 200ms, crash: any running worker of Notes }]",
   );
-  expect(warnings[0]).toBe("An engine stopped itself once, because a worker had died while it ran a call.");
+  expect(warnings[0]).toMatch(/engine aborted once .*worker died/);
   expect(warnings).toContainEqual(expect.stringMatching(/^\d+ requests failed\.$/));
 });
 

@@ -11,7 +11,10 @@ export interface HostFeatures {
   readonly observesHandlers: boolean;
 }
 
-/** Returns the requests, the handlers, and the log operations of functions. A program may use any log operation. */
+/**
+ * Returns the requests, the handlers, and the log operations of functions. A program may use any log
+ * operation.
+ */
 export function measurableOperations(
   application: Application,
   { hasLog, observesHandlers }: HostFeatures,

@@ -6,7 +6,7 @@ import type { Places } from "../../system/resource-pools.ts";
 import type { Running, RunOptions } from "../../system/run/running.ts";
 import type { Application } from "../application.ts";
 import type { DeploymentConfig } from "../deployment.ts";
-import { applicationPlacesOf } from "../places.ts";
+import { applicationResourcePools } from "../resource-pools.ts";
 import type { ApplicationScenario } from "./scenario.ts";
 import { tablesNeverWritten } from "./unwritten-tables.ts";
 
@@ -38,7 +38,7 @@ export function runningApplication(
   application: Application,
   workers: () => readonly Places[] = () => [],
 ): Pick<Running, "simulation" | "places" | "poolOf" | "userCodeWarnings"> {
-  const others = applicationPlacesOf(simulation, application);
+  const others = applicationResourcePools(simulation, application);
   return {
     simulation,
     places: () => [...workers(), ...others()],

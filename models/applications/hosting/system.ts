@@ -10,7 +10,7 @@ import { NETWORK_SETTINGS } from "../network.ts";
 import { type HostFeatures, measurableOperations, requestOperations } from "./measured-operations.ts";
 import type { ApplicationScenario } from "./scenario.ts";
 
-export interface Host extends HostFeatures {
+export interface HostingSystem extends HostFeatures {
   /** The system's own CPU costs, in addition to those of applications. */
   readonly costs: Readonly<Record<string, number>>;
 }
@@ -46,7 +46,7 @@ export const HOST_SCALING: Scaling = {
   otherwise: ["cluster.nodes"],
 };
 
-export function hostsApplications(host: Host): SharedMembers {
+export function hostsApplications(host: HostingSystem): SharedMembers {
   return {
     operations: { [ALL_REQUESTS]: { description: "A request of the application's mix." } },
     measuredOperations(scenario) {

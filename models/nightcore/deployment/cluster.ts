@@ -44,11 +44,11 @@ export interface NightcoreDeploymentConfig extends DeploymentConfig {
   readonly nightcore: NightcoreConfig;
   readonly mutation: number;
   /** A shared log to deploy together with the runtime. Default: none. */
-  readonly beside?: LogBeside;
+  readonly sharedLog?: LogExtension;
 }
 
 /** The hooks through which a shared log extends the deployment (models/nightcore-boki/cluster.ts). */
-export interface LogBeside {
+export interface LogExtension {
   /** How long the runtime and the log take to start. */
   readonly startUpNanos: Nanos;
   /** Extends the runtime's routing with the links of the log's processes. */
@@ -90,7 +90,15 @@ interface Plan extends ServicesPlan {
 }
 
 export function createNightcore(config: NightcoreDeploymentConfig): NightcoreDeployment {
-  const { application, cluster, nightcore: settings, network, mutation, warmupNanos, beside } = config;
+  const {
+    application,
+    cluster,
+    nightcore: settings,
+    network,
+    mutation,
+    warmupNanos,
+    sharedLog: beside,
+  } = config;
   const { functions, methods } = application;
   checkSequential(application);
   const startUpNanos = beside?.startUpNanos ?? startUpOf(config);
@@ -156,7 +164,7 @@ function addNode(
   services: ServiceAddresses,
 ): NodeAddresses {
   const { config, costs, functionOf, applicationCosts, simulation } = plan;
-  const { application, nightcore: settings, mutation, beside } = config;
+  const { application, nightcore: settings, mutation, sharedLog: beside } = config;
   const { functions } = application;
   const host = plan.machine(`node-${node}`, config.cluster.coresPerNode, config.cluster);
   const ofRuntime: RoleOptions = {

@@ -1,7 +1,7 @@
 /**
- * The CPU time of Nightcore's work on a c5 instance, and the sizes of its messages. Protocol files never mention these.
- * A scenario may override any cost by name. docs/reference/costs.md is generated from the table below. The costs of
- * application code are in models/applications/cost-table.ts.
+ * The CPU time of Nightcore's work on a c5 instance, and the sizes of its messages. Protocol files never
+ * mention these. A scenario may override any cost by name. docs/reference/costs.md is generated from the
+ * table below. The costs of application code are in models/applications/cost-table.ts.
  */
 
 import type { CostModel } from "../../../sim/machine.ts";

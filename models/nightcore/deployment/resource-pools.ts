@@ -5,17 +5,17 @@
  */
 
 import type { Application, Instruction } from "../../applications/application.ts";
-import { functionsCalled } from "../../applications/places.ts";
+import { functionsCalled } from "../../applications/resource-pools.ts";
 import type { Places, PlaceTraits } from "../../system/resource-pools.ts";
 import type { GatewayState } from "../gateway/gateway.ts";
 import { pendingCount } from "../gateway/pending-calls.ts";
-import { poolSizes } from "./pools.ts";
-import type { NodesSeen } from "./role-selectors.ts";
+import { poolSizes } from "./pool-sizes.ts";
+import type { DeploymentView } from "./role-selectors.ts";
 
 /** Returns a function that samples the current occupancy of the pools. */
-export function placesOf(deployment: NodesSeen, application: Application): () => Places[] {
+export function resourcePoolsOf(deployment: DeploymentView, application: Application): () => Places[] {
   const { functions } = application;
-  const order = calledFirst(application);
+  const order = calleesFirst(application);
   const traits = traitsOf(application, deployment.nodes.length);
   return () => {
     const sizes = poolSizes(deployment, functions.length);
@@ -74,7 +74,7 @@ function inBackground({ functions, methods, requests, queues }: Application): Se
 }
 
 /** Returns the function indices in topological order, callees before callers. */
-function calledFirst({ functions, methods }: Application): number[] {
+function calleesFirst({ functions, methods }: Application): number[] {
   const calledBy = functions.map((): number[] => []);
   for (const { fn, code } of methods) {
     for (const step of code) if (step.op === "call") calledBy[fn]!.push(methods[step.method]!.fn);

@@ -9,20 +9,20 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
-import { type EngineState, NO_SLOT } from "../engine/state.ts";
+import { type EngineState, NO_RECORD } from "../engine/state.ts";
 import type { NightcoreDeployment } from "./cluster.ts";
 
-type PartName = "gateway" | "engine" | "launcher" | "idle worker" | "running worker" | "processes";
+type RoleName = "gateway" | "engine" | "launcher" | "idle worker" | "running worker" | "processes";
 
-interface Part {
-  readonly part: PartName;
+interface RoleSelector {
+  readonly part: RoleName;
   /** Restricts the selector to this function. */
   readonly fn?: string;
   /** Restricts the selector to this node, numbered from 1. */
   readonly node?: number;
 }
 
-const PART =
+const SELECTOR =
   /^(gateway|engine|launcher|idle worker|running worker|processes)(?: of ([^ ]+))?(?: on node ([1-9]\d*))?$/;
 
 /**
@@ -30,10 +30,10 @@ const PART =
  * processes of the runtime). Launchers and workers accept the suffix `of FUNCTION`, and all but the gateway
  * accept `on node N`. Returns undefined for any other text.
  */
-export function readPart(words: string): Part | undefined {
-  const match = PART.exec(words);
+export function readPart(words: string): RoleSelector | undefined {
+  const match = SELECTOR.exec(words);
   if (match === null) return undefined;
-  const part = match[1] as PartName;
+  const part = match[1] as RoleName;
   const [, , fn, node] = match;
   const ofFunction = part === "launcher" || part === "idle worker" || part === "running worker";
   if ((fn !== undefined && !ofFunction) || (node !== undefined && part === "gateway")) return undefined;
@@ -41,12 +41,16 @@ export function readPart(words: string): Part | undefined {
 }
 
 /** The read-only view of a deployment that selectors and reports need. */
-export interface NodesSeen extends Pick<NightcoreDeployment, "gateway" | "nodes"> {
+export interface DeploymentView extends Pick<NightcoreDeployment, "gateway" | "nodes"> {
   readonly simulation: Pick<Simulation, "stateOf">;
 }
 
 /** Returns the processes that match a selector now, ordered by node and function. */
-export function playersOf(words: string, deployment: NodesSeen, functionNames: readonly string[]): Address[] {
+export function selectProcesses(
+  words: string,
+  deployment: DeploymentView,
+  functionNames: readonly string[],
+): Address[] {
   const wanted = readPart(words);
   if (wanted === undefined) throw new Error(`Nightcore has no role "${words}"`);
   const { part, fn: functionName, node } = wanted;
@@ -81,7 +85,7 @@ function workersOf(
   const players = new Set<Address>();
   for (const worker of state?.workers ?? []) {
     if (worker === undefined || !isWanted(worker.fn)) continue;
-    if ((worker.slot === NO_SLOT) === (part === "idle worker")) players.add(worker.process);
+    if ((worker.recordIndex === NO_RECORD) === (part === "idle worker")) players.add(worker.process);
   }
   return [...players];
 }

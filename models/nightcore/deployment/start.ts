@@ -6,12 +6,12 @@ import { observerOf } from "../../system/invariants.ts";
 import type { Running, RunOptions } from "../../system/run/running.ts";
 import { createRuntimeInvariants } from "../invariants/invariants.ts";
 import type { NightcoreConfig } from "../protocol/config.ts";
-import { loopingSince } from "../worker/loops.ts";
+import { loopingSince } from "../worker/looping-requests.ts";
 import { createNightcore, type NightcoreDeployment } from "./cluster.ts";
 import { measureHandlers } from "./handler-latency.ts";
-import { poolSizes } from "./pools.ts";
-import { placesOf } from "./resource-pools.ts";
-import { playersOf } from "./role-selectors.ts";
+import { poolSizes } from "./pool-sizes.ts";
+import { resourcePoolsOf } from "./resource-pools.ts";
+import { selectProcesses } from "./role-selectors.ts";
 import { startUpOf } from "./start-up.ts";
 
 export interface NightcoreScenario extends ApplicationScenario {
@@ -37,9 +37,9 @@ export function startNightcore(scenario: NightcoreScenario, options: RunOptions)
     ...observerOf(invariants?.observe, handlers),
   });
   return {
-    ...runningApplication(deployment.simulation, application, placesOf(deployment, application)),
+    ...runningApplication(deployment.simulation, application, resourcePoolsOf(deployment, application)),
     startUpNanos,
-    playersOf: (part) => playersOf(part, deployment, functions),
+    playersOf: (part) => selectProcesses(part, deployment, functions),
     loopingSince: (nanos) => loopingSince(deployment, nanos),
     invariants,
     sections: { pools: { functions, sizes: () => poolSizes(deployment, functions.length) } },

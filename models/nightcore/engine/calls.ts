@@ -29,7 +29,7 @@ import {
   ENGINE_WORK,
   type EngineEffects,
   type EngineState,
-  NO_SLOT,
+  NO_RECORD,
 } from "./state.ts";
 import { freeRecord, queueingOf, traceArrival, traceEnd } from "./tracer.ts";
 import { writeTo } from "./worker-manager.ts";
@@ -46,7 +46,7 @@ export function takeExternalCall(
   state.reconnects = 0;
   const fn = state.config.functionOf[method];
   if (fn === undefined) {
-    refuseExternal(state, message, out);
+    rejectExternal(state, message, out);
     return;
   }
   if (inputBytes > INLINE_BYTES_MAX) {
@@ -60,12 +60,22 @@ export function takeExternalCall(
       sizeBytes: inputBytes,
     } satisfies Observation);
   }
-  const arrived = { call, fn, method, input, inputBytes, async, caller: 0, parent: 0, parentSlot: NO_SLOT };
-  arrive(state, traceArrival(state, arrived, out.now), giveUp, out);
+  const arrived = {
+    call,
+    fn,
+    method,
+    input,
+    inputBytes,
+    async,
+    caller: 0,
+    parent: 0,
+    parentIndex: NO_RECORD,
+  };
+  arrive(state, traceArrival(state, arrived, out.now), dropCall, out);
 }
 
 /** Fails an external call of an unknown method. The gateway normally rejects such calls itself. */
-function refuseExternal(
+function rejectExternal(
   state: EngineState,
   { call, method, input }: MessageOf<"externalCall">,
   out: EngineEffects,
@@ -102,7 +112,7 @@ export function takeInvoke(
     writeTo(caller, { kind: "returned", client, call, ok: false, output, sentNanos: out.now }, out);
     return;
   }
-  const parentSlot = async ? NO_SLOT : slotOf(state, caller.slot, parent);
+  const parentIndex = async ? NO_RECORD : recordOf(state, caller.recordIndex, parent);
   const arrived = {
     call,
     fn,
@@ -111,18 +121,18 @@ export function takeInvoke(
     inputBytes,
     async,
     caller: client,
-    parent: parentSlot === NO_SLOT ? 0 : parent,
-    parentSlot,
+    parent: parentIndex === NO_RECORD ? 0 : parent,
+    parentIndex,
   };
-  arrive(state, traceArrival(state, arrived, out.now), giveUp, out);
+  arrive(state, traceArrival(state, arrived, out.now), dropCall, out);
   if (!async) return;
   const output = { bytes: 0, of: call, request: input.request };
   writeTo(caller, { kind: "returned", client, call, ok: true, output, sentNanos: out.now }, out);
 }
 
 /** Returns `recordIndex` if that record holds `call`, and otherwise `NO_RECORD`. */
-function slotOf(state: EngineState, slot: number, call: CallId): number {
-  return slot !== NO_SLOT && state.records[slot]!.call === call ? slot : NO_SLOT;
+function recordOf(state: EngineState, recordIndex: number, call: CallId): number {
+  return recordIndex !== NO_RECORD && state.tracingLog[recordIndex]!.call === call ? recordIndex : NO_RECORD;
 }
 
 function noteUnknownMethod(state: EngineState, call: CallId, method: number, out: EngineEffects): void {
@@ -140,44 +150,45 @@ export function takeDone(
 ): void {
   const { client, call, ok, output, processingNanos } = message;
   const worker = state.workers[client];
-  const slot = worker === undefined || worker.process !== from ? NO_SLOT : slotOf(state, worker.slot, call);
-  if (slot === NO_SLOT) {
+  const recordIndex =
+    worker === undefined || worker.process !== from ? NO_RECORD : recordOf(state, worker.recordIndex, call);
+  if (recordIndex === NO_RECORD) {
     const { node } = state.config;
     out.count("engine.completionIgnored");
     out.observe?.({ kind: "completionIgnored", node, call, client } satisfies Observation);
     return;
   }
-  const record = state.records[slot]!;
+  const record = state.tracingLog[recordIndex]!;
   const dispatcher = state.dispatchers[record.fn]!;
   const { mutation } = state.config;
   let tracedOk = ok;
   if (mutation === Bug.successAsFailure) tracedOk = false;
   traceEnd(state, record, tracedOk, processingNanos, out.now);
   observeEnd(state, record, ok, out);
-  worker!.slot = NO_SLOT;
+  worker!.recordIndex = NO_RECORD;
   dispatcher.running--;
   if (mutation === Bug.neverCountedDown) dispatcher.running++;
-  becomeFree(state, dispatcher, client, giveUp, out);
+  becomeFree(state, dispatcher, client, dropCall, out);
   answer(state, record, ok, output, processingNanos, out);
-  freeRecord(state, slot);
+  freeRecord(state, recordIndex);
 }
 
 /** Drops a running call whose worker has died. */
 export function failRunning(
   state: EngineState,
   dispatcher: Dispatcher,
-  slot: number,
+  recordIndex: number,
   out: EngineEffects,
 ): void {
-  const record = state.records[slot]!;
+  const record = state.tracingLog[recordIndex]!;
   traceEnd(state, record, false, 0, out.now);
   dispatcher.running--;
-  giveUp(state, slot, "workerLost", out);
+  dropCall(state, recordIndex, "workerLost", out);
 }
 
 /** Drops a call that will not complete. In the design, the caller is notified of the failure. */
-export const giveUp: Drop = (state, slot, reason, out) => {
-  const record = state.records[slot]!;
+export const dropCall: Drop = (state, recordIndex, reason, out) => {
+  const record = state.tracingLog[recordIndex]!;
   const { node, settings } = state.config;
   const { fn, call } = record;
   out.count(`engine.callDropped.${reason}`);
@@ -191,12 +202,12 @@ export const giveUp: Drop = (state, slot, reason, out) => {
     );
     return;
   }
-  if (isTold(state, reason)) answerFailed(state, record, out);
-  freeRecord(state, slot);
+  if (notifiesCaller(state, reason)) answerFailed(state, record, out);
+  freeRecord(state, recordIndex);
 };
 
 /** Whether the caller is notified when its call is dropped for this reason. */
-function isTold({ config }: EngineState, reason: DropReason): boolean {
+function notifiesCaller({ config }: EngineState, reason: DropReason): boolean {
   const { failureHandling, workerLost, droppedCalls } = config.settings;
   switch (reason) {
     case "callerGone":

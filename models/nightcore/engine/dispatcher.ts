@@ -25,14 +25,14 @@ import {
   type EngineEffects,
   type EngineState,
   hasRoom,
-  NO_SLOT,
-  settleObserved,
+  NO_RECORD,
+  observeSettled,
 } from "./state.ts";
 import { traceRate } from "./tracer.ts";
 import { requestWorker, stopWorker, writeTo } from "./worker-manager.ts";
 
 /** Called for a call that the dispatcher will not run. The callback decides whether to notify the caller. */
-export type Drop = (state: EngineState, slot: number, reason: DropReason, out: EngineEffects) => void;
+export type Drop = (state: EngineState, recordIndex: number, reason: DropReason, out: EngineEffects) => void;
 
 /** Returns the concurrency limit: how many calls of the function may run now. */
 export function currentLimit(state: EngineState, dispatcher: Dispatcher): number {
@@ -61,35 +61,35 @@ export function currentLimit(state: EngineState, dispatcher: Dispatcher): number
 /**
  * Returns the concurrency hint, the target pool size: arrival rate times processing time, or 0 if unknown.
  */
-export function expectedConcurrency(state: EngineState, { rate, processingMicros }: Dispatcher): number {
+export function concurrencyHint(state: EngineState, { rate, processingMicros }: Dispatcher): number {
   const { expectedCoefficient, averageSamplesMin, limitRounding } = state.config.settings;
   const delayMicros = readAverage(processingMicros, averageSamplesMin);
   return littlesLaw(expectedCoefficient, rate.perSecond, delayMicros, limitRounding);
 }
 
 /** Dispatches or queues a new call, which the tracer has already recorded. */
-export function arrive(state: EngineState, slot: number, drop: Drop, out: EngineEffects): void {
+export function arrive(state: EngineState, recordIndex: number, drop: Drop, out: EngineEffects): void {
   const { settings } = state.config;
-  const record = state.records[slot]!;
+  const record = state.tracingLog[recordIndex]!;
   const dispatcher = state.dispatchers[record.fn]!;
   const { pending, idle } = dispatcher;
   const limit = currentLimit(state, dispatcher);
   observeArrival(state, record, dispatcher, limit, out);
   if (state.config.mutation === Bug.rateLate) traceRate(state, dispatcher, out.now);
   if (dispatcher.running >= limit) {
-    enqueue(state, dispatcher, slot, out);
+    enqueue(state, dispatcher, recordIndex, out);
   } else if (idle.length === 0) {
     grow(state, dispatcher, out);
-    enqueue(state, dispatcher, slot, out);
+    enqueue(state, dispatcher, recordIndex, out);
   } else if (settings.fifo && pendingCount(pending) > 0) {
-    enqueue(state, dispatcher, slot, out);
+    enqueue(state, dispatcher, recordIndex, out);
     const first = takePending(state, dispatcher, drop, out);
-    if (first !== NO_SLOT) dispatch(state, dispatcher, idle.pop()!, first, "queue", out);
+    if (first !== NO_RECORD) dispatch(state, dispatcher, idle.pop()!, first, "queue", out);
   } else {
-    dispatch(state, dispatcher, idle.pop()!, slot, "arrival", out);
+    dispatch(state, dispatcher, idle.pop()!, recordIndex, "arrival", out);
   }
   if (settings.limitOnDrain) drain(state, dispatcher, drop, out);
-  if (out.observe !== undefined) settleObserved(state, dispatcher, currentLimit(state, dispatcher), out);
+  if (out.observe !== undefined) observeSettled(state, dispatcher, currentLimit(state, dispatcher), out);
 }
 
 /**
@@ -105,7 +105,7 @@ export function becomeFree(
 ): void {
   assignNextCall(state, dispatcher, client, drop, out);
   if (state.config.settings.shrinking) shrink(state, dispatcher, out);
-  if (out.observe !== undefined) settleObserved(state, dispatcher, currentLimit(state, dispatcher), out);
+  if (out.observe !== undefined) observeSettled(state, dispatcher, currentLimit(state, dispatcher), out);
 }
 
 /** Gives a free worker the next waiting call, or adds the worker to the idle list. */
@@ -123,7 +123,7 @@ function assignNextCall(
     drain(state, dispatcher, drop, out);
   } else {
     const next = takePending(state, dispatcher, drop, out);
-    if (next === NO_SLOT) dispatcher.idle.push(client);
+    if (next === NO_RECORD) dispatcher.idle.push(client);
     else dispatch(state, dispatcher, client, next, "queue", out);
   }
 }
@@ -135,7 +135,7 @@ export function drain(state: EngineState, dispatcher: Dispatcher, drop: Drop, ou
   const limit = currentLimit(state, dispatcher);
   while (idle.length > 0 && dispatcher.running < limit) {
     const next = takePending(state, dispatcher, drop, out);
-    if (next === NO_SLOT) return;
+    if (next === NO_RECORD) return;
     dispatch(state, dispatcher, idle.pop()!, next, "queue", out);
   }
 }
@@ -144,17 +144,17 @@ function dispatch(
   state: EngineState,
   dispatcher: Dispatcher,
   client: ClientId,
-  slot: number,
+  recordIndex: number,
   at: "arrival" | "queue",
   out: EngineEffects,
 ): void {
-  const record = state.records[slot]!;
+  const record = state.tracingLog[recordIndex]!;
   const worker = state.workers[client]!;
   worker.calls++;
   if (state.config.mutation === Bug.newWorkerTwice && worker.calls === 1) dispatcher.idle.unshift(client);
   record.client = client;
   record.dispatchedMicros = microsOf(out.now);
-  worker.slot = slot;
+  worker.recordIndex = recordIndex;
   dispatcher.running++;
   writeTo(worker, dispatchMessage(state, client, record, out.now), out);
   out.observe?.({
@@ -171,15 +171,20 @@ function dispatch(
   } satisfies Observation);
 }
 
-function enqueue(state: EngineState, { fn, pending }: Dispatcher, slot: number, out: EngineEffects): void {
+function enqueue(
+  state: EngineState,
+  { fn, pending }: Dispatcher,
+  recordIndex: number,
+  out: EngineEffects,
+): void {
   out.observe?.({
     kind: "callQueued",
     node: state.config.node,
     fn,
-    call: state.records[slot]!.call,
+    call: state.tracingLog[recordIndex]!.call,
     behind: pendingCount(pending),
   } satisfies Observation);
-  pushPending(pending, slot);
+  pushPending(pending, recordIndex);
 }
 
 /**
@@ -195,11 +200,11 @@ function takePending(
   const { queueingLimit, averageSamplesMin, failureHandling } = state.config.settings;
   const nowMicros = microsOf(out.now);
   while (pendingCount(pending) > 0) {
-    const slot = headOf(pending);
-    const { callerGone, async, caller, receivedMicros } = state.records[slot]!;
+    const recordIndex = headOf(pending);
+    const { callerGone, async, caller, receivedMicros } = state.tracingLog[recordIndex]!;
     dropHead(pending);
     if (callerGone && !async) {
-      drop(state, slot, "callerGone", out);
+      drop(state, recordIndex, "callerGone", out);
       continue;
     }
     if (queueingLimit > 0 && caller !== 0) {
@@ -207,13 +212,13 @@ function takePending(
       // The released code treats an average that is still unknown as 0, and so drops the call.
       const known = handlerTime > 0 || !failureHandling;
       if (known && nowMicros - receivedMicros > queueingLimit * handlerTime) {
-        drop(state, slot, "queueingLimit", out);
+        drop(state, recordIndex, "queueingLimit", out);
         continue;
       }
     }
-    return slot;
+    return recordIndex;
   }
-  return NO_SLOT;
+  return NO_RECORD;
 }
 
 /** Requests another worker if the pool's bounds, the growth interval and the concurrency hint allow it. */
@@ -221,7 +226,7 @@ function grow(state: EngineState, dispatcher: Dispatcher, out: EngineEffects): v
   const { alwaysGrow, growthThrottle, growthIntervalNanos, limitAtLeastOne } = state.config.settings;
   if (!hasRoom(dispatcher)) return;
   if (!mayGrowNow(growthThrottle, dispatcher.lastGrowthNanos, out.now, growthIntervalNanos)) return;
-  const expected = expectedConcurrency(state, dispatcher);
+  const expected = concurrencyHint(state, dispatcher);
   // Without a worker no call completes, so the hint would stay 0 and the pool could never grow.
   const target = limitAtLeastOne ? Math.max(1, expected) : expected;
   if (!alwaysGrow && dispatcher.workers + dispatcher.requested.size >= target) return;
@@ -232,7 +237,7 @@ function grow(state: EngineState, dispatcher: Dispatcher, out: EngineEffects): v
 function shrink(state: EngineState, dispatcher: Dispatcher, out: EngineEffects): void {
   const { fn, min, workers, idle } = dispatcher;
   if (workers <= min || idle.length === 0 || state.launchers[fn] === undefined) return;
-  const expected = expectedConcurrency(state, dispatcher);
+  const expected = concurrencyHint(state, dispatcher);
   if (expected === 0 || workers <= 2 * expected) return;
   stopWorker(state, dispatcher, idle.shift()!, out);
 }

@@ -13,7 +13,7 @@
 import type { Machine } from "../../../sim/machine.ts";
 import type { NightcoreMessage } from "../protocol/messages.ts";
 import type { Observation } from "../protocol/observations.ts";
-import { giveUp, takeDone, takeExternalCall, takeInvoke } from "./calls.ts";
+import { dropCall, takeDone, takeExternalCall, takeInvoke } from "./calls.ts";
 import { becomeFree } from "./dispatcher.ts";
 import { greetGateway, takeClosed, takeGone } from "./failures.ts";
 import {
@@ -87,6 +87,6 @@ function greetWorker(
 ): void {
   const worker = takeWorker(state, from, client, fn, out);
   if (worker === undefined) return;
-  becomeFree(state, state.dispatchers[fn]!, client, giveUp, out);
+  becomeFree(state, state.dispatchers[fn]!, client, dropCall, out);
   openChannel(worker, client, out);
 }

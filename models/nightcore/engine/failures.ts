@@ -12,7 +12,7 @@ import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { ClientId } from "../protocol/messages.ts";
 import { Bug } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
-import { failRunning, giveUp } from "./calls.ts";
+import { dropCall, failRunning } from "./calls.ts";
 import { currentLimit, drain } from "./dispatcher.ts";
 import {
   crash,
@@ -20,9 +20,9 @@ import {
   ENGINE_WORK,
   type EngineEffects,
   type EngineState,
-  NO_SLOT,
+  NO_RECORD,
+  observeSettled,
   RECONNECT,
-  settleObserved,
   type Worker,
 } from "./state.ts";
 import { freeRecord } from "./tracer.ts";
@@ -75,7 +75,7 @@ function loseGateway(state: EngineState, out: EngineEffects): void {
   if (gatewayLost === "stop") crash(state, "gatewayLost", "the connection to the gateway was lost", out);
   if (gatewayLost !== "reconnect") return;
   // A restarted gateway may reuse call IDs, so it must not receive replies to the calls of its predecessor.
-  for (const record of state.records) {
+  for (const record of state.tracingLog) {
     if (record.call !== 0 && record.caller === 0) record.callerGone = true;
   }
   const wait = Math.min(RECONNECT_NANOS_MAX, RECONNECT_NANOS_MIN * 2 ** state.reconnects);
@@ -91,7 +91,7 @@ function loseLauncher(state: EngineState, fn: number, out: EngineEffects): void 
 }
 
 function loseWorker(state: EngineState, client: ClientId, worker: Worker, out: EngineEffects): void {
-  const { fn, slot } = worker;
+  const { fn, recordIndex } = worker;
   const { node, settings } = state.config;
   const dispatcher = state.dispatchers[fn]!;
   if (state.config.mutation === Bug.zombieWorker && worker.calls === 0) return;
@@ -104,9 +104,9 @@ function loseWorker(state: EngineState, client: ClientId, worker: Worker, out: E
     fn,
     client,
     how: "died",
-    running: slot === NO_SLOT ? 0 : state.records[slot]!.call,
+    running: recordIndex === NO_RECORD ? 0 : state.tracingLog[recordIndex]!.call,
   } satisfies Observation);
-  if (slot === NO_SLOT) {
+  if (recordIndex === NO_RECORD) {
     const at = dispatcher.idle.indexOf(client);
     if (at >= 0) dispatcher.idle.splice(at, 1);
   } else if (settings.workerLost === "stop") {
@@ -114,35 +114,40 @@ function loseWorker(state: EngineState, client: ClientId, worker: Worker, out: E
     return;
   } else if (settings.workerLost === "forget") {
     // The call never gets a result, and counts as running forever.
-    freeRecord(state, slot);
+    freeRecord(state, recordIndex);
   } else if (!settings.failureHandling) {
-    failRunning(state, dispatcher, slot, out);
+    failRunning(state, dispatcher, recordIndex, out);
   }
-  const failing = settings.workerLost === "fail" ? slot : NO_SLOT;
-  if (settings.failureHandling) makeUpFor(state, dispatcher, client, failing, out);
-  if (out.observe !== undefined) settleObserved(state, dispatcher, currentLimit(state, dispatcher), out);
+  const failing = settings.workerLost === "fail" ? recordIndex : NO_RECORD;
+  if (settings.failureHandling) recoverFromWorkerLoss(state, dispatcher, client, failing, out);
+  if (out.observe !== undefined) observeSettled(state, dispatcher, currentLimit(state, dispatcher), out);
 }
 
 /** Recovers from a worker's death: fails its call, orphans the calls that it made, and refills the pool. */
-function makeUpFor(
+function recoverFromWorkerLoss(
   state: EngineState,
   dispatcher: Dispatcher,
   client: ClientId,
-  slot: number,
+  recordIndex: number,
   out: EngineEffects,
 ): void {
-  for (const record of state.records) {
+  for (const record of state.tracingLog) {
     if (record.call !== 0 && record.caller === client) record.callerGone = true;
   }
-  sweepFiles(state, client, slot, out);
-  if (slot !== NO_SLOT) failLostCall(state, dispatcher, slot, out);
+  sweepFiles(state, client, recordIndex, out);
+  if (recordIndex !== NO_RECORD) failLostCall(state, dispatcher, recordIndex, out);
   refill(state, dispatcher, out);
-  if (state.config.settings.limitOnDrain) drain(state, dispatcher, giveUp, out);
+  if (state.config.settings.limitOnDrain) drain(state, dispatcher, dropCall, out);
 }
 
-function failLostCall(state: EngineState, dispatcher: Dispatcher, slot: number, out: EngineEffects): void {
-  if (state.config.mutation === Bug.deadWorkerRuns) return void freeRecord(state, slot);
-  failRunning(state, dispatcher, slot, out);
+function failLostCall(
+  state: EngineState,
+  dispatcher: Dispatcher,
+  recordIndex: number,
+  out: EngineEffects,
+): void {
+  if (state.config.mutation === Bug.deadWorkerRuns) return void freeRecord(state, recordIndex);
+  failRunning(state, dispatcher, recordIndex, out);
 }
 
 /**
@@ -151,12 +156,12 @@ function failLostCall(state: EngineState, dispatcher: Dispatcher, slot: number, 
  * removed too. With `nestedPipes` the caller may already know of the output file, so it is left alone.
  */
 function sweepFiles(
-  { config, records }: EngineState,
+  { config, tracingLog: records }: EngineState,
   client: ClientId,
-  slot: number,
+  recordIndex: number,
   out: EngineEffects,
 ): void {
-  const ran = slot === NO_SLOT ? undefined : records[slot]!;
+  const ran = recordIndex === NO_RECORD ? undefined : records[recordIndex]!;
   const byPipe = config.settings.nestedPipes && ran !== undefined && ran.caller !== 0 && !ran.async;
   const output = ran === undefined || byPipe ? 0 : ran.call;
   out.work(ENGINE_WORK.removeFile, output === 0 ? 1 : 2);

@@ -51,7 +51,7 @@ export const ENGINE_WORK = {
 } as const;
 
 /** Stands for a record index when there is no record. */
-export const NO_SLOT = -1;
+export const NO_RECORD = -1;
 
 /** A call's entry in the tracing log, from its arrival until it ends. */
 export interface CallRecord {
@@ -68,7 +68,7 @@ export interface CallRecord {
   callerGone: boolean;
   /** The calling call (0 if none) and the index of its record, which may since have been reused. */
   parent: CallId;
-  parentSlot: number;
+  parentIndex: number;
   /** The worker that runs the call, or 0 while it is queued. */
   client: ClientId;
   receivedMicros: Micros;
@@ -84,7 +84,7 @@ export interface Worker {
   /** The function process that hosts the worker. */
   readonly process: Address;
   /** The record of the call that the worker runs, or `NO_RECORD` if it is idle. */
-  slot: number;
+  recordIndex: number;
   /** Whether the message channel is open. Until it is, messages are buffered in `held`. */
   open: boolean;
   readonly held: EngineToWorker[];
@@ -133,8 +133,8 @@ export interface EngineState {
   readonly workers: (Worker | undefined)[];
   /** Indexed by function. */
   readonly launchers: (Address | undefined)[];
-  readonly records: CallRecord[];
-  readonly freeSlots: number[];
+  readonly tracingLog: CallRecord[];
+  readonly freeRecords: number[];
   gatewayConnected: boolean;
   /** The reconnection attempts since the gateway last sent a call. */
   reconnects: number;
@@ -159,8 +159,8 @@ export function emptyEngine(config: EngineConfig): EngineState {
     dispatchers: config.functions.map(dispatcherFor),
     workers: [undefined],
     launchers: config.functions.map(() => undefined),
-    records: [],
-    freeSlots: [],
+    tracingLog: [],
+    freeRecords: [],
     gatewayConnected: true,
     reconnects: 0,
     replyTurns: new Array<number>(config.settings.engineThreads).fill(0),
@@ -196,7 +196,7 @@ export function hasRoom({ workers, requested, max }: Dispatcher): boolean {
 }
 
 /** Reports a dispatcher's state to observers after a transition. */
-export function settleObserved(
+export function observeSettled(
   state: EngineState,
   dispatcher: Dispatcher,
   limit: number,

@@ -12,7 +12,7 @@ import type { Nanos } from "../../../sim/units.ts";
 import type { CallInput } from "../../applications/messages.ts";
 import { Bug } from "../protocol/mutations.ts";
 import { addArrival, addSample, microsOf } from "./estimator.ts";
-import { type CallRecord, type Dispatcher, type EngineState, NO_SLOT } from "./state.ts";
+import { type CallRecord, type Dispatcher, type EngineState, NO_RECORD } from "./state.ts";
 
 const NO_INPUT: CallInput = { request: 0, variables: [] };
 
@@ -26,8 +26,8 @@ export type NewCall = Pick<
 export function traceArrival(state: EngineState, arrived: NewCall, now: Nanos): number {
   const receivedMicros = microsOf(now);
   countArrival(state, arrived, now);
-  const slot = state.freeSlots.pop() ?? state.records.push(emptyRecord()) - 1;
-  const record = state.records[slot]!;
+  const recordIndex = state.freeRecords.pop() ?? state.tracingLog.push(emptyRecord()) - 1;
+  const record = state.tracingLog[recordIndex]!;
   record.call = arrived.call;
   record.fn = arrived.fn;
   record.method = arrived.method;
@@ -37,14 +37,14 @@ export function traceArrival(state: EngineState, arrived: NewCall, now: Nanos): 
   record.caller = arrived.caller;
   record.callerGone = false;
   record.parent = arrived.parent;
-  record.parentSlot = arrived.parentSlot;
+  record.parentIndex = arrived.parentIndex;
   record.client = 0;
   record.receivedMicros = receivedMicros;
   record.dispatchedMicros = receivedMicros;
   record.childQueueingMicros = 0;
   record.session = state.arriving;
   state.arriving = undefined;
-  return slot;
+  return recordIndex;
 }
 
 function countArrival(state: EngineState, { fn }: NewCall, now: Nanos): void {
@@ -71,7 +71,7 @@ function emptyRecord(): CallRecord {
     caller: 0,
     callerGone: false,
     parent: 0,
-    parentSlot: NO_SLOT,
+    parentIndex: NO_RECORD,
     client: 0,
     receivedMicros: 0,
     dispatchedMicros: 0,
@@ -81,13 +81,13 @@ function emptyRecord(): CallRecord {
 }
 
 /** Returns a record to the free list. */
-export function freeRecord(state: EngineState, slot: number): void {
-  const record = state.records[slot]!;
+export function freeRecord(state: EngineState, recordIndex: number): void {
+  const record = state.tracingLog[recordIndex]!;
   if (record.session !== undefined) state.ended.push(record.session);
   record.session = undefined;
   record.call = 0;
   record.input = NO_INPUT;
-  state.freeSlots.push(slot);
+  state.freeRecords.push(recordIndex);
 }
 
 /** Returns the queueing time of a call and its finished descendants, in microseconds. */
@@ -106,7 +106,7 @@ export function traceEnd(
   const finishedMicros = microsOf(now);
   const queueingMicros = queueingOf(record);
   if (record.parent !== 0) {
-    const parent = state.records[record.parentSlot]!;
+    const parent = state.tracingLog[record.parentIndex]!;
     // The record may hold another call by now, if the caller did not wait for this one.
     if (parent.call === record.parent) {
       parent.childQueueingMicros += queueingMicros;

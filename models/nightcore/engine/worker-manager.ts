@@ -22,7 +22,7 @@ import {
   type EngineState,
   hasRoom,
   LAUNCHES,
-  NO_SLOT,
+  NO_RECORD,
   type Worker,
 } from "./state.ts";
 
@@ -99,7 +99,7 @@ export function takeLauncher(state: EngineState, from: Address, fn: number, out:
     refillTo(
       state,
       dispatcher,
-      Math.max(dispatcher.initial, leastWorkers(state, dispatcher)),
+      Math.max(dispatcher.initial, minimumWorkers(state, dispatcher)),
       "initial",
       out,
     );
@@ -110,7 +110,7 @@ export function takeLauncher(state: EngineState, from: Address, fn: number, out:
 
 /** Requests workers until the pool reaches its minimum size. */
 export function refill(state: EngineState, dispatcher: Dispatcher, out: EngineEffects): void {
-  refillTo(state, dispatcher, leastWorkers(state, dispatcher), "refill", out);
+  refillTo(state, dispatcher, minimumWorkers(state, dispatcher), "refill", out);
 }
 
 function refillTo(
@@ -126,7 +126,7 @@ function refillTo(
 }
 
 /** Returns the pool's minimum size. With `limitAtLeastOne`, it is at least 1 while calls are queued. */
-function leastWorkers(state: EngineState, { min, pending }: Dispatcher): number {
+function minimumWorkers(state: EngineState, { min, pending }: Dispatcher): number {
   return state.config.settings.limitAtLeastOne && pendingCount(pending) > 0 ? Math.max(min, 1) : min;
 }
 
@@ -151,10 +151,10 @@ export function takeWorker(
   const waited = dispatcher.requested.delete(client);
   if (failureHandling && !waited && !hasRoom(dispatcher)) {
     out.count("engine.workerTooLate");
-    tellToStop(state, fn, client, out);
+    sendStop(state, fn, client, out);
     return undefined;
   }
-  const worker: Worker = { fn, process: from, slot: NO_SLOT, open: false, held: [], calls: 0 };
+  const worker: Worker = { fn, process: from, recordIndex: NO_RECORD, open: false, held: [], calls: 0 };
   state.workers[client] = worker;
   dispatcher.workers++;
   out.watch(from);
@@ -197,11 +197,11 @@ export function stopWorker(
     how: "stopped",
     running: 0,
   } satisfies Observation);
-  tellToStop(state, fn, client, out);
+  sendStop(state, fn, client, out);
 }
 
 /** Asks the launcher to stop a worker. If the launcher is gone, its workers have exited with it. */
-function tellToStop(state: EngineState, fn: number, client: ClientId, out: EngineEffects): void {
+function sendStop(state: EngineState, fn: number, client: ClientId, out: EngineEffects): void {
   const launcher = state.launchers[fn];
   if (launcher !== undefined) out.send(launcher, { kind: "stopWorker", client }, fn);
 }

@@ -6,7 +6,7 @@ import { CLUSTER_DEFAULTS } from "../../applications/deployment.ts";
 import type { Deployed, RunOfCase } from "../../system/fuzz/fuzzing.ts";
 import { pendingIn } from "../../system/fuzz/settling.ts";
 import { createNightcore } from "../deployment/cluster.ts";
-import { playersOf } from "../deployment/role-selectors.ts";
+import { selectProcesses } from "../deployment/role-selectors.ts";
 import { QUIET_NANOS } from "../invariants/gateway-checks.ts";
 import { createRuntimeInvariants } from "../invariants/invariants.ts";
 import { Bug, SWITCHED } from "../protocol/mutations.ts";
@@ -66,7 +66,7 @@ export function deploy(subject: RuntimeCase, { wholeNanos, history, fail, period
     simulation,
     invariants,
     settleNanos: SLOW_MAX * SETTLE_NANOS,
-    resolve: (part) => playersOf(part, deployment, functions),
+    resolve: (part) => selectProcesses(part, deployment, functions),
     lastNanos: (settledNanos) => Math.max(settledNanos, wholeNanos + SETTLE_NANOS) + QUIET_NANOS + SECOND,
     marks(periods: readonly FaultPeriod[], { failed }) {
       marks.finish(simulation.recorder.counts(), periods, failed);

@@ -9,7 +9,7 @@ import { NIGHTCORE_SETTINGS, type NightcoreConfig } from "../protocol/config.ts"
 import { INLINE_BYTES_MAX } from "../protocol/messages.ts";
 import { type CaseFunction, type CaseLoad, type CaseStep, callsIn, type RuntimeCase } from "./case.ts";
 
-export function drawParts({ streamOf, given }: Drawing): Partial<RuntimeCase> {
+export function drawCaseFields({ streamOf, given }: Drawing): Partial<RuntimeCase> {
   const functions = drawFunctions(streamOf("functions"));
   return {
     population: { nodes: streamOf("nodes").pick([1, 1, 2, 3]) },
@@ -20,7 +20,7 @@ export function drawParts({ streamOf, given }: Drawing): Partial<RuntimeCase> {
   };
 }
 
-// ---- Applications ----------------------------------------------------------------------------------------------------
+// ---- Applications -----------------------------------------------------------------------------------------
 
 const LEVELS_MAX = 4;
 const FAN_OUT_MAX = 4;
@@ -130,7 +130,7 @@ function drawLoads(draw: Draw, functions: readonly CaseFunction[]): CaseLoad[] {
   return loads;
 }
 
-// ---- Deployments -----------------------------------------------------------------------------------------------------
+// ---- Deployments ------------------------------------------------------------------------------------------
 
 function drawSettings(draw: Draw): Partial<NightcoreConfig> {
   const maxRunningPerNode = draw.pick([0, 0, 0, 1, 2, 5, 12]);

@@ -10,7 +10,7 @@ import { START_UP_NANOS } from "../deployment/start-up.ts";
 import { RELEASED } from "../protocol/config.ts";
 import { type CaseStep, callsIn, clientNames, type RuntimeCase } from "./case.ts";
 import { deploy } from "./deploy.ts";
-import { drawParts } from "./draw.ts";
+import { drawCaseFields } from "./draw.ts";
 import { RUNTIME_MARKS } from "./marks.ts";
 import { risksOf } from "./risks.ts";
 
@@ -28,7 +28,7 @@ export const NIGHTCORE_FUZZING: Fuzzing<RuntimeCase> = {
 
   validate,
 
-  draw: drawParts,
+  draw: drawCaseFields,
   risks: risksOf,
   deploy,
   lengthOf: (request) => {
@@ -63,7 +63,8 @@ function validate({ functions, requests, faults }: RuntimeCase): Mistake | undef
     message: `${what} "${fn}"${suggestion(fn, known, "there are")}`,
   });
   const second = names.findIndex((name, i) => names.indexOf(name) < i);
-  if (second >= 0) return { path: ["functions", second, "name"], message: `duplicate function name "${names[second]}"` };
+  if (second >= 0)
+    return { path: ["functions", second, "name"], message: `duplicate function name "${names[second]}"` };
   for (const [i, { steps }] of functions.entries()) {
     // Calling only later functions rules out recursion.
     const below = names.slice(i + 1);

@@ -37,9 +37,9 @@ import {
   list,
   type Nodes,
   nextConnection,
+  nodeIndexOf,
   noNodes,
   pickNode,
-  placeOf,
   unlist,
 } from "./nodes.ts";
 import {
@@ -72,23 +72,23 @@ interface OpenCall {
    * The incarnation of the client's connections that the request arrived on. A disconnection ends an
    * incarnation.
    */
-  readonly life: number;
+  readonly incarnation: number;
   /** Replaced only by the injected bug `sharedContext`. */
   request: Request;
   readonly receivedNanos: Nanos;
   dispatchedNanos: Nanos;
   /** The index in `nodes.known` of the node that runs the call, or `WAITING`. */
-  place: number;
+  nodeIndex: number;
   /** Whether the client expects a response. False once an asynchronous call has been acknowledged. */
   awaited: boolean;
 }
 
 /** A connected client. */
 interface Client {
-  readonly life: number;
+  readonly incarnation: number;
   readonly bornNanos: Nanos | undefined;
   /** The number of `closed` notifications still due from earlier incarnations, which must be ignored. */
-  endsOverdue: number;
+  staleCloses: number;
 }
 
 export interface GatewayState {
@@ -104,7 +104,7 @@ export interface GatewayState {
    */
   readonly pending: PendingCalls;
   readonly clients: Map<Address, Client>;
-  lives: number;
+  incarnations: number;
   /** The counter of the latest call ID. */
   lastCall: number;
   /** The last message sent to a node. Used only by the injected bug `bufferNotCleared`. */
@@ -126,7 +126,7 @@ export const gateway: Machine<GatewayConfig, GatewayState, NightcoreMessage, typ
       running: 0,
       pending: noPendingCalls(),
       clients: new Map(),
-      lives: 0,
+      incarnations: 0,
       lastCall: config.settings.failureHandling ? firstNumber(out.now) : 0,
       lastSent: undefined,
       timeoutArmed: false,
@@ -150,13 +150,13 @@ export const gateway: Machine<GatewayConfig, GatewayState, NightcoreMessage, typ
       default:
         throw new Error(`the gateway cannot handle a ${message.kind} message`);
     }
-    settleObserved(state, out);
+    observeSettled(state, out);
   },
 
   timeout(state, _timer, out) {
     state.timeoutArmed = false;
     expireCalls(state, out);
-    settleObserved(state, out);
+    observeSettled(state, out);
   },
 };
 
@@ -165,7 +165,7 @@ function firstNumber(nowNanos: Nanos): number {
   return Math.max(0, Math.floor(nowNanos / MICROSECOND));
 }
 
-// ---- Calls ---------------------------------------------------------------------------------------------------------
+// ---- Calls ------------------------------------------------------------------------------------------------
 
 function takeRequest(state: GatewayState, client: Address, request: Request, out: GatewayEffects): void {
   const { calls, nodes, config, pending } = state;
@@ -173,16 +173,16 @@ function takeRequest(state: GatewayState, client: Address, request: Request, out
   const call = callIdOf(0, ++state.lastCall);
   const { target: method, async = false, bornNanos } = request;
   out.observe?.({ kind: "externalReceived", call, method, async } satisfies Observation);
-  const life = lifeOf(state, client, bornNanos, out);
+  const incarnation = incarnationOf(state, client, bornNanos, out);
   if (config.mutation === Bug.sharedContext) shareContext(state, client, request);
   const open: OpenCall = {
     number: call,
     client,
-    life,
+    incarnation,
     request,
     receivedNanos: out.now,
     dispatchedNanos: out.now,
-    place: WAITING,
+    nodeIndex: WAITING,
     awaited: true,
   };
   add(calls, open.number, open);
@@ -225,8 +225,8 @@ function dispatch(state: GatewayState, open: OpenCall, out: GatewayEffects): boo
   const { nodes, config } = state;
   const { number: call } = open;
   const { target: method, input, inputBytes, async = false } = open.request;
-  const place = pickNode(nodes, config.settings, config.functionOf[method]!, out);
-  const node = nodes.known[place]!;
+  const nodeIndex = pickNode(nodes, config.settings, config.functionOf[method]!, out);
+  const node = nodes.known[nodeIndex]!;
   let connection = nextConnection(node, out.thread);
   let searches = config.settings.failureHandling;
   if (config.mutation === Bug.failedSendCounts) searches = false;
@@ -239,7 +239,7 @@ function dispatch(state: GatewayState, open: OpenCall, out: GatewayEffects): boo
     return false;
   }
   state.running++;
-  open.place = place;
+  open.nodeIndex = nodeIndex;
   open.dispatchedNanos = out.now;
   out.observe?.({
     kind: "externalDispatched",
@@ -291,7 +291,7 @@ function admit(state: GatewayState, out: GatewayEffects): boolean {
     const open = find(calls, call);
     // A call that has timed out leaves its ID in the queue.
     if (open === undefined) continue;
-    if (open.awaited && !isThere(state, open)) {
+    if (open.awaited && !isClientConnected(state, open)) {
       end(state, open, 500, undefined, out);
       continue;
     }
@@ -314,11 +314,11 @@ function end(
   out: GatewayEffects,
 ): void {
   remove(state.calls, open.number);
-  if (open.place !== WAITING) {
+  if (open.nodeIndex !== WAITING) {
     state.running--;
-    state.nodes.known[open.place]!.inFlight--;
+    state.nodes.known[open.nodeIndex]!.inFlight--;
   }
-  const told = open.awaited && isThere(state, open);
+  const told = open.awaited && isClientConnected(state, open);
   out.observe?.({ kind: "externalEnded", call: open.number, status, told } satisfies Observation);
   if (told) respond(open, status, output, out);
   else if (open.awaited) out.count("gateway.clientGone");
@@ -338,7 +338,7 @@ function respond(
   out.send(client, value === undefined ? common : { ...common, value }, connection);
 }
 
-// ---- Timeouts ------------------------------------------------------------------------------------------------------
+// ---- Timeouts ---------------------------------------------------------------------------------------------
 
 /** One timer is enough, because all calls have the same timeout and expire in arrival order. */
 function armTimeout(state: GatewayState, afterNanos: Nanos, out: GatewayEffects): void {
@@ -360,7 +360,7 @@ function expireCalls(state: GatewayState, out: GatewayEffects): void {
   admitAll(state, out);
 }
 
-// ---- Node and client membership ----
+// ---- Node and client membership ---------------------------------------------------------------------------
 
 function takeHello(
   state: GatewayState,
@@ -370,15 +370,15 @@ function takeHello(
 ): void {
   const { nodes, config } = state;
   const { settings } = config;
-  const before = placeOf(nodes, engine);
+  const before = nodeIndexOf(nodes, engine);
   if (before >= 0 && hasConnection(nodes.known[before]!, connection)) {
     // The engine has restarted before the gateway noticed its crash, so the recorded connections are stale.
     loseNode(state, before, out);
-    nodes.known[before]!.endsOverdue++;
+    nodes.known[before]!.staleCloses++;
   }
   const listedBefore = nodes.listed.length;
-  const place = connectNode(nodes, settings, engine, node, connection);
-  if (isFirst(nodes.known[place]!.connections)) out.watch(engine);
+  const nodeIndex = connectNode(nodes, settings, engine, node, connection);
+  if (isFirst(nodes.known[nodeIndex]!.connections)) out.watch(engine);
   if (nodes.listed.length > listedBefore) noteListed(state, node, out);
 }
 
@@ -402,17 +402,17 @@ export function followMembership(
   for (const engine of [...online]) {
     if (engines.has(engine)) continue;
     online.delete(engine);
-    const place = placeOf(nodes, engine);
-    if (listed.includes(place)) giveUpNode(state, place, out);
+    const nodeIndex = nodeIndexOf(nodes, engine);
+    if (listed.includes(nodeIndex)) removeNode(state, nodeIndex, out);
   }
   for (const engine of engines) {
     online.add(engine);
-    const place = placeOf(nodes, engine);
-    if (place < 0 || listed.includes(place) || !isConnected(known[place]!)) continue;
-    list(nodes, place);
-    noteListed(state, known[place]!.node, out);
+    const nodeIndex = nodeIndexOf(nodes, engine);
+    if (nodeIndex < 0 || listed.includes(nodeIndex) || !isConnected(known[nodeIndex]!)) continue;
+    list(nodes, nodeIndex);
+    noteListed(state, known[nodeIndex]!.node, out);
   }
-  settleObserved(state, out);
+  observeSettled(state, out);
 }
 
 function isFirst(connections: readonly (readonly number[])[]): boolean {
@@ -423,39 +423,39 @@ function isFirst(connections: readonly (readonly number[])[]): boolean {
 
 /** Handles a disconnection. All connections to a peer break together. */
 function takeClosed(state: GatewayState, peer: Address, out: GatewayEffects): void {
-  const place = placeOf(state.nodes, peer);
-  const node = state.nodes.known[place];
+  const nodeIndex = nodeIndexOf(state.nodes, peer);
+  const node = state.nodes.known[nodeIndex];
   if (node === undefined) loseClient(state, peer);
-  else if (node.endsOverdue > 0) node.endsOverdue--;
-  else loseNode(state, place, out);
+  else if (node.staleCloses > 0) node.staleCloses--;
+  else loseNode(state, nodeIndex, out);
 }
 
-function loseNode(state: GatewayState, place: number, out: GatewayEffects): void {
+function loseNode(state: GatewayState, nodeIndex: number, out: GatewayEffects): void {
   const { nodes, config } = state;
-  disconnectNode(nodes.known[place]!);
+  disconnectNode(nodes.known[nodeIndex]!);
   out.count("gateway.nodeLost");
   const { nodesLeave, membership, failureHandling } = config.settings;
   // With ZooKeeper membership, the released code waits for ZooKeeper. The design acts on whichever signal
   // comes first.
-  if (nodesLeave && (membership === "connections" || failureHandling)) giveUpNode(state, place, out);
+  if (nodesLeave && (membership === "connections" || failureHandling)) removeNode(state, nodeIndex, out);
 }
 
-function unlistNode({ nodes, config }: GatewayState, place: number): void {
+function unlistNode({ nodes, config }: GatewayState, nodeIndex: number): void {
   if (config.mutation === Bug.deadNodeListed) return;
-  unlist(nodes, place);
+  unlist(nodes, nodeIndex);
 }
 
-function giveUpNode(state: GatewayState, place: number, out: GatewayEffects): void {
+function removeNode(state: GatewayState, nodeIndex: number, out: GatewayEffects): void {
   const { nodes, calls, config } = state;
-  const node = nodes.known[place]!;
-  if (nodes.listed.includes(place)) {
-    unlistNode(state, place);
+  const node = nodes.known[nodeIndex]!;
+  if (nodes.listed.includes(nodeIndex)) {
+    unlistNode(state, nodeIndex);
     out.observe?.({ kind: "nodeUnlisted", node: node.node } satisfies Observation);
   }
   // The gateway released with Boki removes the node but keeps counting its calls as running.
   if (!config.settings.failureHandling) return;
   for (const open of oldestFirst(calls)) {
-    if (open.place === place) end(state, open, 500, undefined, out);
+    if (open.nodeIndex === nodeIndex) end(state, open, 500, undefined, out);
   }
   admitAll(state, out);
 }
@@ -465,34 +465,34 @@ function giveUpNode(state: GatewayState, place: number, out: GatewayEffects): vo
  * and so does a later boot time. Another I/O thread may still deliver the old connections' `closed`
  * notification or last request afterwards.
  */
-function lifeOf(
+function incarnationOf(
   state: GatewayState,
   client: Address,
   bornNanos: Nanos | undefined,
   out: GatewayEffects,
 ): number {
   const known = state.clients.get(client);
-  if (known !== undefined && known.bornNanos === bornNanos) return known.life;
-  const life = ++state.lives;
-  const isPast = known?.bornNanos !== undefined && bornNanos !== undefined && bornNanos < known.bornNanos;
-  if (isPast) return life;
-  const endsOverdue = known === undefined ? 0 : known.endsOverdue + 1;
-  state.clients.set(client, { life, bornNanos, endsOverdue });
+  if (known !== undefined && known.bornNanos === bornNanos) return known.incarnation;
+  const incarnation = ++state.incarnations;
+  const isStale = known?.bornNanos !== undefined && bornNanos !== undefined && bornNanos < known.bornNanos;
+  if (isStale) return incarnation;
+  const staleCloses = known === undefined ? 0 : known.staleCloses + 1;
+  state.clients.set(client, { incarnation, bornNanos, staleCloses });
   out.watch(client);
-  return life;
+  return incarnation;
 }
 
 function loseClient({ clients }: GatewayState, client: Address): void {
   const known = clients.get(client);
-  if (known !== undefined && known.endsOverdue > 0) known.endsOverdue--;
+  if (known !== undefined && known.staleCloses > 0) known.staleCloses--;
   else clients.delete(client);
 }
 
-function isThere({ clients }: GatewayState, { client, life }: OpenCall): boolean {
-  return clients.get(client)?.life === life;
+function isClientConnected({ clients }: GatewayState, { client, incarnation }: OpenCall): boolean {
+  return clients.get(client)?.incarnation === incarnation;
 }
 
-function settleObserved({ config, nodes, calls, running }: GatewayState, out: GatewayEffects): void {
+function observeSettled({ config, nodes, calls, running }: GatewayState, out: GatewayEffects): void {
   out.observe?.({
     kind: "gatewaySettled",
     running,
@@ -507,7 +507,10 @@ function settleObserved({ config, nodes, calls, running }: GatewayState, out: Ga
 
 // ---- Injected bugs ----------------------------------------------------------------------------------------
 
-/** Sends the previous message again if it used the same connection, as a send buffer that is not cleared would. */
+/**
+ * Sends the previous message again if it used the same connection, as a send buffer that is not cleared
+ * would.
+ */
 function resendPrevious(
   state: GatewayState,
   engine: Address,

@@ -23,7 +23,7 @@ export interface GatewayNode {
    * The number of `closed` notifications still due from earlier incarnations of the engine, which must be
    * ignored.
    */
-  endsOverdue: number;
+  staleCloses: number;
 }
 
 export interface Nodes {
@@ -45,7 +45,7 @@ export function noNodes({ membership }: Pick<NightcoreConfig, "membership">): No
 }
 
 /** Returns the node's index in `known`, or -1 if it has never connected. */
-export function placeOf({ known }: Nodes, engine: Address): number {
+export function nodeIndexOf({ known }: Nodes, engine: Address): number {
   return known.findIndex((each) => each.engine === engine);
 }
 
@@ -57,21 +57,21 @@ export function connectNode(
   node: number,
   connection: number,
 ): number {
-  let place = placeOf(nodes, engine);
-  if (place < 0) {
+  let nodeIndex = nodeIndexOf(nodes, engine);
+  if (nodeIndex < 0) {
     const connections = Array.from({ length: gatewayThreads }, (): number[] => []);
     const turns = new Array<number>(gatewayThreads).fill(0);
-    place = nodes.known.push({ engine, node, connections, turns, inFlight: 0, endsOverdue: 0 }) - 1;
+    nodeIndex = nodes.known.push({ engine, node, connections, turns, inFlight: 0, staleCloses: 0 }) - 1;
   }
-  nodes.known[place]!.connections[connection % gatewayThreads]!.push(connection);
-  list(nodes, place);
-  return place;
+  nodes.known[nodeIndex]!.connections[connection % gatewayThreads]!.push(connection);
+  list(nodes, nodeIndex);
+  return nodeIndex;
 }
 
 /** Adds a node to those that receive calls, if it is online. */
-export function list({ known, listed, online }: Nodes, place: number): void {
-  if (listed.includes(place)) return;
-  if (online === undefined || online.has(known[place]!.engine)) listed.push(place);
+export function list({ known, listed, online }: Nodes, nodeIndex: number): void {
+  if (listed.includes(nodeIndex)) return;
+  if (online === undefined || online.has(known[nodeIndex]!.engine)) listed.push(nodeIndex);
 }
 
 export function isConnected({ connections }: GatewayNode): boolean {
@@ -88,8 +88,8 @@ export function disconnectNode({ connections, turns }: GatewayNode): void {
   turns.fill(0);
 }
 
-export function unlist({ listed }: Nodes, place: number): void {
-  const at = listed.indexOf(place);
+export function unlist({ listed }: Nodes, nodeIndex: number): void {
+  const at = listed.indexOf(nodeIndex);
   if (at >= 0) listed.splice(at, 1);
 }
 
@@ -110,8 +110,8 @@ export function pickNode(
     }
     case "leastLoad": {
       let least = listed[0]!;
-      for (const place of listed) {
-        if (known[place]!.inFlight < known[least]!.inFlight) least = place;
+      for (const nodeIndex of listed) {
+        if (known[nodeIndex]!.inFlight < known[least]!.inFlight) least = nodeIndex;
       }
       return least;
     }

@@ -6,7 +6,7 @@ import type { EngineObservation, WorkerObservation } from "../protocol/observati
 import { QUIET_NANOS, STUCK_NANOS } from "./gateway-checks.ts";
 import type { Violations } from "./violations.ts";
 
-type Seen =
+type CallObservation =
   | WorkerObservation
   | Extract<
       EngineObservation,
@@ -14,7 +14,7 @@ type Seen =
     >;
 
 export interface CallChecks {
-  observe(observation: Seen, nowNanos: Nanos): void;
+  observe(observation: CallObservation, nowNanos: Nanos): void;
   finish(nowNanos: Nanos): void;
 }
 
@@ -43,7 +43,7 @@ export function createCallChecks(violations: Violations, calmFromNanos: Nanos): 
     return node;
   }
 
-  function taken(seen: Extract<Seen, { kind: "resultTaken" }>, nowNanos: Nanos): void {
+  function taken(seen: Extract<CallObservation, { kind: "resultTaken" }>, nowNanos: Nanos): void {
     const { node: number, client, call, of, request, outputRequest } = seen;
     const node = nodeOf(number);
     const name = `node ${number}: worker ${client}, waiting for call ${call},`;
@@ -77,7 +77,11 @@ export function createCallChecks(violations: Violations, calmFromNanos: Nanos): 
           const { call, internal } = seen;
           if (internal !== (clientOf(call) !== 0)) {
             const where = internal ? "from a worker" : "from the gateway";
-            violations.report("I15", nowNanos, `call ${call}, whose ID names client ${clientOf(call)}, arrived ${where}`);
+            violations.report(
+              "I15",
+              nowNanos,
+              `call ${call}, whose ID names client ${clientOf(call)}, arrived ${where}`,
+            );
           }
           // With `nestedPipes`, the caller may have timed out before the call even reached the engine.
           if (internal && !node.returned.has(call)) node.open.set(call, nowNanos);

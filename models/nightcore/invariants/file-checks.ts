@@ -6,12 +6,12 @@ import type { EngineObservation, FileObservation } from "../protocol/observation
 import { QUIET_NANOS } from "./gateway-checks.ts";
 import type { Violations } from "./violations.ts";
 
-type Seen = FileObservation | Extract<EngineObservation, { kind: "engineStarted" }>;
+type CheckedObservation = FileObservation | Extract<EngineObservation, { kind: "engineStarted" }>;
 
 type File = Extract<FileObservation, { kind: "fileCreated" }> & { readonly madeNanos: Nanos };
 
 export interface FileChecks {
-  observe(observation: Seen, nowNanos: Nanos): void;
+  observe(observation: CheckedObservation, nowNanos: Nanos): void;
   finish(nowNanos: Nanos): void;
 }
 
@@ -50,7 +50,11 @@ export function createFileChecks(violations: Violations, calmFromNanos: Nanos): 
         return;
       }
       if (seen.sizeBytes <= INLINE_BYTES_MAX) {
-        violations.report("I12", nowNanos, `${name} has only ${seen.sizeBytes} B, which would fit in a message`);
+        violations.report(
+          "I12",
+          nowNanos,
+          `${name} has only ${seen.sizeBytes} B, which would fit in a message`,
+        );
       }
       if (files.has(name)) violations.report("I12", nowNanos, `${name} was created but already existed`);
       files.set(name, { ...seen, madeNanos: nowNanos });

@@ -72,7 +72,11 @@ export function createGatewayChecks(
           const wasDispatched = dispatched;
           dispatched = false;
           if (wasDispatched && running > limit) {
-            violations.report("I9", nowNanos, `${running} external calls are running, but the limit is ${limit}`);
+            violations.report(
+              "I9",
+              nowNanos,
+              `${running} external calls are running, but the limit is ${limit}`,
+            );
           }
           const atNodes = inFlight.reduce((sum, each) => sum + each, 0);
           if (atNodes !== running) {

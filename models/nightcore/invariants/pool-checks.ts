@@ -144,7 +144,11 @@ export function createPoolChecks(
     if (running0 === undefined) {
       violations.report("I8", nowNanos, `${name} was dispatched to worker ${client}, which is not connected`);
     } else if (running0 !== 0) {
-      violations.report("I3", nowNanos, `${name} was dispatched to worker ${client}, which is running call ${running0}`);
+      violations.report(
+        "I3",
+        nowNanos,
+        `${name} was dispatched to worker ${client}, which is running call ${running0}`,
+      );
     }
     pool.workers.set(client, call);
     if (at === "arrival" && running > pool.limit) {
@@ -155,7 +159,11 @@ export function createPoolChecks(
       );
     }
     if (running > workers) {
-      violations.report("I4", nowNanos, `${name} was dispatched, so ${running} calls are running on only ${workers} workers`);
+      violations.report(
+        "I4",
+        nowNanos,
+        `${name} was dispatched, so ${running} calls are running on only ${workers} workers`,
+      );
     }
     if (receivedMicros * 1_000 > nowNanos) {
       violations.report("I11", nowNanos, `${name} was received at ${receivedMicros} us, after its dispatch`);

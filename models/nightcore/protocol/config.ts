@@ -36,21 +36,32 @@ export const NIGHTCORE_SETTINGS = {
     source: flag("max_running_requests"),
     max: COUNT_MAX,
   }),
-  balancing: oneOf(["random", "roundRobin", "leastLoad"], "How the gateway chooses the node for an external call."),
+  balancing: oneOf(
+    ["random", "roundRobin", "leastLoad"],
+    "How the gateway chooses the node for an external call.",
+  ),
   front: oneOf(
     ["http", "grpc"],
     "Protocol between clients and the gateway: HTTP/1.1 with one call per connection, or gRPC with up to 32. Web servers always use HTTP/1.1.",
   ),
 
-  rateExponent: number(1, "Exponent of the power mean of instantaneous arrival rates; 0 selects the geometric mean.", {
-    source: flag("instant_rps_p_norm"),
-  }),
+  rateExponent: number(
+    1,
+    "Exponent of the power mean of instantaneous arrival rates; 0 selects the geometric mean.",
+    {
+      source: flag("instant_rps_p_norm"),
+    },
+  ),
   averageWeight: fraction(0.001, "Weight of a new sample in the exponential moving averages.", {
     source: flag("instant_rps_ema_alpha"),
   }),
-  rateTimeConstantNanos: time(0, "Time constant of the arrival rate's moving average; 0 uses `averageWeight` instead.", {
-    source: flag("instant_rps_ema_tau_ms"),
-  }),
+  rateTimeConstantNanos: time(
+    0,
+    "Time constant of the arrival rate's moving average; 0 uses `averageWeight` instead.",
+    {
+      source: flag("instant_rps_ema_tau_ms"),
+    },
+  ),
   averageSamplesMin: count(128, "Number of samples that a moving average needs before it is used.", {
     source: "constant of the release",
     min: 1,
@@ -82,9 +93,13 @@ export const NIGHTCORE_SETTINGS = {
     "Drop internal calls that have been queued for longer than this multiple of the mean handler time; 0 never drops.",
     { source: flag("max_relative_queueing_delay"), min: 0 },
   ),
-  directWrite: onOff(false, "Let any engine thread write to a worker's message channel, without a hand-off.", {
-    source: flag("func_worker_pipe_direct_write"),
-  }),
+  directWrite: onOff(
+    false,
+    "Let any engine thread write to a worker's message channel, without a hand-off.",
+    {
+      source: flag("func_worker_pipe_direct_write"),
+    },
+  ),
   socketChannels: onOff(false, "Use sockets instead of pipes for message channels.", {
     source: flag("func_worker_use_engine_socket"),
   }),
@@ -105,16 +120,28 @@ export const NIGHTCORE_SETTINGS = {
     "Latency used for the concurrency limit: `processing` excludes the queueing of internal calls, and `running` includes it.",
   ),
   limitRounding: oneOf(["up", "nearest"], "How the concurrency limit and the concurrency hint are rounded."),
-  limitOnDrain: onOff(true, "Apply the concurrency limit to queued calls too, and dispatch them when the limit rises."),
+  limitOnDrain: onOff(
+    true,
+    "Apply the concurrency limit to queued calls too, and dispatch them when the limit rises.",
+  ),
   fifo: onOff(true, "Keep arriving calls from overtaking those in the dispatch queue."),
   // A limit of 0 would strand the queued calls.
   limitAtLeastOne: onOff(true, "Keep the concurrency limit at 1 or more."),
   shrinking: onOff(true, "Stop idle workers while a pool is more than twice its concurrency hint."),
-  failureHandling: onOff(true, "Detect and recover from failures of workers, launchers, engines and the gateway."),
-  waitForNode: onOff(true, "Queue calls at the gateway while no node is available. If off, they fail with status 500."),
+  failureHandling: onOff(
+    true,
+    "Detect and recover from failures of workers, launchers, engines and the gateway.",
+  ),
+  waitForNode: onOff(
+    true,
+    "Queue calls at the gateway while no node is available. If off, they fail with status 500.",
+  ),
   admitOneMore: onOff(false, "Admit one more call than `maxRunningPerNode` allows."),
   gatewayFifo: onOff(true, "Keep arriving calls from overtaking those queued at the gateway."),
-  drainAll: onOff(false, "After each reply, the gateway admits as many queued calls as its limit allows. If off, it admits at most one."),
+  drainAll: onOff(
+    false,
+    "After each reply, the gateway admits as many queued calls as its limit allows. If off, it admits at most one.",
+  ),
   nodesLeave: onOff(true, "Remove failed nodes from the gateway's node list."),
   membership: oneOf(
     ["connections", "zookeeper"],
@@ -137,7 +164,10 @@ export const NIGHTCORE_SETTINGS = {
     true,
     "Check that the caller is still connected before forwarding a result. If off, a missing caller aborts the engine.",
   ),
-  callTimeoutNanos: time(30 * SECOND, "Time after which the gateway ends a call with status 504; 0 disables the timeout."),
+  callTimeoutNanos: time(
+    30 * SECOND,
+    "Time after which the gateway ends a call with status 504; 0 disables the timeout.",
+  ),
   restartNanos: time(SECOND, "Time that a container takes to restart a process that has exited."),
 };
 

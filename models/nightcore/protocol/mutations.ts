@@ -2,8 +2,9 @@
  * Bugs that can be injected, one at a time, to prove that the checkers detect them (docs/models/nightcore.md,
  * "Bugs"). Most of them were in the release or in its history. Number 0 is none.
  *
- * In a role file, a bug is one line of the form `if (mutation === Bug.name) ...`, and deleting that line leaves
- * the correct behaviour. Bugs that are also design options set the options listed in `SWITCHED` instead.
+ * In a role file, a bug is one line of the form `if (mutation === Bug.name) ...`, and deleting that line
+ * leaves the correct behaviour. Bugs that are also design options set the options listed in `SWITCHED`
+ * instead.
  */
 
 import { type NumberedBug, numbersOf } from "../../system/bugs.ts";

@@ -57,7 +57,7 @@ export function startSession(session: LogSession | undefined): SessionRun | unde
  * Allocates a number for a log operation or an internal call. Overlapping ones share `run.request`, the
  * number of the first, because concurrent branches do not see each other's results.
  */
-function ask(state: WorkerState, run: SessionRun): number {
+function nextLogNumber(state: WorkerState, run: SessionRun): number {
   const number = state.nextLogNumber++;
   if (run.open === 0) run.request = number;
   run.open++;
@@ -65,7 +65,7 @@ function ask(state: WorkerState, run: SessionRun): number {
 }
 
 /** Starts the operation of a `log` step. */
-export function askLog(
+export function startLogStep(
   state: WorkerState,
   task: number,
   step: LogStep,
@@ -73,20 +73,20 @@ export function askLog(
   out: WorkerEffects,
 ): void {
   const run = sessionOf(state, step.operation);
-  const number = ask(state, run);
+  const number = nextLogNumber(state, run);
   const data = join(out.self, number);
   operate(state, task, run, number, requestOf(step, amounts, run, data), data, out);
 }
 
 /** Starts an operation that a program requested. */
-export function askOperation(
+export function startLogOperation(
   state: WorkerState,
   task: number,
   request: LogOperation,
   out: WorkerEffects,
 ): void {
   const run = sessionOf(state, request.op);
-  const number = ask(state, run);
+  const number = nextLogNumber(state, run);
   operate(state, task, run, number, request, join(out.self, number), out);
 }
 
@@ -261,7 +261,7 @@ function end(
   return { client, task, ok, result };
 }
 
-// ---- Sessions of internal calls ----
+// ---- Sessions of internal calls ---------------------------------------------------------------------------
 
 /** Returns the log's IDs for a new internal call and its parent, or undefined if there is no log. */
 export function sessionForCall(
@@ -271,7 +271,7 @@ export function sessionForCall(
 ): { readonly call: LogCallId; readonly parent: LogCallId } | undefined {
   const { log } = run;
   if (log === undefined) return undefined;
-  const child = join(out.self, ask(state, log));
+  const child = join(out.self, nextLogNumber(state, log));
   const { call } = log.session;
   out.observe?.({ kind: "invokeBegun", call, request: log.request, child } satisfies Observation);
   return { call: child, parent: call };

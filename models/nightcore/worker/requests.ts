@@ -26,11 +26,11 @@ import { ENGINE_WORK } from "../engine/state.ts";
 import { CHANNELS_PER_PROCESS } from "../protocol/config.ts";
 import { type CallId, callIdOf, INLINE_BYTES_MAX, type NightcoreMessage } from "../protocol/messages.ts";
 import type { FileDirection, Observation } from "../protocol/observations.ts";
-import { askLog, askOperation, endCallOf, sessionForCall } from "./log.ts";
+import { endCallOf, sessionForCall, startLogOperation, startLogStep } from "./log.ts";
 import {
-  type Ask,
   clock,
   type OpenCall,
+  type OutstandingWorkerRequest,
   SLEEP,
   type Slot,
   WORKER_WORK,
@@ -43,7 +43,7 @@ export const NESTED_PIPE_NANOS: Nanos = 100 * MILLISECOND;
 
 const GATEWAY = 0;
 /** An upper bound on the `once` numbers within one method. */
-const PLACES_MAX = 65_536;
+const ONCE_STEPS_MAX = 65_536;
 
 export const HOST: ExecutionHost<WorkerState> = {
   call(state, { request, variables }, task, method, inputBytes, async, out, value) {
@@ -57,7 +57,7 @@ export const HOST: ExecutionHost<WorkerState> = {
     const { bornNanos } = state;
     const common = { kind: "httpRequest", exchange, connection, input, inputBytes, bornNanos } as const;
     const message = { ...common, target: method };
-    ask(state, task, GATEWAY, exchange, connection, async ? { ...message, async } : message, out);
+    sendRequest(state, task, GATEWAY, exchange, connection, async ? { ...message, async } : message, out);
   },
 
   store(
@@ -84,7 +84,7 @@ export const HOST: ExecutionHost<WorkerState> = {
     let message: NightcoreMessage = common;
     if (arrivalOf !== undefined) message = { ...common, request, arrivalOf };
     else if (question !== undefined) message = { ...common, question };
-    ask(state, task, peer, exchange, connection, message, out);
+    sendRequest(state, task, peer, exchange, connection, message, out);
   },
 
   publish(state, { request, variables }, task, queue, bytes, out) {
@@ -93,7 +93,7 @@ export const HOST: ExecutionHost<WorkerState> = {
     const exchange = state.nextExchange++;
     const connection = connect(state, peer, exchange, out);
     const input = { request, variables };
-    ask(
+    sendRequest(
       state,
       task,
       peer,
@@ -105,11 +105,11 @@ export const HOST: ExecutionHost<WorkerState> = {
   },
 
   log(state, _execution, task, step, amounts, out) {
-    askLog(state, task, step, amounts, out as WorkerEffects);
+    startLogStep(state, task, step, amounts, out as WorkerEffects);
   },
 
   operate(state, _execution, task, operation, out) {
-    askOperation(state, task, operation, out as WorkerEffects);
+    startLogOperation(state, task, operation, out as WorkerEffects);
   },
 
   sleep(state, _execution, task, nanos, out) {
@@ -118,7 +118,7 @@ export const HOST: ExecutionHost<WorkerState> = {
 
   isFirst(state, once) {
     const { seen, run } = state.slots.get(state.current)!;
-    const place = run!.method * PLACES_MAX + once;
+    const place = run!.method * ONCE_STEPS_MAX + once;
     if (seen.has(place)) return false;
     seen.add(place);
     return true;
@@ -129,7 +129,7 @@ export const HOST: ExecutionHost<WorkerState> = {
   place: ({ config }) => config.engine,
 };
 
-// ---- Calls through the engine ----------------------------------------------------------------------------------------
+// ---- Calls through the engine -----------------------------------------------------------------------------
 
 type Invoke = Pick<
   Extract<NightcoreMessage, { kind: "invoke" }>,
@@ -220,7 +220,7 @@ export function noteFileRemoved(
   out.observe?.({ kind: "fileRemoved", node: config.node, call, direction } satisfies Observation);
 }
 
-// ---- Services --------------------------------------------------------------------------------------------------------
+// ---- Services ---------------------------------------------------------------------------------------------
 
 /** Acquires a connection to a peer. Returns `NO_CONNECTION` if the request has to wait for one. */
 function connect(state: WorkerState, peer: number, exchange: number, out: Effects): number {
@@ -239,7 +239,7 @@ function addressOf({ config }: WorkerState, peer: number): Address {
   return peer <= stores.length ? stores[peer - 1]! : queues[peer - 1 - stores.length]!;
 }
 
-function ask(
+function sendRequest(
   state: WorkerState,
   task: number,
   peer: number,
@@ -249,7 +249,7 @@ function ask(
   out: Effects,
 ): void {
   const waits = connection === NO_CONNECTION;
-  add(state.asks, exchange, {
+  add(state.outstanding, exchange, {
     client: state.current,
     task,
     peer,
@@ -264,19 +264,23 @@ function ask(
  * Removes and returns the request that a response belongs to, and releases its connection. Returns undefined
  * for a late response.
  */
-export function takeAsk(state: WorkerState, exchange: number, out: WorkerEffects): Ask | undefined {
-  const taken = remove(state.asks, exchange);
+export function takeOutstanding(
+  state: WorkerState,
+  exchange: number,
+  out: WorkerEffects,
+): OutstandingWorkerRequest | undefined {
+  const taken = remove(state.outstanding, exchange);
   if (taken === undefined) {
     out.count("worker.lateAnswer");
     return undefined;
   }
-  handOn(state, state.peers[taken.peer]!, taken.connection, out);
+  releaseConnection(state, state.peers[taken.peer]!, taken.connection, out);
   return taken;
 }
 
 /** Releases a connection, and sends the oldest queued request over it. */
-function handOn(
-  { asks }: WorkerState,
+function releaseConnection(
+  { outstanding: asks }: WorkerState,
   connections: Connections,
   connection: number,
   out: WorkerEffects,
@@ -294,17 +298,21 @@ function handOn(
  * Removes and returns the requests in flight to a disconnected peer. Queued requests keep waiting for the
  * reconnection.
  */
-export function loseConnections(state: WorkerState, from: Address, out: WorkerEffects): Ask[] {
+export function loseConnections(
+  state: WorkerState,
+  from: Address,
+  out: WorkerEffects,
+): OutstandingWorkerRequest[] {
   const peer = state.peers.findIndex((each) => each?.peer === from);
   const connections = state.peers[peer];
   if (connections === undefined) return [];
   breakConnections(connections);
   out.setTimer(peer, RECONNECT_NANOS);
-  const lost: Ask[] = [];
-  for (const exchange of numbersOf(state.asks)) {
-    const each = find(state.asks, exchange)!;
+  const lost: OutstandingWorkerRequest[] = [];
+  for (const exchange of numbersOf(state.outstanding)) {
+    const each = find(state.outstanding, exchange)!;
     if (each.peer !== peer || each.connection === NO_CONNECTION) continue;
-    remove(state.asks, exchange);
+    remove(state.outstanding, exchange);
     lost.push(each);
   }
   return lost;
@@ -314,5 +322,5 @@ export function loseConnections(state: WorkerState, from: Address, out: WorkerEf
 export function reconnect(state: WorkerState, peer: number, out: WorkerEffects): void {
   const connections = state.peers[peer]!;
   out.watch(connections.peer);
-  reopen(connections, (connection) => handOn(state, connections, connection, out));
+  reopen(connections, (connection) => releaseConnection(state, connections, connection, out));
 }

@@ -130,7 +130,7 @@ export interface OpenLogOperation extends ObservedOperation {
 }
 
 /** An outstanding request on one of the process's pooled connections. */
-export interface Ask {
+export interface OutstandingWorkerRequest {
   readonly client: ClientId;
   readonly task: number;
   /** Index in `peers`. */
@@ -147,7 +147,7 @@ export interface WorkerState {
   /** The connection pools for the gateway, then the stores, then the queues. Each is created on first use. */
   readonly peers: (Connections | undefined)[];
   /** Keyed by exchange number. */
-  readonly asks: InFlight<Ask>;
+  readonly outstanding: InFlight<OutstandingWorkerRequest>;
   /** When this incarnation booted. */
   readonly bornNanos: Nanos;
   nextExchange: number;

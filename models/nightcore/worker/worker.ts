@@ -36,7 +36,7 @@ import {
   noteFile,
   noteFileRemoved,
   reconnect,
-  takeAsk,
+  takeOutstanding,
 } from "./requests.ts";
 import {
   clock,
@@ -66,7 +66,7 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
       language,
       slots: new Map(),
       peers: new Array(1 + services.stores.length + services.queues.length).fill(undefined),
-      asks: createInFlight(),
+      outstanding: createInFlight(),
       bornNanos: out.now,
       // Numbering from the boot time keeps responses to an earlier incarnation from matching.
       nextExchange: Math.max(0, Math.floor(out.now / MICROSECOND)),
@@ -88,21 +88,22 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
         takeReturned(state, message, out);
         return;
       case "storeReply": {
-        const ask = takeAsk(state, message.exchange, out);
+        const ask = takeOutstanding(state, message.exchange, out);
         if (ask !== undefined)
-          goOn(state, ask.client, ask.task, true, message.last, out, resultOf(message.value));
+          resumeTask(state, ask.client, ask.task, true, message.last, out, resultOf(message.value));
         return;
       }
       case "httpResponse": {
-        const ask = takeAsk(state, message.exchange, out);
+        const ask = takeOutstanding(state, message.exchange, out);
         if (ask === undefined) return;
         noteOutput(state.slots.get(ask.client), message.output);
-        goOn(state, ask.client, ask.task, message.status === 200, false, out, resultOf(message.value));
+        resumeTask(state, ask.client, ask.task, message.status === 200, false, out, resultOf(message.value));
         return;
       }
       case "opResult": {
         const ended = takeLogAnswer(state, message, out);
-        if (ended !== undefined) goOn(state, ended.client, ended.task, ended.ok, false, out, ended.result);
+        if (ended !== undefined)
+          resumeTask(state, ended.client, ended.task, ended.ok, false, out, ended.result);
         return;
       }
       case "startWorker":
@@ -111,7 +112,7 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
       case "workerWelcome": {
         const slot = state.slots.get(message.client);
         if (slot === undefined) {
-          refuse(state, message.client, out);
+          reportWorkerGone(state, message.client, out);
           return;
         }
         slot.welcomed = true;
@@ -133,25 +134,27 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
   timeout(state, timer, out) {
     if (isSleep(timer)) {
       const [client, task] = timer.slice(SLEEP.length).split(" ").map(Number) as [ClientId, number];
-      goOn(state, client, task, true, false, out);
+      resumeTask(state, client, task, true, false, out);
     } else if (typeof timer === "string") {
       for (const { client, task, ok, result } of takeLogTimer(state, timer, out))
-        goOn(state, client, task, ok, false, out, result);
+        resumeTask(state, client, task, ok, false, out, result);
     } else if (timer >= 0) reconnect(state, timer, out);
-    else giveUpPipe(state, -timer, out);
+    else timeOutPipe(state, -timer, out);
   },
 };
 
 const isSleep = (timer: WorkerTimer): timer is SleepTimer =>
   typeof timer === "string" && timer.startsWith(SLEEP);
 
-// ---- Slots -----------------------------------------------------------------------------------------------------------
+// ---- Slots ------------------------------------------------------------------------------------------------
 
 function startSlot(state: WorkerState, client: ClientId, out: WorkerEffects): void {
   const { config, language, slots } = state;
   const { engine, launcher, fn } = config;
   if (language === "cpp" && slots.size > 0) {
-    throw new Error(`cannot start worker ${client} in a C++ process that already hosts worker ${[...slots.keys()].join()}`);
+    throw new Error(
+      `cannot start worker ${client} in a C++ process that already hosts worker ${[...slots.keys()].join()}`,
+    );
   }
   if (slots.size === 0) {
     out.watch(engine);
@@ -190,7 +193,7 @@ function takeClosed(state: WorkerState, from: Address, out: WorkerEffects): void
     return;
   }
   for (const { client, task } of loseConnections(state, from, out))
-    goOn(state, client, task, false, false, out);
+    resumeTask(state, client, task, false, false, out);
 }
 
 /** Exits the process. It restarts immediately as a dormant process. */
@@ -199,13 +202,13 @@ function end(out: WorkerEffects): void {
   out.crash(0);
 }
 
-// ---- Calls -----------------------------------------------------------------------------------------------------------
+// ---- Calls ------------------------------------------------------------------------------------------------
 
 function takeDispatch(state: WorkerState, message: Dispatch, out: WorkerEffects): void {
   const slot = state.slots.get(message.client);
   if (slot === undefined) {
     out.count("worker.strangeDispatch");
-    refuse(state, message.client, out);
+    reportWorkerGone(state, message.client, out);
     return;
   }
   if (slot.welcomed && slot.run === undefined) begin(state, slot, message, out);
@@ -219,7 +222,7 @@ function takeDispatch(state: WorkerState, message: Dispatch, out: WorkerEffects)
  * Tells the engine that this process has no such worker: it was stopped, or belonged to an earlier
  * incarnation.
  */
-function refuse({ config }: WorkerState, client: ClientId, out: WorkerEffects): void {
+function reportWorkerGone({ config }: WorkerState, client: ClientId, out: WorkerEffects): void {
   out.send(config.engine, { kind: "workerGone", client }, client % CHANNELS_PER_PROCESS);
 }
 
@@ -261,7 +264,7 @@ function codeOf({ config }: WorkerState, method: number): Code {
  * Delivers a success or failure to a task, and finishes the call if its code has ended. `result` is the value
  * for a program, if there is one.
  */
-function goOn(
+function resumeTask(
   state: WorkerState,
   client: ClientId,
   task: number,
@@ -313,13 +316,13 @@ function finish(state: WorkerState, slot: Slot, out: WorkerEffects): void {
   beginHeld(state, slot, out);
 }
 
-// ---- Results ---------------------------------------------------------------------------------------------------------
+// ---- Results ----------------------------------------------------------------------------------------------
 
 function takeReturned(state: WorkerState, message: Returned, out: WorkerEffects): void {
   const { client, call, ok, output } = message;
   const { node, settings } = state.config;
   const slot = state.slots.get(client);
-  const at = slot === undefined ? -1 : placeOf(state, slot.open, call);
+  const at = slot === undefined ? -1 : openCallIndex(state, slot.open, call);
   if (at < 0) {
     out.count("worker.strangeResult");
     // The call's pipe has timed out, and no other process knows about the output file.
@@ -344,14 +347,14 @@ function takeReturned(state: WorkerState, message: Returned, out: WorkerEffects)
     if (state.language === "cpp") slot!.outputs.push(output.of);
     else noteFileRemoved(state, output.of, "output", out);
   }
-  goOn(state, client, taken.task, ok, false, out, ok ? resultOf(output.value) : undefined);
+  resumeTask(state, client, taken.task, ok, false, out, ok ? resultOf(output.value) : undefined);
 }
 
 /**
  * Returns the index of the open call that a result belongs to, or -1. The released C++ library does not
  * compare call IDs, which `resultUncompared` reproduces.
  */
-function placeOf({ language, config }: WorkerState, open: readonly OpenCall[], call: CallId): number {
+function openCallIndex({ language, config }: WorkerState, open: readonly OpenCall[], call: CallId): number {
   if (config.mutation === Bug.resultUncompared && language === "cpp") return open.length - 1;
   for (let i = 0; i < open.length; i++) if (open[i]!.call === call) return i;
   return -1;
@@ -370,7 +373,7 @@ function noteOutput(slot: Slot | undefined, request: number, wanted = slot?.run?
  * C++ only: handles the `nestedPipes` timeout. The call fails for the caller, even if the callee completes it
  * later.
  */
-function giveUpPipe(state: WorkerState, client: ClientId, out: WorkerEffects): void {
+function timeOutPipe(state: WorkerState, client: ClientId, out: WorkerEffects): void {
   const slot = state.slots.get(client);
   if (slot === undefined || slot.open.length === 0) return;
   out.count("worker.pipeTimeout");
@@ -387,5 +390,5 @@ function giveUpPipe(state: WorkerState, client: ClientId, out: WorkerEffects): v
     outputRequest: execution.request,
     ok: false,
   } satisfies Observation);
-  goOn(state, client, given.task, false, false, out);
+  resumeTask(state, client, given.task, false, false, out);
 }

@@ -4,7 +4,7 @@ import type { Application, FunctionSpec } from "../../../models/applications/app
 import { COSTS as APPLICATION_COSTS } from "../../../models/applications/costs.ts";
 import { RESTARTER } from "../../../models/applications/hosting/restarter.ts";
 import { COSTS as BASELINE_COSTS } from "../../../models/baselines/costs.ts";
-import { BASELINE_ROLES, baselineProcesses } from "../../../models/baselines/parts.ts";
+import { BASELINE_ROLES, baselineProcesses } from "../../../models/baselines/role-selectors.ts";
 import { COSTS as LOG_COSTS } from "../../../models/boki/deployment/costs.ts";
 import { readPart as readLogPart } from "../../../models/boki/deployment/role-selectors.ts";
 import { hasWorkflows } from "../../../models/functions/registry.ts";

@@ -2,7 +2,7 @@
 
 import type { Application } from "../../../models/applications/application.ts";
 import { measurableOperations } from "../../../models/applications/hosting/measured-operations.ts";
-import { BASELINES } from "../../../models/baselines/parts.ts";
+import { BASELINES } from "../../../models/baselines/role-selectors.ts";
 import type { BaselineScenario } from "../../../models/baselines/systems.ts";
 import type { StackScenario } from "../../../models/nightcore-boki/start.ts";
 

@@ -55,7 +55,7 @@ describe("background work", () => {
 
   test("is limited by the prefetch if that leaves threads idle", async () => {
     expect(await bottleneckOf(scenarioOf(PUBLISH, "200/s", { more: "cluster: { prefetch: 2 }" }))).toMatch(
-      /^Threads of consumer C \(as many as cluster\.prefetch\) are the bottleneck: all 2 are busy/,
+      /^Threads of consumer C \(limited by cluster\.prefetch\) are the bottleneck: all 2 are busy/,
     );
   });
 

@@ -74,7 +74,7 @@ describe("an explanation", () => {
       percentile: 95,
     });
     const phases = new Set(pieces.map(({ phase }) => phase));
-    for (const phase of ["code of functions", "gateway to engine", "stores"]) expect(phases).toContain(phase);
+    for (const phase of ["function code", "gateway to engine", "stores"]) expect(phases).toContain(phase);
   });
 });
 
@@ -92,7 +92,7 @@ describe("every system that runs applications", () => {
     });
     expect(completeShare).toBe(1);
     const phases = [...new Set(pieces.map(({ phase }) => phase))];
-    expect(phases).toContain("code of functions");
+    expect(phases).toContain("function code");
     expect(phases).toContain("response to the client");
     // Every message and timer maps to a named phase.
     for (const phase of phases) expect(phase).not.toMatch(/^timer |^[a-z]+[A-Z]\w*$/);

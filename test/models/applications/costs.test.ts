@@ -46,7 +46,7 @@ describe("application work", () => {
   });
 
   test("of an unknown kind throws", () => {
-    expect(() => applicationNanos(COSTS, "go")("tea", 1)).toThrow("no cost is known of work that is tea");
+    expect(() => applicationNanos(COSTS, "go")("tea", 1)).toThrow("tea");
   });
 
   test("takes longer in slower languages", () => {

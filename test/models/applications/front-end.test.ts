@@ -83,7 +83,7 @@ describe("a web server", () => {
       [3, 6 * hop + MILLISECOND],
     ]);
     expect(ofKind(simulation, CLIENT, "httpResponse")[0]).toMatchObject({ output: 70, outputBytes: 5 });
-    expect([state().runs.count, state().asks.count]).toEqual([0, 0]);
+    expect([state().runs.count, state().outstanding.count]).toEqual([0, 0]);
   });
 
   test("sleeps without blocking other branches or requests", () => {
@@ -180,7 +180,7 @@ describe("a web server", () => {
       [2, 500],
     ]);
     expect(count("frontEnd.callTimeout")).toBe(3);
-    expect(state().asks.count).toBe(0);
+    expect(state().outstanding.count).toBe(0);
     expect(state().peers.get(0)).toMatchObject({ free: [0], unused: 1, end: 1 });
   });
 

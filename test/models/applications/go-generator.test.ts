@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
 import {
   bodyDelay,
-  type Conversation,
-  newConversation,
+  type DelayedAckState,
+  newDelayedAckState,
   noteRequest,
 } from "../../../models/applications/go-generator.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 
 /** Returns the delays between header and body for a client that sends again as soon as it has a response. */
-function delays(answerNanos: number, requests: number, conversation: Conversation = newConversation()) {
+function delays(answerNanos: number, requests: number, conversation: DelayedAckState = newDelayedAckState()) {
   let now = 100 * MILLISECOND;
   return Array.from({ length: requests }, () => {
     noteRequest(conversation, now);

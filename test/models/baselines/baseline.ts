@@ -5,7 +5,7 @@ import { NETWORK_DEFAULTS } from "../../../models/applications/network.ts";
 import { LAMBDA_SETTINGS, OPENFAAS_SETTINGS, RPC_SETTINGS } from "../../../models/baselines/config.ts";
 import { createLambda } from "../../../models/baselines/lambda.ts";
 import { createOpenFaas } from "../../../models/baselines/openfaas.ts";
-import type { Baseline } from "../../../models/baselines/parts.ts";
+import type { Baseline } from "../../../models/baselines/role-selectors.ts";
 import { createRpc } from "../../../models/baselines/rpc.ts";
 import { defaultsOf } from "../../../models/system/settings.ts";
 import type { Simulation } from "../../../sim/simulation.ts";

@@ -5,7 +5,7 @@ import { CLUSTER_DEFAULTS, type DeploymentConfig } from "../../../models/applica
 import type { FrontEndState } from "../../../models/applications/front-end.ts";
 import type { Load } from "../../../models/applications/load.ts";
 import { RPC_SETTINGS } from "../../../models/baselines/config.ts";
-import { BASELINE_ROLES, BASELINES, baselineProcesses } from "../../../models/baselines/parts.ts";
+import { BASELINE_ROLES, BASELINES, baselineProcesses } from "../../../models/baselines/role-selectors.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { busyApplication, mixedApplication, noopApplication } from "../nightcore/noop.ts";

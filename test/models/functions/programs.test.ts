@@ -265,22 +265,22 @@ describe("a function program", () => {
 
   test.for<[string, FunctionProgram["run"]]>([
     [
-      "it begins again and again without asking for anything that takes time",
+      "it keeps restarting",
       function* () {
         yield* cpu(1);
         return again(1);
       },
     ],
-    ["it calls G.A, and the application has no such method", () => call("G.A")],
-    ["it asks toString, and the application has no such store", () => store("toString", "get")],
-    ["it asks cache for find, which a redis store does not have", () => store("cache", "find")],
-    ["it has a message for news, and the application has no such queue", () => publish("news")],
-    ["it does the work pray, and there is none", () => work("pray")],
+    ["it calls G.A", () => call("G.A")],
+    ["it sends a request to toString", () => store("toString", "get")],
+    ["it sends the command find to cache", () => store("cache", "find")],
+    ["it publishes to news", () => publish("news")],
+    ["it uses the unknown kind of work pray", () => work("pray")],
     ["it made a request whose nanos is NaN", () => cpu(Number.NaN)],
     ["it made a request whose tags is seat", () => append(["seat" as never], 1)],
     ["it samples an invalid distribution", () => sample({ mean: 5 } as never)],
     [
-      'it yields what is no request; is it "yield* call(...)" that was meant, with a star?',
+      "it yielded a value that is not a request",
       function* () {
         yield call("F.A") as never;
       },

@@ -14,7 +14,7 @@ import { ENGINE_WORK, LAUNCHES, RECONNECT } from "../../../models/nightcore/engi
 import { CALL_TIMEOUT } from "../../../models/nightcore/gateway/gateway.ts";
 import { NIGHTCORE_DEFAULTS } from "../../../models/nightcore/protocol/config.ts";
 import { joinedCosts, workerCosts } from "../../../models/nightcore-boki/costs.ts";
-import { isOfRuntime, type StackMessage } from "../../../models/nightcore-boki/messages.ts";
+import { type CombinedMessage, isRuntimeMessage } from "../../../models/nightcore-boki/messages.ts";
 import { isRuntimeTimer } from "../../../models/nightcore-boki/timers.ts";
 
 const runtime = engineCosts(COSTS, NIGHTCORE_DEFAULTS);
@@ -29,7 +29,7 @@ describe("an engine with a shared log", () => {
   });
 
   test("handles ZooKeeper events on a dedicated thread, and everything else on the I/O threads", () => {
-    const poolOf = (message: object) => costs.pool!(message as StackMessage, undefined);
+    const poolOf = (message: object) => costs.pool!(message as CombinedMessage, undefined);
     expect(poolOf({ kind: "zkEvents" })).toBe(1);
     for (const kind of ["dispatch", "invoke", "append", "metalogs"]) expect(poolOf({ kind })).toBe(0);
     expect(costs.pool!(undefined, PING)).toBe(1);
@@ -37,9 +37,9 @@ describe("an engine with a shared log", () => {
   });
 
   test("charges each message as the model that it belongs to does", () => {
-    const append = { kind: "append", dataBytes: 100, tags: [] } as unknown as StackMessage;
-    const done = { kind: "done", output: { bytes: 10 } } as unknown as StackMessage;
-    expect([append, done].map((each) => isOfRuntime(each))).toEqual([false, true]);
+    const append = { kind: "append", dataBytes: 100, tags: [] } as unknown as CombinedMessage;
+    const done = { kind: "done", output: { bytes: 10 } } as unknown as CombinedMessage;
+    expect([append, done].map((each) => isRuntimeMessage(each))).toEqual([false, true]);
     expect(costs.receiveNanos(append)).toBe(log.receiveNanos(append as never));
     expect(costs.readNanos!(append)).toBe(log.readNanos!(append as never));
     expect(costs.readNanos!(append)).toBeGreaterThan(0);
@@ -49,7 +49,7 @@ describe("an engine with a shared log", () => {
   });
 
   test("writes log messages as Boki's engine does, and runtime messages as Nightcore's does", () => {
-    const sent = ["replicate", "opResult", "done"].map((kind) => ({ kind }) as unknown as StackMessage);
+    const sent = ["replicate", "opResult", "done"].map((kind) => ({ kind }) as unknown as CombinedMessage);
     expect(sent.map((each) => costs.writerNanos!(each) > 0)).toEqual([false, true, false]);
     expect(costs.writeNanos!(sent[0]!)).toBe(LOG_COSTS.tcpSend);
     expect(costs.writeNanos!(sent[2]!)).toBe(0);
@@ -75,9 +75,9 @@ describe("a function process whose code uses the log", () => {
   const ofBoth = workerCosts(ofRuntime, ofLog);
 
   test("is charged as Boki's library for log operations, and by its own language for everything else", () => {
-    const read = { kind: "read" } as unknown as StackMessage;
-    const result = { kind: "opResult", record: undefined } as unknown as StackMessage;
-    const invoke = { kind: "invoke", inputBytes: 10 } as unknown as StackMessage;
+    const read = { kind: "read" } as unknown as CombinedMessage;
+    const result = { kind: "opResult", record: undefined } as unknown as CombinedMessage;
+    const invoke = { kind: "invoke", inputBytes: 10 } as unknown as CombinedMessage;
     expect(ofBoth.sendNanos(read)).toBe(ofLog.sendNanos(read as never));
     expect(ofBoth.receiveNanos(result)).toBe(ofLog.receiveNanos(result as never));
     expect(ofBoth.sendNanos(invoke)).toBe(ofRuntime.sendNanos(invoke as never));

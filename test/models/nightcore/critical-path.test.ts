@@ -67,7 +67,7 @@ describe("the critical path of a request", () => {
     expect(requests.every(({ complete }) => complete)).toBe(true);
     expect([...requests[10]!.phases.keys()].sort()).toEqual([
       "caller to gateway",
-      "code of functions",
+      "function code",
       "engine to gateway",
       "engine to worker",
       "gateway to engine",
@@ -95,7 +95,7 @@ describe("the critical path of a request", () => {
     const requests = followed(mixedApplication(), closedLoop(8));
     expect(requests.length).toBeGreaterThan(100);
     const names = new Set(requests.flatMap(({ phases }) => [...phases.keys()]));
-    for (const phase of ["code of the web server", "stores", "queues", "code of functions"]) {
+    for (const phase of ["web server code", "stores", "queues", "function code"]) {
       expect(names).toContain(phase);
     }
     expect(requests.filter(({ complete }) => complete).length / requests.length).toBeGreaterThan(0.99);

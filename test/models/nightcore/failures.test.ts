@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import type { NightcoreDeployment } from "../../../models/nightcore/deployment/cluster.ts";
-import { playersOf } from "../../../models/nightcore/deployment/role-selectors.ts";
+import { selectProcesses } from "../../../models/nightcore/deployment/role-selectors.ts";
 import { START_UP_NANOS } from "../../../models/nightcore/deployment/start-up.ts";
 import type { GatewayState } from "../../../models/nightcore/gateway/gateway.ts";
 import { type NightcoreConfig, RELEASED } from "../../../models/nightcore/protocol/config.ts";
@@ -43,7 +43,7 @@ function disturbed(
   let struck: Address[] = [];
   for (let tries = 0; struck.length === 0 && tries < 1_000; tries++) {
     simulation.run((at += 100_000));
-    struck = playersOf(
+    struck = selectProcesses(
       part,
       deployment,
       application.functions.map(({ name }) => name),
@@ -77,7 +77,7 @@ function powerLoss(settings: Partial<NightcoreConfig> = {}): NightcoreDeployment
   simulation.run(at);
   simulation.crash(nodes[0]!.engine, { wholeHost: true });
   simulation.run(at + DOWN);
-  simulation.boot(...playersOf("processes on node 1", deployment, []));
+  simulation.boot(...selectProcesses("processes on node 1", deployment, []));
   simulation.run(at + 60 * SECOND);
   return deployment;
 }

@@ -115,7 +115,7 @@ export function takeMessages<Kind extends NightcoreMessage["kind"]>(
     .filter((each): each is Extract<NightcoreMessage, { kind: Kind }> => each.kind === kind);
 }
 
-// ---- Function processes ----------------------------------------------------------------------------------------------
+// ---- Function processes -----------------------------------------------------------------------------------
 
 export const ENGINE: Address = 1;
 export const LAUNCHER: Address = 2;

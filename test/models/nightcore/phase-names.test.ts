@@ -9,8 +9,8 @@ test("every timer of stores and clients has a phase name", () => {
   // The numeric timers of DynamoDB and SQS, then those of MongoDB, Pulsar and the Go client.
   expect([waitFor("store", 17), waitFor("store", "written"), waitFor("store", "receive 4 inbox")]).toEqual([
     "stores",
-    "copies of MongoDB",
+    "MongoDB replication",
     "wait for a message",
   ]);
-  expect(waitFor("client", "collected")).toBe("garbage of the client");
+  expect(waitFor("client", "collected")).toBe("client garbage collection");
 });

@@ -10,7 +10,7 @@ import {
   openMongodb,
   WriteConflict,
 } from "../../../models/stores/mongodb-client.ts";
-import { carryOut, type MongodbCommand, noData } from "../../../models/stores/mongodb-data.ts";
+import { executeCommand, type MongodbCommand, noData } from "../../../models/stores/mongodb-data.ts";
 import { mongodbSecondary } from "../../../models/stores/mongodb-secondary.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { addProbe, bareNetwork, ofKind } from "../applications/probe.ts";
@@ -20,7 +20,7 @@ import { createWorld } from "../libraries/driver.ts";
 function createDatabase(choose?: (options: number) => number) {
   const data = noData();
   const answer = (command: string, question: unknown) =>
-    carryOut(data, command as MongodbCommand, question, data.time);
+    executeCommand(data, command as MongodbCommand, question, data.time);
   return createWorld({ stores: { db: answer }, ...(choose === undefined ? {} : { choose }) });
 }
 

@@ -86,7 +86,7 @@ describe("bokisim fuzz", () => {
     const args = ["fuzz", "--system", "nightcore", "--runs", "20", "--mutation", "B14", "--quiet"];
     const found = await bokisim(...args, "--out", "runtime");
     expect({ status: found.status, err: found.err }).toEqual({ status: 1, err: "" });
-    expect(found.out).toContain("I8 workers that are connected run a call or are idle");
+    expect(found.out).toContain("I8 every connected worker");
     const file = readdirSync(join(directory, "runtime")).find((each) =>
       /^I8-seed1-run\d+\.yaml$/.test(each),
     )!;

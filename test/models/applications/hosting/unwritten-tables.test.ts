@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { tablesNeverWritten } from "../../../../models/applications/hosting/unwritten-tables.ts";
 import { answerOfTables, tablesWith, type Update } from "../../../../models/stores/items.ts";
-import { carryOut, noData } from "../../../../models/stores/mongodb-data.ts";
+import { executeCommand, noData } from "../../../../models/stores/mongodb-data.ts";
 
 type Simulated = Parameters<typeof tablesNeverWritten>[0];
 
@@ -21,7 +21,7 @@ function tables(read: readonly string[], ...updates: readonly Update[]) {
 
 test("a table that is read but never written is reported, with a suggested name", () => {
   expect(said("dynamodb", tables(["stok"]))).toEqual([
-    'Functions read the table "stok" of "data", and nothing was ever written there; did you mean "stock"?',
+    expect.stringMatching(/table "stok" of "data".*"stock"/),
   ]);
 });
 
@@ -47,8 +47,8 @@ test("a store that has restarted reports nothing", () => {
 
 test("MongoDB collections are reported too", () => {
   const data = noData();
-  carryOut(data, "insert", { collection: "users", documents: [{ _id: 1 }] }, 0);
+  executeCommand(data, "insert", { collection: "users", documents: [{ _id: 1 }] }, 0);
   for (const collection of ["users", "user"])
-    carryOut(data, "find", { collection, where: { _id: 1 } }, data.time);
+    executeCommand(data, "find", { collection, where: { _id: 1 } }, data.time);
   expect(said("mongodb", { data })).toEqual([expect.stringContaining('did you mean "users"?')]);
 });

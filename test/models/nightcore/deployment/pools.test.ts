@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { CLUSTER_DEFAULTS } from "../../../../models/applications/deployment.ts";
-import { poolSizes } from "../../../../models/nightcore/deployment/pools.ts";
+import { poolSizes } from "../../../../models/nightcore/deployment/pool-sizes.ts";
 import { START_UP_NANOS, startUpOf } from "../../../../models/nightcore/deployment/start-up.ts";
 import { MILLISECOND, SECOND } from "../../../../sim/units.ts";
 import { busyApplication, deploy } from "../noop.ts";
@@ -34,7 +34,7 @@ test("a C++ function with parallel branches is rejected", () => {
     methods: methods.map((method) => ({ ...method, code })),
   };
   expect(() => deploy(application, {}, { clients: [] }, 1)).toThrow(
-    `${methods[0]!.name} is written in C++ and has parallel branches, which a worker cannot run`,
+    `${methods[0]!.name} has parallel branches`,
   );
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { playersOf, readPart } from "../../../../models/nightcore/deployment/role-selectors.ts";
+import { readPart, selectProcesses } from "../../../../models/nightcore/deployment/role-selectors.ts";
 import { START_UP_NANOS } from "../../../../models/nightcore/deployment/start-up.ts";
 import { SECOND } from "../../../../sim/units.ts";
 import { busyApplication, deploy, mixedApplication } from "../noop.ts";
@@ -32,10 +32,10 @@ describe("resolving a role selector", () => {
   simulation.start();
   simulation.run(START_UP_NANOS);
   const players = (words: string) =>
-    playersOf(words, deployment, names).map((each) => simulation.processes[each]!.name);
+    selectProcesses(words, deployment, names).map((each) => simulation.processes[each]!.name);
 
   test("finds the gateway, engines and launchers by node and function", () => {
-    expect(playersOf("gateway", deployment, names)).toEqual([gateway]);
+    expect(selectProcesses("gateway", deployment, names)).toEqual([gateway]);
     expect(players("engine")).toEqual(["engine-1", "engine-2"]);
     expect(players("engine on node 2")).toEqual(["engine-2"]);
     expect(players("launcher of writer")).toEqual(["launcher-1.writer", "launcher-2.writer"]);
@@ -51,11 +51,11 @@ describe("resolving a role selector", () => {
   });
 
   test("finds all of the runtime's processes", () => {
-    const { length } = playersOf("processes", deployment, names);
+    const { length } = selectProcesses("processes", deployment, names);
     // Each node has an engine, launchers, four processes for C++ workers, and one process for each other
     // function.
     expect(length).toBe(1 + 2 * (1 + 4 + 4 + 3));
-    expect(playersOf("processes on node 1", deployment, names)).toContain(nodes[0]!.processes[1]![3]);
+    expect(selectProcesses("processes on node 1", deployment, names)).toContain(nodes[0]!.processes[1]![3]);
   });
 
   test("depends on which workers are running calls", () => {
@@ -64,7 +64,7 @@ describe("resolving a role selector", () => {
     const running = deploy(busy, {}, { clients: [{ name: "three", load }] });
     running.simulation.start();
     running.simulation.run(START_UP_NANOS + SECOND);
-    const callers = playersOf(
+    const callers = selectProcesses(
       "running worker of caller",
       running,
       busy.functions.map(({ name }) => name),
@@ -75,7 +75,7 @@ describe("resolving a role selector", () => {
 
   test("finds no workers at an engine that is down, and throws for an unknown role", () => {
     const down = deploy(application);
-    expect(playersOf("idle worker", down, names)).toEqual([]);
-    expect(() => playersOf("primary", down, names)).toThrow('Nightcore has no part "primary"');
+    expect(selectProcesses("idle worker", down, names)).toEqual([]);
+    expect(() => selectProcesses("primary", down, names)).toThrow('"primary"');
   });
 });

@@ -43,27 +43,30 @@ describe("a pool of a fixed size", () => {
     ["as designed", 1, 0.7, {}],
     ["as designed", 4, 3.2, {}],
     ["as released", 4, 3.2, RELEASED],
-  ])("%s is an M/M/%d queue: at utilization %d the mean wait matches Erlang's C formula", (_name, servers, load, settings) => {
-    const workers = { minWorkers: servers, maxWorkers: servers };
-    const node = loneNode({
-      functions: [{ ...workers, service: exponential(MILLISECOND) }],
-      phases: [{ fromNanos: READY, gap: perSecond(load * 1_000) }],
-      settings,
-      seed: 2,
-    });
-    node.simulation.run((servers === 1 ? 250 : 120) * SECOND);
-    const sojourn = latenciesNanos(node)
-      .slice(2_000)
-      .map((latency) => latency / MILLISECOND);
-    const { mean, high } = estimate(batchMeans(sojourn, 32));
-    // A 99% confidence interval, using Student's t with 31 degrees of freedom.
-    const halfWidth = ((high! - mean) * 2.744) / 2.04;
-    const expected = 1 + erlangWait(servers, load);
-    expect(Math.abs(mean - expected), `${mean} +- ${halfWidth}, expected ${expected}`).toBeLessThan(
-      halfWidth,
-    );
-    expect(halfWidth / mean).toBeLessThan(0.05);
-  });
+  ])(
+    "%s is an M/M/%d queue: at utilization %d the mean wait matches Erlang's C formula",
+    (_name, servers, load, settings) => {
+      const workers = { minWorkers: servers, maxWorkers: servers };
+      const node = loneNode({
+        functions: [{ ...workers, service: exponential(MILLISECOND) }],
+        phases: [{ fromNanos: READY, gap: perSecond(load * 1_000) }],
+        settings,
+        seed: 2,
+      });
+      node.simulation.run((servers === 1 ? 250 : 120) * SECOND);
+      const sojourn = latenciesNanos(node)
+        .slice(2_000)
+        .map((latency) => latency / MILLISECOND);
+      const { mean, high } = estimate(batchMeans(sojourn, 32));
+      // A 99% confidence interval, using Student's t with 31 degrees of freedom.
+      const halfWidth = ((high! - mean) * 2.744) / 2.04;
+      const expected = 1 + erlangWait(servers, load);
+      expect(Math.abs(mean - expected), `${mean} +- ${halfWidth}, expected ${expected}`).toBeLessThan(
+        halfWidth,
+      );
+      expect(halfWidth / mean).toBeLessThan(0.05);
+    },
+  );
 });
 
 describe("after a load step", () => {

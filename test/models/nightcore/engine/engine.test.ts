@@ -338,7 +338,7 @@ describe("the death of a worker", () => {
     expect(takeSent(fake)).toEqual([]);
     expect(fake.state.dispatchers[0]).toMatchObject({ running: 1, workers: 0 });
     // The call's record is freed nevertheless.
-    expect(fake.state.freeSlots).toHaveLength(fake.state.records.length);
+    expect(fake.state.freeRecords).toHaveLength(fake.state.tracingLog.length);
   });
 
   test("while its callee is running: the result is dropped; as released, the engine aborts", () => {
@@ -368,7 +368,7 @@ describe("the death of a worker", () => {
     takeSent(fake);
     done(fake, b, 2);
     expect(takeSent(fake).map(({ message }) => message.kind)).toEqual(["externalDone"]);
-    expect(fake.state.freeSlots).toHaveLength(fake.state.records.length);
+    expect(fake.state.freeRecords).toHaveLength(fake.state.tracingLog.length);
   });
 
   test("without a notification is detected when its process does not know the worker", () => {

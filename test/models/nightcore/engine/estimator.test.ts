@@ -146,14 +146,11 @@ describe("the rate estimate", () => {
     [0.5, 5_000, 2.9],
     [0, 100, 1.78],
     [0, 5_000, 1.78],
-  ])(
-    "with exponent %d and %d Poisson arrivals/s is %d times too high",
-    (exponent, ratePerSecond, times) => {
-      const measured = inflation({ exponent, ratePerSecond });
-      expect(measured / times).toBeGreaterThan(0.94);
-      expect(measured / times).toBeLessThan(1.06);
-    },
-  );
+  ])("with exponent %d and %d Poisson arrivals/s is %d times too high", (exponent, ratePerSecond, times) => {
+    const measured = inflation({ exponent, ratePerSecond });
+    expect(measured / times).toBeGreaterThan(0.94);
+    expect(measured / times).toBeLessThan(1.06);
+  });
 });
 
 describe("the concurrency limit", () => {

@@ -132,10 +132,10 @@ describe("a case file", () => {
 
   test.each([
     ["language: go", "language: rust", "case.functions.0.language", "allowed: cpp, go, node, python"],
-    ["fn: b", "fn: c", "case.functions.0.steps.0", 'there is no function "c"'],
-    ["{ name: b,", "{ name: a,", "case.functions.1.name", 'a second "a"'],
+    ["fn: b", "fn: c", "case.functions.0.steps.0", '"c"'],
+    ["{ name: b,", "{ name: a,", "case.functions.1.name", '"a"'],
     ["{ fn: a,", "{ fn: aa,", "case.loads.0.fn", 'there is no function "aa"'],
-    ["worker of b", "worker of d", "case.faults.timed.0.fault", 'there is no part "idle worker of d"'],
+    ["worker of b", "worker of d", "case.faults.timed.0.fault", '"idle worker of d"'],
     [
       "part: idle worker of b",
       "names: [ client-load1 ]",

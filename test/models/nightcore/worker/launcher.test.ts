@@ -162,7 +162,7 @@ describe("a launcher", () => {
   });
 });
 
-// ---- With an engine and function processes ---------------------------------------------------------------------------
+// ---- With an engine and function processes ----------------------------------------------------------------
 
 const silent: Machine<undefined, null, NightcoreMessage> = {
   start: () => null,

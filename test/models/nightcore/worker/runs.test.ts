@@ -268,7 +268,7 @@ function expectTidy({ observed, state }: FakeProcess<WorkerState>): void {
     }
   }
   expect(running.size).toBe(0);
-  expect(state.asks.count).toBe(0);
+  expect(state.outstanding.count).toBe(0);
   for (const { open, outputs, held, run } of state.slots.values()) {
     expect([open, outputs, held, run]).toEqual([[], [], [], undefined]);
   }

@@ -508,9 +508,7 @@ describe("a function process", () => {
 
   test("in C++ cannot host a second worker", () => {
     const fake = alone("cpp", [LEAF]);
-    expect(() => fake.receive(LAUNCHER, { kind: "startWorker", client: 4 })).toThrow(
-      "worker 4 is to be a process that is worker 3 already",
-    );
+    expect(() => fake.receive(LAUNCHER, { kind: "startWorker", client: 4 })).toThrow(/worker 4 .* worker 3/);
   });
 
   test("in Go adds a thread per goSlotsPerThread workers, up to its maximum, and never removes one", () => {

@@ -8,10 +8,13 @@ import type { ClientState } from "./client.ts";
 import { fifoLength } from "./fifo.ts";
 import type { QueueState } from "./queue.ts";
 
-type Seen = Pick<Simulation, "processes" | "stateOf" | "nowNanos">;
+type SimulationView = Pick<Simulation, "processes" | "stateOf" | "nowNanos">;
 
 /** Returns a function that samples the current occupancy of the pools. */
-export function applicationPlacesOf(simulation: Seen, application: Application): () => Places[] {
+export function applicationResourcePools(
+  simulation: SimulationView,
+  application: Application,
+): () => Places[] {
   const connections = connectionsOf(simulation);
   const consumers = consumersOf(simulation, application);
   return () => [...connections(), ...consumers()];
@@ -21,7 +24,7 @@ export function applicationPlacesOf(simulation: Seen, application: Application):
  * Samples consumer threads from the queue's state. A message that waits for a thread is either still in the
  * queue or has been prefetched by the consumer.
  */
-function consumersOf(simulation: Seen, application: Application): () => Places[] {
+function consumersOf(simulation: SimulationView, application: Application): () => Places[] {
   const queues = simulation.processes.filter(({ role }) => role === "queue");
   const calls = application.queues.map(({ consumer }) => functionsCalled(consumer.code, application));
   return () =>
@@ -58,7 +61,7 @@ export function functionsCalled(code: Code, { functions, methods }: Application)
 }
 
 /** Samples the connections of clients whose load has a fixed number of them. Closed loops are skipped. */
-function connectionsOf(simulation: Seen): () => Places[] {
+function connectionsOf(simulation: SimulationView): () => Places[] {
   const clients = simulation.processes.filter(({ role }) => role === "client");
   return () =>
     clients.flatMap(({ name, address }): Places[] => {

@@ -3,11 +3,11 @@
 import type { PoolSize } from "../../system/run/result-sections.ts";
 import type { EngineState } from "../engine/state.ts";
 import { pendingCount } from "../gateway/pending-calls.ts";
-import type { NodesSeen } from "./role-selectors.ts";
+import type { DeploymentView } from "./role-selectors.ts";
 
 /** Returns each function's pool size, summed over all nodes. An engine that is down contributes nothing. */
 export function poolSizes(
-  { simulation, nodes }: Pick<NodesSeen, "simulation" | "nodes">,
+  { simulation, nodes }: Pick<DeploymentView, "simulation" | "nodes">,
   functionCount: number,
 ): PoolSize[] {
   const sizes = Array.from({ length: functionCount }, () => ({ workers: 0, running: 0, waiting: 0 }));

@@ -33,7 +33,7 @@ export function baselineProcesses(system: Baseline, functions: readonly string[]
 /**
  * Resolves `processes`, the baselines' only role selector, to all processes that execute or forward calls.
  */
-export function baselinePlayers({ processes }: Simulation, system: Baseline): Address[] {
+export function selectBaselineProcesses({ processes }: Simulation, system: Baseline): Address[] {
   const roles = BASELINE_ROLES[system];
   return processes.filter(({ role }) => roles.includes(role)).map(({ address }) => address);
 }

@@ -9,66 +9,66 @@
 import type { Address, Effects, TimerName } from "../../sim/machine.ts";
 import type { ApplicationMessage } from "./messages.ts";
 
-interface Crossed {
+interface HandOff {
   /** The sender of a request, or the recipient of a response. */
   readonly peer: Address;
   readonly message: ApplicationMessage;
   readonly connection: number;
 }
 
-export interface Crossings {
-  readonly under: Map<number, Crossed>;
+export interface HandOffs {
+  readonly inFlight: Map<number, HandOff>;
   next: number;
 }
 
 const HANDLE = "handle ";
 const WRITE = "write ";
 /** For example, `write 17` fires when hand-off 17 has reached an I/O thread. */
-export type CrossingTimer = `${typeof HANDLE | typeof WRITE}${number}`;
-type CrossingEffects = Effects<ApplicationMessage, CrossingTimer>;
+export type HandOffTimer = `${typeof HANDLE | typeof WRITE}${number}`;
+type HandOffEffects = Effects<ApplicationMessage, HandOffTimer>;
 
-export function noCrossings(): Crossings {
-  return { under: new Map(), next: 0 };
+export function createHandOffs(): HandOffs {
+  return { inFlight: new Map(), next: 0 };
 }
 
 /** Hands a request that has been read to a handler thread. */
 export function handOver(
-  crossings: Crossings,
+  handOffs: HandOffs,
   peer: Address,
   message: ApplicationMessage,
-  out: CrossingEffects,
+  out: HandOffEffects,
 ): void {
-  cross(crossings, HANDLE, { peer, message, connection: 0 }, out);
+  startHandOff(handOffs, HANDLE, { peer, message, connection: 0 }, out);
 }
 
 /** Hands a response to an I/O thread, which writes it. */
 export function handBack(
-  crossings: Crossings,
+  handOffs: HandOffs,
   peer: Address,
   message: ApplicationMessage,
   connection: number,
-  out: CrossingEffects,
+  out: HandOffEffects,
 ): void {
-  cross(crossings, WRITE, { peer, message, connection }, out);
+  startHandOff(handOffs, WRITE, { peer, message, connection }, out);
 }
 
-function cross(
-  crossings: Crossings,
+function startHandOff(
+  handOffs: HandOffs,
   way: typeof HANDLE | typeof WRITE,
-  crossed: Crossed,
-  out: CrossingEffects,
+  handOff: HandOff,
+  out: HandOffEffects,
 ): void {
-  const number = crossings.next++;
-  crossings.under.set(number, crossed);
+  const number = handOffs.next++;
+  handOffs.inFlight.set(number, handOff);
   out.setTimer(`${way}${number}`, 0);
 }
 
 /** Removes and returns the hand-off whose timer has fired. */
-export function takeCrossed({ under }: Crossings, timer: CrossingTimer): Crossed {
+export function takeHandOff({ inFlight: under }: HandOffs, timer: HandOffTimer): HandOff {
   const number = Number(timer.slice(timer.indexOf(" ")));
-  const crossed = under.get(number)!;
+  const handOff = under.get(number)!;
   under.delete(number);
-  return crossed;
+  return handOff;
 }
 
 /** Whether the timer delivers a response to an I/O thread. */
@@ -77,6 +77,6 @@ export function isHandedBack(timer: TimerName): timer is `${typeof WRITE}${numbe
 }
 
 /** Whether the timer is a hand-off in either direction. */
-export function isCrossing(timer: TimerName): timer is CrossingTimer {
+export function isHandOff(timer: TimerName): timer is HandOffTimer {
   return typeof timer === "string" && (timer.startsWith(HANDLE) || timer.startsWith(WRITE));
 }
