@@ -328,7 +328,7 @@ function finish(state: FrontEndState, number: number, out: FrontEndEffects): voi
 }
 
 function respond(
-  { config, handOffs: crossings }: FrontEndState,
+  { config, handOffs }: FrontEndState,
   { client, exchange, connection }: Extract<Origin, { kind: "client" }>,
   status: HttpStatus,
   outputBytes: Bytes,
@@ -338,7 +338,7 @@ function respond(
 ): void {
   const common = { kind: "httpResponse", exchange, connection, status, outputBytes, output } as const;
   const message = value === undefined ? common : { ...common, value };
-  if (config.handsOver === true) handBack(crossings, client, message, connection, out);
+  if (config.handsOver === true) handBack(handOffs, client, message, connection, out);
   else out.send(client, message, connection);
 }
 
@@ -497,14 +497,14 @@ function takeOutstanding(
 
 /** Releases a connection, and sends the oldest queued request over it. */
 function releaseConnection(
-  { outstanding: asks }: FrontEndState,
+  { outstanding }: FrontEndState,
   connections: Connections,
   connection: number,
   out: FrontEndEffects,
 ): void {
-  const exchange = release(connections, connection, (waiting) => has(asks, waiting));
+  const exchange = release(connections, connection, (waiting) => has(outstanding, waiting));
   if (exchange === undefined) return;
-  const next = find(asks, exchange)!;
+  const next = find(outstanding, exchange)!;
   const message = { ...next.unsent!, connection } as ApplicationMessage;
   next.connection = connection;
   next.unsent = undefined;

@@ -51,7 +51,7 @@ import { type CombinedGatewayConfig, combinedGateway } from "./gateway.ts";
 export const combinedStartUpOf: typeof startUpOf = (config) =>
   Math.max(LOG_START_UP_NANOS, startUpOf(config));
 
-export interface NightcoreBokiConfig extends Omit<NightcoreDeploymentConfig, "beside"> {
+export interface NightcoreBokiConfig extends Omit<NightcoreDeploymentConfig, "sharedLog"> {
   readonly boki: BokiConfig;
   /**
    * The log's sequencers and storage nodes. Its engines are not configured here: each worker node has one.
@@ -100,7 +100,7 @@ export function createStack(config: NightcoreBokiConfig): StackDeployment {
   let zooKeeper: Address = -1;
   let storageAddresses: readonly Address[] = [];
   let sequencerAddresses: readonly Address[] = [];
-  const beside: LogExtension = {
+  const sharedLog: LogExtension = {
     startUpNanos,
     routing:
       (ofRuntime: Routing): Routing =>
@@ -182,7 +182,7 @@ export function createStack(config: NightcoreBokiConfig): StackDeployment {
       costs: workerCosts(ofRuntime.costs!, ofLogWorker),
     }),
   };
-  const deployment = createNightcore({ ...config, sharedLog: beside });
+  const deployment = createNightcore({ ...config, sharedLog });
   return {
     ...deployment,
     zooKeeper,

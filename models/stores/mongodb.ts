@@ -144,8 +144,8 @@ function replyIfReplicated(state: MongodbState, out: MongodbEffects): void {
   const ready = state.answered.filter(({ time }) => time <= copied);
   if (ready.length === 0) return;
   state.answered = state.answered.filter(({ time }) => time > copied);
-  for (const { from, request: asked, answer: value } of ready) {
-    const { exchange, connection, replyBytes } = asked;
+  for (const { from, request, answer: value } of ready) {
+    const { exchange, connection, replyBytes } = request;
     out.send(from, { kind: "storeReply", exchange, connection, replyBytes, last: false, value }, connection);
   }
 }

@@ -90,18 +90,10 @@ interface Plan extends ServicesPlan {
 }
 
 export function createNightcore(config: NightcoreDeploymentConfig): NightcoreDeployment {
-  const {
-    application,
-    cluster,
-    nightcore: settings,
-    network,
-    mutation,
-    warmupNanos,
-    sharedLog: beside,
-  } = config;
+  const { application, cluster, nightcore: settings, network, mutation, warmupNanos, sharedLog } = config;
   const { functions, methods } = application;
   checkSequential(application);
-  const startUpNanos = beside?.startUpNanos ?? startUpOf(config);
+  const startUpNanos = sharedLog?.startUpNanos ?? startUpOf(config);
   const routing = createRouting(settings, network, functions.length);
   const builder = createBuilder(
     {
@@ -110,7 +102,7 @@ export function createNightcore(config: NightcoreDeploymentConfig): NightcoreDep
       seriesFromNanos: startUpNanos,
     },
     network,
-    beside === undefined ? routing : beside.routing(routing),
+    sharedLog === undefined ? routing : sharedLog.routing(routing),
     config.free ?? false,
   );
   const plan: Plan = {
@@ -122,7 +114,7 @@ export function createNightcore(config: NightcoreDeploymentConfig): NightcoreDep
   };
   const { costs, functionOf, simulation } = plan;
   const front = plan.machine("gateway", cluster.gatewayCores, cluster);
-  beside?.addNodes(builder, front);
+  sharedLog?.addNodes(builder, front);
   const ofRuntime: RoleOptions = {
     name: "gateway",
     machine: gateway,
@@ -131,7 +123,7 @@ export function createNightcore(config: NightcoreDeploymentConfig): NightcoreDep
     pools: ioThreads(settings.gatewayThreads),
     handOffNanos: costs.handOff,
   };
-  const gatewayAddress = plan.add("gateway", front, beside?.gateway(ofRuntime) ?? ofRuntime);
+  const gatewayAddress = plan.add("gateway", front, sharedLog?.gateway(ofRuntime) ?? ofRuntime);
   const services = serviceAddresses(application, simulation.processes.length);
   const frontEnds = {
     runtimes: [{ address: gatewayAddress, connections: cluster.gatewayConnections }],
@@ -164,7 +156,7 @@ function addNode(
   services: ServiceAddresses,
 ): NodeAddresses {
   const { config, costs, functionOf, applicationCosts, simulation } = plan;
-  const { application, nightcore: settings, mutation, sharedLog: beside } = config;
+  const { application, nightcore: settings, mutation, sharedLog } = config;
   const { functions } = application;
   const host = plan.machine(`node-${node}`, config.cluster.coresPerNode, config.cluster);
   const ofRuntime: RoleOptions = {
@@ -179,7 +171,7 @@ function addNode(
   const engineAddress = plan.add(
     "engine",
     host,
-    beside === undefined ? ofRuntime : beside.engine(node, ofRuntime),
+    sharedLog === undefined ? ofRuntime : sharedLog.engine(node, ofRuntime),
   );
   let next = simulation.processes.length + functions.length;
   const processes = functions.map((spec) => {
@@ -226,7 +218,7 @@ function addNode(
       costs: workerCosts(costs, settings, language, applicationNanos(applicationCosts, language)),
       pools: [{ name: "handlers", threads, shared: true }],
     };
-    const options = beside?.worker(common) ?? common;
+    const options = sharedLog?.worker(common) ?? common;
     const named = { ...options, name: `worker-${node}.${name}.` };
     plan.addSleepers("worker", host, named, processes[fn]!.length, connections);
   }

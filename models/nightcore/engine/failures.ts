@@ -156,16 +156,16 @@ function failLostCall(
  * removed too. With `nestedPipes` the caller may already know of the output file, so it is left alone.
  */
 function sweepFiles(
-  { config, tracingLog: records }: EngineState,
+  { config, tracingLog }: EngineState,
   client: ClientId,
   recordIndex: number,
   out: EngineEffects,
 ): void {
-  const ran = recordIndex === NO_RECORD ? undefined : records[recordIndex]!;
+  const ran = recordIndex === NO_RECORD ? undefined : tracingLog[recordIndex]!;
   const byPipe = config.settings.nestedPipes && ran !== undefined && ran.caller !== 0 && !ran.async;
   const output = ran === undefined || byPipe ? 0 : ran.call;
   out.work(ENGINE_WORK.removeFile, output === 0 ? 1 : 2);
   if (out.observe === undefined) return;
-  const except = records.filter(({ caller, async }) => caller === client && async).map(({ call }) => call);
+  const except = tracingLog.filter(({ caller, async }) => caller === client && async).map(({ call }) => call);
   out.observe({ kind: "filesSwept", node: config.node, client, output, except } satisfies Observation);
 }

@@ -19,7 +19,7 @@ const NO_INPUT: CallInput = { request: 0, variables: [] };
 /** The fields of a record that the caller supplies. */
 export type NewCall = Pick<
   CallRecord,
-  "call" | "fn" | "method" | "input" | "inputBytes" | "async" | "caller" | "parent" | "parentSlot"
+  "call" | "fn" | "method" | "input" | "inputBytes" | "async" | "caller" | "parent" | "parentIndex"
 >;
 
 /** Adds an arriving call to the tracing log and updates the arrival rate. Returns the record's index. */

@@ -280,14 +280,14 @@ export function takeOutstanding(
 
 /** Releases a connection, and sends the oldest queued request over it. */
 function releaseConnection(
-  { outstanding: asks }: WorkerState,
+  { outstanding }: WorkerState,
   connections: Connections,
   connection: number,
   out: WorkerEffects,
 ): void {
-  const exchange = release(connections, connection, (waiting) => has(asks, waiting));
+  const exchange = release(connections, connection, (waiting) => has(outstanding, waiting));
   if (exchange === undefined) return;
-  const next = find(asks, exchange)!;
+  const next = find(outstanding, exchange)!;
   const message = { ...next.unsent!, connection } as NightcoreMessage;
   next.connection = connection;
   next.unsent = undefined;

@@ -117,7 +117,7 @@ test("as designed, a node gets calls again after a power loss, and a late discon
   expect(failed + unknown).toBeLessThan(100);
   const { nodes, running } = deployment.simulation.stateOf(deployment.gateway) as GatewayState;
   expect(nodes.listed).toHaveLength(2);
-  expect(nodes.known.map(({ inFlight, endsOverdue }) => [inFlight, endsOverdue])).toEqual([
+  expect(nodes.known.map(({ inFlight, staleCloses }) => [inFlight, staleCloses])).toEqual([
     [0, 0],
     [0, 0],
   ]);

@@ -42,9 +42,9 @@ function run(seed: number, crashes: readonly Crash[], settings = {}): LoneNode {
 }
 
 /** Returns the queued calls, running calls and workers of each function. */
-function leftIn({ dispatchers, tracingLog: records, freeRecords }: EngineState) {
+function leftIn({ dispatchers, tracingLog, freeRecords }: EngineState) {
   return {
-    records: records.length - freeRecords.length,
+    records: tracingLog.length - freeRecords.length,
     pending: dispatchers.map(({ pending }) => pendingCount(pending)),
     running: dispatchers.map(({ running }) => running),
     idle: dispatchers.map(({ workers, idle }) => workers - idle.length),
