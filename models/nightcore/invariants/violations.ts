@@ -13,7 +13,7 @@ export const RUNTIME_INVARIANTS = {
   I8: "every connected worker is either busy or idle, and only connected workers receive calls",
   I9: "running external calls stay within the gateway's limit and match its per-node counts",
   I10: "no worker is requested beyond its pool's maximum size",
-  I11: "a call arrives, is dispatched and ends in that order, and its queueing time is its own plus its descendants'",
+  I11: "a call arrives, is dispatched and ends in that order, and its queueing time includes that of its callees",
   I12: "a payload uses a file only if it is too large for a message, and the file does not outlive its call",
   I13: "the concurrency limit follows from the measured averages and stays within the pool's bounds",
   I14: "a pool grows by at most one worker per growth interval",

@@ -67,9 +67,9 @@ describe("the critical path of a request", () => {
     expect(requests.every(({ complete }) => complete)).toBe(true);
     expect([...requests[10]!.phases.keys()].sort()).toEqual([
       "caller to gateway",
-      "function code",
       "engine to gateway",
       "engine to worker",
+      "function code",
       "gateway to engine",
       "response to the client",
       "worker to engine",

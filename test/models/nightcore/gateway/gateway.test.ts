@@ -238,7 +238,7 @@ describe("a dead node", () => {
     gate.done(2);
     gate.dispatched();
     gate.closed(engineOf(0));
-    // Calls 2 and 4 went to node 1, and 5 took the place of 2; with one node two may run.
+    // Calls 2 and 4 went to node 1, and call 5 replaced call 2. With one node left, two calls may run.
     expect(gate.answered()).toEqual([
       [1, 500],
       [3, 500],
@@ -350,7 +350,7 @@ test("for any sequence of events, calls get at most one response, the limit is u
               gate.request(++exchange, { async: each.async }, CLIENT + each.client);
               break;
             case "reply": {
-              const running = oldestFirst(gate.state.calls).filter(({ place }) => place >= 0);
+              const running = oldestFirst(gate.state.calls).filter(({ nodeIndex }) => nodeIndex >= 0);
               if (running.length > 0)
                 gate.done(running[each.which % running.length]!.number, { ok: each.ok });
               break;
@@ -372,7 +372,7 @@ test("for any sequence of events, calls get at most one response, the limit is u
               if (gate.timeoutAfter !== undefined) gate.timeout();
           }
           const { running, nodes, calls } = gate.state;
-          const atNodes = oldestFirst(calls).filter(({ place }) => place >= 0).length;
+          const atNodes = oldestFirst(calls).filter(({ nodeIndex }) => nodeIndex >= 0).length;
           expect(running).toBe(atNodes);
           expect(nodes.known.reduce((sum, { inFlight }) => sum + inFlight, 0)).toBe(running);
           if (each.kind === "request" && maxRunningPerNode > 0 && nodes.listed.length > 0) {

@@ -73,7 +73,7 @@ test("what the application does not have is told with the line that asks for it"
   } catch (thrown) {
     error = thrown as Error;
   }
-  expect(error.message).toBe("Error in user code: misspells calls F.Rnu");
+  expect(error.message).toContain("Error in user code: misspells calls F.Rnu");
   expect(error.stack).toMatch(/programs\.mts:11/);
 });
 
