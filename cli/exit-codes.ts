@@ -1,10 +1,10 @@
 /** Exit statuses. Scripts rely on these values. */
 
-export const EXIT_HELD = 0;
+export const EXIT_OK = 0;
 /** An expectation of the scenario or an invariant of the model failed. */
 export const EXIT_FAILED = 1;
 /** The command line or an input file is invalid. */
-export const EXIT_INPUT_WRONG = 2;
+export const EXIT_INVALID_INPUT = 2;
 /** `bokisim check` reached its limit before it had a verdict. */
 export const EXIT_UNDECIDED = 3;
 /** `bokisim check` had nothing to check, because no operation succeeded. */
@@ -27,7 +27,7 @@ export const EXIT_CODES_HELP = helpOf(
 );
 
 /** For commands that aggregate many runs and do not check expectations. */
-export const NUMBERS_EXIT_CODES_HELP = helpOf(
+export const EXPERIMENT_EXIT_CODES_HELP = helpOf(
   'no invariant failed (only "bokisim run" checks expectations)',
   "an invariant failed",
 );
@@ -38,4 +38,4 @@ export const CAPACITY_EXIT_CODES_HELP = helpOf(
 );
 
 /** For commands that only inspect a run. */
-export const SHOWING_EXIT_CODES_HELP = helpOf("success");
+export const INSPECTION_EXIT_CODES_HELP = helpOf("success");

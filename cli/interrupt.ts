@@ -5,14 +5,14 @@
 
 import tty from "node:tty";
 import { EXIT_INTERRUPTED } from "./exit-codes.ts";
-import { printAside } from "./output.ts";
+import { printToStderr } from "./output.ts";
 
-const PATIENCE_MILLIS = 2_000;
+const GRACE_MILLIS = 2_000;
 /**
  * A SIGINT this soon after the first is a duplicate: npm forwards Ctrl-C, and `timeout -s INT` signals both
  * the process and its group.
  */
-const ECHO_MILLIS = 1_000;
+const DUPLICATE_SIGNAL_MILLIS = 1_000;
 
 /** Returns a signal that aborts on the first termination signal. A second Ctrl-C exits immediately. */
 export function interruptSignal(): AbortSignal {
@@ -23,13 +23,13 @@ export function interruptSignal(): AbortSignal {
     controller.abort();
   };
   process.on("SIGINT", () => {
-    if (firstMillis === undefined || performance.now() - firstMillis < ECHO_MILLIS) stop();
+    if (firstMillis === undefined || performance.now() - firstMillis < DUPLICATE_SIGNAL_MILLIS) stop();
     else end();
   });
   // Repeats of these signals do not force an exit. `timeout` and shells can send them twice, even while files
   // are being written, and can kill the process if it does not stop.
   process.on("SIGTERM", stop);
-  if (!isAlone()) process.on("SIGHUP", stop);
+  if (!isDetached()) process.on("SIGHUP", stop);
   return controller.signal;
 }
 
@@ -38,14 +38,14 @@ export function interruptSignal(): AbortSignal {
  * disposition that `nohup` set.
  */
 export function outliveTerminal(): void {
-  if (isAlone()) process.on("SIGHUP", () => {});
+  if (isDetached()) process.on("SIGHUP", () => {});
 }
 
 /**
  * Whether the process is detached from a terminal. On macOS, `nohup` does not redirect standard input, so
  * this also checks `$_`, which shells set to the command they started.
  */
-const isAlone = (): boolean =>
+const isDetached = (): boolean =>
   ![0, 1, 2].some((stream) => tty.isatty(stream)) || process.env._?.endsWith("/nohup") === true;
 
 /**
@@ -57,11 +57,11 @@ export async function withInterrupt<T>(
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T | "interrupted"> {
   const signal = interruptSignal();
-  let patience: NodeJS.Timeout | undefined;
-  const hurry = (): void => {
-    patience = setTimeout(end, PATIENCE_MILLIS).unref();
+  let graceTimer: NodeJS.Timeout | undefined;
+  const startGracePeriod = (): void => {
+    graceTimer = setTimeout(end, GRACE_MILLIS).unref();
   };
-  signal.addEventListener("abort", hurry);
+  signal.addEventListener("abort", startGracePeriod);
   try {
     return await work(signal);
   } catch (error) {
@@ -69,14 +69,14 @@ export async function withInterrupt<T>(
     if (!signal.aborted) throw error;
   } finally {
     // The caller writes the results next, which must not be subject to the time limit.
-    signal.removeEventListener("abort", hurry);
-    clearTimeout(patience);
+    signal.removeEventListener("abort", startGracePeriod);
+    clearTimeout(graceTimer);
   }
-  printAside("bokisim: interrupted before there were any results to save\n");
+  printToStderr("bokisim: interrupted before there were any results to save\n");
   return "interrupted";
 }
 
 function end(): never {
-  printAside("bokisim: interrupted\n");
+  printToStderr("bokisim: interrupted\n");
   process.exit(EXIT_INTERRUPTED);
 }

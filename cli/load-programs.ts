@@ -67,7 +67,7 @@ export function describeProgramError(error: unknown): string | undefined {
 }
 
 /** The error for a promise that can never settle. Without a loaded program, that is a bug in bokisim. */
-export const endlessWait = (): Error =>
+export const unsettledPromiseError = (): Error =>
   given.length === 0
     ? new Error("the command is waiting for a promise that can never settle")
     : new InputError(

@@ -7,7 +7,7 @@ import { InputError } from "../scenarios/format/input-error.ts";
 import type { AnyScenario } from "../scenarios/format/scenario.ts";
 import { findNamed } from "../scenarios/format/variants.ts";
 import { BOKISIM_VERSION } from "../scenarios/version.ts";
-import { defaultDirectory, printAside } from "./output.ts";
+import { defaultDirectory, printToStderr } from "./output.ts";
 import { isFile, scenarioFile } from "./scenario-file.ts";
 import type { Services } from "./services.ts";
 import { readInput } from "./text.ts";
@@ -23,7 +23,7 @@ export interface OpenedRun {
 }
 
 /** The command-line options that select a run. */
-interface Chosen {
+interface RunSelection {
   readonly set?: readonly string[] | undefined;
   readonly seed?: number | undefined;
   readonly variant?: string | undefined;
@@ -33,7 +33,7 @@ interface Chosen {
 export async function openRun(
   services: Services,
   name: string,
-  { set = [], seed, variant }: Chosen,
+  { set = [], seed, variant }: RunSelection,
 ): Promise<OpenedRun> {
   const { loadAny } = await import("../scenarios/systems/load.ts");
   // An unrelated directory can have the same name as a built-in scenario, so look for result.json in it.
@@ -75,7 +75,7 @@ const isResult = (text: string): boolean => /^\s*\{/.test(text) && /"(format|bok
  * Warns if the result came from another version of bokisim and this version simulates the run differently. A
  * partial run has no digest to compare, so the warning then says that it may differ.
  */
-export function tellOfVersion(
+export function warnOfVersion(
   name: string,
   { result }: OpenedRun,
   { variant, seed, digest }: { readonly variant: string; readonly seed: number; readonly digest?: string },
@@ -91,7 +91,7 @@ export function tellOfVersion(
   if (digest !== undefined && digests[seeds.indexOf(seed)] === digest) return;
   const [before, now] = isNumberSame ? [source.code, codeVersion()] : [bokisimVersion, BOKISIM_VERSION];
   const simulates = digest === undefined ? "may simulate" : "simulates";
-  printAside(
+  printToStderr(
     `${name} was produced by bokisim ${before}. Version ${now} ${simulates} this run differently, and the output below comes from version ${now}.\n`,
   );
 }
@@ -101,7 +101,7 @@ export function tellOfVersion(
  * compares digests, which detects changes in data that the modules read. It is skipped for results from
  * another version, whose digests differ anyway.
  */
-export async function tellOfPrograms(
+export async function warnOfChangedModules(
   name: string,
   { result }: OpenedRun,
   isStillSo: (result: StoredResult) => Promise<boolean>,
@@ -111,7 +111,7 @@ export async function tellOfPrograms(
   const { programs, code = codeVersion() } = result.source;
   const isOfVersion = result.bokisimVersion === BOKISIM_VERSION && code === codeVersion();
   if (programs === programsHash() && (!isOfVersion || (await isStillSo(result)))) return;
-  printAside(
+  printToStderr(
     `A module used by ${name}, or data that it reads, has changed. The output below uses the current module.\n`,
   );
 }
@@ -130,7 +130,7 @@ export async function resultIn(directory: string): Promise<StoredResult | undefi
  * has changed since. `of` is the result that the command opened, which may have been overwritten by now. If
  * it came from another version, `warnOfVersion` has already printed a warning.
  */
-export async function tellOfReportBeside(
+export async function warnOfUnrelatedReport(
   directory: string,
   digest: string,
   of?: StoredResult,
@@ -138,7 +138,7 @@ export async function tellOfReportBeside(
   if (of !== undefined && of.bokisimVersion !== BOKISIM_VERSION) return;
   const beside = await resultIn(directory);
   if (beside === undefined || beside.variants.some(({ digests }) => digests.includes(digest))) return;
-  printAside(
+  printToStderr(
     `Note: the report in ${directory} belongs to a different run (another seed, or an earlier version of the scenario).\n`,
   );
 }
@@ -147,7 +147,7 @@ export async function tellOfReportBeside(
  * Warns before overwriting the report of another scenario with the same name. Users who copy a scenario file
  * often forget to change its `name` field.
  */
-export async function tellOfNamesake(
+export async function warnOfOverwrite(
   directory: string,
   data: string,
   files: readonly string[],
@@ -155,7 +155,7 @@ export async function tellOfNamesake(
   const known = files.map((file) => resolve(file));
   const other = (await filesIn(join(directory, data))).find((file) => !known.includes(resolve(file)));
   if (other === undefined) return;
-  printAside(
+  printToStderr(
     `Overwriting the report of ${other}, which has the same scenario name. Use --out to choose another directory.\n`,
   );
 }
@@ -188,5 +188,5 @@ export async function hasAllRuns(
 
 const withoutSpace = (json: string): string => json.replaceAll(/\s+/g, "");
 
-export const staysText = (directory: string): string =>
+export const reportKeptText = (directory: string): string =>
   `\nThe report in ${directory} already contains these runs and was left unchanged.\n`;

@@ -6,10 +6,10 @@ import { InputError } from "../scenarios/format/input-error.ts";
 import { placeInProgram } from "../scenarios/programs/program-guards.ts";
 import { BOKISIM_VERSION } from "../scenarios/version.ts";
 import { COMMANDS } from "./commands/all.ts";
-import { EXIT_BUG, EXIT_CODES_HELP, EXIT_HELD, EXIT_INPUT_WRONG } from "./exit-codes.ts";
+import { EXIT_BUG, EXIT_CODES_HELP, EXIT_INVALID_INPUT, EXIT_OK } from "./exit-codes.ts";
 import { outliveTerminal } from "./interrupt.ts";
-import { addLoadOption, describeProgramError, endlessWait } from "./load-programs.ts";
-import { print, printAside, removeEmptyDirectories, tolerateFullOutput } from "./output.ts";
+import { addLoadOption, describeProgramError, unsettledPromiseError } from "./load-programs.ts";
+import { print, printToStderr, removeEmptyDirectories, tolerateFullOutput } from "./output.ts";
 import type { Services } from "./services.ts";
 
 const HELP = `
@@ -31,11 +31,11 @@ ${EXIT_CODES_HELP}`;
 /** Runs the command line and returns the exit status. */
 export async function main(argv: readonly string[], services: Services): Promise<number> {
   const isOutputLost = tolerateFullOutput();
-  if (!hasPlace()) {
-    printAside("bokisim: the current directory no longer exists. Change to another directory.\n");
-    return EXIT_INPUT_WRONG;
+  if (!hasWorkingDirectory()) {
+    printToStderr("bokisim: the current directory no longer exists. Change to another directory.\n");
+    return EXIT_INVALID_INPUT;
   }
-  let status = EXIT_HELD;
+  let status = EXIT_OK;
   const finish = (its: number): void => {
     status = its;
   };
@@ -48,27 +48,27 @@ export async function main(argv: readonly string[], services: Services): Promise
     .configureHelp({ showGlobalOptions: false })
     .showHelpAfterError("(add --help for usage)")
     .exitOverride()
-    .configureOutput({ writeErr: (text) => printAside(withoutPasswords(text)) })
+    .configureOutput({ writeErr: (text) => printToStderr(withoutPasswords(text)) })
     .addHelpText("after", HELP);
   for (const add of COMMANDS) add(program, services, finish);
   addLoadOption(program);
   try {
     // For `help <unknown>`, Commander would print the general help without mentioning the typo.
-    const [first, asked, ...rest] = argv;
-    const isSlip =
-      first === "help" && asked !== undefined && !program.commands.some((each) => each.name() === asked);
-    await program.parseAsync(isSlip ? [asked, ...rest] : [...argv], { from: "user" });
+    const [first, topic, ...rest] = argv;
+    const isUnknownTopic =
+      first === "help" && topic !== undefined && !program.commands.some((each) => each.name() === topic);
+    await program.parseAsync(isUnknownTopic ? [topic, ...rest] : [...argv], { from: "user" });
   } catch (error) {
     status = statusOf(error, argv);
     // Flush standard output, because Commander does not wait until its help text has been written.
     await print("");
   }
   await removeEmptyDirectories();
-  return status === EXIT_HELD && isOutputLost() ? EXIT_INPUT_WRONG : status;
+  return status === EXIT_OK && isOutputLost() ? EXIT_INVALID_INPUT : status;
 }
 
 /** Whether the working directory still exists. Some libraries hang if it does not. */
-function hasPlace(): boolean {
+function hasWorkingDirectory(): boolean {
   try {
     return process.cwd() !== "";
   } catch {
@@ -85,7 +85,7 @@ export async function runProcess(argv: readonly string[], services: Services): P
   // exit with status 1, which means that an expectation failed.
   process.on("uncaughtException", (error) => process.exit(statusOf(error, argv)));
   // The event loop is empty, but the command has not finished. Node would exit with status 0.
-  process.on("beforeExit", () => process.exit(statusOf(endlessWait(), argv)));
+  process.on("beforeExit", () => process.exit(statusOf(unsettledPromiseError(), argv)));
   outliveTerminal();
   const status = await main(argv, services);
   for (const stream of [process.stdout, process.stderr])
@@ -95,39 +95,39 @@ export async function runProcess(argv: readonly string[], services: Services): P
 
 /** Prints the error and returns its exit status. Commander prints its own errors before it throws them. */
 function statusOf(error: unknown, argv: readonly string[]): number {
-  if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_HELD : EXIT_INPUT_WRONG;
+  if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_OK : EXIT_INVALID_INPUT;
   if (error instanceof InputError) {
-    printAside(`${withoutPasswords(error.message)}\n`);
-    return EXIT_INPUT_WRONG;
+    printToStderr(`${withoutPasswords(error.message)}\n`);
+    return EXIT_INVALID_INPUT;
   }
-  if (isRefusal(error)) {
-    printAside(`bokisim: ${error.message}\n`);
-    return EXIT_INPUT_WRONG;
+  if (isFileSystemError(error)) {
+    printToStderr(`bokisim: ${error.message}\n`);
+    return EXIT_INVALID_INPUT;
   }
   if (error instanceof Error && "code" in error && error.code === "ERR_WORKER_OUT_OF_MEMORY") {
-    printAside(
+    printToStderr(
       "bokisim: the run exceeded Node's heap limit. Use fewer hosts, workers or requests, or raise the limit with NODE_OPTIONS=--max-old-space-size=16000\n",
     );
-    return EXIT_INPUT_WRONG;
+    return EXIT_INVALID_INPUT;
   }
   if (error instanceof Error && error.message.startsWith(SLIP)) {
     const place = placeInProgram(error);
-    printAside(`${error.message}${place === undefined ? "" : ` (${place})`}\n`);
-    return EXIT_INPUT_WRONG;
+    printToStderr(`${error.message}${place === undefined ? "" : ` (${place})`}\n`);
+    return EXIT_INVALID_INPUT;
   }
-  const slip = describeProgramError(error);
-  if (slip !== undefined) {
-    printAside(`bokisim: ${slip}\n`);
-    return EXIT_INPUT_WRONG;
+  const moduleError = describeProgramError(error);
+  if (moduleError !== undefined) {
+    printToStderr(`bokisim: ${moduleError}\n`);
+    return EXIT_INVALID_INPUT;
   }
   if (error instanceof Error && "code" in error && error.code === "ERR_MODULE_NOT_FOUND") {
-    printAside(
+    printToStderr(
       `bokisim: one of bokisim's files is missing. This can happen if bokisim is updated or uninstalled while a command is running. Run the command again. ${error.message}\n`,
     );
-    return EXIT_INPUT_WRONG;
+    return EXIT_INVALID_INPUT;
   }
   const stack = error instanceof Error ? (error.stack ?? String(error)) : String(error);
-  printAside(
+  printToStderr(
     `bokisim: internal error. This is a bug in bokisim, not a problem with your input. The command was: bokisim ${withoutPasswords(argv.join(" "))}\n${withoutPasswords(stack)}\n`,
   );
   return EXIT_BUG;
@@ -141,7 +141,7 @@ const withoutPasswords = (text: string): string =>
  * File system errors that are not bugs in bokisim: an unreadable file, a full disk, a file named `out`, a
  * directory named `report.html`, a dangling symlink.
  */
-const REFUSALS: readonly unknown[] = [
+const FILE_SYSTEM_ERRORS: readonly unknown[] = [
   "EACCES",
   "EPERM",
   "EROFS",
@@ -158,6 +158,8 @@ const REFUSALS: readonly unknown[] = [
   "ENAMETOOLONG",
 ];
 
-function isRefusal(error: unknown): error is Error {
-  return error instanceof Error && "syscall" in error && "code" in error && REFUSALS.includes(error.code);
+function isFileSystemError(error: unknown): error is Error {
+  return (
+    error instanceof Error && "syscall" in error && "code" in error && FILE_SYSTEM_ERRORS.includes(error.code)
+  );
 }

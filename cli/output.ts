@@ -42,12 +42,12 @@ const write = (text: string): Promise<void> =>
   new Promise((resolve) => process.stdout.write(text, () => resolve()));
 
 /** Prints to standard error. */
-export function printAside(text: string): void {
+export function printToStderr(text: string): void {
   process.stderr.write(showable(text));
 }
 
 /** Prints a status line to standard error, erasing the progress bar if there is one. */
-export function tell(news: string): void {
+export function printStatus(news: string): void {
   process.stderr.write(`${process.stderr.isTTY ? "\r\x1b[K" : ""}${showable(news)}\n`);
 }
 
@@ -62,7 +62,7 @@ export function tolerateFullOutput(): () => boolean {
     stream.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code === "EPIPE" || isLost) return;
       isLost = true;
-      if (stream === process.stdout) printAside(`bokisim: standard output: ${error.message}\n`);
+      if (stream === process.stdout) printToStderr(`bokisim: standard output: ${error.message}\n`);
     });
   }
   return () => isLost;
@@ -81,13 +81,13 @@ export const defaultDirectory = (name: string): string =>
  */
 export const distinctDirectory = (name: string): string => directoryNamed(name, true);
 
-function directoryNamed(name: string, tellsReplaced: boolean): string {
-  const whole = name.normalize("NFC");
-  const plain = whole.replaceAll(/[^\p{L}\p{M}\p{N}_.-]+/gu, "-");
-  const telling = tellsReplaced ? whole : plain;
+function directoryNamed(name: string, hashesReplacements: boolean): string {
+  const normalized = name.normalize("NFC");
+  const plain = normalized.replaceAll(/[^\p{L}\p{M}\p{N}_.-]+/gu, "-");
+  const identity = hashesReplacements ? normalized : plain;
   // A truncated name gets a hash too, because long names often differ only at the end.
-  const isWhole = telling === plain && plain.length <= NAME_LENGTH_MAX;
-  const short = isWhole ? plain : `${plain.slice(0, NAME_LENGTH_MAX)}-${hashOf(telling)}`;
+  const isLossless = identity === plain && plain.length <= NAME_LENGTH_MAX;
+  const short = isLossless ? plain : `${plain.slice(0, NAME_LENGTH_MAX)}-${hashOf(identity)}`;
   return join("out", /^\.*$/.test(short) ? `scenario${short.replaceAll(".", "-")}` : short);
 }
 
@@ -107,7 +107,7 @@ export async function prepareDirectory(
 ): Promise<void> {
   try {
     const first = await makeDirectory(directory);
-    if (first !== undefined) made.push({ first: resolve(first), last: resolve(directory) });
+    if (first !== undefined) createdDirectories.push({ first: resolve(first), last: resolve(directory) });
     for (const each of [directory, join(directory, "charts")]) await removeLeftovers(each);
     await tryWriting(directory);
   } catch (error) {
@@ -125,7 +125,7 @@ export async function prepareDirectory(
     const target = await targetOf(file).catch(({ code, message }: NodeJS.ErrnoException) => {
       throw cannotWrite(file, code === "EISDIR" ? "it is a directory" : message);
     });
-    if (await isAmong(reads, target)) throw cannotWrite(file, "it is an input of this command");
+    if (await overwritesAny(reads, target)) throw cannotWrite(file, "it is an input of this command");
   }
 }
 
@@ -143,7 +143,7 @@ export async function prepareReport(
 /** Writes and removes a test file. Throws if the directory is not writable or the disk is full. */
 export async function tryWriting(directory: string): Promise<void> {
   const trial = join(directory, `.bokisim-${process.pid}`);
-  await writeFile(trial, randomBytes(TRIAL_BYTES)).finally(() => rm(trial, { force: true }));
+  await writeFile(trial, randomBytes(TEST_FILE_BYTES)).finally(() => rm(trial, { force: true }));
 }
 
 /** Finds the real cause of a failed mkdir. On a read-only file system, Node reports ENOENT. */
@@ -161,20 +161,23 @@ async function whyNoDirectory(
 }
 
 /** Whether writing to the target would overwrite one of `files`, after resolving symlinks. */
-export async function isAmong(files: readonly string[], { file, isReplaced }: Target): Promise<boolean> {
+export async function overwritesAny(
+  files: readonly string[],
+  { file, isReplaced }: Target,
+): Promise<boolean> {
   if (!isReplaced) return false;
   const places = await Promise.all(files.map((each) => realpath(each).catch(() => undefined)));
   return places.includes(file);
 }
 
 /** The directories that this command created, as ranges from the topmost new one to the requested one. */
-const made: { readonly first: string; readonly last: string }[] = [];
+const createdDirectories: { readonly first: string; readonly last: string }[] = [];
 
 /**
  * Removes the directories that this command created but left empty, for example after an invalid scenario.
  */
 export async function removeEmptyDirectories(): Promise<void> {
-  for (const { first, last } of made.splice(0)) {
+  for (const { first, last } of createdDirectories.splice(0)) {
     for (let each = last; each.startsWith(first); each = dirname(each)) {
       const isGone = await rmdir(each).then(
         () => true,
@@ -189,7 +192,7 @@ export async function removeEmptyDirectories(): Promise<void> {
  * Size of the test file, which is smaller than any report. It holds random bytes, because a full disk still
  * accepts an empty file, and a compressing one accepts zeros.
  */
-const TRIAL_BYTES = 65_536;
+const TEST_FILE_BYTES = 65_536;
 
 const cannotWrite = (path: string, reason: string): InputError =>
   new InputError(`cannot write to ${path}: ${reason}. Use --out to choose another directory.`);

@@ -9,10 +9,10 @@ const LINE_INTERVAL_MILLIS = 3_000;
 /**
  * Below this fraction of the run, start-up dominates and the remaining time would be overestimated tenfold.
  */
-const SHARE_KNOWN = 0.02;
+const ESTIMATE_FRACTION_MIN = 0.02;
 
 /** A run that reports no progress for this long may be stuck in a loop in a loaded module. */
-const SILENCE_MILLIS = 10_000;
+const STALL_MILLIS = 10_000;
 
 export interface ProgressDisplay {
   update(progress: Progress): void;
@@ -41,7 +41,7 @@ export function progressDisplay(style: ProgressStyle, stream: NodeJS.WriteStream
  * Wraps a display so that it warns when a run with loaded modules stops making progress. An infinite loop in
  * a module would otherwise hang silently.
  */
-export function heardOf(
+export function withStallWarning(
   display: ProgressDisplay,
   programs: readonly string[],
   stream: NodeJS.WriteStream,
@@ -49,9 +49,9 @@ export function heardOf(
   if (programs.length === 0) return display;
   const silence = setTimeout(() => {
     stream.write(
-      `\nThe simulation has made no progress for ${SILENCE_MILLIS / 1_000} s. Check ${showable(programs.join(" or "))} for an infinite loop that never yields.\n`,
+      `\nThe simulation has made no progress for ${STALL_MILLIS / 1_000} s. Check ${showable(programs.join(" or "))} for an infinite loop that never yields.\n`,
     );
-  }, SILENCE_MILLIS).unref();
+  }, STALL_MILLIS).unref();
   return {
     update(progress) {
       silence.refresh();
@@ -76,7 +76,7 @@ export function progressFacts(progress: Progress, elapsedMillis: number) {
     end: formatDuration(totalNanos),
     // Turns `2.5 M/s` into `2.5 M events/s`.
     rate: formatPerSecond(progress.events / seconds).replace(/ ?\/s$/, " events/s"),
-    left: share < SHARE_KNOWN ? "?" : `${Math.ceil((seconds * (1 - share)) / share)} s`,
+    left: share < ESTIMATE_FRACTION_MIN ? "?" : `${Math.ceil((seconds * (1 - share)) / share)} s`,
     run:
       progress.runs === 1
         ? progress.variant

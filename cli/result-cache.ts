@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import type { ResultCache } from "../experiments/runner/result-cache.ts";
-import { tell } from "./output.ts";
+import { printStatus } from "./output.ts";
 import type { WorkersChoice } from "./workers.ts";
 
 /**
@@ -21,11 +21,13 @@ export async function openResultCache(
       return directory && join(directory, "finished-runs");
     },
     (directory) => {
-      if (quiet !== true) tell(`Resuming from the finished runs in ${directory}.`);
+      if (quiet !== true) printStatus(`Resuming from the finished runs in ${directory}.`);
     },
   );
 }
 
 /** Writes the report, using the cache's disk space if the disk is full. */
-export const writeBeside = <T>(cache: ResultCache | undefined, write: () => Promise<T>): Promise<T> =>
-  cache === undefined ? write() : cache.withRoom(write);
+export const writeUsingCacheSpace = <T>(
+  cache: ResultCache | undefined,
+  write: () => Promise<T>,
+): Promise<T> => (cache === undefined ? write() : cache.withRoom(write));

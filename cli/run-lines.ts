@@ -2,7 +2,7 @@
  * Progress output for commands with many runs: one line per run, and a time estimate if it will take minutes.
  */
 
-import { printAside } from "./output.ts";
+import { printToStderr } from "./output.ts";
 
 const ANNOUNCED_SECONDS_MIN = 60;
 
@@ -16,7 +16,7 @@ export interface RunCount {
 /** Returns a function to call after each run. `jobs` returns the number of concurrent runs. */
 export function runLines(
   jobs: () => number,
-  write: (line: string) => void = (line) => printAside(line),
+  write: (line: string) => void = (line) => printToStderr(line),
   nowMillis: () => number = () => performance.now(),
 ): (what: string, count: RunCount) => void {
   const startedMillis = nowMillis();
@@ -31,16 +31,16 @@ export function runLines(
     if (isKnown && !isAnnounced && seconds >= ANNOUNCED_SECONDS_MIN) {
       isAnnounced = true;
       write(
-        `This will take about ${inWords(seconds)}. Press Ctrl-C to stop early and keep the finished runs.\n`,
+        `This will take about ${formatWallTime(seconds)}. Press Ctrl-C to stop early and keep the finished runs.\n`,
       );
     }
     const total = about ? `about ${Math.max(runs, runsDone)}` : String(runs);
-    write(`${runsDone} of ${total} runs${isKnown ? `, ${inWords(seconds)} left` : ""}: ${what}\n`);
+    write(`${runsDone} of ${total} runs${isKnown ? `, ${formatWallTime(seconds)} left` : ""}: ${what}\n`);
   };
 }
 
 /** Formats a wall-clock duration, such as `40 s`, `4 min` or `2.5 h`. */
-export function inWords(seconds: number): string {
+export function formatWallTime(seconds: number): string {
   if (seconds < 90) return `${Math.max(1, Math.round(seconds))} s`;
   if (seconds < 90 * 60) return `${Math.round(seconds / 60)} min`;
   return `${(seconds / 3_600).toFixed(1)} h`;

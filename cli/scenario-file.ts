@@ -13,7 +13,7 @@ export async function scenarioFile(services: Services, name: string): Promise<st
   const entry = catalogue.find((each) => each.name === name);
   // The path is relative, so that results do not reveal where bokisim is installed.
   if (entry !== undefined) return relative(process.cwd(), entry.file);
-  const names = [...(await filesBeside(name)), ...catalogue.map((each) => each.name)];
+  const names = [...(await siblingYamlFiles(name)), ...catalogue.map((each) => each.name)];
   const found = (await isDirectory(name)) ? "this is a directory" : "no such file";
   throw new InputError(
     `${name}: ${found}, and no built-in scenario has this name${suggestion(name, names)}\n` +
@@ -37,7 +37,7 @@ const isDirectory = (path: string): Promise<boolean> =>
   );
 
 /** Returns the YAML files in the same directory as `path`. */
-async function filesBeside(path: string): Promise<string[]> {
+async function siblingYamlFiles(path: string): Promise<string[]> {
   const directory = dirname(path);
   const names = await readdir(directory).catch(() => []);
   return names.filter((each) => /\.ya?ml$/.test(each)).map((each) => join(directory, each));

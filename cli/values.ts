@@ -4,11 +4,11 @@ import { accessSync, constants, existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { InvalidArgumentError } from "@commander-js/extra-typings";
 
-export function parseWhole(least: number): (text: string) => number {
+export function parseInteger(min: number): (text: string) => number {
   return (text) => {
     const value = Number(text);
-    if (!/^\d+$/.test(text) || !Number.isSafeInteger(value) || value < least) {
-      throw new InvalidArgumentError(`Expected an integer of at least ${least}.`);
+    if (!/^\d+$/.test(text) || !Number.isSafeInteger(value) || value < min) {
+      throw new InvalidArgumentError(`Expected an integer of at least ${min}.`);
     }
     return value;
   };
@@ -22,12 +22,12 @@ export function collectSetting(text: string, previous: readonly string[] | undef
 }
 
 /** Returns a parser for a fraction such as `2%` or `0.02`. */
-export function parseShare(least: number, most: number): (text: string) => number {
+export function parseFraction(min: number, max: number): (text: string) => number {
   return (text) => {
     const [, digits, percent] = /^(\d+(?:\.\d+)?)\s*(%)?$/.exec(text.trim()) ?? [];
     const value = Number(digits) / (percent === undefined ? 1 : 100);
-    if (!(value >= least && value <= most)) {
-      throw new InvalidArgumentError(`Expected a value from ${100 * least}% to ${100 * most}%.`);
+    if (!(value >= min && value <= max)) {
+      throw new InvalidArgumentError(`Expected a value from ${100 * min}% to ${100 * max}%.`);
     }
     return value;
   };

@@ -5,7 +5,7 @@ import type { Hands } from "../experiments/runner/queue/queue.ts";
 import { maxThreads } from "../experiments/runner/thread-limit.ts";
 import { QUEUED } from "../scenarios/format/defaults.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
-import { tell } from "./output.ts";
+import { printStatus } from "./output.ts";
 
 /** Holds the default queue address. Other users of a machine can read a command line, but not a variable. */
 const VARIABLE = "BOKISIM_QUEUE";
@@ -28,7 +28,7 @@ export async function withWorkers<T>(
     return work({ jobs: threads, workers: undefined, atATime: () => threads });
   }
   const { withQueue } = await import("../experiments/runner/queue/queue.ts");
-  return withQueue(queueAddress(on, "--on"), { jobs, log: quiet === true ? () => {} : tell }, work);
+  return withQueue(queueAddress(on, "--on"), { jobs, log: quiet === true ? () => {} : printStatus }, work);
 }
 
 export const threadsFor = (jobs: number = availableParallelism()): number => Math.min(jobs, maxThreads());

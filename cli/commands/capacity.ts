@@ -11,15 +11,15 @@ import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import { CAPACITY_EXIT_CODES_HELP, EXIT_FAILED, EXIT_INTERRUPTED } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
 import { invariantStatus } from "../invariants.ts";
-import { hasAllRuns, staysText } from "../load-run.ts";
+import { hasAllRuns, reportKeptText } from "../load-run.ts";
 import { prepareReport, print, printJson, printReport } from "../output.ts";
 import { preload } from "../preload.ts";
-import { openResultCache, writeBeside } from "../result-cache.ts";
+import { openResultCache, writeUsingCacheSpace } from "../result-cache.ts";
 import { runLines } from "../run-lines.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
 import { readInput } from "../text.ts";
-import { collectSetting, parseDirectory, parseShare, parseWhole } from "../values.ts";
+import { collectSetting, parseDirectory, parseFraction, parseInteger } from "../values.ts";
 import { JOBS_HELP, ON_HELP, withWorkers } from "../workers.ts";
 
 interface Options {
@@ -64,19 +64,19 @@ export function addCapacity(program: Command, services: Services, finish: (statu
     .option(
       "--precision <fraction>",
       "relative precision of the search, such as 2%",
-      parseShare(0.001, 0.5),
+      parseFraction(0.001, 0.5),
       PRECISION,
     )
     .option(
       "--seeds <number>",
       "number of searches, one per seed; confidence intervals need at least two",
-      parseWhole(1),
+      parseInteger(1),
       SEEDS,
     )
-    .option("--seed <number>", "first seed (default: the scenario's)", parseWhole(0))
+    .option("--seed <number>", "first seed (default: the scenario's)", parseInteger(0))
     .option("--set <path=value>", "override a scenario field; can be repeated", collectSetting)
     .option("--variant <name>", "search only this variant of the scenario")
-    .option("--jobs <number>", JOBS_HELP, parseWhole(1))
+    .option("--jobs <number>", JOBS_HELP, parseInteger(1))
     .option("--on [address]", ON_HELP)
     .option(
       "--out <directory>",
@@ -112,7 +112,7 @@ async function capacity(services: Services, name: string, options: Options): Pro
         workers: cache?.workers ?? workers,
         curve: options.out !== undefined,
         signal,
-        ...(options.quiet === true ? {} : tellRuns(atATime)),
+        ...(options.quiet === true ? {} : progressCallbacks(atATime)),
       });
       void loadReports();
       return searching;
@@ -128,8 +128,8 @@ async function capacity(services: Services, name: string, options: Options): Pro
   }
   if (options.out !== undefined) {
     const { out } = options;
-    const told = await writeBeside(cache, () => writePage(result, out, options));
-    if (!options.json) await print(told);
+    const message = await writeUsingCacheSpace(cache, () => writePage(result, out, options));
+    if (!options.json) await print(message);
   }
   if (result.stopped === true) return EXIT_INTERRUPTED;
   await cache?.remove();
@@ -150,19 +150,19 @@ const loadReports = preload(async () => {
 async function writePage(result: CapacityResult, directory: string, { png }: Options): Promise<string> {
   const runs = result.variants.flatMap(({ searches, curve }) => [...searches, ...curve]);
   if (result.stopped === true && (await hasAllRuns(directory, "capacity.json", runs))) {
-    return staysText(directory);
+    return reportKeptText(directory);
   }
   const { writeCapacity } = await loadReports();
   return `\nReport: ${await writeCapacity(result, directory, { png })}\n`;
 }
 
-function tellRuns(jobs: () => number): Pick<CapacityOptions, "onProbe" | "onCurve"> {
-  const tell = runLines(jobs);
+function progressCallbacks(jobs: () => number): Pick<CapacityOptions, "onProbe" | "onCurve"> {
+  const printProbe = runLines(jobs);
   // The curve's runs start after the last search, so their time estimate restarts with every probe.
-  let tellCurve = tell;
+  let printCurveRun = printProbe;
   return {
     onProbe: ({ variant, seed, perSecond, held, runsDone, runsExpected }) => {
-      tell(
+      printProbe(
         `${variant}, seed ${seed}: ${formatPerSecond(perSecond)} ${held ? "meets" : "misses"} the target`,
         {
           runsDone,
@@ -170,10 +170,13 @@ function tellRuns(jobs: () => number): Pick<CapacityOptions, "onProbe" | "onCurv
           about: true,
         },
       );
-      tellCurve = runLines(jobs);
+      printCurveRun = runLines(jobs);
     },
     onCurve: ({ variant, seed, perSecond, runsDone, runs }) =>
-      tellCurve(`${variant}, seed ${seed}: ${formatPerSecond(perSecond)} for the curve`, { runsDone, runs }),
+      printCurveRun(`${variant}, seed ${seed}: ${formatPerSecond(perSecond)} for the curve`, {
+        runsDone,
+        runs,
+      }),
   };
 }
 

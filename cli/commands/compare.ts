@@ -5,18 +5,18 @@ import type { ComparisonProgress, ComparisonResult } from "../../experiments/com
 import { PRECISION, REPLICATIONS } from "../../scenarios/format/defaults.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
-import { EXIT_INTERRUPTED, NUMBERS_EXIT_CODES_HELP } from "../exit-codes.ts";
+import { EXIT_INTERRUPTED, EXPERIMENT_EXIT_CODES_HELP } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
 import { invariantStatus } from "../invariants.ts";
-import { hasAllRuns, staysText, tellOfNamesake } from "../load-run.ts";
+import { hasAllRuns, reportKeptText, warnOfOverwrite } from "../load-run.ts";
 import { checkPictures, defaultDirectory, prepareReport, print, printJson, printReport } from "../output.ts";
 import { preload } from "../preload.ts";
-import { openResultCache, writeBeside } from "../result-cache.ts";
+import { openResultCache, writeUsingCacheSpace } from "../result-cache.ts";
 import { runLines } from "../run-lines.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
 import { readInput } from "../text.ts";
-import { collectSetting, parseDirectory, parseShare, parseWhole } from "../values.ts";
+import { collectSetting, parseDirectory, parseFraction, parseInteger } from "../values.ts";
 import { JOBS_HELP, ON_HELP, withWorkers } from "../workers.ts";
 
 interface Options {
@@ -45,7 +45,7 @@ Examples:
   bokisim compare cut-interval --metric append.p99
   bokisim compare quickstart my-scenario.yaml --metric append.p50 --precision 1%
   bokisim compare nightcore-ideas --max-replications 10
-${NUMBERS_EXIT_CODES_HELP}`;
+${EXPERIMENT_EXIT_CODES_HELP}`;
 
 export function addCompare(program: Command, services: Services, finish: (status: number) => void): void {
   program
@@ -59,24 +59,24 @@ export function addCompare(program: Command, services: Services, finish: (status
     .option(
       "--precision <fraction>",
       "target half-width of the confidence interval, such as 2%",
-      parseShare(0.001, 0.5),
+      parseFraction(0.001, 0.5),
       PRECISION,
     )
     .option(
       "--min-replications <number>",
       "minimum number of replications per variant",
-      parseWhole(2),
+      parseInteger(2),
       REPLICATIONS.replicationsMin,
     )
     .option(
       "--max-replications <number>",
       "maximum number of replications per variant",
-      parseWhole(2),
+      parseInteger(2),
       REPLICATIONS.replicationsMax,
     )
-    .option("--seed <number>", "first seed (default: the scenario's)", parseWhole(0))
+    .option("--seed <number>", "first seed (default: the scenario's)", parseInteger(0))
     .option("--set <path=value>", "override a field in every scenario; can be repeated", collectSetting)
-    .option("--jobs <number>", JOBS_HELP, parseWhole(1))
+    .option("--jobs <number>", JOBS_HELP, parseInteger(1))
     .option("--on [address]", ON_HELP)
     .option("--out <directory>", "output directory (default: out/compare-<scenario name>)", parseDirectory)
     .option("--png", "also write the charts as PNG")
@@ -123,9 +123,9 @@ async function compare(services: Services, names: readonly string[], options: Op
           const files = texts.map(({ file }) => file);
           await prepareReport(directory, ["comparison.json", "comparison.html"], files);
           report = directory;
-          if (options.out === undefined) await tellOfNamesake(directory, "comparison.json", files);
+          if (options.out === undefined) await warnOfOverwrite(directory, "comparison.json", files);
         },
-        onRun: options.quiet === true ? undefined : tellRuns(atATime),
+        onRun: options.quiet === true ? undefined : runProgress(atATime),
       }),
     ),
   );
@@ -135,7 +135,8 @@ async function compare(services: Services, names: readonly string[], options: Op
     await cache?.remove();
     return invariantStatus(result.variants);
   };
-  const write = (directory: string) => writeBeside(cache, () => writePage(result, directory, options));
+  const write = (directory: string) =>
+    writeUsingCacheSpace(cache, () => writePage(result, directory, options));
   // Print before writing files, so that the user still gets the result if the disk is full.
   if (options.json) {
     await printJson(`${JSON.stringify(result, undefined, 2)}\n`);
@@ -161,20 +162,20 @@ const loadReports = preload(async () => {
 async function writePage(result: ComparisonResult, directory: string, { png }: Options): Promise<string> {
   const digests = result.variants.flatMap((variant) => variant.digests);
   if (result.stopped === true && (await hasAllRuns(directory, "comparison.json", digests))) {
-    return staysText(directory);
+    return reportKeptText(directory);
   }
   const { writeComparison } = await loadReports();
   return `Report: ${await writeComparison(result, directory, { png })}\n`;
 }
 
 /** Prints progress per round, because the number of rounds depends on the confidence intervals. */
-function tellRuns(jobs: () => number): (run: ComparisonProgress) => void {
-  let tell = runLines(jobs);
+function runProgress(jobs: () => number): (run: ComparisonProgress) => void {
+  let printRun = runLines(jobs);
   let round = 1;
   return ({ variant, seed, runsDone, runs }) => {
-    tell(`${variant}, seed ${seed}${round === 1 ? "" : `, round ${round}`}`, { runsDone, runs });
+    printRun(`${variant}, seed ${seed}${round === 1 ? "" : `, round ${round}`}`, { runsDone, runs });
     if (runsDone < runs) return;
-    tell = runLines(jobs);
+    printRun = runLines(jobs);
     round++;
   };
 }

@@ -4,14 +4,14 @@
 
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import { InputError } from "../../scenarios/format/input-error.ts";
-import { EXIT_HELD, EXIT_INTERRUPTED, SHOWING_EXIT_CODES_HELP } from "../exit-codes.ts";
+import { EXIT_INTERRUPTED, EXIT_OK, INSPECTION_EXIT_CODES_HELP } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
-import { openRun, tellOfReportBeside, tellOfVersion } from "../load-run.ts";
+import { openRun, warnOfUnrelatedReport, warnOfVersion } from "../load-run.ts";
 import { checkPictures, prepareDirectory, print, printJson, printReport } from "../output.ts";
 import { preload } from "../preload.ts";
 import { progressDisplay, progressStyle } from "../progress.ts";
 import type { Services } from "../services.ts";
-import { collectSetting, parseDirectory, parseWhole } from "../values.ts";
+import { collectSetting, parseDirectory, parseInteger } from "../values.ts";
 
 interface Options {
   readonly op: string;
@@ -40,7 +40,7 @@ Examples:
   bokisim explain out/quickstart/result.json --op append --percentile 99.9
   bokisim explain nightcore-quickstart --op request --against 10
   bokisim explain quickstart --op append --json --quiet | jq '.pieces[0]'
-${SHOWING_EXIT_CODES_HELP}`;
+${INSPECTION_EXIT_CODES_HELP}`;
 
 export function addExplain(program: Command, services: Services, finish: (status: number) => void): void {
   program
@@ -54,8 +54,8 @@ export function addExplain(program: Command, services: Services, finish: (status
     .option("--percentile <percent>", "latency percentile to explain", percent, 99)
     .option("--against <percent>", "latency percentile to compare with", percent, 50)
     .option("--variant <name>", "variant to run, if the scenario has several")
-    .option("--replication <number>", "replication to run, counted from 0", parseWhole(0), 0)
-    .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseWhole(0))
+    .option("--replication <number>", "replication to run, counted from 0", parseInteger(0), 0)
+    .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseInteger(0))
     .option("--set <path=value>", "override a scenario field; can be repeated", collectSetting)
     .option(
       "--out <directory>",
@@ -100,7 +100,7 @@ async function explain(services: Services, name: string, options: Options): Prom
     throw error;
   });
   if (explanation === "interrupted") return EXIT_INTERRUPTED;
-  tellOfVersion(name, opened, explanation);
+  warnOfVersion(name, opened, explanation);
   const { renderExplanation, explanationJson, writeExplanation } = await loadReports();
   if (!options.json) {
     await printReport((colour) =>
@@ -111,11 +111,11 @@ async function explain(services: Services, name: string, options: Options): Prom
     );
   }
   if (options.json) await printJson(explanationJson(explanation));
-  if (options.json && options.out === undefined) return EXIT_HELD;
+  if (options.json && options.out === undefined) return EXIT_OK;
   const { html } = await writeExplanation(explanation, options.out ?? directory, { png: options.png });
   if (!options.json) await print(`\nPage: ${html}\n`);
-  await tellOfReportBeside(options.out ?? directory, explanation.digest, result);
-  return EXIT_HELD;
+  await warnOfUnrelatedReport(options.out ?? directory, explanation.digest, result);
+  return EXIT_OK;
 }
 
 /** Loaded lazily, because the chart libraries take about 0.3 s to load. */

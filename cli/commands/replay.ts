@@ -6,13 +6,13 @@ import type { States } from "../../experiments/explain/states.ts";
 import type { Progress } from "../../experiments/run/replications.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { parseQuantity, TIME } from "../../scenarios/format/quantity.ts";
-import { EXIT_HELD, EXIT_INTERRUPTED, SHOWING_EXIT_CODES_HELP } from "../exit-codes.ts";
+import { EXIT_INTERRUPTED, EXIT_OK, INSPECTION_EXIT_CODES_HELP } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
-import { openRun, tellOfPrograms, tellOfVersion } from "../load-run.ts";
+import { openRun, warnOfChangedModules, warnOfVersion } from "../load-run.ts";
 import { print, printJson, printReport } from "../output.ts";
 import { progressDisplay, progressStyle } from "../progress.ts";
 import type { Services } from "../services.ts";
-import { collectSetting, parseWhole } from "../values.ts";
+import { collectSetting, parseInteger } from "../values.ts";
 
 interface Options {
   readonly at: number;
@@ -40,7 +40,7 @@ Examples:
   bokisim replay out/quickstart --at 1s --until 1.0005s --node sequencer-1
   bokisim replay quickstart --at 1s --until 1.002s --node engine-3 --step
   bokisim replay quickstart --at 1s --node storage-1 --json --quiet | jq '.state | keys'
-${SHOWING_EXIT_CODES_HELP}`;
+${INSPECTION_EXIT_CODES_HELP}`;
 
 export function addReplay(program: Command, services: Services, finish: (status: number) => void): void {
   program
@@ -53,8 +53,8 @@ export function addReplay(program: Command, services: Services, finish: (status:
     .option("--until <time>", "also show every step up to this time", time)
     .option("--step", "step through the changes interactively")
     .option("--variant <name>", "variant to run, if the scenario has several")
-    .option("--replication <number>", "replication to run, counted from 0", parseWhole(0), 0)
-    .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseWhole(0))
+    .option("--replication <number>", "replication to run, counted from 0", parseInteger(0), 0)
+    .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseInteger(0))
     .option("--set <path=value>", "override a scenario field; can be repeated", collectSetting)
     .option("--json", "print the complete state and changes as JSON")
     .option("--quiet", "hide progress")
@@ -76,10 +76,14 @@ async function replayStates(services: Services, name: string, options: Options):
   const display = progressDisplay(progressStyle(options.quiet === true, process.stderr), process.stderr);
   const states = await withInterrupt(async (signal) => {
     const { scenario } = opened;
-    const told = { onProgress: (progress: Progress) => display.update(progress), signal };
+    const runOptions = { onProgress: (progress: Progress) => display.update(progress), signal };
     try {
-      const found = await runStates(scenario, { node, atNanos, untilNanos, variant, replication }, told);
-      await tellOfPrograms(name, opened, (result) =>
+      const found = await runStates(
+        scenario,
+        { node, atNanos, untilNanos, variant, replication },
+        runOptions,
+      );
+      await warnOfChangedModules(name, opened, (result) =>
         isStillSo(scenario, { variant, replication }, result, { signal }),
       );
       return found;
@@ -91,22 +95,22 @@ async function replayStates(services: Services, name: string, options: Options):
     throw error;
   });
   if (states === "interrupted") return EXIT_INTERRUPTED;
-  tellOfVersion(name, opened, states);
+  warnOfVersion(name, opened, states);
   if (options.json) {
     await printJson(`${JSON.stringify(states, undefined, 2)}\n`);
-    return EXIT_HELD;
+    return EXIT_OK;
   }
   if (options.step && process.stdin.isTTY && process.stdout.isTTY) {
-    await goThrough(states);
-    return EXIT_HELD;
+    await stepInteractively(states);
+    return EXIT_OK;
   }
   const { renderStates } = await import("../../reports/documents/states.ts");
   await printReport((colour) => renderStates(states, colour));
-  return EXIT_HELD;
+  return EXIT_OK;
 }
 
 /** Shows one step at a time, until the user presses `q` or the terminal closes. */
-async function goThrough(states: States): Promise<void> {
+async function stepInteractively(states: States): Promise<void> {
   const { changeLines, renderStates } = await import("../../reports/documents/states.ts");
   const { changes } = states;
   const { stdin } = process;

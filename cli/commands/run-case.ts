@@ -8,8 +8,8 @@ import { formatDuration } from "../../reports/render/format.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import type { TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
-import { EXIT_FAILED, EXIT_HELD } from "../exit-codes.ts";
-import { defaultDirectory, print, printAside, printJson } from "../output.ts";
+import { EXIT_FAILED, EXIT_OK } from "../exit-codes.ts";
+import { defaultDirectory, print, printJson, printToStderr } from "../output.ts";
 import { type TraceFormat, writeTrace } from "./trace-options.ts";
 
 /** Maximum number of failures shown per invariant. */
@@ -39,7 +39,7 @@ export async function replay(text: string, file: string, options: ReplayOptions)
   ]);
   const { system, case: subject, expected } = openCase(text, file);
   if (expected?.program !== undefined && expected.program !== system.programHash?.())
-    printAside(`The module that defines ${subject.system} has changed since ${file} was written.\n`);
+    printToStderr(`The module that defines ${subject.system} has changed since ${file} was written.\n`);
   const tracing = request && traceCase(system, subject, nameOf(file), request);
   const { verdict, timeline } = tellCase(system, subject, tracing ?? {});
   if (request?.window !== undefined && request.window.fromNanos >= verdict.simulatedNanos) {
@@ -76,18 +76,18 @@ export async function replay(text: string, file: string, options: ReplayOptions)
     const written = await writeTrace(format, tracing!.trace(), run, directory);
     if (!json) await print(`Trace: ${written.file} (${written.note})\n`);
   }
-  return verdict.failures.length === 0 ? EXIT_HELD : EXIT_FAILED;
+  return verdict.failures.length === 0 ? EXIT_OK : EXIT_FAILED;
 }
 
 const nameOf = (file: string): string => parse(file).name;
 
-function failuresText({ failures, counts }: Verdict, promises: Readonly<Record<string, string>>): string[] {
+function failuresText({ failures, counts }: Verdict, invariants: Readonly<Record<string, string>>): string[] {
   if (failures.length === 0) return ["No failures."];
   return Object.keys(counts).flatMap((name) => {
     const of = failures.filter((failure) => failure.name === name);
     const more = counts[of[0]!.name]! - Math.min(of.length, SHOWN_MAX);
     return [
-      `${name}: ${promises[name]}`,
+      `${name}: ${invariants[name]}`,
       ...of.slice(0, SHOWN_MAX).map((failure) => `  ${describeFailure(failure)}`),
       ...(more > 0 ? [`  and ${more} more`] : []),
     ];

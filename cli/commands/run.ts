@@ -7,26 +7,26 @@ import { formatDuration } from "../../reports/render/format.ts";
 import { isCaseText } from "../../scenarios/cases/case-text.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
-import { EXIT_CODES_HELP, EXIT_FAILED, EXIT_HELD, EXIT_INTERRUPTED } from "../exit-codes.ts";
+import { EXIT_CODES_HELP, EXIT_FAILED, EXIT_INTERRUPTED, EXIT_OK } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
 import { programFiles } from "../load-programs.ts";
-import { hasAllRuns, staysText, tellOfNamesake } from "../load-run.ts";
+import { hasAllRuns, reportKeptText, warnOfOverwrite } from "../load-run.ts";
 import {
   checkPictures,
   defaultDirectory,
   prepareReport,
   print,
-  printAside,
   printJson,
   printReport,
+  printToStderr,
 } from "../output.ts";
 import { preload } from "../preload.ts";
-import { heardOf, progressDisplay, progressStyle } from "../progress.ts";
-import { openResultCache, writeBeside } from "../result-cache.ts";
+import { progressDisplay, progressStyle, withStallWarning } from "../progress.ts";
+import { openResultCache, writeUsingCacheSpace } from "../result-cache.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
 import { readInput } from "../text.ts";
-import { collectSetting, parseDirectory, parseWhole } from "../values.ts";
+import { collectSetting, parseDirectory, parseInteger } from "../values.ts";
 import { JOBS_HELP, ON_HELP, withWorkers } from "../workers.ts";
 import { openHistory } from "./check/history-file.ts";
 import {
@@ -88,7 +88,7 @@ export function addRun(program: Command, services: Services, finish: (status: nu
     .summary("simulate a scenario and report the results")
     .description("Simulate a scenario and report the results.")
     .argument("<file>", 'scenario file, built-in scenario name, or case saved by "bokisim fuzz"')
-    .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseWhole(0))
+    .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseInteger(0))
     .option("--set <path=value>", "override a scenario field; can be repeated", collectSetting)
     .option("--variant <name>", "run only this variant of the scenario")
     .option("--out <directory>", "output directory (default: out/<scenario name>)", parseDirectory)
@@ -112,7 +112,7 @@ export function addRun(program: Command, services: Services, finish: (status: nu
     .option("--quiet", "hide progress")
     .option("--checked", "freeze states to detect accidental mutation; same result, much slower")
     .option("--details", "print all measurements of each variant")
-    .option("--jobs <number>", JOBS_HELP, parseWhole(1))
+    .option("--jobs <number>", JOBS_HELP, parseInteger(1))
     .option("--on [address]", ON_HELP)
     .addHelpText("after", HELP)
     .action(async (file, options) => finish(await run(services, file, options)));
@@ -127,7 +127,7 @@ async function run(services: Services, name: string, options: Options): Promise<
   }
   if (isCaseText(text)) {
     const { replay } = await import("./run-case.ts");
-    refuseSettings(name, options);
+    rejectCaseOptions(name, options);
     return replay(text, name, {
       json: options.json === true,
       trace: trace && { request: trace, format: options.trace!, directory: options.out },
@@ -158,7 +158,7 @@ async function run(services: Services, name: string, options: Options): Promise<
       ["result.json", "report.html", "operations.csv", "operations.parquet", ...traces],
       [file, ...reads],
     );
-    if (options.out === undefined) await tellOfNamesake(report, "result.json", [file]);
+    if (options.out === undefined) await warnOfOverwrite(report, "result.json", [file]);
   }
   let traced: Trace | undefined;
   const history =
@@ -166,10 +166,10 @@ async function run(services: Services, name: string, options: Options): Promise<
       ? undefined
       : await openHistory(options.history, { scenario: file, reads, report });
   // A history or a trace can be too large for the cache.
-  const isKept = scenario.runs > 1 && options.history === undefined && trace === undefined;
-  const cache = isKept ? await openResultCache(options, () => report) : undefined;
+  const isCached = scenario.runs > 1 && options.history === undefined && trace === undefined;
+  const cache = isCached ? await openResultCache(options, () => report) : undefined;
   const style = progressStyle(options.quiet === true, process.stderr);
-  const display = heardOf(progressDisplay(style, process.stderr), programFiles(), process.stderr);
+  const display = withStallWarning(progressDisplay(style, process.stderr), programFiles(), process.stderr);
   const result = await withInterrupt((signal) =>
     withWorkers(options, ({ jobs, workers }) =>
       scenario.run({
@@ -201,22 +201,22 @@ async function run(services: Services, name: string, options: Options): Promise<
   }
   try {
     if (!options.json || options.out !== undefined)
-      await writeBeside(cache, () => writeFiles(result, traced, options));
+      await writeUsingCacheSpace(cache, () => writeFiles(result, traced, options));
   } finally {
     await history?.close();
   }
   // Without this note, users would assume that checking the history covers all runs.
   if (history !== undefined && scenario.runs > 1)
-    printAside(
+    printToStderr(
       `The history covers only the first of ${scenario.runs} runs. Use --variant and --seed to select another.\n`,
     );
   if (result.stopped !== undefined) return EXIT_INTERRUPTED;
   await cache?.remove();
-  return result.held ? EXIT_HELD : EXIT_FAILED;
+  return result.held ? EXIT_OK : EXIT_FAILED;
 }
 
 /** Rejects options that would alter a saved case, which is always replayed exactly as written. */
-function refuseSettings(
+function rejectCaseOptions(
   file: string,
   { seed, set, variant, out, history, checked, details, trace, png }: Options,
 ): void {
@@ -244,7 +244,7 @@ async function writeFiles(result: ScenarioResult, traced: Trace | undefined, opt
   const digests = result.variants.flatMap((variant) => variant.digests);
   try {
     if (result.stopped !== undefined && (await hasAllRuns(directory, "result.json", digests))) {
-      if (!options.json) await print(staysText(directory));
+      if (!options.json) await print(reportKeptText(directory));
     } else {
       const { writeReport } = await loadReports();
       const { reportHtml } = await writeReport(result, directory, { png: options.png });

@@ -2,14 +2,14 @@
 
 import type { Command } from "@commander-js/extra-typings";
 import { InputError } from "../../scenarios/format/input-error.ts";
-import { EXIT_HELD, EXIT_INTERRUPTED, SHOWING_EXIT_CODES_HELP } from "../exit-codes.ts";
+import { EXIT_INTERRUPTED, EXIT_OK, INSPECTION_EXIT_CODES_HELP } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
-import { openRun, tellOfReportBeside, tellOfVersion } from "../load-run.ts";
+import { openRun, warnOfUnrelatedReport, warnOfVersion } from "../load-run.ts";
 import { checkPictures, prepareDirectory, print, printJson } from "../output.ts";
 import { preload } from "../preload.ts";
 import { progressDisplay, progressStyle } from "../progress.ts";
 import type { Services } from "../services.ts";
-import { collectSetting, parseDirectory, parseWhole } from "../values.ts";
+import { collectSetting, parseDirectory, parseInteger } from "../values.ts";
 import { percent } from "./explain.ts";
 import { type TraceWindow, traceWindow } from "./trace-options.ts";
 
@@ -40,7 +40,7 @@ Examples:
   bokisim spacetime out/quickstart/result.json --op readPrev --percentile 99.9
   bokisim spacetime quickstart --window 1s..1.0005s --nodes "sequencer-*,storage-*"
   bokisim spacetime primary-crash --window 3.802s..3.818s --nodes "sequencer-*,controller,zookeeper"
-${SHOWING_EXIT_CODES_HELP}`;
+${INSPECTION_EXIT_CODES_HELP}`;
 
 export function addSpaceTime(program: Command, services: Services, finish: (status: number) => void): void {
   program
@@ -55,8 +55,8 @@ export function addSpaceTime(program: Command, services: Services, finish: (stat
     .option("--window <from..to>", "draw all messages in an interval, such as 1s..1.0005s", traceWindow)
     .option("--nodes <names>", "comma-separated processes to draw; * is a wildcard")
     .option("--variant <name>", "variant to run, if the scenario has several")
-    .option("--replication <number>", "replication to run, counted from 0", parseWhole(0), 0)
-    .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseWhole(0))
+    .option("--replication <number>", "replication to run, counted from 0", parseInteger(0), 0)
+    .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseInteger(0))
     .option("--set <path=value>", "override a scenario field; can be repeated", collectSetting)
     .option(
       "--out <directory>",
@@ -111,14 +111,14 @@ async function spaceTime(services: Services, name: string, options: Options): Pr
     throw error;
   });
   if (diagram === "interrupted") return EXIT_INTERRUPTED;
-  tellOfVersion(name, opened, diagram);
+  warnOfVersion(name, opened, diagram);
   const { spaceTimeJson, spaceTimeSentence, writeSpaceTime } = await loadReports();
   if (options.json) await printJson(spaceTimeJson(diagram));
-  if (options.json && options.out === undefined) return EXIT_HELD;
+  if (options.json && options.out === undefined) return EXIT_OK;
   const page = await writeSpaceTime(diagram, options.out ?? directory, { png: options.png });
   if (!options.json) await print(`${spaceTimeSentence(diagram)}\n\nPage: ${page}\n`);
-  await tellOfReportBeside(options.out ?? directory, diagram.digest, result);
-  return EXIT_HELD;
+  await warnOfUnrelatedReport(options.out ?? directory, diagram.digest, result);
+  return EXIT_OK;
 }
 
 /** Loaded lazily, because the chart libraries take about 0.3 s to load. */

@@ -10,16 +10,16 @@ import type { SweepProgress } from "../../experiments/sweep/sweep-types.ts";
 import { resultJson } from "../../reports/export/result-json.ts";
 import { SEEDS, SENSITIVITY } from "../../scenarios/format/defaults.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
-import { EXIT_INTERRUPTED, NUMBERS_EXIT_CODES_HELP } from "../exit-codes.ts";
+import { EXIT_INTERRUPTED, EXPERIMENT_EXIT_CODES_HELP } from "../exit-codes.ts";
 import { interruptSignal } from "../interrupt.ts";
 import { invariantStatus } from "../invariants.ts";
-import { prepareReport, print, printAside, printJson, printReport } from "../output.ts";
+import { prepareReport, print, printJson, printReport, printToStderr } from "../output.ts";
 import { preload } from "../preload.ts";
 import { runLines } from "../run-lines.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
 import { readInput } from "../text.ts";
-import { collectSetting, parseDirectory, parseShare, parseWhole } from "../values.ts";
+import { collectSetting, parseDirectory, parseFraction, parseInteger } from "../values.ts";
 import { JOBS_HELP, ON_HELP, withWorkers } from "../workers.ts";
 
 interface Options {
@@ -64,7 +64,7 @@ Examples:
   bokisim sweep quickstart --over boki.globalCut=100us..2ms:log:5 --seeds 5
   bokisim sweep quickstart --over boki.localCut=100us,1ms --over boki.globalCut=100us,1ms --metric append.p50
   duckdb -c "select * from 'out/sweep-quickstart/sweep.parquet'"
-${NUMBERS_EXIT_CODES_HELP}`;
+${EXPERIMENT_EXIT_CODES_HELP}`;
 
 export function addSweep(program: Command, services: Services, finish: (status: number) => void): void {
   program
@@ -87,16 +87,16 @@ export function addSweep(program: Command, services: Services, finish: (status: 
     .option(
       "--seeds <number>",
       `runs per point, one per seed (default: ${SEEDS}; ${SENSITIVITY.seeds} with --sensitivity)`,
-      parseWhole(1),
+      parseInteger(1),
     )
     .option(
       "--metric <metric>",
       "metric for tables and charts, such as append.p99 (default: p99 of requests or appends)",
     )
-    .option("--seed <number>", "first seed (default: the scenario's)", parseWhole(0))
+    .option("--seed <number>", "first seed (default: the scenario's)", parseInteger(0))
     .option("--set <path=value>", "override a scenario field in all runs; can be repeated", collectSetting)
     .option("--variant <name>", "variant to run, if the scenario has several")
-    .option("--jobs <number>", JOBS_HELP, parseWhole(1))
+    .option("--jobs <number>", JOBS_HELP, parseInteger(1))
     .option("--on [address]", ON_HELP)
     .option(
       "--out <directory>",
@@ -124,13 +124,13 @@ async function sweep(services: Services, name: string, options: Options): Promis
   // Each variant has a separate journal.
   const what = options.variant === undefined ? plain : `${plain}-${options.variant}`;
   const kind = sensitivity !== undefined ? "-sensitivity" : over === undefined ? "-load" : "";
-  const asked = { over, set: options.set ?? [], variant: options.variant };
-  const directory = options.out ?? (await sweepDirectory(`sweep-${what}${kind}`, text, file, asked));
+  const selection = { over, set: options.set ?? [], variant: options.variant };
+  const directory = options.out ?? (await sweepDirectory(`sweep-${what}${kind}`, text, file, selection));
   const journal = journalIn(directory);
   await prepareReport(directory, ["sweep.json", "sweep.html", "sweep.csv", "sweep.parquet"], [file]);
   const result = await withWorkers(options, ({ jobs, workers, atATime }) => {
     const sweeping = runSweep(text, file, codeVersion(), {
-      ...asked,
+      ...selection,
       ...(sensitivity === undefined
         ? { seeds: options.seeds ?? SEEDS }
         : {
@@ -145,15 +145,15 @@ async function sweep(services: Services, name: string, options: Options): Promis
       renew: options.renew,
       signal: interruptSignal(),
       onDamaged: (lines) =>
-        printAside(
+        printToStderr(
           `${journal}: cannot read ${lines.length === 1 ? "line" : "lines"} ${lines.join(", ")}. The affected runs will be repeated.\n`,
         ),
       onStale: () =>
-        printAside(
+        printToStderr(
           `${journal}: a module passed to --load now gives different results, so all runs will be repeated.\n`,
         ),
-      onChecked: options.quiet === true ? undefined : tellChecks(),
-      onRun: options.quiet === true ? undefined : tellRuns(atATime),
+      onChecked: options.quiet === true ? undefined : validationProgress(),
+      onRun: options.quiet === true ? undefined : runProgress(atATime),
     });
     void loadReports();
     return sweeping;
@@ -177,7 +177,7 @@ async function sweep(services: Services, name: string, options: Options): Promis
   if (!options.json) await print(`Report: ${page}\n`);
   if (result.notContinued !== undefined) {
     throw new InputError(
-      `${journal} was written by another version of bokisim, and ${WHY_NOT[result.notContinued]}. Choose another directory with --out, or pass --renew to repeat all runs.`,
+      `${journal} was written by another version of bokisim, and ${NOT_CONTINUED_REASONS[result.notContinued]}. Choose another directory with --out, or pass --renew to repeat all runs.`,
     );
   }
   return result.stopped ? EXIT_INTERRUPTED : invariantStatus(result.points.flatMap(({ runs }) => runs));
@@ -191,7 +191,7 @@ const loadReports = preload(async () => {
   return { renderSweep, writeSweep };
 });
 
-const WHY_NOT = {
+const NOT_CONTINUED_REASONS = {
   model: "this version gives different results",
   scenario: "the scenario has changed since then",
 } as const satisfies Record<NonNullable<SweepResult["notContinued"]>, string>;
@@ -200,32 +200,33 @@ const CHECKS_FIRST_MILLIS = 1_000;
 const CHECKS_INTERVAL_MILLIS = 3_000;
 
 /** Prints progress while the combinations are validated, which takes seconds if there are thousands. */
-function tellChecks(): (checked: number, combinations: number) => void {
+function validationProgress(): (checked: number, combinations: number) => void {
   let nextMillis = performance.now() + CHECKS_FIRST_MILLIS;
   return (checked, combinations) => {
     if (performance.now() < nextMillis) return;
     nextMillis = performance.now() + CHECKS_INTERVAL_MILLIS;
-    printAside(`${checked} of ${combinations} combinations validated\n`);
+    printToStderr(`${checked} of ${combinations} combinations validated\n`);
   };
 }
 
-function tellRuns(jobs: () => number): (run: SweepProgress) => void {
-  let tell = runLines(jobs);
+function runProgress(jobs: () => number): (run: SweepProgress) => void {
+  let printRun = runLines(jobs);
   return ({ point, seed, runsDone, runs, repeats, isProbe }) => {
     // Probe runs are very short, so they are excluded from the time estimate.
     if (isProbe) {
-      if (runsDone === 1) printAside(`Checking which of the ${runs - 1} constants affect this scenario.\n`);
-      tell = runLines(jobs);
+      if (runsDone === 1)
+        printToStderr(`Checking which of the ${runs - 1} constants affect this scenario.\n`);
+      printRun = runLines(jobs);
       return;
     }
     const same = repeats === undefined ? "" : `, same digest as with bokisim ${repeats}`;
-    tell(`${point}, seed ${seed}${same}`, { runsDone, runs });
+    printRun(`${point}, seed ${seed}${same}`, { runsDone, runs });
   };
 }
 
 function parseSensitivity(text: string): number {
   try {
-    return parseShare(0.01, 0.5)(text);
+    return parseFraction(0.01, 0.5)(text);
   } catch {
     throw new InvalidArgumentError(
       "Expected a fraction from 1% to 50%, or no value. Put the scenario name before --sensitivity.",

@@ -5,8 +5,8 @@ import { isCaseText } from "../../scenarios/cases/case-text.ts";
 import { isApplicationText } from "../../scenarios/format/application-text.ts";
 import type { Problem } from "../../scenarios/format/input-error.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
-import { EXIT_HELD, EXIT_INPUT_WRONG } from "../exit-codes.ts";
-import { print, printAside, printJson } from "../output.ts";
+import { EXIT_INVALID_INPUT, EXIT_OK } from "../exit-codes.ts";
+import { print, printJson, printToStderr } from "../output.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
 import { readInput } from "../text.ts";
@@ -76,9 +76,9 @@ async function validate(services: Services, files: readonly string[], json: bool
       if (!(error instanceof InputError)) throw error;
       const { message, problems } = error;
       found.push({ file, right: false, message, problems });
-      if (!json) printAside(`${message}\n`);
+      if (!json) printToStderr(`${message}\n`);
     }
   }
   if (json) await printJson(`${JSON.stringify(found, undefined, 2)}\n`);
-  return found.every(({ right }) => right) ? EXIT_HELD : EXIT_INPUT_WRONG;
+  return found.every(({ right }) => right) ? EXIT_OK : EXIT_INVALID_INPUT;
 }

@@ -2,9 +2,9 @@
 
 import type { Command } from "@commander-js/extra-typings";
 import { interruptSignal } from "../interrupt.ts";
-import { tell } from "../output.ts";
+import { printStatus } from "../output.ts";
 import type { Services } from "../services.ts";
-import { parseWhole } from "../values.ts";
+import { parseInteger } from "../values.ts";
 import { queueAddress, threadsFor } from "../workers.ts";
 
 const HELP = `
@@ -30,13 +30,13 @@ export function addWork(program: Command, _: Services): void {
     .summary("execute runs for commands on other machines")
     .description("Execute runs that commands on other machines submit with --on.")
     .argument("[address]", "the Redis server, such as redis://queue.lab:6379 (default: $BOKISIM_QUEUE)")
-    .option("--jobs <number>", "concurrent runs (default: one per CPU)", parseWhole(1))
+    .option("--jobs <number>", "concurrent runs (default: one per CPU)", parseInteger(1))
     .option("--clear", "delete all of bokisim's jobs and results from the server, then exit")
     .option("--quiet", "print no status messages")
     .addHelpText("after", HELP)
     .action(async (given, { jobs, clear, quiet }) => {
       const address = queueAddress(given, "bokisim work");
-      const log = quiet === true ? () => {} : tell;
+      const log = quiet === true ? () => {} : printStatus;
       if (clear === true) {
         const { clearServer } = await import("../../experiments/runner/queue/retention.ts");
         log(`keys deleted: ${await clearServer(address)}`);

@@ -5,12 +5,12 @@ import { anatomy } from "./anatomy.ts";
 import { beforeAfter } from "./before-after.ts";
 import { closeUps } from "./close-up.ts";
 import type { Chart } from "./common/chart.ts";
-import { withMore, withMostDone } from "./common/most-frequent.ts";
+import { withMostFrequent, withOmissionNote } from "./common/most-frequent.ts";
 import { compareLatency, compareThroughput } from "./compare.ts";
 import { latencyCdf, latencyCdfByVariant } from "./latency-cdf.ts";
 import { messagesByKind } from "./messages.ts";
 import { compareThroughputOverTime, latencyOverTime, throughputOverTime } from "./over-time.ts";
-import { measuredBesides, percentiles } from "./percentiles.ts";
+import { measuredByVariant, percentiles } from "./percentiles.ts";
 import { comparePoolSizes, poolSizes } from "./pool-sizes.ts";
 import { queueLengths } from "./queue-lengths.ts";
 import { utilisationBars, utilisationOverTime } from "./utilisation.ts";
@@ -21,7 +21,7 @@ const present = (charts: readonly (Chart | undefined)[]): readonly Chart[] =>
 
 /** Returns the charts of one variant. Charts without data are omitted. */
 export function variantCharts(whole: ScenarioResult, of: VariantResult): readonly Chart[] {
-  const result = withMostDone(whole);
+  const result = withMostFrequent(whole);
   const variant = result.variants[whole.variants.indexOf(of)] ?? of;
   const charts = present([
     latencyCdf(result, variant),
@@ -38,17 +38,17 @@ export function variantCharts(whole: ScenarioResult, of: VariantResult): readonl
     queueLengths(result, variant),
     messagesByKind(variant),
   ]);
-  return result === whole ? charts : charts.map(withMore);
+  return result === whole ? charts : charts.map(withOmissionNote);
 }
 
 /** Returns the charts that compare variants, or none if the result has only one variant. */
 export function comparisonCharts(whole: ScenarioResult): readonly Chart[] {
   if (whole.variants.length < 2) return [];
-  const result = withMostDone(whole);
+  const result = withMostFrequent(whole);
   return present([
     compareThroughput(result),
     compareLatency(result),
-    measuredBesides(result),
+    measuredByVariant(result),
     compareThroughputOverTime(result),
     comparePoolSizes(result),
     compareViewChanges(result),

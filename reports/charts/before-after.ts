@@ -37,7 +37,7 @@ const HEIGHT = 200;
 const RATIO_MIN = 0.01;
 const TICKS = [0.01, 0.1, 0.5, 1, 2, 10, 100, 1_000, 10_000, 100_000];
 
-const BY_TIME_UNDER_WAY = 'Operations that were in flight during the fault count as "during".';
+const BY_TIME_IN_FLIGHT = 'Operations that were in flight during the fault count as "during".';
 const BY_COMPLETION =
   'This result is from an earlier version that grouped operations by completion time, so delayed ones may count as "after".';
 
@@ -46,7 +46,7 @@ export function beforeAfter(variant: VariantResult): readonly Chart[] {
   const charts = episodeGroups(variant.faults?.periods ?? []).flatMap(({ fault, episodes }) => {
     const impacts = episodes.flatMap(({ operations }) => operations);
     const rows = rowsOf(impacts);
-    const counted = impacts.some(({ latencies }) => latencies) ? BY_TIME_UNDER_WAY : BY_COMPLETION;
+    const counted = impacts.some(({ latencies }) => latencies) ? BY_TIME_IN_FLIGHT : BY_COMPLETION;
     return rows.length === 0 ? [] : [{ fault, rows, counted }];
   });
   return charts

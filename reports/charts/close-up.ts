@@ -29,13 +29,13 @@ const MEASURES = ["p50", "max"] as const;
 /** Returns a latency and a throughput chart for each of the first few faults of the first replication. */
 export function closeUps(result: ScenarioResult, variant: VariantResult): readonly Chart[] {
   return (variant.faults?.closeUps ?? []).flatMap((closeUp, index) => {
-    const view = viewOf(result, variant, closeUp);
+    const view = contextOf(result, variant, closeUp);
     const charts = [latencyAround(closeUp, view, index + 1), throughputAround(closeUp, view, index + 1)];
     return charts.filter((chart) => chart !== undefined);
   });
 }
 
-interface View {
+interface CloseUpContext {
   readonly span: Span;
   readonly unit: Unit;
   /** The fault markers, drawn behind the lines. */
@@ -46,7 +46,7 @@ interface View {
   readonly story: string;
 }
 
-function viewOf(result: ScenarioResult, variant: VariantResult, closeUp: CloseUpResult): View {
+function contextOf(result: ScenarioResult, variant: VariantResult, closeUp: CloseUpResult): CloseUpContext {
   const { fromNanos, intervalNanos, atNanos } = closeUp;
   const intervals = Math.max(0, ...closeUp.operations.map((each) => each.p50Nanos.length));
   const span = { fromNanos, untilNanos: fromNanos + intervals * intervalNanos };
@@ -60,11 +60,11 @@ function viewOf(result: ScenarioResult, variant: VariantResult, closeUp: CloseUp
     unit,
     domain: operationsOf(result),
     lanes: faultLanes(faults, span, unit, atNanos),
-    story: changes.map(storyOf).join(" "),
+    story: changes.map(describeViewChange).join(" "),
   };
 }
 
-function storyOf(change: ViewChangeResult): string {
+function describeViewChange(change: ViewChangeResult): string {
   const phases = phasesOf(change);
   const words = CHANGE_PHASES.map(
     (phase) => `${phase} ${phases[phase] === undefined ? "never finished" : formatNanos(phases[phase])}`,
@@ -72,7 +72,7 @@ function storyOf(change: ViewChangeResult): string {
   return `Reconfiguration after view ${change.viewId}: ${words.join(", ")}.`;
 }
 
-function timeAxis({ span, unit }: View, atNanos: number) {
+function timeAxis({ span, unit }: CloseUpContext, atNanos: number) {
   const place = (nanos: number): number => (nanos - atNanos) / unit.size;
   return {
     field: "time",
@@ -86,13 +86,13 @@ function timeAxis({ span, unit }: View, atNanos: number) {
 const timeOf = ({ fromNanos, intervalNanos, atNanos }: CloseUpResult, index: number, unit: Unit): number =>
   compact((fromNanos + (index + 0.5) * intervalNanos - atNanos) / unit.size);
 
-const operationColour = ({ domain }: View, { operations }: CloseUpResult) =>
+const operationColour = ({ domain }: CloseUpContext, { operations }: CloseUpResult) =>
   colourOf("operation", domain, {
     names: operations.map(({ operation }) => operation),
     symbol: "stroke",
   });
 
-function latencyAround(closeUp: CloseUpResult, view: View, number: number): Chart | undefined {
+function latencyAround(closeUp: CloseUpResult, view: CloseUpContext, number: number): Chart | undefined {
   const { unit, lanes } = view;
   const rows: Row[] = closeUp.operations.flatMap((each) =>
     MEASURES.flatMap((measure) =>
@@ -157,7 +157,7 @@ function latencyAround(closeUp: CloseUpResult, view: View, number: number): Char
   };
 }
 
-function throughputAround(closeUp: CloseUpResult, view: View, number: number): Chart | undefined {
+function throughputAround(closeUp: CloseUpResult, view: CloseUpContext, number: number): Chart | undefined {
   const { unit, lanes } = view;
   const rows: Row[] = closeUp.operations.flatMap(({ operation, completedPerSecond }) =>
     completedPerSecond.map((perSecond, index) => ({

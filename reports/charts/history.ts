@@ -16,8 +16,8 @@ const LABEL_PIXELS = 11;
 /**
  * The spacing after an event of a highlighted operation, relative to other events. It leaves room for labels.
  */
-const TOLD_WEIGHT = 5;
-const TOLD_COLOUR = "#2f8fd8";
+const HIGHLIGHT_WEIGHT = 5;
+const HIGHLIGHT_COLOUR = "#2f8fd8";
 const OTHER_COLOUR = "#8b949e";
 const EDGE_COLOUR = "#9a6ee8";
 
@@ -66,7 +66,11 @@ export function historyChart(story: Story, clock: Clock, name = "check"): Chart 
       invoked: timeOf(invoked),
       returned: isOpen ? "open" : timeOf(returned),
       kind:
-        operation === culprit || operation.index === culprit?.index ? "wrong" : place < 0 ? "other" : "told",
+        operation === culprit || operation.index === culprit?.index
+          ? "wrong"
+          : place < 0
+            ? "other"
+            : "highlighted",
       open: isOpen ? 1 : 0,
     };
   });
@@ -82,7 +86,7 @@ export function historyChart(story: Story, clock: Clock, name = "check"): Chart 
       { test: "datum.kind === 'wrong'", value: FAULT_COLOUR },
       { test: "datum.kind === 'other'", value: OTHER_COLOUR },
     ],
-    value: TOLD_COLOUR,
+    value: HIGHLIGHT_COLOUR,
   };
   const tooltip = ["index", "process", "call", "invoked", "returned"].map((field) => ({
     field,
@@ -131,12 +135,15 @@ export function historyChart(story: Story, clock: Clock, name = "check"): Chart 
 }
 
 /** Assigns an x position to each event, in time order, with wider spacing for highlighted operations. */
-function columnsOf(all: readonly Operation[], told: ReadonlySet<Operation>) {
+function columnsOf(all: readonly Operation[], highlighted: ReadonlySet<Operation>) {
   const weights = new Map<number, number>();
   for (const operation of all) {
     for (const moment of [operation.invoked, operation.returned]) {
       if (!Number.isFinite(moment)) continue;
-      weights.set(moment, Math.max(weights.get(moment) ?? 0, told.has(operation) ? TOLD_WEIGHT : 1));
+      weights.set(
+        moment,
+        Math.max(weights.get(moment) ?? 0, highlighted.has(operation) ? HIGHLIGHT_WEIGHT : 1),
+      );
     }
   }
   const at = new Map<number, number>();

@@ -7,13 +7,13 @@ import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, operationsOf, variantsOf } from "./common/colours.ts";
 import { faultLanes, faultsOfFirst, faultsOfVariants } from "./common/fault-lanes.ts";
 import {
-  belowWords,
   compact,
   hoverLayer,
   latencyEncoding,
   nanosExpression,
   perSecondEncoding,
   perSecondExpression,
+  scaleWithHeadroom,
   timeEncoding,
   timeUnit,
   warmupLayers,
@@ -219,7 +219,7 @@ const lanesOf = (variant: VariantResult, unit: Unit, endNanos: number) =>
   faultLanes(faultsOfFirst(variant.faults), { fromNanos: 0, untilNanos: endNanos }, unit);
 
 const scaleOf = (rows: readonly Row[]) =>
-  belowWords(rows.reduce((most, row) => Math.max(most, Number(row.perSecond)), 0));
+  scaleWithHeadroom(rows.reduce((most, row) => Math.max(most, Number(row.perSecond)), 0));
 
 function operationColour(result: ScenarioResult, operations: readonly { readonly operation: string }[]) {
   const names = operations.map((each) => each.operation);

@@ -38,7 +38,7 @@ export function percentiles(variant: VariantResult): Chart | undefined {
 /**
  * Draws one row per variant and operation that has a measurement. Returns undefined for fewer than two rows.
  */
-export function measuredBesides(result: ScenarioResult): Chart | undefined {
+export function measuredByVariant(result: ScenarioResult): Chart | undefined {
   const rows = result.variants.flatMap(({ variant, measurements = [] }) =>
     measurements.flatMap(({ operation, metric, measuredNanos, simulatedNanos }) => {
       const name = nameOf(metric);

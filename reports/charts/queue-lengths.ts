@@ -5,7 +5,14 @@ import { formatNumber } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, dashesOf } from "./common/colours.ts";
 import { faultLanes, faultsOfFirst } from "./common/fault-lanes.ts";
-import { belowWords, compact, hoverLayer, timeEncoding, timeUnit, warmupLayers } from "./common/parts.ts";
+import {
+  compact,
+  hoverLayer,
+  scaleWithHeadroom,
+  timeEncoding,
+  timeUnit,
+  warmupLayers,
+} from "./common/parts.ts";
 
 /** More lines could not be distinguished. */
 const STATIONS_DRAWN_MAX = 6;
@@ -41,7 +48,7 @@ export function queueLengths(result: ScenarioResult, variant: VariantResult): Ch
   const y = {
     field: "length",
     type: "quantitative",
-    scale: belowWords(Math.max(...drawn.map(({ longest }) => longest))),
+    scale: scaleWithHeadroom(Math.max(...drawn.map(({ longest }) => longest))),
     axis: { title: "mean queue length", tickCount: 5 },
   };
   // The legend is shown even for a single station, because the title does not name it.

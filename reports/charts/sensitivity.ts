@@ -1,7 +1,7 @@
 /** Tornado chart of how lowering and raising each constant changes a metric. */
 
 import type { SweepResult } from "../../experiments/sweep/sweep.ts";
-import { movingConstants, type Sensitivity, shareOf } from "../documents/sensitivity.ts";
+import { type Sensitivity, shareOf, significantConstants } from "../documents/sensitivity.ts";
 import { formatDifference, formatShare } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { compact } from "./common/parts.ts";
@@ -13,8 +13,8 @@ const ROWS_MAX = 20;
 
 /** Returns undefined if no constant has a significant effect. */
 export function sensitivityChart(result: SweepResult, sensitivity: Sensitivity): Chart | undefined {
-  const { name, chance, moved } = sensitivity;
-  const paths = movingConstants(result, [sensitivity]).slice(0, ROWS_MAX);
+  const { name, noise: chance, effects: moved } = sensitivity;
+  const paths = significantConstants(result, [sensitivity]).slice(0, ROWS_MAX);
   if (paths.length === 0) return undefined;
   const share = shareOf(result);
   const [less, more] = [`${share} lower`, `${share} higher`];

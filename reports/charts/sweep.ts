@@ -15,7 +15,7 @@ const BAR_HEIGHT = 26;
 const titleOf = ({ operation, metric }: SweepQuestion): string => `${operation} ${metric}`;
 const isRate = ({ metric }: SweepQuestion): boolean => metric === "throughput";
 /** Formats an estimate, such as `1.354 ms ±0.041`. */
-const told = (found: Estimate, question: SweepQuestion): string =>
+const formatEstimate = (found: Estimate, question: SweepQuestion): string =>
   onOneLine(isRate(question) ? estimatePerSecond(found) : estimateNanos(found));
 /** More lines could not be distinguished. */
 const LINES_MAX = 8;
@@ -43,7 +43,7 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
         value: compact(found.mean),
         low: found.low === null ? null : compact(Math.max(0, found.low)),
         high: found.high === null ? null : compact(found.high),
-        text: told(found, question),
+        text: formatEstimate(found, question),
       },
     ];
   });
@@ -124,7 +124,9 @@ export function sweepHeatMap(result: SweepResult, question: SweepQuestion): Char
       );
       const found = measuredAt({ values: [], runs: there.flatMap(({ runs }) => runs) }, question);
       if (found === undefined) return [];
-      return [{ one: oneValue, two: twoValue, value: compact(found.mean), text: told(found, question) }];
+      return [
+        { one: oneValue, two: twoValue, value: compact(found.mean), text: formatEstimate(found, question) },
+      ];
     }),
   );
   if (rows.length === 0) return undefined;

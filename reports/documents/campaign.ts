@@ -30,9 +30,9 @@ export function renderCampaign(
 }
 
 /** The part of a campaign's result that does not depend on the system. */
-type Tried = Omit<CampaignResult, "campaign" | "findings" | "failures">;
+type CampaignTotals = Omit<CampaignResult, "campaign" | "findings" | "failures">;
 
-function facts(result: Tried, colours: Colours): string {
+function facts(result: CampaignTotals, colours: Colours): string {
   const { runs, wallMillis, simulatedNanos, events, settledNanosMax } = result;
   const seconds = Math.max(wallMillis, 1) / 1_000;
   const hoursPerHour = simulatedNanos / 1e9 / seconds;
@@ -44,7 +44,7 @@ function facts(result: Tried, colours: Colours): string {
 }
 
 function marksTable(
-  { marks, runs, campaign }: Tried & { readonly campaign: Campaign },
+  { marks, runs, campaign }: CampaignTotals & { readonly campaign: Campaign },
   colours: Colours,
 ): string {
   const meanings = fuzzTargetOf(campaign).fuzz.marks;
@@ -77,7 +77,7 @@ function findingText(
   ].join("\n");
 }
 
-function verdict(result: Tried, colours: Colours): string {
+function verdict(result: CampaignTotals, colours: Colours): string {
   const { failedRuns, runs, stopped } = result;
   const early = stopped ? " (stopped early)" : "";
   return failedRuns === 0

@@ -29,10 +29,10 @@ export function changeText({ lifted }: CapacityLimit): string {
  */
 export function limitSentences(limit: CapacityLimit, searches = 1): string[] {
   const broken = `${searches === 1 ? "At" : "With one seed, at"} ${formatPerSecond(limit.perSecond)}, ${limit.broken.map(conditionText).join(" and ")}.`;
-  return [stopSentence(limit), broken, ...liftedSentences(limit)];
+  return [bottleneckSentence(limit), broken, ...fixSentences(limit)];
 }
 
-function stopSentence({ full, next, bottleneck }: CapacityLimit): string {
+function bottleneckSentence({ full, next, bottleneck }: CapacityLimit): string {
   if (full === null) return bottleneck;
   const busy = `busy ${percent(full.utilisation)} of the time`;
   if (full.role === "client") {
@@ -55,7 +55,7 @@ function restText(full: BusyStation, next: BusyStation | null): string {
     : `, while ${next.station} is only ${percent(next.utilisation)} busy`;
 }
 
-function liftedSentences({ full, lifted }: CapacityLimit): string[] {
+function fixSentences({ full, lifted }: CapacityLimit): string[] {
   const found = lifted.find(({ held }) => held);
   const failed = lifted.filter(({ held }) => !held);
   if (found !== undefined) {

@@ -83,9 +83,9 @@ function ratio({ perSecond }: CapacityVariant, reference: CapacityVariant): stri
 
 /** Returns notes on seeds whose search found no capacity within the range of loads tried. */
 export function remarksOn({ variant, searches }: CapacityVariant): string[] {
-  const told = (kind: CapacitySearch["kind"]) => searches.filter((each) => each.kind === kind);
-  const never = told("never");
-  const always = told("always");
+  const searchesOf = (kind: CapacitySearch["kind"]) => searches.filter((each) => each.kind === kind);
+  const never = searchesOf("never");
+  const always = searchesOf("always");
   return [
     ...(never.length === 0
       ? []

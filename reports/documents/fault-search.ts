@@ -73,7 +73,7 @@ function findingText(found: FoundTrial, command: string | undefined, colours: Co
     `${colours.red(titleOf(broken))}${where}`,
     ...detailsOf(broken).map((line) => paragraph(line)),
     paragraph(
-      `First seen in run ${run}; ${formatCount(runs)} run${runs === 1 ? " fails" : "s fail"} this way. ${smallText(found)}`,
+      `First seen in run ${run}; ${formatCount(runs)} run${runs === 1 ? " fails" : "s fail"} this way. ${shrunkText(found)}`,
     ),
     ...(command === undefined ? [] : [`  replay: ${command}`]),
   ].join("\n");
@@ -100,7 +100,7 @@ export function headingOf(found: FoundTrial, command: string): string[] {
     `${titleOf(broken)}.`,
     ...detailsOf(broken),
     "",
-    `Found by \`${command}\`, run ${run}${where}, with ${drawn === 0 ? "no fault" : drawn === 1 ? "one fault" : `${drawn} faults`}. ${attempts === 0 ? "Not shrunk." : smallText(found)}`,
+    `Found by \`${command}\`, run ${run}${where}, with ${drawn === 0 ? "no fault" : drawn === 1 ? "one fault" : `${drawn} faults`}. ${attempts === 0 ? "Not shrunk." : shrunkText(found)}`,
     "To replay it, pass this file to `bokisim run`.",
   ];
 }
@@ -129,7 +129,7 @@ function detailsOf(broken: Broken): string[] {
   }
 }
 
-function smallText({ trial: { faults, load } }: FoundTrial): string {
+function shrunkText({ trial: { faults, load } }: FoundTrial): string {
   const which =
     faults.length === 0
       ? "The smallest case has no faults"

@@ -147,9 +147,9 @@ function rise(result: SweepResult, shown: ShownOperation): string[] {
     const own = loadLatencies(result, { ...shown, metrics: [metric] }).filter(({ simulated }) => simulated);
     const [first, last] = [own[0], own.at(-1)];
     if (first === undefined || last === undefined || first === last) return [];
-    const told = ({ simulated, offeredPerSecond }: LoadLatency): string =>
+    const describe = ({ simulated, offeredPerSecond }: LoadLatency): string =>
       `${formatNanos(simulated!.mean)} at ${formatLoad(offeredPerSecond)}`;
-    return [`${shown.operation} ${shownMetric(metric)}: ${told(first)}, ${told(last)}.`];
+    return [`${shown.operation} ${shownMetric(metric)}: ${describe(first)}, ${describe(last)}.`];
   });
 }
 

@@ -10,7 +10,7 @@ import {
   tableOf,
   textColumn,
 } from "../render/table-description.ts";
-import { verdictOf } from "./answer.ts";
+import { verdictOf } from "./summary.ts";
 import { distinctOperations, mainOperation } from "./variant.ts";
 import { verdictCell } from "./variant-tables.ts";
 

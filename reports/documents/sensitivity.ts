@@ -8,11 +8,11 @@ import { formatDifference, formatShare } from "../render/format.ts";
 import { numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 
 /** The relative change in a metric when a constant is lowered and when it is raised. */
-export interface Moved {
+export interface ConstantEffect {
   readonly less: number;
   readonly more: number;
   /** Whether the change is statistically significant. */
-  readonly isCertain: boolean;
+  readonly isSignificant: boolean;
 }
 
 export interface Sensitivity {
@@ -22,9 +22,9 @@ export interface Sensitivity {
    * The noise threshold, as a relative change. It is null with a single seed, and no change is then
    * significant.
    */
-  readonly chance: number | null;
+  readonly noise: number | null;
   /** The effect of each constant that has been run, by path. */
-  readonly moved: ReadonlyMap<string, Moved>;
+  readonly effects: ReadonlyMap<string, ConstantEffect>;
 }
 
 /** Analyses the requested metric, or p50 and p99 by default. */
@@ -48,7 +48,7 @@ const OWN_ERRORS_MIN = 2;
  */
 const MEDIAN_ERROR = 0.6745;
 
-type Pair = Pick<Moved, "less" | "more">;
+type Pair = Pick<ConstantEffect, "less" | "more">;
 
 function sensitivityOf({ points, over }: SweepResult, operation: string, metric: SweepMetric): Sensitivity {
   const valueIn = (run: SweepRun | undefined) => measuredIn(run, { operation, metric });
@@ -67,39 +67,44 @@ function sensitivityOf({ points, over }: SweepResult, operation: string, metric:
   }
   const errors = found.flatMap(({ pairs }) => errorsOf(pairs)).sort((a, b) => a - b);
   const middle = errors[Math.floor(errors.length / 2)];
-  const chanceOf = (seeds: number): number => (ERRORS_MIN * (middle ?? 0)) / MEDIAN_ERROR / Math.sqrt(seeds);
-  const moved = found.map(({ path, pairs }): [string, Moved] => {
+  const noiseOf = (seeds: number): number => (ERRORS_MIN * (middle ?? 0)) / MEDIAN_ERROR / Math.sqrt(seeds);
+  const moved = found.map(({ path, pairs }): [string, ConstantEffect] => {
     const all = { less: mean(pairs.map(({ less }) => less)), more: mean(pairs.map(({ more }) => more)) };
     const own = errorsOf(pairs);
     const ownError = own.length === 0 ? 0 : mean(own) / Math.sqrt(pairs.length);
-    const least = Math.max(chanceOf(pairs.length), OWN_ERRORS_MIN * ownError);
-    return [path, { ...all, isCertain: middle !== undefined && Math.abs(halfway(all)) > least }];
+    const least = Math.max(noiseOf(pairs.length), OWN_ERRORS_MIN * ownError);
+    return [
+      path,
+      { ...all, isSignificant: middle !== undefined && Math.abs(centralDifference(all)) > least },
+    ];
   });
   return {
     name: `${operation} ${shownMetric(metric)}`,
-    chance: middle === undefined ? null : chanceOf(Math.max(...found.map(({ pairs }) => pairs.length))),
-    moved: new Map(moved),
+    noise: middle === undefined ? null : noiseOf(Math.max(...found.map(({ pairs }) => pairs.length))),
+    effects: new Map(moved),
   };
 }
 
 /** Estimates the noise in the effect from the differences between consecutive seeds. */
 const errorsOf = (pairs: readonly Pair[]): number[] =>
-  pairs.slice(1).map((pair, i) => Math.abs(halfway(pair) - halfway(pairs[i]!)) / Math.SQRT2);
+  pairs
+    .slice(1)
+    .map((pair, i) => Math.abs(centralDifference(pair) - centralDifference(pairs[i]!)) / Math.SQRT2);
 
 const mean = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length;
 
 /** The central difference, in which the noise of the baseline runs cancels out. */
-const halfway = ({ less, more }: Pair): number => (more - less) / 2;
+const centralDifference = ({ less, more }: Pair): number => (more - less) / 2;
 
 /** Returns the size of a constant's effect, or 0 if it is not significant. */
-function effectIn({ moved }: Sensitivity, path: string): number {
+function effectIn({ effects: moved }: Sensitivity, path: string): number {
   const found = moved.get(path);
-  return found?.isCertain ? Math.abs(halfway(found)) : 0;
+  return found?.isSignificant ? Math.abs(centralDifference(found)) : 0;
 }
 
 /** Returns the constants with a significant effect on any metric, largest effect first. */
-export function movingConstants({ over }: SweepResult, all: readonly Sensitivity[]): string[] {
+export function significantConstants({ over }: SweepResult, all: readonly Sensitivity[]): string[] {
   const greatest = (path: string): number => Math.max(...all.map((each) => effectIn(each, path)));
   return over
     .map(({ path }) => path)
@@ -113,8 +118,8 @@ export function sensitivityTable(result: SweepResult, question: SweepQuestion): 
   const share = shareOf(result);
   const baseline = new Map(result.over.map(({ path, values }) => [path, values[1]!]));
   const change = (each: Sensitivity, direction: keyof Pair) => (path: string) =>
-    effectIn(each, path) === 0 ? "none" : formatDifference(each.moved.get(path)![direction]);
-  return tableOf("Constants", movingConstants(result, all), [
+    effectIn(each, path) === 0 ? "none" : formatDifference(each.effects.get(path)![direction]);
+  return tableOf("Constants", significantConstants(result, all), [
     textColumn("constant", (path) => path),
     numberColumn("baseline", (path) => brief(baseline.get(path)!)),
     ...all.flatMap((each) => [
@@ -146,23 +151,23 @@ const inWords = (all: readonly string[]): string =>
 export function sensitivitySentences(result: SweepResult, question: SweepQuestion): string[] {
   const { over, constants } = result;
   const all = sensitivities(result, question);
-  const found = all.filter(({ moved }) => moved.size > 0);
+  const found = all.filter(({ effects: moved }) => moved.size > 0);
   const share = shareOf(result);
-  if (!found.some(({ chance }) => chance !== null))
+  if (!found.some(({ noise: chance }) => chance !== null))
     return ["Not enough runs yet. Testing significance needs at least two seeds for each constant."];
   const most = found.map((each) => {
-    const paths = movingConstants(result, [each]).slice(0, NAMED_MAX);
+    const paths = significantConstants(result, [each]).slice(0, NAMED_MAX);
     if (paths.length === 0) return `No constant has a significant effect on ${each.name}.`;
-    const told = paths.map((path, i) => {
-      const change = formatDifference(each.moved.get(path)!.more);
+    const named = paths.map((path, i) => {
+      const change = formatDifference(each.effects.get(path)!.more);
       return `${path} (${change}${i === 0 ? ` when it is raised by ${share}` : ""})`;
     });
-    return `${capital(each.name)} is most sensitive to ${inWords(told)}.`;
+    return `${capital(each.name)} is most sensitive to ${inWords(named)}.`;
   });
-  const chances = found.flatMap(({ name, chance }) =>
+  const chances = found.flatMap(({ name, noise: chance }) =>
     chance === null ? [] : [`${formatShare(chance)} in ${name}`],
   );
-  const none = over.length - movingConstants(result, all).length + constants!.unused.length;
+  const none = over.length - significantConstants(result, all).length + constants!.unused.length;
   const isOverloaded = (index: number): boolean =>
     result.points[index]?.runs.some((run) => run?.shortfall) === true;
   const overloading = over.filter((_, i) => isOverloaded(2 * i + 2)).map(({ path }) => path);

@@ -24,13 +24,13 @@ import { sensitivitySentences, sensitivityTable } from "./sensitivity.ts";
 const POINTS_SHOWN_MAX = 40;
 
 /** The content of a sweep's report, for any kind of sweep. */
-export interface SweepAnswer {
+export interface SweepSummary {
   readonly title: string;
   readonly sentences: readonly string[];
   readonly tables: readonly Table[];
 }
 
-export function answerOf(result: SweepResult, question: SweepQuestion): SweepAnswer {
+export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): SweepSummary {
   const { scenario, constants } = result;
   if (isOverLoad(result)) {
     return {
@@ -58,17 +58,17 @@ export const isOverLoad = ({ points }: SweepResult): boolean => points.some(({ l
 
 export function renderSweep(result: SweepResult, question: SweepQuestion, colour: boolean): string {
   const colours = pc.createColors(colour);
-  const { title, sentences, tables } = answerOf(result, question);
+  const { title, sentences, tables } = sweepSummaryOf(result, question);
   const shown = tables
     .filter(({ rows }) => rows.length > 0)
     .flatMap((table) => [textTable(firstRows(table, POINTS_SHOWN_MAX, "the files"), colours), ""]);
-  const told = sentences.length === 0 ? [] : [...sentences.map((sentence) => paragraph(sentence)), ""];
+  const paragraphs = sentences.length === 0 ? [] : [...sentences.map((sentence) => paragraph(sentence)), ""];
   // For a grid sweep the table is the main result, so it comes before the ranking.
   const isGrid = !isOverLoad(result) && result.constants === undefined;
   return [
     colours.bold(title),
     "",
-    ...(isGrid ? [...shown, ...told] : [...told, ...shown]),
+    ...(isGrid ? [...shown, ...paragraphs] : [...paragraphs, ...shown]),
     paragraph(factsOf(result)),
     "",
   ].join("\n");
@@ -122,13 +122,13 @@ function overloadedPoints({ over, points }: SweepResult): string[] {
 export function effectSentences(result: SweepResult, question: SweepQuestion): string[] {
   const effects = effectsOf(result, question);
   if (effects.length < 2) return [];
-  const told = (mean: number): string =>
+  const format = (mean: number): string =>
     question.metric === "throughput" ? formatPerSecond(mean) : formatNanos(mean);
   return effects.map(({ path, levels, range, bySeed }, i) => {
     const sorted = [...levels].sort((a, b) => a.mean - b.mean);
     const [least, most] = [sorted[0]!, sorted.at(-1)!];
     const rank = i === 0 && range > 0 ? `${path} has the largest effect` : path;
-    return `${rank}: from ${told(least.mean)} at ${least.value} to ${told(most.mean)} at ${most.value}, a range of ${(100 * range).toFixed(0)}% of the mean${bySeed !== null && bySeed.low! <= 0 ? " (not significant)" : ""}.`;
+    return `${rank}: from ${format(least.mean)} at ${least.value} to ${format(most.mean)} at ${most.value}, a range of ${(100 * range).toFixed(0)}% of the mean${bySeed !== null && bySeed.low! <= 0 ? " (not significant)" : ""}.`;
   });
 }
 

@@ -23,9 +23,9 @@ import {
   tableOf,
   textColumn,
 } from "../render/table-description.ts";
-import type { Verdict } from "./answer.ts";
 import { formatMeasured } from "./measured.ts";
 import { chooseStations } from "./station-choice.ts";
+import type { Verdict } from "./summary.ts";
 import { changedText } from "./variant.ts";
 
 const BUSIEST_STATIONS = 12;

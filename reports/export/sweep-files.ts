@@ -9,7 +9,13 @@ import { sensitivityChart } from "../charts/sensitivity.ts";
 import { sweepEffects, sweepHeatMap, sweepLines } from "../charts/sweep.ts";
 import { shownOperations } from "../documents/load-sweep.ts";
 import { sensitivities } from "../documents/sensitivity.ts";
-import { answerOf, isOverLoad, missingRuns, sweepBlocks, versionSentences } from "../documents/sweep.ts";
+import {
+  isOverLoad,
+  missingRuns,
+  sweepBlocks,
+  sweepSummaryOf,
+  versionSentences,
+} from "../documents/sweep.ts";
 import { csvParts, parquetOf } from "../render/columns.ts";
 import { tableCard } from "../render/html-table.ts";
 import { escaped } from "../render/html-text.ts";
@@ -49,7 +55,7 @@ function chartsOf(result: SweepResult, question: SweepQuestion): Chart[] {
 
 export function renderSweepPage(result: SweepResult, question: SweepQuestion): string {
   const { seeds, points, file, bokisimVersion, stopped, notContinued } = result;
-  const { title, sentences, tables } = answerOf(result, question);
+  const { title, sentences, tables } = sweepSummaryOf(result, question);
   const charts: Chart[] = [];
   const facts = [
     `${points.length} points`,

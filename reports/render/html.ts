@@ -3,12 +3,12 @@
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { comparisonCharts, variantCharts } from "../charts/all.ts";
 import type { Chart } from "../charts/common/chart.ts";
-import { answerOf, VERDICT_WORDS, verdictOf } from "../documents/answer.ts";
-import { comparedCostsTable, costsTable } from "../documents/fault-costs.ts";
+import { comparedCostsTable, costsTable } from "../documents/fault-summary.ts";
 import { faultTables } from "../documents/faults.ts";
 import { measurementsTable } from "../documents/measurements.ts";
 import { operationsTable, variantsTable } from "../documents/operation-tables.ts";
 import { poolsTable } from "../documents/pools.ts";
+import { answerOf, VERDICT_WORDS, verdictOf } from "../documents/summary.ts";
 import { givenText, measuredText, onlyVariant, settingsText, stoppedText } from "../documents/variant.ts";
 import {
   cachesTable,

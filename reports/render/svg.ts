@@ -45,7 +45,7 @@ export async function chartSvg(chart: Chart, { strict = true } = {}): Promise<st
   // Vega numbers clip paths with a global counter. Resetting it makes the output deterministic.
   vega.resetSVGDefIds();
   try {
-    return withFont(slender(await view.toSVG()));
+    return withFont(minify(await view.toSVG()));
   } finally {
     view.finalize();
   }
@@ -58,7 +58,7 @@ const withFont = (svg: string): string =>
  * Reduces the size of an SVG by rounding coordinates to 0.01 pixels and removing the ARIA label of each mark.
  * With thousands of marks, those labels would be most of the file.
  */
-function slender(svg: string): string {
+function minify(svg: string): string {
   return svg
     .replaceAll(/ aria-label="[^"]*" role="graphics-symbol" aria-roledescription="[^"]*"/g, "")
     .replaceAll(/ (?:d|transform)="[^"]*"/g, (attribute) =>

@@ -3,8 +3,7 @@
 import pc from "picocolors";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { showable } from "../../scenarios/format/characters.ts";
-import { type Answer, answerOf } from "../documents/answer.ts";
-import { comparedCostsTable, costsTable } from "../documents/fault-costs.ts";
+import { comparedCostsTable, costsTable } from "../documents/fault-summary.ts";
 import { faultTables } from "../documents/faults.ts";
 import { formatMeasured } from "../documents/measured.ts";
 import { measurementsTable } from "../documents/measurements.ts";
@@ -14,6 +13,7 @@ import {
   variantsTable,
 } from "../documents/operation-tables.ts";
 import { poolsTable } from "../documents/pools.ts";
+import { answerOf, type RunSummary } from "../documents/summary.ts";
 import { givenText, measuredText, onlyVariant, settingsText, stoppedText } from "../documents/variant.ts";
 import { cachesTable, expectationsTable, messagesTable, stationsTable } from "../documents/variant-tables.ts";
 import { formatCount, formatNanos } from "./format.ts";
@@ -39,7 +39,7 @@ export function renderTable(result: ScenarioResult, options: TableOptions): stri
   const [only, ...others] = result.variants;
   const sections = [
     header(result, colours),
-    answer(answerOf(result), colours),
+    summary(answerOf(result), colours),
     failures(result, details, colours),
   ];
   const show = (...tables: Table[]) => sections.push(...tables.map((table) => textTable(table, colours)));
@@ -79,7 +79,7 @@ function header(result: ScenarioResult, colours: Colours): string {
 
 const MARKS = { held: "✔", failed: "✘", untested: "•" } as const;
 
-function answer({ verdict, sentences }: Answer, colours: Colours): string {
+function summary({ verdict, sentences }: RunSummary, colours: Colours): string {
   const paint = { held: colours.green, failed: colours.red, untested: colours.yellow }[verdict];
   const [first = "", ...others] = sentences.map((each) => paragraph(each));
   return [`${paint(MARKS[verdict])} ${first.trimStart()}`, ...others].join("\n");

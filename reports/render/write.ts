@@ -48,7 +48,7 @@ export async function writeReport(
 }
 
 /** The base names of the files that `explain`, `spacetime` and `--trace` write next to a report. */
-const BESIDE = ["explanation", "space-time", "trace.perfetto", "trace.otlp"];
+const COMPANION_FILES = ["explanation", "space-time", "trace.perfetto", "trace.otlp"];
 /** The run's digest and the name "bokisim" appear within this many bytes from the start of those files. */
 const BEGINNING_BYTES = 16_384;
 /**
@@ -57,7 +57,7 @@ const BEGINNING_BYTES = 16_384;
 const EMPTY_OTLP = '{"resourceSpans":[]}\n';
 
 async function removeOthers(directory: string, digests: readonly string[]): Promise<void> {
-  for (const name of BESIDE) {
+  for (const name of COMPANION_FILES) {
     const path = join(directory, name);
     const beginning = await beginningOf(`${path}.json`);
     const isOurs = beginning.includes("bokisim") || (name === "trace.otlp" && beginning === EMPTY_OTLP);

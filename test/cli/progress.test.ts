@@ -1,6 +1,6 @@
 import { PassThrough } from "node:stream";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { heardOf, progressDisplay, progressFacts, progressStyle } from "../../cli/progress.ts";
+import { progressDisplay, progressFacts, progressStyle, withStallWarning } from "../../cli/progress.ts";
 import type { Progress } from "../../experiments/run/replications.ts";
 
 const HALF: Progress = {
@@ -49,7 +49,7 @@ describe("progress", () => {
 
     test("warns if a run with a loaded module makes no progress", () => {
       const stream = new PassThrough() as unknown as NodeJS.WriteStream & PassThrough;
-      const display = heardOf(progressDisplay("none", stream), ["my.mts"], stream);
+      const display = withStallWarning(progressDisplay("none", stream), ["my.mts"], stream);
       vi.advanceTimersByTime(9_000);
       display.update(HALF);
       vi.advanceTimersByTime(9_000);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { inWords, runLines } from "../../cli/run-lines.ts";
+import { formatWallTime, runLines } from "../../cli/run-lines.ts";
 
 function linesOf(jobs: number, runs: number, secondsEach: number): string[] {
   const lines: string[] = [];
@@ -47,5 +47,5 @@ test("an estimated number of runs is marked as approximate", () => {
 });
 
 test("durations use a suitable unit", () => {
-  expect([0.2, 40, 240, 9_000].map(inWords)).toEqual(["1 s", "40 s", "4 min", "2.5 h"]);
+  expect([0.2, 40, 240, 9_000].map(formatWallTime)).toEqual(["1 s", "40 s", "4 min", "2.5 h"]);
 });

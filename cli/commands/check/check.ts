@@ -5,8 +5,8 @@ import { parseJson } from "../../../histories/format/json.ts";
 import type { Meaning } from "../../../histories/format/meaning.ts";
 import { ALIASES, isChecker, JUDGES, type Judge } from "../../../histories/recognise.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
-import { EXIT_FAILED, EXIT_HELD, EXIT_INPUT_WRONG, EXIT_UNDECIDED, EXIT_UNTESTED } from "../../exit-codes.ts";
-import { checkPictures, prepareDirectory, print, printAside, printJson } from "../../output.ts";
+import { EXIT_FAILED, EXIT_INVALID_INPUT, EXIT_OK, EXIT_UNDECIDED, EXIT_UNTESTED } from "../../exit-codes.ts";
+import { checkPictures, prepareDirectory, print, printJson, printToStderr } from "../../output.ts";
 import type { Services } from "../../services.ts";
 import { parseDirectory } from "../../values.ts";
 import { type Checked, type CheckSettings, checkFile, isJudged } from "./file.ts";
@@ -138,14 +138,14 @@ async function checkMany(
 ): Promise<number> {
   const counts = new Map<number, number>();
   for (const file of files) {
-    let status = EXIT_INPUT_WRONG;
+    let status = EXIT_INVALID_INPUT;
     try {
       const checked = await checkFile(file, settings, false);
       status = statusOf(checked);
       await (json ? printJson(checkJson(checked, true)) : print(`${summaryLine(checked)}\n`));
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
-      printAside(`${error.message}\n`);
+      printToStderr(`${error.message}\n`);
     }
     counts.set(status, (counts.get(status) ?? 0) + 1);
   }
@@ -158,15 +158,15 @@ async function checkMany(
 /** The worst first. */
 const OUTCOMES: readonly (readonly [status: number, words: string])[] = [
   [EXIT_FAILED, "failed"],
-  [EXIT_INPUT_WRONG, "unreadable"],
+  [EXIT_INVALID_INPUT, "unreadable"],
   [EXIT_UNDECIDED, "undecided"],
   [EXIT_UNTESTED, "untested"],
-  [EXIT_HELD, "passed"],
+  [EXIT_OK, "passed"],
 ];
 
 const STATUS = {
-  linearizable: EXIT_HELD,
-  valid: EXIT_HELD,
+  linearizable: EXIT_OK,
+  valid: EXIT_OK,
   violated: EXIT_FAILED,
   invalid: EXIT_FAILED,
   unknown: EXIT_UNDECIDED,

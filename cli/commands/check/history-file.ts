@@ -4,7 +4,7 @@ import { open, realpath } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { targetOf, writeWhole } from "../../../scenarios/format/files/whole-file.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
-import { isAmong, tryWriting } from "../../output.ts";
+import { overwritesAny, tryWriting } from "../../output.ts";
 
 export interface HistoryFile {
   readonly take: (lines: readonly string[]) => void;
@@ -44,8 +44,8 @@ export async function openHistory(
   const refuseOther = (what: string): never => {
     throw new InputError(`--history: ${file} is ${what}; name another file`);
   };
-  if (scenario !== undefined && (await isAmong([scenario], target))) refuseOther("the scenario itself");
-  if (await isAmong(reads, target)) refuseOther("what the scenario runs");
+  if (scenario !== undefined && (await overwritesAny([scenario], target))) refuseOther("the scenario itself");
+  if (await overwritesAny(reads, target)) refuseOther("what the scenario runs");
   if (report !== undefined && target.isReplaced && (await isOfReport(target.file, report)))
     refuseOther("a file of the report");
   if (target.isReplaced && (await isOtherData(target.file))) refuseOther("what another command has written");

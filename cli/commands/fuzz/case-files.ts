@@ -9,14 +9,14 @@ import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { makeDirectory, writeNew, writeWhole } from "../../../scenarios/format/files/whole-file.ts";
 
-export interface FoundFiles {
+export interface CaseFileWriter {
   /** Writes a case and returns its path. Replaces the file that this campaign wrote earlier under `name`. */
   readonly write: (name: string, text: string) => Promise<string>;
   /** Removes a file, but only if this campaign created it. */
   readonly remove: (file: string) => Promise<void>;
 }
 
-interface Place {
+interface SavedFile {
   readonly file: string;
   /**
    * False if an earlier campaign left an identical file. It may be replaced by the shrunk case, but not
@@ -25,9 +25,9 @@ interface Place {
   readonly isNew: boolean;
 }
 
-export function foundFiles(directory: string): FoundFiles {
+export function caseFileWriter(directory: string): CaseFileWriter {
   /** This campaign's files, by name without the numeric suffix. */
-  const own = new Map<string, Place>();
+  const own = new Map<string, SavedFile>();
   const remove = async (file: string): Promise<void> => {
     if ([...own.values()].some((each) => each.file === file && each.isNew)) await rm(file, { force: true });
   };

@@ -8,7 +8,7 @@ import { EXIT_CODES_HELP } from "../../exit-codes.ts";
 import { scenarioFile } from "../../scenario-file.ts";
 import type { Services } from "../../services.ts";
 import { readInput } from "../../text.ts";
-import { collectSetting, parseDirectory, parseWhole } from "../../values.ts";
+import { collectSetting, parseDirectory, parseInteger } from "../../values.ts";
 import { JOBS_HELP, ON_HELP } from "../../workers.ts";
 import type { FuzzOptions } from "./options.ts";
 
@@ -55,12 +55,12 @@ export function addFuzz(program: Command, services: Services, finish: (status: n
     .option(
       "--runs <number>",
       "number of runs (default: 1000, or 100 for a scenario that runs functions)",
-      parseWhole(1),
+      parseInteger(1),
     )
-    .option("--jobs <number>", JOBS_HELP, parseWhole(1))
+    .option("--jobs <number>", JOBS_HELP, parseInteger(1))
     .option("--on [address]", ON_HELP)
     .option("--time <duration>", "stop starting runs after this time, such as 5m", duration)
-    .option("--seed <number>", "seed of the campaign", parseWhole(0), 1)
+    .option("--seed <number>", "seed of the campaign", parseInteger(0), 1)
     .option(
       "--profile <name>",
       "intended (as designed) or published (with all defects of the released code)",
@@ -74,7 +74,7 @@ export function addFuzz(program: Command, services: Services, finish: (status: n
     .option(
       "--shrink <runs>",
       "maximum runs to shrink one case (default: 4000, or 60 for a scenario that runs functions)",
-      parseWhole(1),
+      parseInteger(1),
     )
     .option("--json", "print only the result, as JSON")
     .option("--quiet", "hide progress")

@@ -75,8 +75,8 @@ function checkOptions(scenario: AnyScenario, name: string, options: FuzzOptions)
       `--${given[0]} applies only when fuzzing a system, but ${name} is a scenario that runs functions. ${instead}`,
     );
   }
-  const judges = variantsOf(scenario).map(({ scenario: alone }) => alone);
-  if (judges.some((each) => each.expectations.length === 0 && !hasInvariants(each)))
+  const variants = variantsOf(scenario).map(({ scenario: alone }) => alone);
+  if (variants.some((each) => each.expectations.length === 0 && !hasInvariants(each)))
     throw new InputError(
       `${name}: no run could fail, because the scenario has no expectations. Add some under \`expect\`.`,
     );

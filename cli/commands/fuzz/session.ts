@@ -6,13 +6,13 @@
 import { CaseLost, type DriverOptions } from "../../../experiments/fuzz/driver.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import { shellWord } from "../../../scenarios/format/shell-word.ts";
-import { EXIT_FAILED, EXIT_HELD, EXIT_INTERRUPTED } from "../../exit-codes.ts";
+import { EXIT_FAILED, EXIT_INTERRUPTED, EXIT_OK } from "../../exit-codes.ts";
 import { interruptSignal } from "../../interrupt.ts";
 import { prepareDirectory, printJson, printReport } from "../../output.ts";
 import { progressStyle } from "../../progress.ts";
 import { openResultCache } from "../../result-cache.ts";
 import { withWorkers } from "../../workers.ts";
-import { foundFiles } from "./case-files.ts";
+import { caseFileWriter } from "./case-files.ts";
 import { type FuzzOptions, loadWords } from "./options.ts";
 import { campaignDisplay } from "./progress.ts";
 
@@ -50,7 +50,7 @@ export async function runFuzzSession<Finding, Result extends { readonly findings
   const display = campaignDisplay(progressStyle(options.quiet === true, process.stderr), process.stderr);
   const signal = interruptSignal();
   const cache = await openResultCache(options, () => options.out);
-  const found = foundFiles(options.out);
+  const found = caseFileWriter(options.out);
   const save = ({ name, text }: CaseFile): Promise<string> => found.write(name, text);
   const replayArguments = (file: string): string => [shellWord(file), ...loadWords(options)].join(" ");
 
@@ -110,5 +110,5 @@ export async function runFuzzSession<Finding, Result extends { readonly findings
   if (writeErrors.length > 0) throw writeErrors[0];
   if (!signal.aborted) await cache?.remove();
   if (result.findings.length > 0) return EXIT_FAILED;
-  return signal.aborted ? EXIT_INTERRUPTED : EXIT_HELD;
+  return signal.aborted ? EXIT_INTERRUPTED : EXIT_OK;
 }

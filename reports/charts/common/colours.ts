@@ -9,7 +9,7 @@ import { distinctOperations } from "../../documents/variant.ts";
 import { COLOURS_COUNT } from "./theme.ts";
 
 /** Fixed palette indexes, the same in every report. Other operations get the free indexes in order. */
-const PLACES: Readonly<Record<string, number>> = {
+const PALETTE_INDEXES: Readonly<Record<string, number>> = {
   append: 0,
   readPrev: 1,
   readNext: 2,
@@ -27,7 +27,7 @@ const PLACES: Readonly<Record<string, number>> = {
 export function operationDomain(operations: readonly string[]): string[] {
   const domain: (string | undefined)[] = [];
   const others = operations.filter((operation) => {
-    const place = Object.hasOwn(PLACES, operation) ? PLACES[operation]! : undefined;
+    const place = Object.hasOwn(PALETTE_INDEXES, operation) ? PALETTE_INDEXES[operation]! : undefined;
     if (place === undefined || domain[place] !== undefined) return true;
     domain[place] = operation;
     return false;

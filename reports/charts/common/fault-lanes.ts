@@ -92,7 +92,7 @@ export function faultLanes(
   unit: Unit,
   originNanos = 0,
 ): FaultLanes {
-  const inSight = (bars: readonly Bar[]): Bar[] =>
+  const visible = (bars: readonly Bar[]): Bar[] =>
     bars
       .filter((bar) => bar.fromNanos < untilNanos && bar.untilNanos >= fromNanos)
       .map((bar) => ({
@@ -101,7 +101,7 @@ export function faultLanes(
         untilNanos: Math.min(untilNanos, bar.untilNanos),
       }));
   const faults = faultGroups(periods).flatMap(({ fault, periods: group }) => {
-    const bars = inSight(
+    const bars = visible(
       group.map((period) => ({
         fromNanos: period.fromNanos,
         untilNanos: period.untilNanos ?? untilNanos,
@@ -110,7 +110,7 @@ export function faultLanes(
     );
     return bars.length === 0 ? [] : [{ name: fault, colour: FAULT_COLOUR, bars }];
   });
-  const views = inSight(
+  const views = visible(
     viewChanges.map((change) => ({
       fromNanos: change.frozenNanos,
       untilNanos: change.firstAppendNanos ?? change.nextViewNanos ?? change.frozenNanos,

@@ -9,7 +9,7 @@ import type { Chart } from "./chart.ts";
 const OPERATIONS_MAX = 30;
 
 /** Returns the result restricted to its most frequent operations, if it has too many to draw. */
-export function withMostDone(result: ScenarioResult): ScenarioResult {
+export function withMostFrequent(result: ScenarioResult): ScenarioResult {
   const counts = new Map<string, number>();
   for (const { operations } of result.variants)
     for (const { operation, count } of operations)
@@ -38,7 +38,7 @@ function onlyOf(variant: VariantResult, drawn: ReadonlySet<string>): VariantResu
 }
 
 /** Adds a note to a chart's caption that some operations were omitted. */
-export function withMore(chart: Chart): Chart {
+export function withOmissionNote(chart: Chart): Chart {
   if (!chart.columns.some(({ field }) => field === "operation")) return chart;
   return {
     ...chart,

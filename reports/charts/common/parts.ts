@@ -113,7 +113,7 @@ export function barLabels(greatest: number, labels: readonly string[], sizePixel
 }
 
 /** Returns a scale from 0 to `greatest`, with headroom for the "warm-up" label. */
-export const belowWords = (greatest: number) => ({ domain: [0, greatest * 1.15 || 1], nice: false });
+export const scaleWithHeadroom = (greatest: number) => ({ domain: [0, greatest * 1.15 || 1], nice: false });
 
 /** Returns a scale and axis for a rate, starting at zero. */
 export function perSecondEncoding(title: string, scale: object = { zero: true, nice: true }) {

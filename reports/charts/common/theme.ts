@@ -10,7 +10,7 @@ import type { Config } from "vega-lite";
 /** Charts use one weight of one font, which is embedded in pages and images (see font.ts). */
 const FONT = "Inter, sans-serif";
 
-interface Ground {
+interface Theme {
   readonly background: string;
   readonly text: string;
   readonly quietText: string;
@@ -18,7 +18,7 @@ interface Ground {
   readonly categories: readonly string[];
 }
 
-const LIGHT: Ground = {
+const LIGHT: Theme = {
   background: "#ffffff",
   text: "#1f2328",
   quietText: "#57606a",
@@ -39,7 +39,7 @@ const LIGHT: Ground = {
   ],
 };
 
-const DARK: Ground = {
+const DARK: Theme = {
   background: "#14171c",
   text: "#e6e8eb",
   quietText: "#9aa4b0",
@@ -67,8 +67,8 @@ export const COLOURS_COUNT = LIGHT.categories.length;
  * Returns the theme as a Vega-Lite configuration. It sets an opaque background, so that a chart saved from a
  * page stays readable.
  */
-export function themeConfig(ground: "light" | "dark", paddingPixels: number): Config {
-  const colours = ground === "light" ? LIGHT : DARK;
+export function themeConfig(theme: "light" | "dark", paddingPixels: number): Config {
+  const colours = theme === "light" ? LIGHT : DARK;
   return {
     background: colours.background,
     font: FONT,

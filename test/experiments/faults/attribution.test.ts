@@ -5,7 +5,7 @@ import type { Demand } from "../../../experiments/bottlenecks/demand.ts";
 import { attribute, type Period } from "../../../experiments/faults/attribution.ts";
 import { type Miss, missesOf } from "../../../experiments/faults/unserved.ts";
 import { evaluateExpectation } from "../../../experiments/run/expectations.ts";
-import { costsTable, faultSentences } from "../../../reports/documents/fault-costs.ts";
+import { costsTable, faultSentences } from "../../../reports/documents/fault-summary.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 
 const END_MILLIS = 10_000;

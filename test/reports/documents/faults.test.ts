@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { comparisonCharts, variantCharts } from "../../../reports/charts/all.ts";
 import { faultsOfVariants, merged } from "../../../reports/charts/common/fault-lanes.ts";
-import { faultSentences } from "../../../reports/documents/fault-costs.ts";
+import { faultSentences } from "../../../reports/documents/fault-summary.ts";
 import { impactTable } from "../../../reports/documents/faults.ts";
 import { renderHtml } from "../../../reports/render/html.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";

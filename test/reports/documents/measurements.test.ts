@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { ScenarioResult } from "../../../experiments/run/result.ts";
 import type { Chart } from "../../../reports/charts/common/chart.ts";
 import { latencyCdf, latencyCdfByVariant } from "../../../reports/charts/latency-cdf.ts";
-import { measuredBesides, percentiles } from "../../../reports/charts/percentiles.ts";
+import { measuredByVariant, percentiles } from "../../../reports/charts/percentiles.ts";
 import { measurementSummary, measurementsTable } from "../../../reports/documents/measurements.ts";
 import { renderHtml } from "../../../reports/render/html.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
@@ -80,9 +80,9 @@ describe("published measurements", () => {
     ]);
     expect(await chartSvg(chart)).toContain(">measured<");
     expect(await chartSvg(percentiles(quickstartResult().variants[0]!)!)).not.toContain(">measured<");
-    expect(measuredBesides(measured())).toBe(undefined);
+    expect(measuredByVariant(measured())).toBe(undefined);
     const two = { ...measured(), variants: [here, { ...here, variant: "other" }] };
-    expect(ofMeasured(measuredBesides(two)!).map(({ row }) => row)).toEqual(
+    expect(ofMeasured(measuredByVariant(two)!).map(({ row }) => row)).toEqual(
       ["base", "base", "other", "other"].map((variant) => `${variant} · ${operation}`),
     );
   });

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, expect, test } from "vitest";
-import { foundFiles } from "../../../../cli/commands/fuzz/case-files.ts";
+import { caseFileWriter } from "../../../../cli/commands/fuzz/case-files.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "bokisim-found-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -18,33 +18,33 @@ const there = (): Record<string, string> =>
   );
 
 test("a campaign replaces its own case with the shrunk one, but not another campaign's", async () => {
-  const first = foundFiles(directory);
+  const first = caseFileWriter(directory);
   await first.write("R1-run7", "drawn");
   expect(await first.write("R1-run7", "small")).toBe(join(directory, "R1-run7.yaml"));
-  const second = foundFiles(directory);
+  const second = caseFileWriter(directory);
   await second.write("R1-run7", "drawn otherwise");
   expect(await second.write("R1-run7", "small otherwise")).toBe(join(directory, "R1-run7-2.yaml"));
   expect(there()).toEqual({ "R1-run7.yaml": "small", "R1-run7-2.yaml": "small otherwise" });
 });
 
 test("repeating a campaign neither adds nor removes files", async () => {
-  await foundFiles(directory).write("R1-run7", "small");
-  const again = foundFiles(directory);
+  await caseFileWriter(directory).write("R1-run7", "small");
+  const again = caseFileWriter(directory);
   await again.write("R1-run7", "drawn");
   await again.remove(await again.write("R1-run7", "small"));
   expect(there()).toEqual({ "R1-run7.yaml": "small" });
 });
 
 test("a case left by an interrupted campaign is replaced by the shrunk one", async () => {
-  await foundFiles(directory).write("R1-run7", "drawn");
-  const again = foundFiles(directory);
+  await caseFileWriter(directory).write("R1-run7", "drawn");
+  const again = caseFileWriter(directory);
   await again.write("R1-run7", "drawn");
   await again.write("R1-run7", "small");
   expect(there()).toEqual({ "R1-run7.yaml": "small" });
 });
 
 test("two concurrent campaigns use different file names", async () => {
-  const campaigns = ["a", "b", "c"].map((text) => foundFiles(directory).write("R1-run7", text));
+  const campaigns = ["a", "b", "c"].map((text) => caseFileWriter(directory).write("R1-run7", text));
   expect(new Set(await Promise.all(campaigns)).size).toBe(3);
   expect(Object.values(there()).sort()).toEqual(["a", "b", "c"]);
 });

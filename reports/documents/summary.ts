@@ -6,9 +6,9 @@ import {
 } from "../../experiments/bottlenecks/validated-load.ts";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { failureText } from "./failure-text.ts";
-import { faultSentences, longestOutageText } from "./fault-costs.ts";
+import { faultSentences, longestOutageText } from "./fault-summary.ts";
 
-export interface Answer {
+export interface RunSummary {
   readonly verdict: Verdict;
   /** The summary's paragraphs, in order. The verdict comes first, or last if it is "untested". */
   readonly sentences: readonly string[];
@@ -39,7 +39,7 @@ export function verdictOf(
 const hasMeasured = ({ operations }: VariantResult): boolean =>
   operations.some(({ count, failed, unknown }) => count + failed + unknown > 0);
 
-export function answerOf(result: ScenarioResult): Answer {
+export function answerOf(result: ScenarioResult): RunSummary {
   const verdicts = result.variants.map((variant) => verdictOf(result, variant));
   const verdict = verdicts.includes("failed") ? "failed" : verdicts.includes("held") ? "held" : "untested";
   const [only, ...others] = result.variants;

@@ -1,5 +1,5 @@
 /**
- * Aggregates a fault's impact on each operation over all its occurrences. fault-costs.ts presents the result.
+ * Aggregates a fault's impact on each operation over all its occurrences. fault-summary.ts presents the result.
  */
 
 import { type Episode, hasNotRecovered } from "../../experiments/faults/episodes.ts";
@@ -11,21 +11,21 @@ import { SECOND } from "../../sim/units.ts";
 export interface Cost {
   readonly operation: string;
   /** The throughput before the fault. */
-  readonly usualPerSecond: number;
+  readonly baselinePerSecond: number;
   /** The longest time without a completion, or 0 if there was no outage. */
   readonly outageNanos: number;
   /**
    * The time until the operation was back to normal. "never" means that it had not recovered by the next
-   * fault or the end of the run. "untold" means that the period after the fault was too short to tell.
+   * fault or the end of the run. "unknown" means that the period after the fault was too short to tell.
    */
-  readonly recoveredNanos: number | "never" | "untold";
+  readonly recoveredNanos: number | "never" | "unknown";
   /**
    * How long the operation was affected, for ranking. If it never recovered, this is the whole fault period.
    */
-  readonly feltNanos: number;
+  readonly affectedNanos: number;
   /** The p99 before the fault, and while the operation was affected. */
-  readonly usualNanos: number | null;
-  readonly slowNanos: number | null;
+  readonly baselineP99Nanos: number | null;
+  readonly degradedP99Nanos: number | null;
   /** Whether latencies rose significantly. */
   readonly wasSlow: boolean;
   /** Totals over all occurrences. */
@@ -40,17 +40,17 @@ export const comparableOf = (episodes: readonly Episode[]): Impact[] =>
   episodes.flatMap(({ operations }) => operations).filter(isComparable);
 
 /** Returns how long the fault is known to have affected throughput, latency or the failure rate. */
-const feltNanos = ({ recovery, slow, unserved }: Impact): number =>
+const affectedNanos = ({ recovery, slow, unserved }: Impact): number =>
   Math.max(recovery.kind === "recovered" ? recovery.nanos : 0, slow?.nanos ?? 0, unserved?.nanos ?? 0);
 
-const isFelt = (impact: Impact): boolean =>
-  hasNotRecovered(impact) || feltNanos(impact) > 0 || (impact.outageNanos ?? 0) > 0 || !!impact.unserved;
+const isAffected = (impact: Impact): boolean =>
+  hasNotRecovered(impact) || affectedNanos(impact) > 0 || (impact.outageNanos ?? 0) > 0 || !!impact.unserved;
 
 /**
  * Whether recovery was observed. If throughput is inconclusive, it is enough that latencies returned to
  * normal and operations stopped failing.
  */
-function isEndSeen({ recovery, slow, unserved, during, after }: Impact): boolean {
+function isRecoveryObserved({ recovery, slow, unserved, during, after }: Impact): boolean {
   if (recovery.kind === "recovered") return true;
   if (!slow || unserved?.goesOn === true) return false;
   // A permanent fault has no "after" period, so latencies must have stayed normal for as long as they were
@@ -70,9 +70,9 @@ const AFTER_COMPLETIONS_MIN = 5 * GROUP;
 function recoveredNanosOf(impacts: readonly Impact[]): Cost["recoveredNanos"] {
   const hadTime = ({ after }: Impact): boolean => after === null || after.completed >= AFTER_COMPLETIONS_MIN;
   if (impacts.some((each) => hasNotRecovered(each) || (staysSlow(each) && hadTime(each)))) return "never";
-  const seen = impacts.filter((each) => isEndSeen(each) && !staysSlow(each)).map(feltNanos);
-  const longestNanos = Math.max(...impacts.map(feltNanos));
-  return seen.includes(longestNanos) ? longestNanos : "untold";
+  const seen = impacts.filter((each) => isRecoveryObserved(each) && !staysSlow(each)).map(affectedNanos);
+  const longestNanos = Math.max(...impacts.map(affectedNanos));
+  return seen.includes(longestNanos) ? longestNanos : "unknown";
 }
 
 export const unservedCount = ({ unserved }: Cost): number =>
@@ -80,25 +80,25 @@ export const unservedCount = ({ unserved }: Cost): number =>
 
 /** Returns the operations that a fault affected, worst first. */
 export function costsOf(episodes: readonly Episode[]): Cost[] {
-  const byOperation = groupBy(comparableOf(episodes).filter(isFelt), ({ operation }) => operation);
+  const byOperation = groupBy(comparableOf(episodes).filter(isAffected), ({ operation }) => operation);
   const costs = [...byOperation].map(([operation, impacts]): Cost => {
     const sum = (what: keyof Cost["unserved"]): number =>
       impacts.reduce((all, { unserved }) => all + (unserved?.[what] ?? 0), 0);
     return {
       operation,
-      usualPerSecond: meanOf(impacts.map(({ before }) => before?.throughputPerSecond)) ?? 0,
+      baselinePerSecond: meanOf(impacts.map(({ before }) => before?.throughputPerSecond)) ?? 0,
       outageNanos: Math.max(...impacts.map(({ outageNanos = 0 }) => outageNanos)),
       recoveredNanos: recoveredNanosOf(impacts),
-      feltNanos: Math.max(
+      affectedNanos: Math.max(
         ...impacts.map((each) =>
-          hasNotRecovered(each) ? each.during.untilNanos - each.during.fromNanos : feltNanos(each),
+          hasNotRecovered(each) ? each.during.untilNanos - each.during.fromNanos : affectedNanos(each),
         ),
       ),
       // The median, because an occurrence that closely follows another has an inflated baseline.
-      usualNanos:
+      baselineP99Nanos:
         medianOf(impacts.map(({ slow }) => slow?.usualP99Nanos)) ??
         medianOf(impacts.map(({ before }) => before?.p99Nanos)),
-      slowNanos: meanOf(
+      degradedP99Nanos: meanOf(
         impacts.map(
           ({ slow, latencies, during }) => slow?.p99Nanos ?? (latencies?.during ?? during).p99Nanos,
         ),
@@ -129,15 +129,15 @@ const RARER_BY = 2;
  * to have a longer outage only because its completions are further apart.
  */
 function worstFirst(costs: readonly Cost[]): Cost[] {
-  const badness = (cost: Cost): number => cost.outageNanos + cost.feltNanos;
+  const badness = (cost: Cost): number => cost.outageNanos + cost.affectedNanos;
   const sorted = costs.toSorted((a, b) => badness(b) - badness(a));
   const [worst] = sorted;
   if (worst === undefined) return sorted;
   const isAlike = (cost: Cost): boolean =>
     badness(cost) >= ALIKE_SHARE * badness(worst) &&
     (cost.recoveredNanos === "never") === (worst.recoveredNanos === "never") &&
-    cost.usualPerSecond >= RARER_BY * worst.usualPerSecond;
-  const [first = worst] = sorted.filter(isAlike).sort((a, b) => b.usualPerSecond - a.usualPerSecond);
+    cost.baselinePerSecond >= RARER_BY * worst.baselinePerSecond;
+  const [first = worst] = sorted.filter(isAlike).sort((a, b) => b.baselinePerSecond - a.baselinePerSecond);
   return [first, ...sorted.filter((each) => each !== first)];
 }
 
@@ -145,14 +145,14 @@ function worstFirst(costs: readonly Cost[]): Cost[] {
  * Splits the operations without a visible impact into those known to be unaffected and those with too little
  * data after the fault.
  */
-export function unaffectedOf(episodes: readonly Episode[]): { spared: string[]; untold: string[] } {
+export function unaffectedOf(episodes: readonly Episode[]): { spared: string[]; inconclusive: string[] } {
   const spared: string[] = [];
-  const untold: string[] = [];
+  const inconclusive: string[] = [];
   for (const [operation, impacts] of groupBy(comparableOf(episodes), (each) => each.operation)) {
-    if (impacts.some(isFelt)) continue;
-    (impacts.some(({ recovery }) => recovery.kind === "recovered") ? spared : untold).push(operation);
+    if (impacts.some(isAffected)) continue;
+    (impacts.some(({ recovery }) => recovery.kind === "recovered") ? spared : inconclusive).push(operation);
   }
-  return { spared, untold };
+  return { spared, inconclusive };
 }
 
 /**

@@ -12,7 +12,7 @@ import {
   unaffectedOf,
   undisturbedOf,
   unservedCount,
-} from "./fault-felt.ts";
+} from "./fault-impact.ts";
 import { CHANGE_PHASES, type ChangePhase, episodeGroups, FAULT_NAME, phasesOf } from "./faults.ts";
 
 const NONE = "–";
@@ -43,7 +43,7 @@ const shown = (nanos: number | null | undefined): string => (nanos ? formatNanos
 const recovered = ({ recoveredNanos }: Cost): string =>
   recoveredNanos === "never"
     ? "not recovered"
-    : recoveredNanos === "untold"
+    : recoveredNanos === "unknown"
       ? "unknown"
       : shown(recoveredNanos);
 
@@ -56,7 +56,7 @@ export function faultSentences(faults: FaultsResult | undefined, warmupNanos: nu
       ([phase, nanos]) => `${phase} ${formatNanos(nanos)}`,
     );
     const change = phases.length === 0 ? "" : ` Reconfiguration: ${phases.join(", ")}.`;
-    return `${fault} (${whenOf(episodes)}): ${whatOf(episodes, warmupNanos)}${overlapOf(episodes)}${change}`;
+    return `${fault} (${whenOf(episodes)}): ${impactText(episodes, warmupNanos)}${overlapOf(episodes)}${change}`;
   });
   const more = groups.length - sentences.length;
   return more === 0
@@ -85,7 +85,7 @@ function overlapOf(episodes: readonly Episode[]): string {
   return episodes.some(({ periods }) => periods.length > 1) ? " Overlapping occurrences count as one." : "";
 }
 
-function whatOf(episodes: readonly Episode[], warmupNanos: number): string {
+function impactText(episodes: readonly Episode[], warmupNanos: number): string {
   const withOtherLoad = episodes.filter(({ operations }) =>
     operations.some(({ loadChanged }) => loadChanged),
   );
@@ -112,25 +112,31 @@ function whatOf(episodes: readonly Episode[], warmupNanos: number): string {
 }
 
 function nothingSeenText(episodes: readonly Episode[]): string {
-  const { spared, untold } = unaffectedOf(episodes);
+  const { spared, inconclusive } = unaffectedOf(episodes);
   if (spared.length === 0) return "impact unknown, because the period after it is too short.";
-  if (untold.length > 0)
-    return `no effect on ${spared.join(", ")}. For ${untold.join(", ")}, the period after the fault is too short to tell.`;
-  const isAlwaysTold = comparableOf(episodes).every(({ recovery }) => recovery.kind === "recovered");
-  const who = spared.length === 1 ? `no effect on ${spared[0]}` : "no effect on any operation";
-  return isAlwaysTold
-    ? `${who}.`
-    : `${who}, although some occurrences were followed by too short a period to tell.`;
+  if (inconclusive.length > 0)
+    return `no effect on ${spared.join(", ")}. For ${inconclusive.join(", ")}, the period after the fault is too short to tell.`;
+  const isAlwaysConclusive = comparableOf(episodes).every(({ recovery }) => recovery.kind === "recovered");
+  const text = spared.length === 1 ? `no effect on ${spared[0]}` : "no effect on any operation";
+  return isAlwaysConclusive
+    ? `${text}.`
+    : `${text}, although some occurrences were followed by too short a period to tell.`;
 }
 
 function costText(cost: Cost, episodes: readonly Episode[]): string {
-  const { operation, outageNanos, recoveredNanos, usualNanos, slowNanos } = cost;
+  const {
+    operation,
+    outageNanos,
+    recoveredNanos,
+    baselineP99Nanos: usualNanos,
+    degradedP99Nanos: slowNanos,
+  } = cost;
   const parts = [
     ...(outageNanos > 0 ? [`was unavailable for ${formatNanos(outageNanos)}`] : []),
     ...unservedParts(cost, episodes),
   ];
   if (recoveredNanos === "never") parts.push("had not recovered by the end");
-  else if (recoveredNanos !== "untold" && recoveredNanos > 0)
+  else if (recoveredNanos !== "unknown" && recoveredNanos > 0)
     parts.push(`recovered after ${formatNanos(recoveredNanos)}`);
   if (parts.length === 0) parts.push("was slower");
   // The p99 of a few hundred operations varies by 10% through noise alone.
@@ -139,11 +145,11 @@ function costText(cost: Cost, episodes: readonly Episode[]): string {
   const tail = isSlower
     ? `, with a p99 of ${formatNanos(slowNanos)} instead of ${formatNanos(usualNanos)}`
     : "";
-  const untold =
-    recoveredNanos === "untold"
+  const inconclusive =
+    recoveredNanos === "unknown"
       ? " The period after the fault is too short to measure the recovery time."
       : "";
-  return `${operation} ${listed(parts)}${tail}.${untold}`;
+  return `${operation} ${listed(parts)}${tail}.${inconclusive}`;
 }
 
 function unservedParts({ unserved }: Cost, episodes: readonly Episode[]): string[] {
@@ -167,10 +173,10 @@ const listed = (parts: readonly string[]): string =>
   parts.length < 2 ? parts.join("") : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}`;
 
 /** Returns the "affected" cell for a fault that had no visible effect on any operation. */
-function nobodyOf(episodes: readonly Episode[]): string {
-  const { spared, untold } = unaffectedOf(episodes);
+function unaffectedCell(episodes: readonly Episode[]): string {
+  const { spared, inconclusive } = unaffectedOf(episodes);
   if (spared.length === 0) return "unknown";
-  return untold.length === 0 ? "none" : "none seen";
+  return inconclusive.length === 0 ? "none" : "none seen";
 }
 
 const unservedCell = (cost: Cost): string =>
@@ -186,13 +192,13 @@ export function costsTable(faults: FaultsResult | undefined): Table {
   });
   return tableOf("Impact of each fault", rows, [
     textColumn("fault", ({ fault }) => fault, { ...FAULT_NAME, groups: true }),
-    textColumn("affected", ({ cost, episodes }) => cost?.operation ?? nobodyOf(episodes), FAULT_NAME),
+    textColumn("affected", ({ cost, episodes }) => cost?.operation ?? unaffectedCell(episodes), FAULT_NAME),
     rows.some(({ cost }) => cost !== undefined && unservedCount(cost) > 0) &&
       numberColumn("not served", ({ cost }) => (cost === undefined ? NONE : unservedCell(cost))),
     numberColumn("outage", ({ cost }) => shown(cost?.outageNanos)),
     numberColumn("recovery time", ({ cost }) => (cost === undefined ? NONE : recovered(cost))),
-    numberColumn("baseline p99", ({ cost }) => shown(cost?.usualNanos)),
-    numberColumn("degraded p99", ({ cost }) => shown(cost?.slowNanos)),
+    numberColumn("baseline p99", ({ cost }) => shown(cost?.baselineP99Nanos)),
+    numberColumn("degraded p99", ({ cost }) => shown(cost?.degradedP99Nanos)),
   ]);
 }
 
@@ -227,7 +233,11 @@ export function comparedCostsTable({ variants }: ScenarioResult): Table {
   return tableOf("Impact of the faults", rows, [
     textColumn("variant", ({ variant }) => variant, { groups: true, wrapAt: 24 }),
     hasSeveralFaults && textColumn("fault", ({ fault }) => fault, FAULT_NAME),
-    textColumn("most affected", ({ worst, episodes }) => worst?.operation ?? nobodyOf(episodes), FAULT_NAME),
+    textColumn(
+      "most affected",
+      ({ worst, episodes }) => worst?.operation ?? unaffectedCell(episodes),
+      FAULT_NAME,
+    ),
     numberColumn("outage", ({ worst }) => shown(worst?.outageNanos)),
     ...CHANGE_PHASES.map(
       (phase) => hasViewChanges && numberColumn(phase, ({ phases }: Row) => shown(phases.get(phase))),
