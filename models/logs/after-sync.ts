@@ -1,28 +1,30 @@
 /**
- * What has to wait until it is on disk before others are told. One sync covers all that has been written when it begins; what comes meanwhile goes
- * with the next.
+ * Group commit: defers actions, such as replies, until earlier writes are on disk. One sync covers everything
+ * written before it starts. Writes made during a sync wait for the next one.
  */
 
 import type { Effects, Tagged } from "../../sim/machine.ts";
 
-/** A part of the state of whoever writes. */
+/** The part of a process's state that tracks deferred actions. */
 export interface Syncing<Due> {
-  /** Covered by the sync that is under way; undefined: none is. */
+  /** Actions that the sync in progress will release, or undefined if no sync is in progress. */
   syncing: Due[] | undefined;
-  /** Covered by the next one. */
+  /** Actions that wait for the next sync. */
   waiting: Due[];
 }
 
-/** Ends with the timer `synced`, which is to call `takeSynced`. */
+/** A sync ends by firing the timer `synced`, whose handler must call `onSynced`. */
 type Out = Pick<Effects<Tagged, "synced">, "sync">;
 
-/** `due` is handed out when all that has been written so far is durable. */
+/** Defers `action` until everything written so far is durable. */
 export function whenSynced<Due>(state: Syncing<Due>, due: Due, out: Out): void {
   state.waiting.push(due);
   if (state.syncing === undefined) begin(state, out);
 }
 
-/** A sync has ended: hands out what it covers and begins the next one, if something waits for it. */
+/**
+ * Delivers the actions that the finished sync covered, and starts the next sync if more actions are waiting.
+ */
 export function takeSynced<Due>(state: Syncing<Due>, out: Out, deliver: (due: Due) => void): void {
   for (const due of state.syncing!) deliver(due);
   state.syncing = undefined;

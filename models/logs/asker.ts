@@ -1,4 +1,4 @@
-/** Whoever has asked something that is answered later. */
+/** The sender and ID of a request, saved so that the reply can be sent later. */
 
 import type { Address, Effects, Tagged } from "../../sim/machine.ts";
 import { replyTo } from "../system/requests.ts";

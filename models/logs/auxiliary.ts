@@ -1,7 +1,9 @@
 /**
- * A list of projections, one for each epoch, in which whoever comes first decides: who serves a log from then on.
+ * CORFU's auxiliary: a write-once register per epoch that stores the log's configuration. The first write for
+ * an epoch wins. CORFU stores its projections here, and Erwin its views.
  *
- * One process that never fails stands for a register on several machines. What their agreement takes, whoever changes the projection waits.
+ * One process that never fails stands in for a replicated register. The process that changes the
+ * configuration sleeps for the time that consensus would take.
  */
 
 import type { Machine } from "../../sim/machine.ts";
@@ -20,13 +22,13 @@ export type AuxiliaryMessage<Projection extends OfEpoch> =
 
 export interface AuxiliaryConfig<Projection extends OfEpoch> {
   readonly first: Projection;
-  /** A bug: a later projection takes the place of the one that an epoch has. */
+  /** Injects a bug: a later write overwrites the epoch's projection. */
   readonly replaces: boolean;
 }
 
 export interface AuxiliaryState<Projection extends OfEpoch> {
   readonly replaces: boolean;
-  /** By epoch. */
+  /** Indexed by epoch. */
   readonly projections: Projection[];
 }
 

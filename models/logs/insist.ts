@@ -1,16 +1,21 @@
-/** How those who look after a log ask its nodes: a message that is lost is no failure. */
+/**
+ * Requests with retries, so that a manager or controller does not mistake one lost message for a failed node.
+ */
 
 import type { Address } from "../../sim/machine.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { askAll, type RpcRequest, type Step } from "../system/requests.ts";
 
-/** Questions are asked so often within the time after which somebody has failed. */
+/** Attempts per request within the failure detection timeout. */
 export const ATTEMPTS = 3;
 
 export const questions = (to: readonly Address[], message: RpcRequest["message"]): RpcRequest[] =>
   to.map((each) => ({ to: each, message }));
 
-/** Asks those again who do not answer. */
+/**
+ * Sends the requests in parallel and retries those that time out. A request with no reply within
+ * `withinNanos` yields undefined.
+ */
 export function* insist<Answer extends RpcRequest["message"]>(
   asked: readonly RpcRequest[],
   withinNanos: Nanos,

@@ -1,30 +1,37 @@
-/** What clients of shared logs have in common: which position they read next, and whom they ask where several could answer. */
+/**
+ * Helpers shared by the clients of all logs: choosing a position to read, and avoiding unresponsive nodes.
+ */
 
 import type { Address } from "../../sim/machine.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { InputContext } from "../system/definition.ts";
 import type { Step } from "../system/requests.ts";
 
-/** What a client knows of the log. It only grows. */
+/** A client's progress through the log. Both fields only increase. */
 export interface Reading {
-  /** It has read all positions below this one. */
+  /** The client has read all positions below this one. */
   readonly readBelow: number;
-  /** All positions below this one have been given to somebody. */
+  /** The highest tail that the client has seen. All positions below it have been assigned. */
   readonly end: number;
 }
 
-/** The next position that this client has not read, or any that it knows of. */
+/** Generates the input of a read: the client's next unread position, or a random one below its known tail. */
 export const readInput = ({ choose }: InputContext): "next" | number =>
   choose(2) === 0 ? "next" : choose(POSITIONS_MAX);
 const POSITIONS_MAX = 2 ** 30;
 
-/** Any position that this client knows of. */
+/**
+ * Generates the input of a trim: a random number, which the operation reduces to a position that it knows of.
+ */
 export const trimInput = ({ choose }: InputContext): number => choose(POSITIONS_MAX);
 
-/** The last position of the log. */
+/** The input that makes a read return the last position of the log. */
 export const latestInput = (): "latest" => "latest";
 
-/** Which position a read is of, and whether the log goes so far. `findTail` asks where it ends; undefined: nobody could say. */
+/**
+ * Resolves a read's input to a position, and reports whether that position is below the tail. Returns
+ * undefined if the tail is needed and `findTail` fails.
+ */
 export function* positionOf(
   input: unknown,
   { readBelow, end: knownEnd }: Reading,
@@ -41,10 +48,10 @@ export function* positionOf(
     : { position: (input as number) % end, isThere: true };
 }
 
-/** Nodes that have not answered, and until when others are asked in their place. */
+/** Nodes that recently timed out, each with the time until which the client avoids it. */
 export type Silent = readonly { readonly node: Address; readonly untilNanos: Nanos }[];
 
-/** In times that an answer was waited for. */
+/** How long a node stays suspected, in request timeouts. */
 const SILENT_FOR = 10;
 
 export const withSilent = (silent: Silent, node: Address, now: Nanos, patienceNanos: Nanos): Silent => [
@@ -52,7 +59,7 @@ export const withSilent = (silent: Silent, node: Address, now: Nanos, patienceNa
   { node, untilNanos: now + SILENT_FOR * patienceNanos },
 ];
 
-/** All nodes but those that were silent a moment ago; where none is left, all. */
+/** Returns the nodes that are not suspected, or all nodes if every one is. */
 export function answering(nodes: readonly Address[], silent: Silent, now: Nanos): readonly Address[] {
   const others = nodes.filter((node) => !silent.some((each) => each.node === node && each.untilNanos > now));
   return others.length > 0 ? others : nodes;

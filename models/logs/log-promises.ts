@@ -1,29 +1,31 @@
 /**
- * What every shared log promises its clients, checked on what they asked for and were given.
+ * Invariants that every shared log guarantees to its clients, checked against the history of operations.
  *
- * An append, or a `place`, has `{ id }` as its input and `{ position }` as its output; where a log says no position, what reads find there counts. A
- * read gives `{ position, content }`: the id of an append, something else where there will never be one, `trimmed`, or no content where the log ends
- * before that position. A tail gives `{ next }`, the position behind the last; a `latest` is a read of that last one. A trim gives `{ below }`: the first
- * position that may still be read.
+ * - `append` and `place` take `{ id }` and return `{ position }`. If a log returns no position, the checker
+ *   uses the position at which a read found the record.
+ * - `read` returns `{ position, content }`. The content is a record ID, `trimmed`, or a filler such as
+ *   `junk`. It is absent if the position is beyond the tail.
+ * - `tail` returns `{ next }`, the position after the last one. `latest` reads the last one.
+ * - `trim` returns `{ below }`, the first position that remains readable.
  */
 
 import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../sim/units.ts";
 
 export const LOG_PROMISES = {
-  readable: "once an append is acknowledged, its position holds its record until somebody trims it",
-  agreed: "all who read a position find the same there",
-  ordered: "an append that begins after another was acknowledged comes behind it",
+  readable: "an acknowledged record stays at its position until it is trimmed",
+  agreed: "all reads of a position return the same content",
+  ordered: "an append that starts after another was acknowledged gets a higher position",
   appended: "every record that is read was appended",
-  tail: "a tail lies behind all that was acknowledged before it was asked for",
+  tail: "the tail is above every position that was acknowledged before the tail was requested",
 } as const;
 
-/** Of logs whose clients repeat an append with the same id. */
-export const ONCE = { once: "a record has one position only" } as const;
+/** An additional invariant for logs that deduplicate retried appends by ID. */
+export const ONCE = { once: "a record has at most one position" } as const;
 
 interface Begun {
   readonly line: number;
-  /** The highest position that had been acknowledged; -1: none. */
+  /** The highest position acknowledged before the operation was invoked, or -1 if there was none. */
   readonly highest: number;
   readonly id: number;
 }
@@ -55,21 +57,21 @@ export function checkLog(
       if (position <= start.highest) {
         reportViolation(
           "ordered",
-          `record ${start.id} came to ${position}, after one was acknowledged at ${start.highest}`,
+          `record ${start.id} got position ${position}, although position ${start.highest} was acknowledged before its append started`,
         );
       }
       const other = acknowledged.get(position);
       if (other !== undefined) {
         reportViolation(
           "readable",
-          `records ${other.id} and ${start.id} were both acknowledged at ${position}`,
+          `records ${other.id} and ${start.id} were both acknowledged at position ${position}`,
         );
       }
       const read = contents.get(position);
       if (read !== undefined && read !== start.id) {
         reportViolation(
           "readable",
-          `record ${start.id} was acknowledged at ${position}, which had held ${read}`,
+          `record ${start.id} was acknowledged at position ${position}, where an earlier read returned ${read}`,
         );
       }
       acknowledged.set(position, { id: start.id, line });
@@ -77,7 +79,7 @@ export function checkLog(
     } else if (name === "tail") {
       const { next } = value as { next: number };
       if (next <= start.highest) {
-        reportViolation("tail", `the tail was ${next}, after a record was acknowledged at ${start.highest}`);
+        reportViolation("tail", `the tail was reported as ${next}, although position ${start.highest} was already acknowledged`);
       }
     } else if (isRead(name)) {
       const { position, content } = value as { position: number; content?: unknown };
@@ -85,7 +87,7 @@ export function checkLog(
         if (position <= start.highest) {
           reportViolation(
             "tail",
-            `the log ended at ${position}, after a record was acknowledged at ${start.highest}`,
+            `a read found position ${position} beyond the tail, although position ${start.highest} was already acknowledged`,
           );
         }
         continue;
@@ -93,12 +95,12 @@ export function checkLog(
       if (name === "latest" && position < start.highest) {
         reportViolation(
           "tail",
-          `${position} was the latest, after a record was acknowledged at ${start.highest}`,
+          `position ${position} was returned as the latest, although position ${start.highest} was already acknowledged`,
         );
       }
       if (content === "trimmed") {
         if (!trims.some((trim) => trim.line < line && trim.below > position)) {
-          reportViolation("readable", `${position} was gone, though nobody had trimmed it`);
+          reportViolation("readable", `position ${position} was reported as trimmed, although no client had trimmed it`);
         }
         continue;
       }
@@ -106,16 +108,16 @@ export function checkLog(
       if (known !== undefined && known.line < start.line && known.id !== content) {
         reportViolation(
           "readable",
-          `${position} held ${content}, after record ${known.id} was acknowledged there`,
+          `a read of position ${position} returned ${content} after record ${known.id} was acknowledged there`,
         );
       }
       const before = contents.get(position);
       if (before !== undefined && before !== content) {
-        reportViolation("agreed", `${position} held ${content}, and ${before} before`);
+        reportViolation("agreed", `a read of position ${position} returned ${content}, but an earlier read returned ${before}`);
       }
       contents.set(position, content);
       if (typeof content === "number" && !appended.has(content)) {
-        reportViolation("appended", `${position} held ${content}, which nobody has appended`);
+        reportViolation("appended", `a read of position ${position} returned record ${content}, which was never appended`);
       }
     }
   }
@@ -124,7 +126,7 @@ export function checkLog(
 const isAppend = (name: string): boolean => name === "append" || name === "place";
 const isRead = (name: string): boolean => name === "read" || name === "latest";
 
-/** By record, where a read has found it. */
+/** Maps each record to the position at which a read found it. */
 function positionsRead(history: readonly HistoryEvent[]): Map<unknown, number> {
   const found = new Map<unknown, number>();
   for (const { type, name, value } of history) {
@@ -135,7 +137,9 @@ function positionsRead(history: readonly HistoryEvent[]): Map<unknown, number> {
   return found;
 }
 
-/** Where each trim begins, and what it gives up. Of one whose client is gone nobody knows how much that was. */
+/**
+ * Returns each trim's invocation line and trim point. A trim that never completed may have trimmed anything.
+ */
 function trimsIn(history: readonly HistoryEvent[]): { readonly line: number; readonly below: number }[] {
   const belows = new Map<number, number>();
   for (const { type, name, operation, value } of history) {
@@ -146,7 +150,7 @@ function trimsIn(history: readonly HistoryEvent[]): { readonly line: number; rea
   );
 }
 
-/** What clients were told of positions, by the answers to appends and reads: what is there, if anything. */
+/** Returns the contents of positions as clients saw them, in the results of appends and reads. */
 export function contentsTold(history: readonly HistoryEvent[]): Told[] {
   const ids = new Map<number, number>();
   return history.flatMap(({ type, name, operation, value, timeNanos }) => {
@@ -158,7 +162,7 @@ export function contentsTold(history: readonly HistoryEvent[]): Told[] {
   });
 }
 
-/** Records whose append was acknowledged, and when. */
+/** Returns the IDs of acknowledged appends, with the time of each acknowledgement. */
 export function idsAcknowledged(
   history: readonly HistoryEvent[],
 ): { readonly id: number; readonly timeNanos: Nanos }[] {
@@ -171,7 +175,7 @@ export function idsAcknowledged(
 }
 
 export interface Told {
-  /** It comes from a read; otherwise from an append. */
+  /** True if a read returned the content, false if an append was acknowledged. */
   readonly isRead: boolean;
   readonly position: number;
   readonly content: unknown;
@@ -187,7 +191,7 @@ export function checkOnce(
     if (typeof content !== "number") continue;
     const before = positions.get(content);
     if (before !== undefined && before !== position) {
-      reportViolation("once", `record ${content} is at ${position}, and at ${before}`);
+      reportViolation("once", `record ${content} is at both position ${position} and position ${before}`);
     }
     positions.set(content, position);
   }

@@ -1,11 +1,13 @@
-/** Records as logs keep them: by their ids alone where nobody wants to know more, or with what is in them. */
+/**
+ * Log records. Most workloads ignore payloads, so a record is just its ID unless the client supplied a value.
+ */
 
-/** A record. Its id tells it from all others. */
+/** A record: its unique ID, with or without a payload. */
 export type LogRecord = number | { readonly id: number; readonly value: unknown };
 
 export const idOf = (record: LogRecord): number => (typeof record === "number" ? record : record.id);
 
-/** What is in the record that somebody appends, if anybody wants to read that. `from`: the input of the append, or a message with it. */
+/** Extracts the optional payload from an append's input or message. */
 export function contentsOf(from: unknown): { readonly value?: unknown } {
   const { value } = (from ?? {}) as { readonly value?: unknown };
   return value === undefined ? {} : { value };

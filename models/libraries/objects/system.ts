@@ -24,7 +24,7 @@ interface Topology {
 /** Identities that an operation may give to what it writes. */
 const IDENTITIES = 10;
 
-// biome-ignore format: a bug a line, as the table that it is.
+// biome-ignore format: one bug per line reads as a table.
 const MUTATIONS = {
   viewOfNewest: { description: "an object is attached to the newest record that was read instead of the one that it is behind", breaks: ["S1"] },
   missingOutcomeCommits: { description: "a transaction whose outcome nobody has attached is taken for committed", breaks: ["S3", "S8"] },

@@ -130,7 +130,7 @@ type Mutation =
   | VacuumMutation
   | Exclude<LeaseMutation, "neverReturns">;
 
-// biome-ignore format: a bug a line, as the table that it is.
+// biome-ignore format: one bug per line reads as a table.
 export const QUEUE_MUTATIONS = {
   takesTwo: { description: "a pop takes two messages, if the second one comes right behind the first", breaks: ["byLog"] },
   answersFromCache: { description: "a consumer answers from what it knew before its pop", breaks: ["once", "byLog"] },

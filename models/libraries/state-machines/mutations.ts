@@ -19,7 +19,7 @@ export const INVARIANTS = {
 
 type Promises = keyof typeof INVARIANTS;
 
-// biome-ignore format: a bug a line, as the table that it is.
+// biome-ignore format: one bug per line reads as a table.
 export const MUTATIONS = {
   drawsWhenApplied: { description: "each server generates a command's input again when it applies the command", breaks: ["agreed", "rebuilt", "snapshots", "linearizable"] },
   skipsTail: { description: "a server answers a query without getting the log's tail", breaks: ["fresh", "linearizable"] },

@@ -16,7 +16,7 @@ export type WorkflowPromise = keyof typeof WORKFLOW_PROMISES;
 
 type Bugs = Readonly<Record<string, Bug<WorkflowPromise | "exception" | "stuck">>>;
 
-// biome-ignore format: a bug a line, as the table that it is.
+// biome-ignore format: one bug per line reads as a table.
 export const BOKIFLOW_BUGS = {
   ownProposal: { description: "goes on with what it has proposed itself, whoever was first", breaks: ["same", "once", "whole", "serial"] },
   writesAgain: { description: "writes an item whatever its age", breaks: ["inOrder", "whole", "serial"] },
@@ -31,7 +31,7 @@ export const BOKIFLOW_BUGS = {
   unlocksEarly: { description: "gives a lock back before it has written", breaks: ["serial", "whole"] },
 } as const satisfies Bugs;
 
-// biome-ignore format: a bug a line, as the table that it is.
+// biome-ignore format: one bug per line reads as a table.
 export const BELDI_BUGS = {
   looksAtLastRow: { description: "looks for a write of Beldi's in the last row of an item only", breaks: ["once", "unlocked", "whole"] },
   linksEmptyRow: { description: "puts an empty row behind a full one, and its value later", breaks: ["ended", "whole", "serial", "unlocked"] },

@@ -1,8 +1,10 @@
 /**
- * How a position of CORFU is written: replica after replica in the order of its chain.
+ * CORFU's client-driven chain replication: a client writes a position to one replica at a time, in chain
+ * order.
  *
- * The first replica decides between writers. Whoever has written there, or has seen what is there, may write the rest: so a position that
- * somebody has left half-written is completed, and one that nobody has begun is filled with junk.
+ * The head of the chain arbitrates between competing writers. Any client that has written or read the head's
+ * value may copy it to the other replicas. A reader can therefore fill a hole: it completes a partial write,
+ * or writes junk if the head has no value.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -14,19 +16,25 @@ import type { Mutation } from "./mutations.ts";
 import { type Chain, chainOf, type Projection } from "./projection.ts";
 
 export interface WriterConfig {
-  /** How long an answer is waited for. */
+  /** Timeout of one request to a storage unit. */
   readonly patienceNanos: Nanos;
   readonly recordBytes: Bytes;
   readonly mutation: Mutation | undefined;
 }
 
 /**
- * `overwritten`: the first replica holds something else. `trimmed`: the position is given up, on the whole chain. `silent`: somebody did not answer, so
- * nobody knows how far it came.
+ * The outcome of a chain write.
+ *
+ * - `overwritten`: the head already holds different content.
+ * - `trimmed`: the position is trimmed on the whole chain.
+ * - `timedOut`: a unit did not reply, so the write may have reached any prefix of the chain.
  */
 export type Written = "written" | "overwritten" | "trimmed" | "badEpoch" | "silent";
 
-/** Writes a position to the replicas of its chain, or to those that follow the first. */
+/**
+ * Writes `content` to each unit of `chain` in order. To complete a partial write, pass the chain without its
+ * head.
+ */
 export function* writeChain(
   config: WriterConfig,
   { epoch }: Projection,
@@ -59,7 +67,7 @@ export function* writeChain(
   return "written";
 }
 
-/** Gives up everything below a position on these units. */
+/** Trims all positions below `below` on the given units. */
 export function* trimUnits(
   { patienceNanos }: Pick<WriterConfig, "patienceNanos">,
   epoch: number,
@@ -72,7 +80,10 @@ export function* trimUnits(
   return replies.some((reply) => reply!.kind === "badEpoch") ? "badEpoch" : "trimmed";
 }
 
-/** Decides a position that nobody seems to be writing. `overwritten`: somebody has begun to, in between. */
+/**
+ * Fills a hole: completes a partial write, or writes junk if the head is unwritten. Returns `overwritten` if
+ * another client wrote the head in the meantime.
+ */
 export function* fill(config: WriterConfig, projection: Projection, position: number): Step<Written> {
   const chain = chainOf(projection, position);
   const { epoch } = projection;

@@ -1,6 +1,6 @@
 /**
- * What must hold inside CORFU, so that it keeps what every log promises. Storage units let observe what they have made durable and by what they are
- * sealed, the auxiliary its projections.
+ * CORFU's invariants and their checker. The checker observes the durable writes, trims and seals of the
+ * storage units, and the projections of the auxiliary.
  */
 
 import type { Address, Observed } from "../../../sim/machine.ts";
@@ -13,17 +13,17 @@ import { chainOf, type Projection } from "./projection.ts";
 
 export const CORFU_PROMISES = {
   ...LOG_PROMISES,
-  once: "in one epoch a record is written to one position only",
-  writtenOnce: "what a storage unit has at a position never changes",
-  inOrder: "a replica is written only when those before it in the chain have the same",
-  acknowledgedWhole: "an append is acknowledged only when the whole chain has it",
-  readWhole: "what a read returns is on the whole chain",
-  sealed: "a sealed storage unit takes nothing of that epoch or an earlier one",
-  oneProjection: "an epoch has one projection",
-  kept: "what a whole chain had is on the whole chain of the next epoch",
-  above: "the positions of a new epoch begin above all that was complete",
-  gone: "a storage unit never shows again what it has trimmed",
-  decided: "a position that was filled holds something",
+  once: "within one epoch, a record is written to at most one position",
+  writtenOnce: "a storage unit never changes the content of a written position",
+  inOrder: "a replica is written only after all earlier replicas in its chain hold the same content",
+  acknowledgedWhole: "an append is acknowledged only after every replica in the chain has the record",
+  readWhole: "a read returns only content that every replica in the chain has",
+  sealed: "a sealed storage unit accepts no write from the sealed epoch or an earlier one",
+  oneProjection: "each epoch has at most one projection",
+  kept: "a position that is fully replicated in one epoch is fully replicated in the next",
+  above: "a new epoch's sequencer starts above every fully replicated position",
+  gone: "a storage unit never returns a position that it has trimmed",
+  decided: "a position is never unwritten after a successful fill",
 } as const;
 
 type InvariantName = keyof typeof CORFU_PROMISES;
@@ -40,17 +40,20 @@ export function corfuChecks(
   const projections: { readonly projection: Projection; readonly atNanos: Nanos }[] = [
     { projection: first, atNanos: 0 },
   ];
-  /** By position, what each unit has. */
+  /** For each position, the content that each unit stores. */
   const stored: Map<Address, Stored>[] = [];
   const sealedEpochs = new Map<Address, number>();
-  /** By unit: below which position it has given up everything, and since when. */
+  /** For each unit, its trim points and when they took effect. */
   const trims = new Map<Address, { readonly below: number; readonly atNanos: Nanos }[]>();
   const hasTrimmed = (unit: Address, position: number, byNanos = Infinity): boolean =>
     trims.get(unit)?.some(({ below, atNanos }) => below > position && atNanos <= byNanos) === true;
-  /** By record: where it was last written first. */
+  /** For each record, the position at which it was most recently written to the head of a chain. */
   const begun = new Map<Content, { readonly epoch: number; readonly position: number }>();
 
-  /** What all replicas of a position have in a projection, but for those that have given it up; undefined: they do not all have the same. */
+  /**
+   * Returns the content that all replicas of a position held at `byNanos`, ignoring replicas that have
+   * trimmed it. Returns undefined if a replica lacks the content or the replicas differ.
+   */
   const completeIn = (
     projection: Projection,
     position: number,
@@ -66,7 +69,7 @@ export function corfuChecks(
     };
     return content !== undefined && chain.every(has) ? content : undefined;
   };
-  /** Whether some epoch up to that moment has had this on a whole chain. */
+  /** Returns whether `content` was on the whole chain in any epoch that had begun by `byNanos`. */
   const wasComplete = (position: number, content: Content, byNanos: Nanos): boolean =>
     projections.some(
       ({ projection, atNanos }) =>
@@ -79,34 +82,34 @@ export function corfuChecks(
       readonly position: number;
       readonly content: Content;
     };
-    const what = `${content} at ${position}, in epoch ${epoch}`;
+    const what = `${content} at position ${position} in epoch ${epoch}`;
     stored[position] ??= new Map();
     const on = stored[position];
     const before = on.get(unit);
     if (before?.content === content) return;
     if (before !== undefined) {
-      reportViolation("writtenOnce", `storage unit ${unit} wrote ${what}, where it had ${before.content}`);
+      reportViolation("writtenOnce", `storage unit ${unit} wrote ${what}, overwriting ${before.content}`);
     }
     const sealedEpoch = sealedEpochs.get(unit) ?? -1;
     if (epoch <= sealedEpoch) {
-      reportViolation("sealed", `storage unit ${unit} wrote ${what}, though sealed by ${sealedEpoch}`);
+      reportViolation("sealed", `storage unit ${unit} wrote ${what}, although it was sealed at epoch ${sealedEpoch}`);
     }
     on.set(unit, { content, atNanos });
 
     const { projection } = projections.findLast((each) => each.projection.epoch === epoch)!;
     const chain = chainOf(projection, position);
-    // A new unit is not in the chain yet while it copies.
+    // The index is -1 for a new unit that is still copying and has not joined the chain.
     const place = chain.indexOf(unit);
     const lacking = chain
       .slice(0, Math.max(0, place))
       .find((each) => on.get(each)?.content !== content && !hasTrimmed(each, position));
     if (lacking !== undefined) {
-      reportViolation("inOrder", `storage unit ${unit} wrote ${what}, before ${lacking} had it`);
+      reportViolation("inOrder", `storage unit ${unit} wrote ${what} before its predecessor ${lacking} had it`);
     }
     if (kind === "shown" || place !== 0 || content === "junk") return;
     const earlier = begun.get(content);
     if (earlier?.epoch === epoch && earlier.position !== position) {
-      reportViolation("once", `storage unit ${unit} wrote ${what}, though it is at ${earlier.position}`);
+      reportViolation("once", `storage unit ${unit} wrote ${what}, although that record is already at position ${earlier.position}`);
     }
     begun.set(content, { epoch, position });
   }
@@ -114,17 +117,17 @@ export function corfuChecks(
   function observeProjection(projection: Projection, atNanos: Nanos): void {
     const { epoch, next } = projection;
     const last = projections.at(-1)!.projection;
-    if (epoch <= last.epoch) reportViolation("oneProjection", `epoch ${epoch} got another projection`);
+    if (epoch <= last.epoch) reportViolation("oneProjection", `epoch ${epoch} was given a second projection`);
     else {
       for (const position of stored.keys()) {
         const content = completeIn(last, position);
         if (content === undefined) continue;
-        // A trim that is not over yet may have left it on some.
+        // During a trim, some units may have discarded the position while others still hold it.
         if (content !== "trimmed" && ![content, "trimmed"].includes(completeIn(projection, position)!)) {
-          reportViolation("kept", `the chain of epoch ${epoch} lacks ${content} at ${position}`);
+          reportViolation("kept", `the chain of epoch ${epoch} is missing ${content} at position ${position}`);
         }
         if (position >= next)
-          reportViolation("above", `epoch ${epoch} begins at ${next}, with ${content} at ${position}`);
+          reportViolation("above", `epoch ${epoch} starts at position ${next}, but position ${position} already holds ${content}`);
       }
     }
     projections.push({ projection, atNanos });
@@ -137,7 +140,7 @@ export function corfuChecks(
       else if (kind === "read") {
         const position = observation.position as number;
         if (hasTrimmed(at, position))
-          reportViolation("gone", `storage unit ${at} showed ${position}, which it had trimmed`);
+          reportViolation("gone", `storage unit ${at} returned position ${position} after trimming it`);
       } else if (kind === "trimmed") {
         trims.set(at, [...(trims.get(at) ?? []), { below: observation.below as number, atNanos: nowNanos }]);
       } else if (kind === "sealed") sealedEpochs.set(at, observation.epoch as number);
@@ -152,7 +155,7 @@ export function corfuChecks(
         if (type === "failed" && (value as { isFilled?: boolean })?.isFilled) {
           reportViolation(
             "decided",
-            `${(value as { position: number }).position} held nothing after it was filled`,
+            `position ${(value as { position: number }).position} was still unwritten after a fill`,
           );
         }
       }
@@ -160,7 +163,7 @@ export function corfuChecks(
         if (content === "trimmed" || wasComplete(position, content as Content, timeNanos)) continue;
         reportViolation(
           isRead ? "readWhole" : "acknowledgedWhole",
-          `${content} at ${position} was not on its whole chain`,
+          `a client saw ${content} at position ${position} before the whole chain had it`,
         );
       }
     },

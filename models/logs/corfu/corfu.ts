@@ -1,12 +1,13 @@
 /**
- * CORFU: a shared log whose clients do the work (Balakrishnan et al., NSDI'12).
+ * CORFU, a shared log whose clients drive the protocol (Balakrishnan et al., NSDI'12).
  *
- * A sequencer hands out positions, and the client that has one writes its record there, to each replica of a chain in turn: 2 + 2R hops for R
- * replicas. A client that fails in between leaves a hole, which a reader fills after a while. When a storage unit or the sequencer fails, the units
- * are sealed and a new projection says who serves the log from then on (manager.ts).
+ * A client gets a token (a log position) from the sequencer, then writes its record to each replica of that
+ * position's chain in order: 2 + 2R hops for R replicas. A client that fails before it finishes leaves a
+ * hole, which a reader fills after a timeout. When a storage unit or the sequencer fails, a manager seals the
+ * units and installs a new projection (manager.ts).
  *
- * Left out: trimming, wear of flash, and clients that take several positions at a time. A chain for which there was no spare unit stays shorter until
- * somebody else fails.
+ * Not modelled: trimming single positions, flash wear, and reserving several positions in one request. A
+ * chain that found no spare unit stays short until the next failure.
  */
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
@@ -32,51 +33,54 @@ import { ON_DISK, storage } from "./storage.ts";
 const PAPER = "CORFU, NSDI'12";
 
 const settings = {
-  chains: count(2, "Chains of storage units, to which positions go in turn.", {
+  chains: count(2, "Number of replica chains. Positions are assigned to chains round-robin.", {
     min: 1,
     fuzzValues: [1, 2, 3],
   }),
-  replicas: count(3, "Storage units in a chain: copies of each record.", { min: 1, fuzzValues: [2, 3] }),
-  spares: count(2, "Storage units that take the place of failed ones.", { fuzzValues: [0, 1, 2] }),
-  sequencers: count(2, "Sequencers: one at work, and those that take its place.", {
+  replicas: count(3, "Storage units per chain, which is the number of replicas of each record.", { min: 1, fuzzValues: [2, 3] }),
+  spares: count(2, "Spare storage units that replace failed ones.", { fuzzValues: [0, 1, 2] }),
+  sequencers: count(2, "Number of sequencers. One is active and the others are standbys.", {
     min: 1,
     fuzzValues: [1, 2],
   }),
-  managers: count(1, "Managers, each of which replaces who has failed.", { min: 1, fuzzValues: [1, 2] }),
-  durable: onOff(true, "Storage units answer a write when it is on disk; off: when it is in memory.", {
+  managers: count(1, "Number of managers. Each one detects failures and reconfigures the log.", { min: 1, fuzzValues: [1, 2] }),
+  durable: onOff(true, "Storage units acknowledge a write once it is on disk. If off, once it is in memory.", {
     source: `${PAPER}: records are on flash when they are acknowledged`,
     fuzzValues: [true, false],
   }),
-  recordSize: size(4_096, "What a record takes in messages and on disk.", {
-    source: `${PAPER}: an entry is a page of flash, into which clients pack small records`,
+  recordSize: size(4_096, "Size of a record in messages and on disk.", {
+    source: `${PAPER}: an entry is one flash page, into which clients pack small records`,
   }),
   requestTimeout: time(
     100 * MILLISECOND,
-    "How long a client waits for an answer before it looks for a newer projection and tries again.",
+    "How long a client waits for a reply before it checks for a newer projection and retries.",
     { fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND], formerName: "patience" },
   ),
   fillWait: time(100 * MILLISECOND, "How long a reader waits at a hole before it fills it.", {
     source: "Tango, SOSP'13; CorfuDB waits 10 s",
     fuzzValues: [MILLISECOND, 20 * MILLISECOND, 100 * MILLISECOND],
   }),
-  retryWait: time(MILLISECOND, "The first wait before something is tried again.", { min: 1_000 }),
-  operationTimeout: time(10 * SECOND, "After this a client gives an operation up.", { formerName: "giveUp" }),
-  probeEvery: time(100 * MILLISECOND, "How often a manager looks whether everybody answers.", {
+  retryWait: time(MILLISECOND, "Initial backoff before a client retries.", { min: 1_000 }),
+  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", { formerName: "giveUp" }),
+  probeEvery: time(100 * MILLISECOND, "How often a manager probes the sequencer and the storage units.", {
     fuzzValues: [5 * MILLISECOND, 50 * MILLISECOND],
   }),
-  detection: time(SECOND, "Who has not answered a manager for so long has failed.", {
-    source: `${PAPER}: an appender's time-out`,
+  detection: time(SECOND, "A manager declares a node failed if it has not replied for this long.", {
+    source: `${PAPER}: the timeout of an appending client`,
     fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND],
   }),
-  agreement: time(25 * MILLISECOND, "What it takes to agree on a new projection.", fitted(PAPER)),
+  agreement: time(25 * MILLISECOND, "Time to reach consensus on a new projection.", fitted(PAPER)),
   tokenCost: time(
     1_800,
-    "CPU time of the sequencer for a position or a tail, messages included.",
+    "Sequencer CPU time per token or tail request, including message handling.",
     fitted("Tango, SOSP'13: 570,000 positions per second"),
   ),
 };
 
-/** Taking the request in is all that a position costs: what was measured is positions a second. */
+/**
+ * Charges a token's whole cost when the request is received, because the source reports only tokens per
+ * second.
+ */
 const sequencerCosts = (tokenNanos: number): Partial<CostModel<SequencerMessage>> => ({
   receiveNanos: (message) =>
     message.kind === "token" || message.kind === "askTail" ? tokenNanos : MESSAGE_COSTS.receiveNanos(message),
@@ -84,7 +88,7 @@ const sequencerCosts = (tokenNanos: number): Partial<CostModel<SequencerMessage>
     message.kind === "position" || message.kind === "tail" ? 0 : MESSAGE_COSTS.sendNanos(message),
 });
 
-/** What a storage node of Boki takes for the same, so that the two differ by their protocols. */
+/** Uses the costs of a Boki storage node, so that a comparison with Boki reflects only the protocols. */
 const storageCosts: Partial<CostModel<StorageMessage>> = {
   receiveNanos(message) {
     const taken = MESSAGE_COSTS.receiveNanos(message);
@@ -93,10 +97,10 @@ const storageCosts: Partial<CostModel<StorageMessage>> = {
   },
 };
 
-const TOKEN = "position from the sequencer";
-const WRITE = "writes, replica after replica";
-const READ = "look at a replica";
-const CHANGE = "newer projection";
+const TOKEN = "token from the sequencer";
+const WRITE = "chain write";
+const READ = "read from a replica";
+const CHANGE = "fetch a new projection";
 
 const phases: PhaseTable = {
   token: { way: TOKEN },
@@ -106,7 +110,7 @@ const phases: PhaseTable = {
   write: { way: WRITE },
   written: { way: WRITE },
   overwritten: { way: WRITE },
-  synced: { way: WRITE, waiting: "write to disk", takesUp: ["write"], sends: ["written", "overwritten"] },
+  synced: { way: WRITE, waiting: "disk write", takesUp: ["write"], sends: ["written", "overwritten"] },
   read: { way: READ },
   content: { way: READ },
   unwritten: { way: READ },
@@ -115,18 +119,18 @@ const phases: PhaseTable = {
   badEpoch: { way: CHANGE },
   getProjection: { way: CHANGE },
   projection: { way: CHANGE },
-  "#client": { way: "client", waiting: "wait for others: holes, time-outs, new projections" },
+  "#client": { way: "client", waiting: "wait for a hole, a timeout or a new projection" },
 };
 
 export const corfu = defineSystem({
   name: "corfu",
-  summary: "CORFU: a sequencer hands out positions, and clients write them to chains of storage units",
+  summary: "CORFU: a sequencer assigns positions, and clients write records to chains of storage units",
   settings,
 
   conflicts({ requestTimeout, fillWait, operationTimeout }) {
     const waits = [
-      ["requestTimeout", requestTimeout, "clients give up before they have tried again"],
-      ["fillWait", fillWait, "readers give up before they may fill a hole"],
+      ["requestTimeout", requestTimeout, "operations would time out before their first retry"],
+      ["fillWait", fillWait, "reads would time out before they may fill a hole"],
     ] as const;
     return waits
       .filter(([, nanos]) => operationTimeout <= nanos)
@@ -198,18 +202,18 @@ export const corfu = defineSystem({
   operations: {
     append: { description: "Append a record.", run: append },
     read: {
-      description: "Read the next position, or one that the client knows of; fill it if it is a hole.",
+      description: "Read the client's next unread position or a random known one, and fill it if it is a hole.",
       input: readInput,
       run: read,
     },
     latest: {
-      description: "Ask where the log ends, and read the last position.",
+      description: "Find the tail of the log and read the last position.",
       input: latestInput,
       run: read,
     },
-    tail: { description: "Ask where the log ends.", run: tail },
+    tail: { description: "Find the tail of the log.", run: tail },
     trim: {
-      description: "Give up the start of the log, up to a position that the client knows of.",
+      description: "Trim the log up to a random position that the client knows of.",
       input: trimInput,
       run: trim,
     },
@@ -220,7 +224,8 @@ export const corfu = defineSystem({
   mutations: MUTATIONS,
   phases,
 
-  // One unit of each chain has to keep what it has. With disks all of them do, unless a disk is lost as well.
+  // At least one unit of each chain must keep its data. A durable unit keeps it through a crash, unless its
+  // disk is lost too.
   mayCrash: ({ replicas, sequencers, managers }) => ({
     storage: replicas - 1,
     sequencer: sequencers,

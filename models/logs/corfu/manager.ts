@@ -1,9 +1,13 @@
 /**
- * The manager of CORFU: sees who has failed and gives the log a projection without them.
+ * CORFU's reconfiguration: a manager detects failed nodes and installs a projection without them.
  *
- * A change of projection goes: seal the storage units, so that nothing of the old epoch is acknowledged any more; take the highest position that any
- * of them has; put the next projection, which succeeds only if no other manager was faster; tell the sequencer where to begin. Published clients do
- * the same themselves. All that a manager has to know is with the auxiliary and the units, so it may fail at any point: the next round begins anew.
+ * - It seals the storage units, so that no further append of the old epoch can be acknowledged.
+ * - It finds the highest position written on any sealed unit.
+ * - It writes the next projection to the auxiliary. This fails if another manager was first.
+ * - It starts the sequencer after that highest position.
+ *
+ * In the paper, clients take these steps themselves. All the state that a manager needs is on the auxiliary
+ * and the units, so a manager may crash at any point, and the next round starts over.
  */
 
 import type { Address, Tagged } from "../../../sim/machine.ts";
@@ -28,17 +32,19 @@ export interface ManagerConfig extends WriterConfig {
   readonly sequencers: readonly Address[];
   readonly replicas: number;
   readonly probeEveryNanos: Nanos;
-  /** Who does not answer for so long has failed. */
+  /** A node that does not reply for this long is considered failed. */
   readonly detectionNanos: Nanos;
-  /** How long the auxiliary takes to agree on a projection. */
+  /** Time that the auxiliary takes to reach consensus on a projection. */
   readonly agreementNanos: Nanos;
 }
 
-/** Positions that are copied at a time. */
+/** Positions copied to a new unit per round. */
 const COPIED_AT_ONCE = 64;
 const PROBE = { kind: "probe" } satisfies SequencerMessage;
 
-/** One look at everybody, and what has to be done about it. */
+/**
+ * One round of the manager: probes all members, and reconfigures if one has failed or a new unit can join.
+ */
 export function* manage(config: ManagerConfig): Step<void> {
   const { auxiliary, detectionNanos, probeEveryNanos, mutation } = config;
   const newest = yield* ask<Reply<"projection">>(auxiliary, { kind: "getProjection" }, detectionNanos);
@@ -47,7 +53,7 @@ export function* manage(config: ManagerConfig): Step<void> {
   const members = [projection.sequencer, ...unitsOf(projection)];
   const answers = yield* insist<Reply<"alive">>(questions(members, PROBE), detectionNanos);
   const [leading, ...storing] = answers;
-  // A change that nobody has completed leaves sealed units, or a sequencer that has not been told.
+  // An unfinished reconfiguration leaves sealed units, or a sequencer that is not serving the current epoch.
   const isWhole =
     leading?.epoch === projection.epoch &&
     storing.every((unit) => unit !== undefined && unit.epoch < projection.epoch);
@@ -57,13 +63,16 @@ export function* manage(config: ManagerConfig): Step<void> {
     yield* change(config, projection, members, newcomer);
   } else if (!isWhole) {
     const up = members.filter((_, i) => answers[i] !== undefined);
-    // Where a chain is silent as a whole only its return helps, and until then the others are still good for reading.
+    // If a whole chain is down, reconfiguring cannot help. The other chains stay unsealed so that they can
+    // still serve reads.
     if (isCovered(projection, new Set(up))) yield* change(config, projection, up, undefined);
   }
   yield* sleep(probeEveryNanos);
 }
 
-/** Puts the projection of the next epoch. `up`: the sequencer and the units that are to stay, as far as they are. */
+/**
+ * Seals the current epoch and installs the next projection. `up` lists the members that replied to the probe.
+ */
 function* change(
   config: ManagerConfig,
   current: Projection,
@@ -73,7 +82,7 @@ function* change(
   const { auxiliary, replicas, detectionNanos, agreementNanos, mutation } = config;
   const { epoch } = current;
   const replacements = yield* findReplacements(config, current, up);
-  // Nothing is sealed for an epoch that could not begin.
+  // Without a sequencer the next epoch could not start, so the current one must stay unsealed.
   if (replacements === undefined) return;
   const { sequencer } = replacements;
   const units = unitsOf(current).filter((unit) => up.includes(unit));
@@ -105,7 +114,7 @@ function* change(
   );
 }
 
-/** Who is to hand out positions, and which spare units there are. Undefined: there is no sequencer. */
+/** Returns the next epoch's sequencer and the spare units that are up, or undefined if no sequencer is up. */
 function* findReplacements(
   { sequencers, detectionNanos }: ManagerConfig,
   current: Projection,
@@ -120,17 +129,23 @@ function* findReplacements(
   return sequencer === undefined ? undefined : { sequencer, spares: current.spares.filter(isReady) };
 }
 
-/** What was to be copied may have been given up meanwhile. */
+/** A position that was trimmed during the copy no longer needs to be copied. */
 const isThere = (reply: Tagged | undefined): boolean =>
   reply?.kind === "written" || reply?.kind === "trimmed";
 
-/** Where a new unit has got to. What it has is decided, so no later epoch changes it. */
+/**
+ * How far a new unit has been copied to. Copied positions are final, so the progress stays valid across
+ * epochs.
+ */
 interface Copied {
   readonly unit: Address;
   readonly below: number;
 }
 
-/** Brings a new unit some positions further, deciding those that nobody has; tells whether it has all it lacked. */
+/**
+ * Copies the next batch of positions to a new unit, filling any holes. Returns whether the unit has caught
+ * up.
+ */
 function* copy(
   config: ManagerConfig,
   projection: Projection,
@@ -167,7 +182,7 @@ function* copy(
     } else if (reply?.kind === "unwritten") yield* fill(config, projection, position);
   }
   const written = yield* askAll(writes, patienceNanos);
-  // What was filled just now is copied in the next round.
+  // Holes filled in this round are copied in the next one.
   if (writes.length < positions.length || !written.every(isThere)) return false;
   yield* remember({ unit, below: next } satisfies Copied);
   return next >= below;

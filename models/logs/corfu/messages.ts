@@ -1,14 +1,17 @@
-/** Messages of CORFU. Each carries the epoch that its sender believes in; who knows better answers `badEpoch`. */
+/**
+ * CORFU's messages. Requests carry the sender's epoch, and a node that does not serve that epoch replies
+ * `badEpoch`.
+ */
 
 import type { Bytes } from "../../../sim/units.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
 import { idOf, type LogRecord } from "../records.ts";
 import type { Projection } from "./projection.ts";
 
-/** What a position holds: a record, or nothing that anyone will ever write. */
+/** The content of a position: a record, or the junk value that fills a hole. */
 export type Content = LogRecord | "junk";
 
-/** The id of the record, or `junk`: the same for the same content. */
+/** Returns the record's ID, or `junk`. Use it to compare contents. */
 export const nameOf = (content: Content): number | "junk" => (content === "junk" ? content : idOf(content));
 
 interface OfEpoch {
@@ -20,7 +23,10 @@ export type SequencerMessage =
   | { readonly kind: "position"; readonly position: number }
   | ({ readonly kind: "askTail" } & OfEpoch)
   | { readonly kind: "tail"; readonly next: number }
-  /** A new epoch begins at this sequencer. Never sent twice: one that restarted in between would hand out the same positions again. */
+  /**
+   * Starts a new epoch at this sequencer. The manager never resends it, because a sequencer that restarted in
+   * between would issue the same positions again.
+   */
   | ({ readonly kind: "lead"; readonly next: number } & OfEpoch)
   | { readonly kind: "leading" }
   | Common;
@@ -37,11 +43,11 @@ export type StorageMessage =
   | ({ readonly kind: "read"; readonly position: number } & OfEpoch)
   | { readonly kind: "content"; readonly content: Content; readonly bytes: Bytes }
   | { readonly kind: "unwritten" }
-  /** Everything below a position is given up. */
+  /** Discards all positions below `below`. */
   | ({ readonly kind: "trim"; readonly below: number } & OfEpoch)
-  /** So it is there, whatever was to be written, read or trimmed. */
+  /** Acknowledges a trim, or reports that the position to read or write has been trimmed. */
   | { readonly kind: "trimmed"; readonly below: number }
-  /** Nothing of this epoch or an earlier one is to take effect any more. */
+  /** Makes the unit reject all further requests of this epoch and earlier ones. */
   | ({ readonly kind: "seal" } & OfEpoch)
   | { readonly kind: "sealed"; readonly highest: number }
   | Common;
@@ -49,7 +55,7 @@ export type StorageMessage =
 type Common =
   | { readonly kind: "badEpoch" }
   | { readonly kind: "probe" }
-  /** Of a sequencer: the epoch it serves. Of a storage unit: the one by which it is sealed. */
+  /** Reply to a probe. A sequencer reports the epoch that it serves, and a storage unit its sealed epoch. */
   | ({ readonly kind: "alive" } & OfEpoch);
 
 export type Reply<Kind extends (SequencerMessage | StorageMessage | AuxiliaryMessage<Projection>)["kind"]> =

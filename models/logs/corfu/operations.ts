@@ -1,6 +1,6 @@
 /**
- * What clients of CORFU do. They carry the protocol: they take a position from the sequencer, write it to each replica themselves, and decide
- * positions that another client has left open.
+ * CORFU's client library. Clients drive the protocol: they get a token from the sequencer, write each replica
+ * themselves, and fill the holes that other clients leave.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -34,10 +34,13 @@ export interface CorfuTopology extends WriterConfig {
   readonly giveUpNanos: Nanos;
 }
 
-/** What a client knows of the log. All of it only grows. What it has read is on its whole chain, unless it was given up. */
+/**
+ * A client's cached view of the log. Every field only increases. A position that the client has read is on
+ * its whole chain, unless it was trimmed.
+ */
 interface Known extends Reading {
   readonly projection: Projection;
-  /** What lies below is given up, and may have been half-written. */
+  /** Positions below this one are trimmed, and may have been only partly written. */
   readonly trimmedBelow: number;
 }
 
@@ -48,7 +51,8 @@ export function* append({ topology, id, input }: ClientArgs<CorfuTopology>): Ste
   while ((yield* now()) < giveUpAt) {
     const { projection } = yield* known(topology);
     const { epoch, sequencer } = projection;
-    // A position of an older epoch may lie far above the tail of this one: what comes later would be ordered before it.
+    // A token from an older epoch may be far above this epoch's tail. Using it would order later appends
+    // before this one.
     if (token === undefined || (token.epoch !== epoch && topology.mutation !== "keepsToken")) {
       const message = { kind: "token", epoch } satisfies SequencerMessage;
       const reply = yield* ask<Reply<"position" | "badEpoch">>(sequencer, message, topology.patienceNanos);
@@ -64,9 +68,10 @@ export function* append({ topology, id, input }: ClientArgs<CorfuTopology>): Ste
       yield* learn(topology, { end: position + 1 });
       return ok({ position });
     }
-    // Whether others have read the record there, or junk, nobody can say any more.
+    // An earlier attempt may have written the record, or a reader may have filled the position. The trim
+    // hides which.
     if (written === "trimmed" && token.isTried) return unknown();
-    // Somebody has filled it, who took this client for lost, or given it up before that.
+    // A reader filled the position, or it was trimmed, before this client wrote it. Retry with a new token.
     if (written === "overwritten" || written === "trimmed") token = undefined;
     else {
       token.isTried = true;
@@ -77,7 +82,9 @@ export function* append({ topology, id, input }: ClientArgs<CorfuTopology>): Ste
   return unknown();
 }
 
-/** Gives what is at a position: a record, by its id, or junk. Without content: the log ends before it. */
+/**
+ * Returns the record or junk at a position. The result has no `content` if the position is beyond the tail.
+ */
 export function* read({ topology, input }: ClientArgs<CorfuTopology>): Step<OperationResult> {
   const giveUpAt = (yield* now()) + topology.giveUpNanos;
   const wanted = yield* positionOf(input, yield* known(topology), () => findTail(topology, giveUpAt));
@@ -86,7 +93,10 @@ export function* read({ topology, input }: ClientArgs<CorfuTopology>): Step<Oper
   return isThere ? yield* readAt(topology, position, giveUpAt) : ok({ position });
 }
 
-/** Reads a position that has been handed out. Where nothing is yet its writer gets some time, and is then taken for lost. */
+/**
+ * Reads a position below the tail. If it is unwritten, waits `fillWaitNanos` for the writer and then fills
+ * the hole.
+ */
 function* readAt(topology: CorfuTopology, position: number, giveUpAt: Nanos): Step<OperationResult> {
   const fillAt = (yield* now()) + topology.fillWaitNanos;
   let waitNanos = topology.retryWaitNanos;
@@ -94,7 +104,8 @@ function* readAt(topology: CorfuTopology, position: number, giveUpAt: Nanos): St
   for (let nowNanos = yield* now(); nowNanos < giveUpAt; nowNanos = yield* now()) {
     const { projection, readBelow, trimmedBelow } = yield* known(topology);
     const chain = chainOf(projection, position);
-    // Only the last replica shows that the others have it: what is read here must never be lost with a single one.
+    // Read the last replica unless the position is known to be complete. A value on an earlier replica could
+    // still be lost in a single failure.
     const isWhole = position < readBelow && position >= trimmedBelow;
     let replica = isWhole ? yield* choose(chain.length) : chain.length - 1;
     if (topology.mutation === "readsFirst") replica = 0;
@@ -131,12 +142,12 @@ export function* tail({ topology }: ClientArgs<CorfuTopology>): Step<OperationRe
   return next === undefined ? failed() : ok({ next });
 }
 
-/** Gives up all positions below one that the client knows of. */
+/** Trims the log up to a position that the client knows of. */
 export function* trim({ topology, input }: ClientArgs<CorfuTopology>): Step<OperationResult> {
   const giveUpAt = (yield* now()) + topology.giveUpNanos;
   const { end } = yield* known(topology);
   const below = (input as number) % (end + 1);
-  // One of many units is often late.
+  // A trim waits for every unit, and one of them is often slow, so the timeout doubles with each retry.
   let { patienceNanos } = topology;
   while ((yield* now()) < giveUpAt) {
     const { projection } = yield* known(topology);
@@ -149,8 +160,8 @@ export function* trim({ topology, input }: ClientArgs<CorfuTopology>): Step<Oper
 }
 
 /**
- * Asks the sequencer where the log ends. One that was replaced and does not know it would give an old tail, so the auxiliary has to say at the
- * same time that there is no newer epoch.
+ * Gets the tail from the sequencer. A replaced sequencer could return a stale tail, so the client checks with
+ * the auxiliary, in parallel, that its epoch is still the newest.
  */
 function* findTail(topology: CorfuTopology, giveUpAt: Nanos): Step<number | undefined> {
   while ((yield* now()) < giveUpAt) {
@@ -173,7 +184,10 @@ function* findTail(topology: CorfuTopology, giveUpAt: Nanos): Step<number | unde
   return undefined;
 }
 
-/** Looks whether there is a newer epoch than one in which something went wrong. If not, one may be about to come. */
+/**
+ * Fetches the newest projection after a failed request. If there is no newer one yet, backs off, because a
+ * reconfiguration may be in progress.
+ */
 function* refresh(topology: CorfuTopology, { epoch }: Projection): Step<void> {
   const message = { kind: "getProjection" };
   const newest = yield* ask<Reply<"projection">>(topology.auxiliary, message, topology.patienceNanos);

@@ -1,38 +1,42 @@
 /**
- * Projections of CORFU: who keeps which positions of the log, and who hands out new ones, in one epoch.
+ * CORFU's projections. A projection maps log positions to replica chains, and names the sequencer, for one
+ * epoch.
  *
- * A projection never changes. When somebody fails the next epoch has another one: survivors go on serving the positions up to the tail, and
- * from there on a range begins whose chains are whole again. A chain only ever loses replicas or gets new ones at its end, so that what was
- * written to a prefix of it still is.
+ * A projection is immutable. After a failure, the next epoch's projection keeps the surviving replicas for
+ * positions up to the tail, and starts a new range there with full-length chains. A chain only loses replicas
+ * or gains them at its end, so the replicas that hold a position always form a prefix of the chain.
  */
 
 import type { Address } from "../../../sim/machine.ts";
 
-/** Storage units that keep the same positions, in the order in which they are written. */
+/** The storage units that replicate the same positions, in write order. */
 export type Chain = readonly Address[];
 
 export interface Range {
   readonly from: number;
-  /** Positions go round them; there are as many in each range. */
+  /** Positions are assigned to the chains round-robin. Every range has the same number of chains. */
   readonly chains: readonly Chain[];
 }
 
 export interface Projection {
   readonly epoch: number;
-  /** Ascending; the last one has no end. */
+  /** In ascending order. The last range is unbounded. */
   readonly ranges: readonly Range[];
   readonly sequencer: Address;
-  /** Where the sequencer began. */
+  /** The first position that the sequencer issues in this epoch. */
   readonly next: number;
-  /** Units that have never been in a chain. One that was left out of a chain does not come back: it may hold what nobody else has. */
+  /**
+   * Units that have never been in a chain. A removed unit is never reused, because it may hold writes that no
+   * other replica has.
+   */
   readonly spares: readonly Address[];
 }
 
-/** A unit that some older range lacks. */
+/** A unit that is in a chain of the last range, but has yet to join that chain in the older ranges. */
 export interface Newcomer {
   readonly unit: Address;
   readonly chain: number;
-  /** It has to have all positions of its chain below this one. */
+  /** The unit must copy all of its chain's positions below this one before it joins. */
   readonly below: number;
 }
 
@@ -43,16 +47,16 @@ export function chainOf({ ranges }: Projection, position: number): Chain {
   return chains[position % chains.length]!;
 }
 
-/** All units in chains, each once. */
+/** Returns all units that are in a chain, without duplicates. */
 export const unitsOf = ({ ranges }: Projection): Address[] => [
   ...new Set(ranges.flatMap(({ chains }) => chains.flat())),
 ];
 
-/** Whether every position has a replica among these. */
+/** Returns whether every chain has at least one replica in `units`. */
 export const isCovered = ({ ranges }: Projection, units: ReadonlySet<Address>): boolean =>
   ranges.every(({ chains }) => chains.every((chain) => chain.some((unit) => units.has(unit))));
 
-/** The next unit to be brought up to date; undefined: every chain is the same in all ranges. */
+/** Returns the next unit that must catch up, or undefined if every chain is the same in all ranges. */
 export function newcomerOf({ ranges }: Projection): Newcomer | undefined {
   const { from, chains } = ranges.at(-1)!;
   for (const [chain, units] of chains.entries()) {
@@ -69,11 +73,14 @@ export interface Change {
   /** Spare units that are up. */
   readonly spares: readonly Address[];
   readonly replicas: number;
-  /** Has copied what it lacked. */
+  /** A unit that has caught up and now joins its chain in the older ranges. */
   readonly joining: Newcomer | undefined;
 }
 
-/** The projection of the next epoch: without units that have failed, and with spare ones from `next` on. */
+/**
+ * Returns the next epoch's projection. It drops failed units, and refills the chains with spares from
+ * position `next` on.
+ */
 export function successor(current: Projection, change: Change): Projection {
   const { standing, sequencer, next, joining, replicas } = change;
   const ranges = current.ranges.map(({ from, chains }) => ({
@@ -96,7 +103,7 @@ export function successor(current: Projection, change: Change): Projection {
   };
 }
 
-/** Without ranges that are empty or go on like the one before. */
+/** Drops empty ranges and merges adjacent ranges that have the same chains. */
 function joined(ranges: readonly Range[]): Range[] {
   const result: Range[] = [];
   for (const [i, range] of ranges.entries()) {

@@ -1,8 +1,9 @@
 /**
- * The sequencer of CORFU: a counter in memory that hands out positions.
+ * CORFU's sequencer: an in-memory counter that issues tokens (log positions).
  *
- * It only makes appends fast. What decides is who writes a position first, so it may forget everything: a process that boots serves no epoch
- * before a new one begins at it, above all that was ever acknowledged.
+ * The sequencer is only an optimization. Write-once storage decides who owns a position, so the counter need
+ * not be durable. A restarted sequencer serves no epoch until a manager starts a new one on it, above every
+ * acknowledged position.
  */
 
 import type { Machine } from "../../../sim/machine.ts";
@@ -10,13 +11,13 @@ import { replyTo } from "../../system/requests.ts";
 import type { SequencerMessage } from "./messages.ts";
 
 export interface SequencerState {
-  /** The epoch it serves; -1: none. */
+  /** The epoch that it serves, or -1 for none. */
   epoch: number;
   next: number;
 }
 
 export const sequencer: Machine<{ readonly isFirst: boolean }, SequencerState, SequencerMessage> = {
-  // The log is new when the run is; whoever boots later has forgotten.
+  // Only at time 0 is the log known to be empty. A sequencer that boots later has lost its counter.
   start: ({ isFirst }, out) => ({ epoch: isFirst && out.now === 0 ? 0 : -1, next: 0 }),
 
   receive(state, from, message, out) {
@@ -31,7 +32,7 @@ export const sequencer: Machine<{ readonly isFirst: boolean }, SequencerState, S
         else reply({ kind: "tail", next: state.next });
         return;
       case "lead":
-        // Changes of two managers may arrive in the wrong order.
+        // Messages from two managers may arrive out of order.
         if (message.epoch > state.epoch) {
           state.epoch = message.epoch;
           state.next = message.next;

@@ -1,10 +1,11 @@
 /**
- * A storage unit of CORFU: addresses that are written once, and an epoch up to which it is sealed.
+ * A CORFU storage unit (the paper's flash unit): a write-once address space with a sealed epoch.
  *
- * Once it has answered a seal nothing of that epoch or an earlier one takes effect here. So when one unit of each chain has answered, no append
- * of the old epoch can be acknowledged any more, and the highest addresses tell where the log ends.
+ * After a unit has acknowledged a seal, it rejects requests of that epoch and earlier ones. Once one unit of
+ * each chain is sealed, no append of the old epoch can be acknowledged, and the units' highest written
+ * addresses give the tail.
  *
- * No answer tells of a write that a loss of power could still undo. One sync covers all that has been written when it begins.
+ * A reply never reveals a write that a power loss could still undo. Writes are synced by group commit.
  */
 
 import { damageOf } from "../../../sim/faults/damage.ts";
@@ -21,13 +22,13 @@ export interface StorageConfig {
   readonly mutation: Mutation | undefined;
 }
 
-/** An answer that waits for a sync. */
+/** A reply that waits for a sync. */
 interface Due {
   readonly to: Address;
   readonly reply: StorageMessage;
-  /** The position that it has written. */
+  /** The position whose write the reply acknowledges. */
   readonly position?: number;
-  /** From then on everything below is given up. */
+  /** The trim point that takes effect when the reply is sent. */
   readonly trimsBelow?: number;
   readonly observed?: Observed | undefined;
 }
@@ -35,27 +36,28 @@ interface Due {
 export interface StorageState extends Syncing<Due> {
   readonly config: StorageConfig;
   /**
-   * After a crash what the operating system still had is made durable first. `forgotten`: the unit has lost what it had acknowledged and is
-   * silent for ever, because to the others it must look as failed as it is.
+   * `recovering`: the unit has restarted and is syncing the writes that survived in the page cache.
+   * `dataLost`: the unit has lost acknowledged writes, so it never replies again and the manager treats it as
+   * failed.
    */
   status: "recovering" | "serving" | "forgotten";
   sealedEpoch: number;
-  /** -1: nothing is written. */
+  /** The highest written position, or -1 if there is none. */
   highest: number;
-  /** What lies below is given up, written or not. */
+  /** The durable trim point. All positions below it are discarded, whether or not they were written. */
   trimmedBelow: number;
-  /** The same, with what is not durable yet. */
+  /** The trim point including trims that are not yet durable. */
   trimming: number;
 }
 
 type Out = Effects<StorageMessage, "synced">;
 
 const LOG = "log";
-/** Beside the log: numbers of the unit itself, by these keys. */
+/** The disk table for the unit's metadata. Its keys follow. */
 const UNIT = "unit";
 const [SEALED_EPOCH, HIGHEST, TRIMMED_BELOW] = [0, 1, 2];
 const NUMBER_BYTES = 8;
-/** What a unit's disk is set up with. One that has none of it has been lost. */
+/** Initial contents of a unit's disk. If they are missing at boot, the disk was lost. */
 export const ON_DISK = [
   [UNIT, SEALED_EPOCH, -1],
   [UNIT, HIGHEST, -1],
@@ -98,7 +100,7 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
         const there = out.get(LOG, position) as Content | undefined;
         if (damageOf(there) !== undefined) return;
         if (there !== undefined && !(mutation === "replacesJunk" && there === "junk")) {
-          // The same once more: a writer that had no answer, or somebody who has completed the position for it.
+          // A duplicate write succeeds. It comes from a retry, or from a reader that is completing the chain.
           const given = replyTo(message, {
             kind: nameOf(there) === nameOf(content) ? "written" : "overwritten",
           } as const);
@@ -107,7 +109,8 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
           else state.waiting.push(due);
           return;
         }
-        // A disk that refuses is a unit that does not answer. The number comes first: too high a one does no harm.
+        // If the disk rejects a write, the unit does not reply. `highest` is written first, because
+        // overestimating it is safe.
         state.highest = Math.max(state.highest, position);
         const isNoted = out.put(UNIT, HIGHEST, state.highest, NUMBER_BYTES);
         if (!isNoted || !out.put(LOG, position, content, content === "junk" ? NUMBER_BYTES : recordBytes))
@@ -160,7 +163,7 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
         state.sealedEpoch = epoch;
         if (mutation !== "sealInMemory" && !out.put(UNIT, SEALED_EPOCH, epoch, NUMBER_BYTES)) return;
         const observed = out.observe && { kind: "sealed", epoch };
-        // Nobody would get anything into positions that are given up.
+        // The next epoch must start at or above the trim point, because trimmed positions cannot be written.
         const highest = Math.max(state.highest, state.trimming - 1);
         const sealed = replyTo(message, { kind: "sealed" as const, highest });
         settle(state, { to: from, reply: sealed, observed }, out);
@@ -177,7 +180,7 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
   },
 };
 
-/** Answers when what has just been written is durable, or at once where that does not matter. */
+/** Sends a reply once the preceding write is durable, or immediately if `durable` is off. */
 function settle(state: StorageState, due: Due, out: Out): void {
   const { durable, mutation } = state.config;
   if (!durable || mutation === "answersBeforeSync") deliver(state, due, out);
@@ -191,8 +194,8 @@ function deliver(state: StorageState, { to, reply, observed, trimsBelow = 0 }: D
 }
 
 /**
- * For checks: what others are about to rely on. `shown`: it was there before, and a crash may have kept the unit from saying so when it was
- * written.
+ * Builds the observation that a unit holds `content`. `stored` reports a new write. `shown` reports existing
+ * content, in case a crash prevented the `stored` observation.
  */
 const holds = (
   kind: "stored" | "shown",

@@ -1,4 +1,7 @@
-/** What must hold inside Erwin, so that it keeps what every log promises. Replicas let observe what they take and drop, storage servers what they have. */
+/**
+ * Erwin's invariants and their checker. The checker observes which records the sequencing replicas accept and
+ * garbage-collect, and which records the storage servers hold.
+ */
 
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
@@ -9,14 +12,14 @@ import type { Placed, View } from "./messages.ts";
 export const ERWIN_PROMISES = {
   ...LOG_PROMISES,
   ...ONCE,
-  onReplicas: "an append is acknowledged when all replicas of one view have it",
-  kept: "what is acknowledged is on storage servers, or a replica still has it",
-  collected: "records count as ordered only when all replicas of the view have dropped them",
-  onCopies: "what counts as ordered is on all servers of its shard",
-  unchanged: "what counts as ordered never changes",
-  fenced: "storage servers take no orders of a view that is over",
-  gone: "a storage server never shows again what it has trimmed",
-  toldStable: "clients are told of positions only when they count as ordered",
+  onReplicas: "an append is acknowledged only after all sequencing replicas of one view have the record",
+  kept: "every acknowledged record is on a storage server or still on a sequencing replica",
+  collected: "a position becomes stable only after all replicas of the view have garbage-collected its record",
+  onCopies: "the record at a stable position is on all servers of its shard",
+  unchanged: "the record at a stable position never changes",
+  fenced: "storage servers reject writes from an old view",
+  gone: "a storage server never returns a position that it has trimmed",
+  toldStable: "clients see only stable positions",
 } as const;
 
 type InvariantName = keyof typeof ERWIN_PROMISES;
@@ -24,10 +27,10 @@ type InvariantName = keyof typeof ERWIN_PROMISES;
 type Observation =
   | { readonly kind: "projection"; readonly projection: View }
   | { readonly kind: "added"; readonly id: number; readonly epoch: number }
-  /** The position of the next record that a replica orders or drops. */
+  /** The position of the next record that a replica will order or garbage-collect. */
   | { readonly kind: "next"; readonly next: number }
   | { readonly kind: "stable"; readonly below: number; readonly members: readonly Address[] }
-  /** An order that a storage server takes, and the newest epoch that it knows of. */
+  /** A storage server accepted a batch from `epoch` while `newest` was the highest epoch that it had seen. */
   | { readonly kind: "order"; readonly epoch: number; readonly newest: number }
   | { readonly kind: "stored"; readonly records: Placed }
   | { readonly kind: "trimmed"; readonly below: number }
@@ -37,24 +40,24 @@ export interface Watched {
   readonly first: View;
   readonly shards: readonly (readonly Address[])[];
   readonly replicas: readonly Address[];
-  /** Whether a replica still has a record. */
+  /** Returns whether a replica still holds the record in its unordered log. */
   has(replica: Address, id: number): boolean;
   reportViolation(promise: InvariantName, message: string): void;
 }
 
 export function erwinChecks({ first, shards, replicas, has, reportViolation }: Watched): Required<Checks> {
   const views = new Map([[first.epoch, first]]);
-  /** By record, which replicas have taken it in which epoch, and when. */
+  /** For each record, the replicas that accepted it, with the epoch and time. */
   const added = new Map<
     number,
     { readonly at: Address; readonly epoch: number; readonly atNanos: Nanos }[]
   >();
   const next = new Map<Address, number>();
-  /** By server, below which position it has given up everything. */
+  /** The trim point of each server. */
   const trimmed = new Map<Address, number>();
-  /** By position, the record on each server. */
+  /** For each position, the record on each server. */
   const stored: Map<Address, number>[] = [];
-  /** By position, the record that counts as ordered, and since when. */
+  /** For each stable position, its record and when it became stable. */
   const stable: { readonly id: number | undefined; readonly atNanos: Nanos }[] = [];
 
   function observeStable(below: number, members: readonly Address[], atNanos: Nanos): void {
@@ -62,7 +65,7 @@ export function erwinChecks({ first, shards, replicas, has, reportViolation }: W
     if (below > stable.length && lacking !== undefined) {
       reportViolation(
         "collected",
-        `all below ${below} was to be ordered, and replica ${lacking} had dropped less`,
+        `positions below ${below} became stable before replica ${lacking} had garbage-collected them`,
       );
     }
     for (let position = stable.length; position < below; position++) {
@@ -71,7 +74,7 @@ export function erwinChecks({ first, shards, replicas, has, reportViolation }: W
       const id = there?.get(servers[0]!);
       const other = servers.find((server) => id === undefined || there?.get(server) !== id);
       if (other !== undefined)
-        reportViolation("onCopies", `${id} at ${position} was to be ordered, and server ${other} lacks it`);
+        reportViolation("onCopies", `record ${id} at position ${position} became stable, but server ${other} does not have it`);
       stable.push({ id, atNanos });
     }
   }
@@ -97,7 +100,7 @@ export function erwinChecks({ first, shards, replicas, has, reportViolation }: W
         case "order": {
           const { epoch, newest } = observation;
           if (epoch < newest)
-            reportViolation("fenced", `server ${at} took an order of epoch ${epoch}, in epoch ${newest}`);
+            reportViolation("fenced", `server ${at} accepted a batch from epoch ${epoch} after it had seen epoch ${newest}`);
           return;
         }
         case "stored":
@@ -106,7 +109,7 @@ export function erwinChecks({ first, shards, replicas, has, reportViolation }: W
             if (before !== undefined && before !== id) {
               reportViolation(
                 "unchanged",
-                `server ${at} stored ${id} at ${position}, where ${before} was ordered`,
+                `server ${at} stored record ${id} at position ${position}, where record ${before} was already stable`,
               );
             }
             stored[position] ??= new Map();
@@ -119,7 +122,7 @@ export function erwinChecks({ first, shards, replicas, has, reportViolation }: W
         case "shown": {
           const { position } = observation;
           if (position >= (trimmed.get(at) ?? 0)) return;
-          reportViolation("gone", `server ${at} showed what is at ${position}, which it had trimmed`);
+          reportViolation("gone", `server ${at} returned position ${position} after trimming it`);
         }
       }
     },
@@ -133,7 +136,7 @@ export function erwinChecks({ first, shards, replicas, has, reportViolation }: W
         if (there?.id === content && there!.atNanos <= timeNanos) continue;
         reportViolation(
           "toldStable",
-          `a client was told of ${content} at ${position} before that was ordered`,
+          `a client saw record ${content} at position ${position} before it was stable there`,
         );
       }
       const there = new Set(stored.flatMap((servers) => [...servers.values()]));
@@ -142,9 +145,9 @@ export function erwinChecks({ first, shards, replicas, has, reportViolation }: W
         const isWhole = [...views.values()].some(({ epoch, members }) =>
           members.every((member) => takers.some((taker) => taker.at === member && taker.epoch === epoch)),
         );
-        if (!isWhole) reportViolation("onReplicas", `${id} was acknowledged with ${takers.length} replicas`);
+        if (!isWhole) reportViolation("onReplicas", `record ${id} was acknowledged before all replicas of one view had it (accepted ${takers.length} times)`);
         if (!there.has(id) && !replicas.some((replica) => has(replica, id))) {
-          reportViolation("kept", `${id} was acknowledged, and nobody has it any more`);
+          reportViolation("kept", `record ${id} was acknowledged, but no replica or storage server has it`);
         }
       }
     },

@@ -1,9 +1,14 @@
 /**
- * The controller of Erwin: sees who has failed and begins a view without them.
+ * Erwin's controller: detects failed sequencing replicas and runs a view change to remove them.
  *
- * A change of view goes: seal the replicas, and let the shards refuse orders of the old view; have one replica that is left order all that it has; put the
- * next view, which succeeds only if nobody was faster; start its members with the same state; and only when all of them have started, let the first lead.
- * All that a controller has to know is with the others, so it may fail at any point: the next round begins anew.
+ * - It seals the replicas, and makes the shards reject writes from the old view.
+ * - It has one surviving replica, the recovery replica, flush all its records to the shards.
+ * - It writes the next view to the auxiliary. This fails if that epoch already has a view.
+ * - It starts all members of the new view with the same state.
+ * - Once all members have started, it makes the first one the leader.
+ *
+ * All the state that the controller needs is on other nodes, so it may crash at any point, and the next round
+ * starts over.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -17,16 +22,16 @@ export interface ControllerConfig {
   readonly auxiliary: Address;
   readonly replicas: readonly Address[];
   readonly shards: readonly (readonly Address[])[];
-  /** How many members a view has, if so many are up. */
+  /** The number of members in a view, if enough replicas are up. */
   readonly members: number;
   readonly probeEveryNanos: Nanos;
-  /** Who does not answer for so long has failed. */
+  /** A replica that does not reply for this long is considered failed. */
   readonly detectionNanos: Nanos;
-  /** How long it takes to agree on a view. */
+  /** Time to reach consensus on a view. */
   readonly agreementNanos: Nanos;
 }
 
-/** With fewer a single failure could cost records. */
+/** With fewer members, a single failure could lose acknowledged records. */
 const MEMBERS_MIN = 2;
 
 export function* manage(config: ControllerConfig): Step<void> {
@@ -55,12 +60,14 @@ export function* manage(config: ControllerConfig): Step<void> {
 function* change(config: ControllerConfig, current: View, up: readonly Address[]): Step<void> {
   const { auxiliary, shards, members, detectionNanos, agreementNanos } = config;
   if (up.length < MEMBERS_MIN) return;
-  // Whoever was asked to order the rest in an earlier attempt may still be at it, in the name of that epoch.
+  // Each attempt uses a new epoch, because the recovery replica of an earlier attempt may still be flushing
+  // in the old one.
   const epoch = Math.max(current.epoch, (yield* recall<number>()) ?? 0) + 1;
   yield* remember(epoch);
   const seal = { kind: "seal", epoch } satisfies ErwinMessage;
   const seals = yield* insist<Message<"sealed">>(questions(up, seal), detectionNanos);
-  // Of those that were in the view, whoever has come furthest: others may have begun with less than it has ordered.
+  // The recovery replica is the most advanced member of the old view. Other members may be missing positions
+  // that it has ordered.
   const [source] = up
     .flatMap((replica, i) => {
       const sealed = seals[i];

@@ -1,10 +1,13 @@
 /**
- * Erwin, a log with lazy ordering (LazyLog, SOSP'24): an append is answered when it is durable, and ordered before somebody reads it.
+ * Erwin, a shared log with lazy ordering (LazyLog, SOSP'24). An append is acknowledged once the record is
+ * replicated. The record gets its position later, before any client reads it.
  *
- * Clients give each record to all sequencing replicas at once, which keep it in memory: 2 hops. In the background the leader of the replicas gives records
- * their positions and has shards store them. Who needs the position of a record, or reads what has just been appended, waits for that.
+ * A client sends each record to all sequencing replicas in parallel, and they keep it in memory: 2 hops. In
+ * the background, the leader replica assigns positions and writes the records to the shards. A client that
+ * needs a record's position, or reads near the tail, waits for this background ordering.
  *
- * This is the variant in which records go through the replicas as a whole. Left out: a second batch that begins before the first has ended.
+ * This is the paper's black-box variant, in which whole records pass through the sequencing replicas. Not
+ * modelled: overlapping batches.
  */
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
@@ -29,62 +32,62 @@ import { ON_DISK, shard } from "./shard.ts";
 const PAPER = "LazyLog, SOSP'24";
 
 const settings = {
-  replicas: count(3, "Sequencing replicas, each of which has to have a record before it is acknowledged.", {
+  replicas: count(3, "Number of sequencing replicas. An append is acknowledged once all of them have the record.", {
     min: 2,
     source: PAPER,
     fuzzValues: [2, 3],
   }),
-  spares: count(1, "Replicas that take the place of failed ones.", { fuzzValues: [0, 1] }),
-  shards: count(2, "Groups of storage servers, to which positions go in turn.", {
+  spares: count(1, "Spare sequencing replicas that replace failed ones.", { fuzzValues: [0, 1] }),
+  shards: count(2, "Number of storage shards. Positions are assigned to shards round-robin.", {
     min: 1,
     fuzzValues: [1, 2, 3],
   }),
-  shardReplicas: count(3, "Storage servers in a shard.", {
+  shardReplicas: count(3, "Storage servers per shard.", {
     min: 1,
     source: PAPER,
     fuzzValues: [1, 2, 3],
     formerName: "copies",
   }),
-  durable: onOff(true, "Storage servers answer when records are on disk; off: when they are in memory.", {
+  durable: onOff(true, "Storage servers acknowledge records once they are on disk. If off, once they are in memory.", {
     fuzzValues: [true, false],
   }),
-  recordSize: size(4_096, "What a record takes in messages and on disk.", { source: PAPER }),
-  memory: size(512 << 20, "How much a replica has room for until it is ordered; further appends wait.", {
+  recordSize: size(4_096, "Size of a record in messages and on disk.", { source: PAPER }),
+  memory: size(512 << 20, "Memory for unordered records on each sequencing replica. Appends wait while it is full.", {
     min: 1,
     source: PAPER,
     fuzzValues: [512 << 20, 16_384],
   }),
-  resendEvery: time(100 * MILLISECOND, "How often what may have been lost is sent again.", {
+  resendEvery: time(100 * MILLISECOND, "How often the leader resends its unacknowledged batch and the stable position.", {
     min: 1_000,
     fuzzValues: [5 * MILLISECOND],
   }),
   requestTimeout: time(
     100 * MILLISECOND,
-    "How long a client waits for an answer before it looks for a newer view.",
+    "How long a client waits for a reply before it checks for a newer view and retries.",
     {
       fuzzValues: [MILLISECOND, 10 * MILLISECOND],
       formerName: "patience",
     },
   ),
-  retryWait: time(MILLISECOND, "How long a client waits for a newer view before it tries again.", {
+  retryWait: time(MILLISECOND, "Initial backoff before a client retries when there is no newer view yet.", {
     min: 1_000,
   }),
-  operationTimeout: time(10 * SECOND, "After this a client gives an operation up.", { formerName: "giveUp" }),
-  probeEvery: time(100 * MILLISECOND, "How often the controller looks whether all replicas answer.", {
+  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", { formerName: "giveUp" }),
+  probeEvery: time(100 * MILLISECOND, "How often the controller probes the sequencing replicas.", {
     fuzzValues: [5 * MILLISECOND, 50 * MILLISECOND],
   }),
-  detection: time(SECOND, "A replica that has not answered the controller for so long has failed.", {
+  detection: time(SECOND, "The controller declares a replica failed if it has not replied for this long.", {
     source: "as in the other logs",
     fuzzValues: [50 * MILLISECOND, 200 * MILLISECOND],
   }),
   agreement: time(
     14 * MILLISECOND,
-    "What it takes to agree on a new view.",
+    "Time to reach consensus on a new view.",
     fitted(`${PAPER}: appends resume after 15 ms, of which the protocol takes 0.6 ms`),
   ),
   appendCost: time(
     1_000,
-    "CPU time of a sequencing replica for an append, messages included; its bytes come on top.",
+    "CPU time per append on a sequencing replica, including message handling but not the per-byte cost.",
     fitted(`${PAPER}: a million appends of 100 B per second`),
   ),
 };
@@ -97,7 +100,7 @@ const replicaCosts = (appendNanos: number): Partial<CostModel<ErwinMessage>> => 
   sendNanos: (message) => (message.kind === "added" ? 0 : MESSAGE_COSTS.sendNanos(message)),
 });
 
-/** What a storage node of Boki takes for the same, so that the two differ by their protocols. */
+/** Uses the costs of a Boki storage node, so that a comparison with Boki reflects only the protocols. */
 const storageCosts: Partial<CostModel<ErwinMessage>> = {
   receiveNanos(message) {
     const taken = MESSAGE_COSTS.receiveNanos(message);
@@ -107,9 +110,9 @@ const storageCosts: Partial<CostModel<ErwinMessage>> = {
   },
 };
 
-const SHARD = "order: records to the shards";
-const COPIES = "order: copies in the shard";
-const DROP = "order: replicas drop the records";
+const SHARD = "ordering: write to the shards";
+const COPIES = "ordering: replication within the shard";
+const DROP = "ordering: garbage collection on the replicas";
 
 const phases: PhaseTable = {
   append: { way: "replicas" },
@@ -118,27 +121,27 @@ const phases: PhaseTable = {
   stored: { way: SHARD },
   copy: { way: COPIES },
   copied: { way: COPIES },
-  synced: { way: COPIES, waiting: "write to disk", takesUp: ["store", "copy"] },
+  synced: { way: COPIES, waiting: "disk write", takesUp: ["store", "copy"] },
   collect: { way: DROP },
-  collected: { way: DROP, waiting: "wait for the batch before it", takesUp: ["append"], sends: ["store"] },
+  collected: { way: DROP, waiting: "wait for the previous batch", takesUp: ["append"], sends: ["store"] },
   where: { way: "position" },
   placed: { way: "position" },
   trim: { way: "trim" },
   trimmed: { way: "trim" },
-  stable: { way: DROP, waiting: "wait for the order", takesUp: ["read"], sends: ["content"] },
+  stable: { way: DROP, waiting: "wait for the position to become stable", takesUp: ["read"], sends: ["content"] },
   askEnd: { way: "tail" },
   end: { way: "tail" },
-  read: { way: "look at a server" },
-  content: { way: "look at a server" },
-  badEpoch: { way: "newer view" },
-  getProjection: { way: "newer view" },
-  projection: { way: "newer view" },
-  "#client": { way: "client", waiting: "wait for others: time-outs, a newer view" },
+  read: { way: "read from a server" },
+  content: { way: "read from a server" },
+  badEpoch: { way: "fetch a new view" },
+  getProjection: { way: "fetch a new view" },
+  projection: { way: "fetch a new view" },
+  "#client": { way: "client", waiting: "wait for a timeout or a new view" },
 };
 
 export const erwin = defineSystem({
   name: "erwin",
-  summary: "Erwin (LazyLog): appends are answered when they are durable, and ordered before they are read",
+  summary: "Erwin (LazyLog): appends are acknowledged once replicated, and ordered lazily before they are read",
   settings,
 
   build({ settings, mutation: named, add }): ErwinTopology {
@@ -207,21 +210,21 @@ export const erwin = defineSystem({
   },
 
   operations: {
-    append: { description: "Append a record, and do not wait for its position.", run: append },
-    place: { description: "Append a record, and wait for its position.", run: place },
+    append: { description: "Append a record without waiting for its position.", run: append },
+    place: { description: "Append a record and wait for its position.", run: place },
     read: {
-      description: "Read the next position, or one that the client knows of.",
+      description: "Read the client's next unread position or a random known one.",
       input: readInput,
       run: read,
     },
     latest: {
-      description: "Ask where the log ends, and read the last position.",
+      description: "Find the tail of the log and read the last position.",
       input: latestInput,
       run: read,
     },
-    tail: { description: "Ask where the log ends.", run: tail },
+    tail: { description: "Find the tail of the log.", run: tail },
     trim: {
-      description: "Give up the start of the log, up to a position that the client knows to be ordered.",
+      description: "Trim the log up to a random position that the client knows to be stable.",
       input: trimInput,
       run: trim,
     },
@@ -237,7 +240,7 @@ export const erwin = defineSystem({
   mutations: MUTATIONS,
   phases,
 
-  // A view may shrink to two replicas. Storage servers have to come back with what they had.
+  // A view may shrink to two replicas. Storage servers may crash only if they restart with their data.
   mayCrash: ({ durable, shards, shardReplicas }) => ({
     replica: 1,
     controller: 1,

@@ -1,16 +1,19 @@
-/** Messages of Erwin. Those that change something carry the epoch of a view; who knows a later one refuses. */
+/**
+ * Erwin's messages. Requests that change the order carry a view's epoch, and a node that has seen a later
+ * epoch rejects them.
+ */
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes } from "../../../sim/units.ts";
 import type { LogRecord } from "../records.ts";
 
-/** Who keeps records until they are ordered. The first member leads. */
+/** The sequencing replicas of one epoch. The first member is the leader. */
 export interface View {
   readonly epoch: number;
   readonly members: readonly Address[];
 }
 
-/** Ids that have been ordered, with their positions. */
+/** IDs of ordered records, with their positions. */
 export type Placed = readonly (readonly [id: number, position: number])[];
 
 interface OfEpoch {
@@ -26,12 +29,15 @@ export type ReplicaMessage =
     } & OfEpoch)
   | { readonly kind: "added" }
   | { readonly kind: "badEpoch" }
-  /** Where has the order put this record? Answered when that is for good. */
+  /** Requests a record's position. The leader replies once the position is final. */
   | ({ readonly kind: "where"; readonly id: number } & OfEpoch)
   | { readonly kind: "placed"; readonly position: number }
   | ({ readonly kind: "askEnd" } & OfEpoch)
   | { readonly kind: "end"; readonly end: number }
-  /** These are ordered, from that position on: drop them. */
+  /**
+   * Garbage collection: tells a follower to drop these records, which the shards now store from position
+   * `first` on.
+   */
   | ({
       readonly kind: "collect";
       readonly first: number;
@@ -41,10 +47,13 @@ export type ReplicaMessage =
   | ({ readonly kind: "collected"; readonly first: number } & OfEpoch)
   | { readonly kind: "probe" }
   | ({ readonly kind: "alive"; readonly isServing: boolean } & OfEpoch)
-  /** Take no more records: this epoch is to begin. The answer has the one that the replica was in. */
+  /**
+   * Stops a replica from accepting appends, in preparation for this epoch. The reply carries the replica's
+   * current epoch.
+   */
   | ({ readonly kind: "seal" } & OfEpoch)
   | ({ readonly kind: "sealed"; readonly next: number } & OfEpoch)
-  /** Order all that is left, in the name of the next epoch. */
+  /** Tells the recovery replica to write all its remaining records to the shards, under the new epoch. */
   | ({ readonly kind: "flush" } & OfEpoch)
   | {
       readonly kind: "flushed";
@@ -61,11 +70,11 @@ export type ReplicaMessage =
       readonly placed: Placed;
       readonly bytes: Bytes;
     }
-  /** All members have started. */
+  /** Tells the first member to start leading, once all members have started the view. */
   | ({ readonly kind: "lead" } & OfEpoch)
   | { readonly kind: "started" };
 
-/** `first`: the first position of the batch that they are of. */
+/** One shard's part of a batch. `first` is the batch's first position, and identifies the batch. */
 interface Records extends OfEpoch {
   readonly first: number;
   readonly records: readonly (readonly [record: LogRecord, position: number])[];
@@ -73,18 +82,24 @@ interface Records extends OfEpoch {
 }
 
 export type ShardMessage =
-  /** For the first server of a shard. */
+  /** Sent to a shard's primary, which forwards the records to its backups as `copy`. */
   | ({ readonly kind: "store" } & Records)
   | ({ readonly kind: "copy" } & Records)
   | ({ readonly kind: "stored"; readonly first: number } & OfEpoch)
   | ({ readonly kind: "copied"; readonly first: number } & OfEpoch)
-  /** Only what comes in the name of this epoch counts from now on; refused if an order of this epoch could be on its way already. */
+  /**
+   * Makes a server reject writes from earlier epochs. The reply has `isNew: false` if the server had already
+   * seen this epoch, in which case writes from it may be in flight.
+   */
   | ({ readonly kind: "sealShard" } & OfEpoch)
   | ({ readonly kind: "shardSealed"; readonly isNew: boolean } & OfEpoch)
-  /** What lies below is there for good. */
+  /** Announces the stable position: the records below `below` are final and may be read. */
   | { readonly kind: "stable"; readonly below: number }
   | { readonly kind: "read"; readonly position: number }
-  /** Everything below a position, which the order has reached, is given up; so says the answer, and that to a read of what is. */
+  /**
+   * Discards all positions below `below`, which must be stable. The reply is `trimmed`, which is also the
+   * reply to a read of a trimmed position.
+   */
   | { readonly kind: "trim"; readonly below: number }
   | { readonly kind: "trimmed"; readonly below: number }
   | { readonly kind: "content"; readonly content: LogRecord; readonly bytes: Bytes };

@@ -1,21 +1,24 @@
-/** Slips that can be switched on in Erwin, one at a time, to see its checks fire. Each is a patch at one place, marked there by its name. */
+/**
+ * Bugs that can be injected into Erwin, one at a time, to test its checker. Search for a bug's name to find
+ * the code that it changes.
+ */
 
 import type { Bug } from "../../system/bugs.ts";
 import type { ERWIN_PROMISES } from "./checks.ts";
 
-// biome-ignore format: a bug a line, as the table that it is.
+// biome-ignore format: one bug per line reads as a table.
 export const MUTATIONS = {
-  acknowledgesMost: { description: "an append is acknowledged when most replicas have it", breaks: ["onReplicas"] },
-  countsEpochs: { description: "a client counts replicas that have answered in an earlier epoch", breaks: ["onReplicas"] },
-  sortsById: { description: "records are ordered by their ids, not as they have come", breaks: ["ordered"] },
-  stableEarly: { description: "records count as ordered before all replicas have dropped them", breaks: ["collected"] },
-  takesOldOrders: { description: "shards take the order of a leader whose view is over", breaks: ["fenced"] },
-  readsUnstable: { description: "shards show what they have, for good or not", breaks: ["toldStable"] },
-  answersForCopies: { description: "the first server of a shard answers before the others have the records", breaks: ["onCopies"] },
-  trimsInMemory: { description: "a storage server that restarts has forgotten what was trimmed", breaks: ["gone"] },
-  addsAgain: { description: "a replica takes a record although it has already been ordered", breaks: ["once"] },
-  forgetsPlaced: { description: "a new view begins without the ids that were ordered before it", breaks: ["once"] },
-  tailOfOrdered: { description: "the tail leaves out what is not ordered yet", breaks: ["tail"] },
+  acknowledgesMost: { description: "an append is acknowledged once a majority of the replicas have it, instead of all", breaks: ["onReplicas"] },
+  countsEpochs: { description: "a client counts acknowledgements from an earlier view", breaks: ["onReplicas"] },
+  sortsById: { description: "the leader orders records by ID instead of by arrival", breaks: ["ordered"] },
+  stableEarly: { description: "positions become stable before all replicas have garbage-collected their records", breaks: ["collected"] },
+  takesOldOrders: { description: "shards accept writes from the leader of an old view", breaks: ["fenced"] },
+  readsUnstable: { description: "shards serve reads of positions that are not yet stable", breaks: ["toldStable"] },
+  answersForCopies: { description: "a shard's primary acknowledges records before its backups have them", breaks: ["onCopies"] },
+  trimsInMemory: { description: "a storage server forgets its trim point when it restarts", breaks: ["gone"] },
+  addsAgain: { description: "a replica accepts a record again after it has been ordered", breaks: ["once"] },
+  forgetsPlaced: { description: "a new view starts without the IDs of the records that were already ordered", breaks: ["once"] },
+  tailOfOrdered: { description: "the tail excludes records that are not yet ordered", breaks: ["tail"] },
 } as const satisfies Readonly<Record<string, Bug<keyof typeof ERWIN_PROMISES>>>;
 
 export type Mutation = keyof typeof MUTATIONS;

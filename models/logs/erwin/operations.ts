@@ -1,4 +1,7 @@
-/** What clients of Erwin do: give each record to all replicas, and wait for its place in the order only if they need it. */
+/**
+ * Erwin's client library. A client sends each record to all sequencing replicas, and waits for the record's
+ * position only if it needs it.
+ */
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
@@ -30,7 +33,7 @@ export interface ErwinTopology {
   readonly replicas: readonly Address[];
   readonly shards: readonly (readonly Address[])[];
   readonly recordBytes: Bytes;
-  /** For the first answer. */
+  /** Timeout of the first attempt. Later attempts back off exponentially. */
   readonly patienceNanos: Nanos;
   readonly retryWaitNanos: Nanos;
   readonly giveUpNanos: Nanos;
@@ -39,11 +42,11 @@ export interface ErwinTopology {
 
 interface Known extends Reading {
   readonly view: View;
-  /** All positions below this one have their records for good. */
+  /** All positions below this one are stable. */
   readonly orderedBelow: number;
 }
 
-/** The record is durable. Where it is nobody knows yet. */
+/** Returns once the record is on all sequencing replicas. The record has no position yet. */
 export function* append(client: ClientArgs<ErwinTopology>): Step<OperationResult> {
   return (yield* addToAll(client, yield* giveUpAt(client.topology))) ? ok({}) : unknown();
 }
@@ -52,7 +55,8 @@ export function* place(client: ClientArgs<ErwinTopology>): Step<OperationResult>
   const { topology, id } = client;
   const until = yield* giveUpAt(topology);
   let { patienceNanos } = topology;
-  // Who was given the record may have failed before it was ordered: the next view has it, and knows it by its id.
+  // A replica may fail before the record is ordered. Appending again is safe, because the next view
+  // deduplicates by ID.
   for (let attempt = 0; yield* addToAll(client, until); attempt++) {
     const { view } = yield* known(topology);
     const message = { kind: "where", epoch: view.epoch, id } satisfies ErwinMessage;
@@ -67,7 +71,10 @@ export function* place(client: ClientArgs<ErwinTopology>): Step<OperationResult>
   return unknown();
 }
 
-/** Whether all replicas of one view have taken the record before the client gives up. */
+/**
+ * Sends the record to all sequencing replicas. Returns whether all members of one view accepted it before the
+ * deadline.
+ */
 function* addToAll({ topology, id, input }: ClientArgs<ErwinTopology>, until: Nanos): Step<boolean> {
   const { recordBytes, mutation } = topology;
   const takers = new Set<Address>();
@@ -97,7 +104,7 @@ function* addToAll({ topology, id, input }: ClientArgs<ErwinTopology>, until: Na
   return false;
 }
 
-/** Gives what is at a position. Without content: the log ends before it. */
+/** Returns the record at a position. The result has no `content` if the position is beyond the tail. */
 export function* read({ topology, input }: ClientArgs<ErwinTopology>): Step<OperationResult> {
   const until = yield* giveUpAt(topology);
   const wanted = yield* positionOf(input, yield* known(topology), () => findTail(topology, until));
@@ -124,14 +131,17 @@ export function* read({ topology, input }: ClientArgs<ErwinTopology>): Step<Oper
       return ok({ position, content: reply.content });
     }
     patienceNanos = longer(topology, patienceNanos);
-    // A replica may have counted a record that nobody has any more.
+    // The tail can shrink: it may have counted an unacknowledged record that a view change has since dropped.
     const end = yield* findTail(topology, until);
     if (end !== undefined && end <= position) return ok({ position });
   }
   return failed({ position });
 }
 
-/** Gives up all positions below one that the client knows to be ordered. What is not could come to hold something else. */
+/**
+ * Trims the log up to a position that the client knows to be stable. An unstable position could still get a
+ * different record.
+ */
 export function* trim({ topology, input }: ClientArgs<ErwinTopology>): Step<OperationResult> {
   const until = yield* giveUpAt(topology);
   const { orderedBelow } = yield* known(topology);
@@ -152,8 +162,9 @@ export function* tail({ topology }: ClientArgs<ErwinTopology>): Step<OperationRe
 }
 
 /**
- * All replicas say how far the log goes with what they have. Whichever of them orders the rest, what was durable by now comes no later than the highest
- * of these; and if there were another view, one of them would be sealed.
+ * The paper's checkTail: returns the highest tail that any sequencing replica reports, counting unordered
+ * records. Whichever replica orders the remaining records, every record acknowledged so far ends up below
+ * that tail. The result cannot be stale, because a newer view would have sealed one of the replicas.
  */
 function* findTail(topology: ErwinTopology, until: Nanos): Step<number | undefined> {
   let { patienceNanos } = topology;
@@ -176,7 +187,10 @@ function* findTail(topology: ErwinTopology, until: Nanos): Step<number | undefin
   return undefined;
 }
 
-/** Looks whether there is a newer view than one in which something went wrong. If not, one may be about to come. */
+/**
+ * Fetches the newest view after a failed request. If there is no newer one yet, backs off, because a view
+ * change may be in progress.
+ */
 function* refresh(topology: ErwinTopology, { epoch }: View, attempt: number): Step<void> {
   const newest = yield* ask<Extract<AuxiliaryMessage<View>, { kind: "projection" }>>(
     topology.auxiliary,
@@ -188,7 +202,9 @@ function* refresh(topology: ErwinTopology, { epoch }: View, attempt: number): St
   else yield* sleep(Math.min(topology.retryWaitNanos * 2 ** attempt, topology.patienceNanos));
 }
 
-/** On a slow network no answer would ever be in time. */
+/**
+ * Doubles a timeout, up to a cap. With a fixed timeout, no reply would ever arrive in time on a slow network.
+ */
 const longer = ({ giveUpNanos }: ErwinTopology, patienceNanos: Nanos): Nanos =>
   Math.min(2 * patienceNanos, giveUpNanos / 25);
 

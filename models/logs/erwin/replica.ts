@@ -1,9 +1,10 @@
 /**
- * A sequencing replica of Erwin: keeps records in memory until they are ordered.
+ * An Erwin sequencing replica: keeps records in memory until they are ordered.
  *
- * An append is durable when all replicas of the view have it. In the background the leader gives positions to what it has, in the order of arrival, and
- * has the shards store it. Then all replicas drop these records, and only then do they count as ordered: whatever replica is left when the others fail,
- * it never orders anew what a reader may have seen.
+ * An append is durable once all replicas of the view have it. In the background, the leader assigns positions
+ * to its records in arrival order and writes them to the shards. All replicas then garbage-collect these
+ * records, and only after that does the stable position advance. So whichever replica survives a failure, it
+ * never reorders a record that a reader may have seen.
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
@@ -16,13 +17,13 @@ import type { ErwinMessage, Message, Placed, ReplicaMessage, View } from "./mess
 import type { Mutation } from "./mutations.ts";
 
 export interface ReplicaConfig {
-  /** Of epoch 0. */
+  /** The view of epoch 0. */
   readonly first: View;
-  /** Storage servers by shard; the first of each takes the records. */
+  /** The storage servers of each shard, primary first. */
   readonly shards: readonly (readonly Address[])[];
   readonly resendNanos: Nanos;
   readonly recordBytes: Bytes;
-  /** For records that are not ordered yet. */
+  /** Capacity for unordered records. */
   readonly memoryBytes: Bytes;
   readonly mutation: Mutation | undefined;
 }
@@ -32,48 +33,53 @@ interface Waiting {
   readonly message: Message<"append">;
 }
 
-/** Records that are being ordered. */
+/** The records that are currently being ordered. */
 interface Batch {
   readonly epoch: number;
   readonly first: number;
   readonly ids: readonly number[];
   phase: "storing" | "collecting";
-  /** Who has not answered yet. */
+  /** The nodes that have not yet acknowledged the current phase. */
   missing: readonly Address[];
-  /** Whoever looks after the log waits for it: it is what a view has left. */
+  /** Set if the batch is the flush of a view change: the controller that waits for it. */
   readonly asker: Asker | undefined;
 }
 
 export interface ReplicaState {
   readonly config: ReplicaConfig;
-  /** -1: it has forgotten everything. */
+  /** Has epoch -1 on a spare or restarted replica that has not joined a view. */
   view: View;
   isSealed: boolean;
-  /** The epoch that was to begin when it was last sealed. */
+  /** The new epoch named by the latest seal. */
   sealedFor: number;
-  /** All members of its view have started. */
+  /** Set on the leader once all members of its view have started. */
   isLeading: boolean;
-  /** Not ordered yet, as they have come. */
+  /** IDs of the unordered records, in arrival order. */
   readonly log: Set<number>;
-  /** Appends for which there is no room, in the order in which they came. */
+  /** Appends that wait for free memory, in arrival order. */
   readonly held: Waiting[];
-  /** What is in records, where somebody reads that again. */
+  /** Payloads by record ID, for records that have one. */
   readonly values: Map<number, unknown>;
-  /** The position of the next record that is ordered. */
+  /** The position that the next ordered record gets (the paper's last-ordered position, plus 1). */
   next: number;
-  /** What lies below counts as ordered, as far as it knows: beyond that another attempt to begin a view may have stored another order. */
+  /**
+   * Positions below this one are known to be stable. From here on, an abandoned view change may have stored a
+   * different order.
+   */
   stable: number;
   placed: GrowMap<number, number>;
-  /** The same, as they were ordered. */
+  /** The entries of `placed`, in position order. */
   order: List<readonly [number, number]>;
   batch: Batch | undefined;
-  /** By record, who waits for its position. */
+  /** For each record ID, the clients that wait for its position. */
   readonly wanted: Map<number, readonly Asker[]>;
 }
 
 type Out = Effects<ErwinMessage, "resend">;
 const BATCH_BYTES_MAX: Bytes = 4 << 20;
-/** So many ids go with a new view. Who repeats an append later gets another position. */
+/**
+ * The number of ordered IDs that carry over to a new view. A retry of an older append gets a second position.
+ */
 const PLACED_MAX = 100_000;
 const ENTRY_BYTES: Bytes = 32;
 
@@ -145,7 +151,7 @@ export const replica: Machine<ReplicaConfig, ReplicaState, ReplicaMessage | Mess
         reply(asker, { kind: "alive", epoch: view.epoch, isServing: isServing(state, out.self) }, out);
         return;
       case "seal":
-        // One that comes late is for a view that has begun, or for an attempt that has been given up.
+        // Ignore a late seal, whose view has already started or whose view change was abandoned.
         if (message.epoch <= view.epoch || message.epoch < state.sealedFor) return;
         if (message.epoch > state.sealedFor) state.batch = undefined;
         state.sealedFor = message.epoch;
@@ -159,7 +165,7 @@ export const replica: Machine<ReplicaConfig, ReplicaState, ReplicaMessage | Mess
         if (state.isSealed && message.epoch === state.sealedFor) flush(state, message.epoch, asker, out);
         return;
       case "startView":
-        // A view that was put but given up before its members had started must not unseal them.
+        // A view that was recorded but then abandoned must not unseal its members.
         if (message.view.epoch < state.sealedFor) return;
         if (message.view.epoch > view.epoch) startView(state, message, out);
         reply(asker, { kind: "started" }, out);
@@ -174,20 +180,20 @@ export const replica: Machine<ReplicaConfig, ReplicaState, ReplicaMessage | Mess
   },
 
   timeout(state, _timer, out) {
-    // Messages may have been lost, and servers may have restarted.
+    // Messages may have been lost, and storage servers may have restarted.
     if (state.batch !== undefined) sendBatch(state, state.batch, out);
     if (state.isLeading) tellStable(state, out);
     out.setTimer("resend", state.config.resendNanos);
   },
 };
 
-/** Takes in appends until there is no more room. */
+/** Accepts queued appends until memory is full. */
 function takeHeld(state: ReplicaState, out: Out): void {
   const { log, placed, view, config } = state;
   let taken = 0;
   for (const { asker, message } of state.held) {
     const { id } = message;
-    // It may come late, or once more.
+    // A delayed or retried append may arrive after its record was ordered.
     const isNew = get(placed, id) === undefined || config.mutation === "addsAgain";
     if (isNew && !log.has(id) && log.size * config.recordBytes >= config.memoryBytes) break;
     if (isNew) log.add(id);
@@ -199,7 +205,10 @@ function takeHeld(state: ReplicaState, out: Out): void {
   state.held.splice(0, taken);
 }
 
-/** Until it is long since ordered. */
+/**
+ * Stores a record's payload. Only the latest `PLACED_MAX` payloads are kept, and older ones were ordered long
+ * ago.
+ */
 function keepValue({ values }: ReplicaState, { id, value }: Message<"append">): void {
   values.set(id, value);
   if (values.size <= PLACED_MAX) return;
@@ -210,7 +219,7 @@ function keepValue({ values }: ReplicaState, { id, value }: Message<"append">): 
 const isServing = ({ view, isSealed, isLeading }: ReplicaState, self: Address): boolean =>
   !isSealed && (isLeading || view.members[0] !== self);
 
-/** The next batch begins when the last one has ended. */
+/** Starts ordering the next batch, unless a batch is in progress. */
 function orderNext(state: ReplicaState, out: Out): void {
   const { isLeading, batch, log, config, next, view } = state;
   if (!isLeading || batch !== undefined || log.size === 0) return;
@@ -232,7 +241,7 @@ function begin(state: ReplicaState, what: Omit<Batch, "phase" | "missing">, out:
   sendBatch(state, state.batch, out);
 }
 
-/** Positions go round the shards. */
+/** Returns the batch's records that belong to `shard`. Positions are assigned to shards round-robin. */
 const recordsOf = ({ first, ids }: Pick<Batch, "first" | "ids">, shard: number, shards: number): Placed =>
   ids.map((id, i) => [id, first + i] as const).filter(([, position]) => position % shards === shard);
 
@@ -284,7 +293,7 @@ function hear(state: ReplicaState, from: Address, message: Message<"stored" | "c
   orderNext(state, out);
 }
 
-/** These are ordered, and nobody has to keep them here any more. */
+/** Records the positions of newly ordered records and drops them from the unordered log. */
 function place(state: ReplicaState, ids: readonly number[], out: Out): void {
   for (const id of ids) {
     const position = state.next++;
@@ -328,7 +337,8 @@ function startView(
   state.log.clear();
   state.next = next;
   state.stable = stable;
-  // All members begin with the same ids. One that kept its own could take a record for ordered that was ordered by nobody.
+  // All members replace their ID table with the recovery replica's. A member that kept its own could discard
+  // an append as a duplicate although the recovery overwrote that record.
   state.placed = growMap(known);
   state.order = list(known);
   state.batch = undefined;

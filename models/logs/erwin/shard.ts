@@ -1,7 +1,9 @@
 /**
- * A storage server of Erwin. The first one of a shard takes the records, and has the others copy them before it answers.
+ * An Erwin storage server. A shard's primary receives the records, and acknowledges them once all its backups
+ * have them.
  *
- * A leader that fails may leave positions half-written, so what is there may change until it is stable. Nobody reads it before.
+ * A failed leader may leave positions partly written, and the next view may overwrite them. A read therefore
+ * waits until its position is stable.
  */
 
 import { damageOf } from "../../../sim/faults/damage.ts";
@@ -14,23 +16,23 @@ import type { ErwinMessage, Message, Placed, ShardMessage } from "./messages.ts"
 import type { Mutation } from "./mutations.ts";
 
 export interface ShardConfig {
-  /** Servers of the shard; the first one takes the records. */
+  /** The servers of the shard, primary first. */
   readonly members: readonly Address[];
   readonly durable: boolean;
   readonly recordBytes: Bytes;
   readonly mutation: Mutation | undefined;
 }
 
-/** An answer that waits for the disk. */
+/** A reply that waits for a sync. */
 interface Due {
   readonly asker: Asker;
   readonly message: ErwinMessage;
   readonly records: Placed;
-  /** From then on everything below is given up. */
+  /** The trim point that takes effect when the reply is sent. */
   readonly trimsBelow?: number;
 }
 
-/** A batch that others are copying. */
+/** A batch that the primary is replicating to its backups. */
 interface Copying {
   readonly epoch: number;
   readonly first: number;
@@ -40,26 +42,29 @@ interface Copying {
 
 export interface ShardState extends Syncing<Due> {
   readonly config: ShardConfig;
-  /** After a crash what the operating system still had is made durable first. `forgotten`: it has lost what it had answered for. */
+  /**
+   * `recovering`: the server has restarted and is syncing the writes that survived in the page cache.
+   * `dataLost`: the server has lost acknowledged writes and never replies again.
+   */
   status: "recovering" | "serving" | "forgotten";
-  /** Orders of earlier epochs are refused. */
+  /** The highest epoch seen. Writes from earlier epochs are rejected. */
   epoch: number;
   stable: number;
   trimmedBelow: number;
-  /** The same, with what is not durable yet. */
+  /** The trim point including trims that are not yet durable. */
   trimming: number;
   copying: Copying | undefined;
-  /** By position, who waits until it is stable. */
+  /** For each position, the readers that wait for it to become stable. */
   readonly readers: Map<number, readonly Asker[]>;
 }
 
 type Out = Effects<ErwinMessage, "synced">;
 const RECORDS = "records";
 const SERVER = "server";
-/** Beside the records, by these keys. */
+/** Keys of the `SERVER` table, which holds the server's metadata. */
 const [EPOCH, TRIMMED_BELOW] = [0, 1];
 const NUMBER_BYTES: Bytes = 8;
-/** What a server's disk is set up with. One that has none of it has been lost. */
+/** Initial contents of a server's disk. If they are missing at boot, the disk was lost. */
 export const ON_DISK = [
   [SERVER, EPOCH, 0],
   [SERVER, TRIMMED_BELOW, 0],
@@ -139,7 +144,9 @@ export const shard: Machine<ShardConfig, ShardState, ShardMessage, "synced"> = {
   },
 };
 
-/** Whether an order of this epoch counts; if so, none of an earlier one does any more. */
+/**
+ * Fencing: returns whether a write from `epoch` is accepted, and if so rejects earlier epochs from now on.
+ */
 function raise(state: ShardState, epoch: number, out: Out): boolean {
   if (epoch < state.epoch) return state.config.mutation === "takesOldOrders";
   if (epoch === state.epoch) return true;
@@ -153,7 +160,7 @@ function store(state: ShardState, asker: Asker, message: Message<"store" | "copy
   if (!raise(state, epoch, out)) return;
   out.observe?.({ kind: "order", epoch, newest: state.epoch });
   for (const [record, position] of records) {
-    // A replica that orders it anew may have its id alone.
+    // A recovery replica may resend only the record's ID. Keep the payload that is already stored.
     if (typeof record === "number" && hasContents(out.get(RECORDS, position), record)) continue;
     if (!out.put(RECORDS, position, record, recordBytes)) return;
   }
@@ -166,7 +173,7 @@ function store(state: ShardState, asker: Asker, message: Message<"store" | "copy
   if (mutation === "answersForCopies") out.send(asker.to, { kind: "stored", epoch, first });
   state.copying = { epoch, first, leader: asker.to, missing: members };
   for (const to of others) out.send(to, { kind: "copy", epoch, first, records, bytes });
-  // Its own copy counts like the others.
+  // The primary acknowledges to itself, so that its own write is counted like a backup's.
   settle(
     state,
     {
@@ -178,7 +185,7 @@ function store(state: ShardState, asker: Asker, message: Message<"store" | "copy
   );
 }
 
-/** Whether this record is there with what is in it. */
+/** Returns whether the stored value is the record `id` with its payload. */
 const hasContents = (there: unknown, id: number): boolean =>
   typeof there === "object" && idOf(there as LogRecord) === id;
 

@@ -1,4 +1,8 @@
-/** What must hold inside the log on a replicated leader, so that it keeps what every log promises. Nodes let observe what they add, commit and make durable. */
+/**
+ * Raft's invariants and their checker, including the safety properties in Figure 3 of the paper: Election
+ * Safety, Leader Append-Only, Log Matching, Leader Completeness and State Machine Safety. The checker
+ * observes what each node appends, commits and makes durable.
+ */
 
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
@@ -10,25 +14,25 @@ import type { Entry } from "./messages.ts";
 export const RAFT_PROMISES = {
   ...LOG_PROMISES,
   ...ONCE,
-  oneLeader: "a term has one leader",
-  samePrefix: "two logs that have an entry of the same term at an index have the same before it",
-  complete: "a new leader has all that was committed",
-  committedAlike: "what is committed at an index is the same on all nodes",
-  flushed: "what is committed is durable on most nodes",
-  ownTerm: "a leader counts only copies of entries of its own term",
-  addsOnly: "a leader never changes what is in its log",
-  toldCommitted: "an append is acknowledged, and a record read, only when it is committed",
+  oneLeader: "each term has at most one leader (Election Safety)",
+  samePrefix: "two logs with an entry of the same index and term are identical up to that index (Log Matching)",
+  complete: "a new leader has every entry committed in earlier terms (Leader Completeness)",
+  committedAlike: "all nodes commit the same entry at each index (State Machine Safety)",
+  flushed: "a committed entry is durable on a majority of the nodes",
+  ownTerm: "a leader commits by counting replicas only for entries of its own term",
+  addsOnly: "a leader never overwrites or deletes entries in its log (Leader Append-Only)",
+  toldCommitted: "an append is acknowledged, and a record is read, only after it is committed",
 } as const;
 
 type InvariantName = keyof typeof RAFT_PROMISES;
 
-/** What nodes let observe, by kind. */
+/** The observations that nodes emit, by kind. */
 interface Observations {
   readonly leads: { readonly term: number; readonly below: number; readonly terms: readonly number[] };
   readonly added: { readonly index: number; readonly entry: Entry; readonly previousTerm: number };
-  /** `by`: the term of the leader that has counted the copies. */
+  /** `by` is the leader's term, and is absent when a follower learns of the commit. */
   readonly committed: { readonly index: number; readonly entry: Entry; readonly by?: number };
-  /** Copies of the entry at an index, which commits all before it. */
+  /** A leader found the entry at `index` on a majority, which also commits all earlier entries. */
   readonly counted: { readonly index: number; readonly term: number; readonly by: number };
   readonly durable: { readonly through: number };
   readonly dropped: { readonly index: number; readonly isLeader: boolean };
@@ -39,9 +43,9 @@ export function raftChecks(
   reportViolation: (promise: InvariantName, message: string) => void,
 ): Required<Checks> {
   const leaders = new Map<number, Address>();
-  /** By index and term: the entry, and the term before it. */
+  /** Describes the entry at each index and term, together with the term of the preceding entry. */
   const added = new Map<string, string>();
-  /** By index, and the term of the leader that has counted the copies. */
+  /** The committed entry at each index, with the term of the leader that committed it. */
   const committed: { readonly entry: Entry; readonly by: number; readonly atNanos: Nanos }[] = [];
   const durable = new Map(nodes.map((node) => [node, -1]));
 
@@ -55,26 +59,27 @@ export function raftChecks(
     leads(at, { term, below, terms }) {
       const other = leaders.get(term);
       if (other !== undefined && other !== at) {
-        reportViolation("oneLeader", `nodes ${other} and ${at} both lead in term ${term}`);
+        reportViolation("oneLeader", `nodes ${other} and ${at} are both leaders in term ${term}`);
       }
       leaders.set(term, at);
-      // Votes may reach a node that was paused when others have long gone on without it.
+      // A paused candidate may win an old term after later terms have committed entries, so only earlier
+      // terms count.
       const lacking = committed.findIndex(
         ({ entry, by }, index) => by < term && index >= below && terms[index - below] !== entry.term,
       );
       if (lacking >= 0) {
         reportViolation(
           "complete",
-          `node ${at} leads in term ${term} and lacks what is committed at ${lacking}`,
+          `node ${at} became leader in term ${term} without the committed entry at index ${lacking}`,
         );
       }
     },
     added(at, { index, entry, previousTerm }) {
-      const place = `${index} in term ${entry.term}`;
-      const what = `${wordOf(entry)} behind term ${previousTerm}`;
+      const place = `index ${index} in term ${entry.term}`;
+      const what = `${wordOf(entry)} after an entry of term ${previousTerm}`;
       const before = added.get(place);
       if (before !== undefined && before !== what) {
-        reportViolation("samePrefix", `node ${at} has ${what} at ${place}, and another ${before}`);
+        reportViolation("samePrefix", `at ${place}, node ${at} has ${what}, but another node has ${before}`);
       }
       added.set(place, what);
     },
@@ -84,7 +89,7 @@ export function raftChecks(
       else if (before.term !== entry.term || before.id !== entry.id) {
         reportViolation(
           "committedAlike",
-          `node ${at} has committed ${wordOf(entry)} at ${index}, and another ${wordOf(before)}`,
+          `at index ${index}, node ${at} committed ${wordOf(entry)}, but another node committed ${wordOf(before)}`,
         );
       }
       if (by === 0 || before !== undefined) return;
@@ -92,7 +97,7 @@ export function raftChecks(
       if (2 * copies <= nodes.length) {
         reportViolation(
           "flushed",
-          `${wordOf(entry)} at ${index} was committed with ${copies} copies on ${nodes.length} nodes`,
+          `${wordOf(entry)} at index ${index} was committed while durable on only ${copies} of ${nodes.length} nodes`,
         );
       }
     },
@@ -100,7 +105,7 @@ export function raftChecks(
       if (term === by) return;
       reportViolation(
         "ownTerm",
-        `node ${at} leads in term ${by} and has counted copies at ${index}, of term ${term}`,
+        `node ${at}, the leader of term ${by}, committed index ${index} by counting replicas of an entry from term ${term}`,
       );
     },
     durable(at, { through }) {
@@ -109,7 +114,7 @@ export function raftChecks(
     dropped(at, { index, isLeader }) {
       durable.set(at, Math.min(durable.get(at)!, index - 1));
       if (isLeader)
-        reportViolation("addsOnly", `node ${at} leads and has dropped what it had from ${index} on`);
+        reportViolation("addsOnly", `node ${at} truncated its log from index ${index} while it was the leader`);
     },
   };
 
@@ -130,7 +135,7 @@ export function raftChecks(
         if (there?.entry.id !== content || there.atNanos > timeNanos) {
           reportViolation(
             "toldCommitted",
-            `a client was told of ${content} at ${position} before it was committed there`,
+            `a client saw record ${content} at position ${position} before it was committed there`,
           );
         }
       }
@@ -140,7 +145,7 @@ export function raftChecks(
 
 const wordOf = ({ term, id, trimBelow }: Entry): string =>
   id === undefined
-    ? `the first entry of term ${term}`
+    ? `the no-op entry of term ${term}`
     : trimBelow === undefined
       ? `record ${id}`
       : `trim ${id}`;

@@ -1,9 +1,13 @@
 /**
- * How nodes choose a leader: who misses one asks the others for their votes, and leads when most have given theirs.
+ * Leader election: PreVote and RequestVote. A node whose election timeout expires requests votes, and becomes
+ * leader once a majority has granted them.
  *
- * A vote is for one candidate in a term, and only for one whose log goes at least as far. So there is one leader in a term, and it has all that was
- * committed: each entry is on most nodes, and one of those has voted. Before it raises the term a candidate asks who would vote for it, so that a
- * node that was cut off for a while does not unseat a leader whom all others hear.
+ * A node votes at most once per term, which gives Election Safety. It votes only for a candidate whose log is
+ * at least as up to date as its own (the election restriction). That gives Leader Completeness, because every
+ * committed entry is on a majority, and any two majorities overlap.
+ *
+ * A candidate runs a PreVote round before it increments its term, so that a node returning from a partition
+ * does not depose a healthy leader.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -13,7 +17,9 @@ import { lastOf, termAt, writeBallot } from "./log.ts";
 import type { Message } from "./messages.ts";
 import { diskOf, type NodeState, type Out, sendDurably, waitForLeader } from "./state.ts";
 
-/** It has missed a leader, or an election has come to nothing. */
+/**
+ * Starts a PreVote round. Called when the election timeout expires, on a follower or after a failed election.
+ */
 export function poll(state: NodeState, out: Out): void {
   state.role = "candidate";
   state.leader = undefined;
@@ -21,7 +27,10 @@ export function poll(state: NodeState, out: Out): void {
   collectVotes(state, true, out);
 }
 
-/** It has voted for itself, and that is durable. */
+/**
+ * Sends RequestVote to all other nodes. The candidate's new term and its vote for itself must already be
+ * durable.
+ */
 export function askForVotes(state: NodeState, out: Out): void {
   collectVotes(state, false, out);
 }

@@ -1,8 +1,9 @@
 /**
- * What a follower does with what a leader sends it.
+ * A follower's handlers for AppendEntries and InstallSnapshot.
  *
- * It takes entries only behind one that it has itself, with the same term: so two logs that agree at an index agree in all before it. What contradicts
- * the leader was never committed and goes.
+ * The consistency check accepts entries only if the follower's log has an entry at `prevLogIndex` with
+ * `prevLogTerm`. By induction this gives the Log Matching property. Entries that conflict with the leader's
+ * were never committed, so the follower truncates them.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -17,14 +18,14 @@ export function takeEntries(state: NodeState, from: Address, message: Message<"e
   const isThere =
     previous <= last && (previous < log.base.below - 1 || termAt(log, previous) === previousTerm);
   if (!isThere && !(config.mutation === "skipsPrevious" && previous <= last)) {
-    // It can only be the leader's where its term is no later than what the leader has there.
+    // Give the leader a hint for backtracking: entries with a term above `prevLogTerm` cannot match its log.
     let maybe = Math.min(last, previous - 1);
     while (maybe > state.commit && termAt(log, maybe) > previousTerm) maybe--;
     out.send(from, { kind: "missing", term, round, previous, last: maybe });
     return;
   }
   const first = previous + 1;
-  // Late or twice: what is there already stays, and all that may have come behind it.
+  // The message may be delayed or duplicated, so truncate only on a real conflict.
   let had = Math.max(0, log.base.below - first);
   while (first + had <= last && had < entries.length) {
     if (termAt(log, first + had) !== entries[had]!.term) {
@@ -35,14 +36,14 @@ export function takeEntries(state: NodeState, from: Address, message: Message<"e
   }
   if (had < entries.length) addEntries(state, entries.slice(had), out);
   const through = previous + entries.length;
-  // What lies behind these entries may still contradict the leader.
+  // Entries after those in this message may still conflict with the leader's, so they must not be committed.
   const known = config.mutation === "commitsUnmatched" ? lastOf(log) : through;
   commitThrough(state, Math.min(commit, known), out);
   const matched = { kind: "matched", term, round, previous } as const;
   if (entries.length > 0) {
     sendDurably(state, { kind: "send", to: from, message: { ...matched, through }, through }, out);
   } else {
-    // A leader that asks whether it still leads does not wait for the disk.
+    // Heartbeats also confirm ReadIndex rounds, so the reply does not wait for the disk.
     const isSettled = state.syncing === undefined;
     out.send(from, isSettled ? { ...matched, through } : matched);
   }

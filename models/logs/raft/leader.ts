@@ -1,8 +1,10 @@
 /**
- * What a leader does: puts what clients want at the end of its log, has it copied, and tells them when most nodes have it.
+ * The Raft leader: log replication with AppendEntries, the commit rule, ReadIndex, and heartbeats.
  *
- * Only copies of entries of its own term count: an older one can be on most nodes and still be replaced by a later leader. What lies before an
- * entry that is committed is committed with it. All that arrives while the disk writes goes with the next batch.
+ * The leader advances `commitIndex` to an entry once a majority has stored it, but only if the entry is from
+ * the current term. An older entry can be on a majority and still be overwritten by a later leader (Figure 8
+ * of the paper). Committing an entry commits all earlier ones. Proposals that arrive during a disk write form
+ * the next batch.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -27,9 +29,12 @@ import {
   stepBack,
 } from "./state.ts";
 
-/** So much is under way to a node at most: who has a lot to catch up on gets it in pieces, and others need not wait for long. */
+/**
+ * Limit on unacknowledged bytes per follower. A lagging follower catches up in pieces, so that it does not
+ * delay the others.
+ */
 const UNDER_WAY_BYTES_MAX: Bytes = 1 << 20;
-/** Who has been silent for so many heartbeats is asked where its log ends before it is sent more. */
+/** After this many unanswered heartbeats, the leader probes a follower's log before it sends more entries. */
 const BEATS_MISSED = 3;
 
 export function takeLead(state: NodeState, out: Out): void {
@@ -66,7 +71,7 @@ export function takeLead(state: NodeState, out: Out): void {
   };
   out.cancelTimer("silence");
   out.setTimer("beat", config.heartbeatNanos);
-  // Clients may have to wait for a long time before somebody appends: this entry commits what earlier leaders have left.
+  // The no-op entry commits the entries of earlier terms without waiting for a client to append.
   addEntries(state, [{ term }], out);
   sendNext(state, out);
 }
@@ -111,14 +116,17 @@ export function put(state: NodeState, lead: Leading, entry: Entry, out: Out): vo
   readySoon(lead, out);
 }
 
-/** What has already arrived is taken in first, so that it goes with the same batch. */
+/** Sends the next batch after a zero delay, so that proposals that have already arrived join it. */
 function readySoon(lead: Leading, out: Out): void {
   if (lead.isReadyDue) return;
   lead.isReadyDue = true;
   out.setTimer("ready", 0);
 }
 
-/** Sends what is new, unless the disk is at work. */
+/**
+ * Sends new entries to the followers and syncs them locally, in parallel. Does nothing while a sync is in
+ * progress.
+ */
 export function sendNext(state: NodeState, out: Out): void {
   const { lead, log, config, term } = state;
   if (lead === undefined) return;
@@ -136,7 +144,10 @@ export function sendNext(state: NodeState, out: Out): void {
   else ownIsDurable(state, last, out);
 }
 
-/** Its own copy counts like any other. */
+/**
+ * Records that the leader's own log is durable up to `through`. The leader counts toward the quorum like a
+ * follower.
+ */
 export function ownIsDurable(state: NodeState, through: number, out: Out): void {
   out.observe?.({ kind: "durable", through });
   state.lead!.own = through;
@@ -164,7 +175,7 @@ function sendTo(state: NodeState, to: Address, follower: Follower, out: Out): vo
   follower.next = end;
 }
 
-/** Where the entries end that a follower may be sent now. */
+/** Returns the index after the last entry that may be sent to this follower now. */
 function endOfBatch({ lead, config }: NodeState, { next, match, isProbing }: Follower): number {
   if (isProbing) return next;
   const answered = match < 0 ? next : match + 1;
@@ -195,7 +206,7 @@ export function hearFollower(
       follower.next = Math.max(follower.next, follower.match + 1);
       commitWhatMostHave(state, out);
     }
-    // It is catching up: what is new waits for the next batch.
+    // Keep sending to a follower that is catching up. New entries wait for the next batch.
     if (endOfBatch(state, follower) > follower.next) sendTo(state, from, follower, out);
   } else if (isOfProbe || (!follower.isProbing && previous > follower.match)) {
     follower.next = Math.max(follower.match, message.last) + 1;
@@ -220,15 +231,16 @@ function commitWhatMostHave(state: NodeState, out: Out): void {
 }
 
 /**
- * Another may lead by now, and have committed more. So who asks for the tail waits until most nodes have said, after that, that they know of no later
- * leader. One round of questions serves all who wait when it begins. `next`: the tail as this node knows it.
+ * ReadIndex: a linearizable read of the tail. A newer leader may have committed more, so the reply waits
+ * until a majority has acknowledged a heartbeat round that started after the request arrived. One round
+ * serves all requests that are waiting when it starts. `next` is the tail as this node knows it.
  */
 export function askTail(state: NodeState, asker: Asker, next: number, out: Out): void {
   const { lead, commit, config } = state;
   if (config.mutation === "tailUnconfirmed") {
     reply(asker, { kind: "tail", next }, out);
   } else if (lead === undefined || commit < lead.first) {
-    // Before its first entry is committed it does not know what else is.
+    // A new leader does not know the true commit index until its no-op entry is committed.
     reply(asker, { kind: "refused", leader: state.leader }, out);
   } else {
     lead.tails.push({ asker, next, round: lead.round + 1 });
@@ -256,7 +268,10 @@ function answerTails(state: NodeState, lead: Leading, out: Out): void {
   if (later.length > 0) confirm(state, lead, out);
 }
 
-/** Tells all that it is there. After each election timeout it looks whether most have answered since the last time, and steps back if not. */
+/**
+ * Sends heartbeats. Once per election timeout it also runs CheckQuorum: the leader steps down unless a
+ * majority has replied since the last check.
+ */
 export function beat(state: NodeState, out: Out): void {
   const { lead, config, term } = state;
   const { heartbeatNanos, electionTimeoutNanos } = config;

@@ -1,4 +1,7 @@
-/** The log of one node: entries in memory, as appends and reads need them, and on disk, from where a node that restarts has them. */
+/**
+ * One node's Raft log and persistent state. Entries are served from memory, and reloaded from disk after a
+ * restart.
+ */
 
 import { damageOf } from "../../../sim/faults/damage.ts";
 import type { Effects } from "../../../sim/machine.ts";
@@ -8,28 +11,37 @@ import type { Base, Entry } from "./messages.ts";
 
 export interface Log {
   base: Base;
-  /** The first has this index. What is trimmed later stays in the list, where nobody asks for it. */
+  /** The index of `entries[0]`. Entries that are trimmed later stay in the list but are never read. */
   from: number;
   entries: List<Entry>;
 }
 
-/** Whom a node has promised its vote: no other gets it in this term. */
+/**
+ * The paper's `currentTerm` and `votedFor`, which must survive a restart so that a node votes only once per
+ * term.
+ */
 export interface Ballot {
   readonly term: number;
   readonly votedFor: number | undefined;
 }
 
-/** Where a node writes; undefined: memory is all it has. */
+/** The node's disk, or undefined if `durable` is off. */
 export type LogDisk = Pick<Effects, "put" | "get" | "crash"> | undefined;
 
 const ENTRIES = "entries";
-/** Beside them, by these keys. What belongs together is written together, so that a loss of power does not part it. */
+/**
+ * The disk table for the node's metadata. Related fields share one key, so that a power loss cannot tear them
+ * apart.
+ */
 const NODE = "node";
 const [BALLOT, EXTENT] = [0, 1];
 const NUMBER_BYTES: Bytes = 8;
-/** So many ids are kept of what was trimmed. Who repeats an append later gets another position. */
+/**
+ * The number of trimmed record IDs that a snapshot keeps for deduplication. A retry of an older append gets a
+ * second position.
+ */
 const TAKEN_MAX = 1_000;
-/** A node that cannot write ends, as the published ones do, and starts again after this. */
+/** A node crashes if a disk write fails, as real implementations do, and restarts after this delay. */
 const RESTART_NANOS = SECOND;
 
 interface Extent {
@@ -39,7 +51,7 @@ interface Extent {
 
 export const emptyLog = (): Log => ({ base: { below: 0, term: 0, taken: [] }, from: 0, entries: list() });
 
-/** What a node's disk is set up with. One that has none of it has been lost. */
+/** Initial contents of a node's disk. If they are missing at boot, the disk was lost. */
 export const ON_DISK = [
   [NODE, BALLOT, { term: 0, votedFor: undefined } satisfies Ballot],
   [NODE, EXTENT, { base: emptyLog().base, last: -1 } satisfies Extent],
@@ -64,13 +76,13 @@ export function add(log: Log, added: readonly Entry[], entryBytes: (entry: Entry
   writeExtent(log, disk);
 }
 
-/** Drops the entries from an index on. */
+/** Deletes the entry at `index` and all later ones. */
 export function dropFrom(log: Log, index: number, disk: LogDisk): void {
   shorten(log.entries, index - log.from);
   writeExtent(log, disk);
 }
 
-/** Drops what lies below a position, and keeps the ids. */
+/** Log compaction: replaces the entries below `below` with a snapshot that keeps their most recent IDs. */
 export function trim(log: Log, below: number, disk: LogDisk): void {
   const { base } = log;
   if (below <= base.below) return;
@@ -82,7 +94,7 @@ export function trim(log: Log, below: number, disk: LogDisk): void {
   writeExtent(log, disk, snapshotBytes(log.base));
 }
 
-/** Begins anew from a snapshot. */
+/** Discards the whole log and restarts it from a snapshot. */
 export function replace(log: Log, base: Base, disk: LogDisk): void {
   log.base = base;
   log.from = base.below;
@@ -94,7 +106,7 @@ export function writeBallot(ballot: Ballot, disk: LogDisk): void {
   write(disk, NODE, BALLOT, ballot, 2 * NUMBER_BYTES);
 }
 
-/** What a node finds when it starts again; undefined: not all that it had answered for. */
+/** Reads the log and the hard state after a restart. Returns undefined if any of it is lost or damaged. */
 export function load(disk: Pick<Effects, "get">): { readonly log: Log; readonly ballot: Ballot } | undefined {
   const [ballot, extent] = [disk.get(NODE, BALLOT), disk.get(NODE, EXTENT)];
   if (isLost(ballot) || isLost(extent)) return undefined;
@@ -112,7 +124,10 @@ export const snapshotBytes = ({ taken }: Base): Bytes => NUMBER_BYTES * (2 + 2 *
 
 const isLost = (value: unknown): boolean => value === undefined || damageOf(value) !== undefined;
 
-/** After the entries, or a node could find that it lacks some; before others take the place of what was dropped. */
+/**
+ * Persists the log's bounds. Call it after writing new entries, or a restart could find entries missing.
+ * After a truncation, call it before overwriting the deleted entries.
+ */
 function writeExtent(log: Log, disk: LogDisk, bytes = NUMBER_BYTES): void {
   write(disk, NODE, EXTENT, { base: log.base, last: lastOf(log) } satisfies Extent, bytes);
 }

@@ -1,30 +1,33 @@
-/** Messages of the log on one replicated leader. Those between nodes carry a term; who learns of a later one follows it. */
+/**
+ * Raft's messages. Every message between nodes carries a term, and a node that sees a higher term steps down
+ * and adopts it.
+ */
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes } from "../../../sim/units.ts";
 import type { LogRecord } from "../records.ts";
 
-/** What is at an index of the log, which is a position for clients. */
+/** A log entry. Its index is the position that clients see. */
 export interface Entry {
-  /** Of the leader that has put it there. */
+  /** The term of the leader that created the entry. */
   readonly term: number;
-  /** Of the append or the trim; a leader's own first entry has none. */
+  /** The ID of the append or trim. A leader's no-op entry has none. */
   readonly id?: number;
-  /** What is in the record, where somebody reads that again. */
+  /** The record's payload, if it has one. */
   readonly value?: unknown;
-  /** Of a trim: clients need no position below this one. */
+  /** Set on a trim entry: positions below this one may be discarded. */
   readonly trimBelow?: number;
-  /** What a system keeps that has its own state on such a log. */
+  /** A command of a state machine that is built on this log, such as a Scalog cut. */
   readonly command?: { readonly bytes: Bytes };
 }
 
-/** What is left of the start of the log when it is trimmed: a snapshot of it. */
+/** The snapshot that replaces the trimmed prefix of the log. */
 export interface Base {
-  /** The first position that is still there. */
+  /** The first index that is still in the log (the paper's lastIncludedIndex, plus 1). */
   readonly below: number;
-  /** Of the entry before it; 0: there never was one. */
+  /** The term of the last trimmed entry (lastIncludedTerm), or 0 if nothing was trimmed. */
   readonly term: number;
-  /** Ids of what was trimmed last, with their positions: whoever repeats an append has to find it. */
+  /** IDs and positions of the most recently trimmed entries, for deduplicating retried appends. */
   readonly taken: readonly (readonly [id: number, position: number])[];
 }
 
@@ -32,7 +35,10 @@ interface OfTerm {
   readonly term: number;
 }
 
-/** From a leader. `round`: the latest question whether it still leads, which an answer confirms. */
+/**
+ * Fields of every message from a leader. `round` is its latest ReadIndex round, which the follower's reply
+ * echoes.
+ */
 interface FromLeader extends OfTerm {
   readonly round: number;
   readonly commit: number;
@@ -40,7 +46,7 @@ interface FromLeader extends OfTerm {
 }
 
 type BetweenNodes =
-  /** `isPoll`: would you vote for me? It binds nobody. */
+  /** RequestVote. With `isPreVote`, it only asks whether the node would vote, and changes no state. */
   | ({
       readonly kind: "requestVote";
       readonly isPoll: boolean;
@@ -48,7 +54,7 @@ type BetweenNodes =
       readonly lastTerm: number;
     } & OfTerm)
   | ({ readonly kind: "vote"; readonly isPoll: boolean; readonly isGranted: boolean } & OfTerm)
-  /** Entries that follow the previous one; none: a heartbeat. */
+  /** AppendEntries. With no entries it is a heartbeat. */
   | ({
       readonly kind: "entries";
       readonly previous: number;
@@ -56,14 +62,20 @@ type BetweenNodes =
       readonly entries: readonly Entry[];
     } & FromLeader)
   | ({ readonly kind: "snapshot"; readonly base: Base } & FromLeader)
-  /** The log is the leader's up to `previous`, and durable up to `through`, if that is known. */
+  /**
+   * Success: the follower's log matches the leader's up to `prevLogIndex`. If `through` is set, it also
+   * matches and is durable up to there.
+   */
   | ({
       readonly kind: "matched";
       readonly round: number;
       readonly previous: number;
       readonly through?: number;
     } & OfTerm)
-  /** The log has no such previous entry. It may be the leader's up to `last`. */
+  /**
+   * The consistency check failed at `prevLogIndex`. `last` is the highest index at which the logs might
+   * match.
+   */
   | ({
       readonly kind: "missing";
       readonly round: number;
@@ -80,14 +92,14 @@ type WithClients =
       readonly bytes: Bytes;
     }
   | { readonly kind: "accepted"; readonly position: number }
-  /** This node does not lead; `leader`: who does, as far as it knows. */
+  /** The node is not the leader. `leader` is the current leader, if the node knows it. */
   | { readonly kind: "refused"; readonly leader: Address | undefined }
   | { readonly kind: "askTail" }
   | { readonly kind: "tail"; readonly next: number }
   | { readonly kind: "read"; readonly position: number }
   | { readonly kind: "content"; readonly content: LogRecord | "nothing"; readonly bytes: Bytes }
   | { readonly kind: "trimmed"; readonly below: number }
-  /** The node does not know yet that there is something for good. */
+  /** The position is above this node's commit index. */
   | { readonly kind: "behind" };
 
 export type RaftMessage = BetweenNodes | WithClients;

@@ -1,7 +1,8 @@
 /**
- * A node of the log on a replicated leader: follower, candidate or leader, whichever the others let it be.
+ * A Raft node: dispatches messages and timers to the follower, candidate and leader code.
  *
- * Nothing that it has told others may be undone by a loss of power: its votes and the entries that it has are on disk before it answers for them.
+ * A node writes its votes and entries to disk before it acknowledges them, so a power loss cannot undo what
+ * other nodes rely on.
  */
 
 import type { Address, Machine } from "../../../sim/machine.ts";
@@ -57,7 +58,7 @@ export const node: Machine<NodeConfig, NodeState, RaftMessage, Timer> = {
 
   receive(state, from, message, out) {
     if (state.status !== "serving") return;
-    // What somebody would do in the next term does not begin it.
+    // PreVote messages carry a term that has not started, so they must not make the node step down.
     const isPoll =
       (message.kind === "requestVote" && message.isPoll) || (message.kind === "vote" && message.isGranted);
     if ("term" in message && message.term > state.term && !isPoll) stepBack(state, message.term, out);
@@ -117,7 +118,7 @@ function hearLeader(
 ): void {
   const { term } = state;
   if (message.term < term) {
-    // It does not know that its time is over.
+    // The rejection carries the current term, which makes the stale leader step down.
     out.send(from, { kind: "missing", term, round: 0, previous: -1, last: -1 });
     return;
   }
@@ -137,7 +138,7 @@ function deliver(state: NodeState, due: Due, out: Out): void {
   } else if (state.role === "candidate") askForVotes(state, out);
 }
 
-/** Any node may answer: what is committed never changes. */
+/** Serves a read of one position. Any node can do so, because committed entries never change. */
 function read(state: NodeState, from: Address, message: Message<"read">, out: Out): void {
   const { log, commit, config } = state;
   const { position } = message;

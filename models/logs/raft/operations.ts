@@ -1,4 +1,4 @@
-/** What clients of the log on a replicated leader do: ask whoever leads, and read from any node. */
+/** The Raft log's client library. Appends, trims and tail requests go to the leader. Reads go to any node. */
 
 import type { Address, Tagged } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
@@ -24,14 +24,17 @@ import type { Message, RaftMessage } from "./messages.ts";
 export interface RaftTopology {
   readonly nodes: readonly Address[];
   readonly recordBytes: Bytes;
-  /** For the first answer; twice as long for each one after it, or on a slow network none would be in time. */
+  /**
+   * Timeout of the first attempt. It doubles after each timeout, so that requests also succeed on a slow
+   * network.
+   */
   readonly patienceNanos: Nanos;
   readonly retryWaitNanos: Nanos;
   readonly giveUpNanos: Nanos;
 }
 
 export interface Known extends Reading {
-  /** Whom to ask first. */
+  /** The presumed leader, which the client tries first. */
   readonly leader: Address;
   readonly silent: Silent;
 }
@@ -44,7 +47,7 @@ export function* append({ topology, id, input }: ClientArgs<RaftTopology>): Step
   return ok({ position: accepted.position });
 }
 
-/** Gives up all positions below one that the client knows of. */
+/** Trims the log up to a position that the client knows of. */
 export function* trim({ topology, id, input }: ClientArgs<RaftTopology>): Step<OperationResult> {
   const { end } = yield* known(topology);
   const trimBelow = (input as number) % (end + 1);
@@ -58,7 +61,10 @@ export function* tail({ topology }: ClientArgs<RaftTopology>): Step<OperationRes
   return next === undefined ? failed() : ok({ next });
 }
 
-/** Gives what is at a position: a record, by its id, something else, or `trimmed`. Without content: the log ends before it. */
+/**
+ * Returns the content of a position: a record, `nothing` for a no-op or trim entry, or `trimmed`. The result
+ * has no `content` if the position is beyond the tail.
+ */
 export function* read({ topology, input }: ClientArgs<RaftTopology>): Step<OperationResult> {
   const until = yield* giveUpAt(topology);
   const wanted = yield* positionOf(input, yield* known(topology), () => findTail(topology, until));
@@ -87,7 +93,7 @@ export function* read({ topology, input }: ClientArgs<RaftTopology>): Step<Opera
       return ok({ position, content: "trimmed" });
     }
     if (reply === undefined) patienceNanos *= 2;
-    // Somebody has it. If nobody has said so, most of them are down, or about to hear of it.
+    // The entry is committed, so the nodes tried so far are down or lagging. Back off before the next round.
     if (attempt % nodes.length === 0) yield* sleep(retryWaitNanos);
   }
   return failed({ position });
@@ -100,7 +106,10 @@ export function* findTail(topology: RaftTopology, until: Nanos): Step<number | u
   return tail.next;
 }
 
-/** Asks one node after the other until one leads. Undefined: none does before the client gives up. */
+/**
+ * Sends a request to the leader, following redirects and trying other nodes as needed. Returns undefined if
+ * the deadline passes first.
+ */
 export function* askLeader<Reply extends Tagged>(
   topology: RaftTopology,
   message: AnyMessage,
@@ -112,7 +121,7 @@ export function* askLeader<Reply extends Tagged>(
     const reply = yield* askNode<Reply | Message<"refused">>(topology, leader, message, patienceNanos);
     if (reply !== undefined && reply.kind !== "refused") return reply as Reply;
     if (reply === undefined) patienceNanos *= 2;
-    // Others may have found the leader meanwhile.
+    // A concurrent operation of this client may have found the leader in the meantime.
     if ((yield* known(topology)).leader !== leader) continue;
     const others = yield* candidates(topology);
     const named = (reply as Message<"refused"> | undefined)?.leader;
@@ -128,7 +137,10 @@ export function* askLeader<Reply extends Tagged>(
   return undefined;
 }
 
-/** Asks a node, and remembers whether it is silent. Where it was, others leave it alone until this has shown how it is. */
+/**
+ * Sends a request to one node and updates the list of suspects. While one request is retrying a suspected
+ * node, the client's other operations keep avoiding that node.
+ */
 export function* askNode<Reply extends Tagged>(
   topology: RaftTopology,
   to: Address,
@@ -151,7 +163,7 @@ export function* askNode<Reply extends Tagged>(
   return reply;
 }
 
-/** Those of some nodes that have not been silent just now. */
+/** Returns the nodes that the client does not currently suspect, or all of them if it suspects every one. */
 export function* candidates(topology: RaftTopology, nodes = topology.nodes): Step<readonly Address[]> {
   const { silent } = yield* known(topology);
   return answering(nodes, silent, yield* now());

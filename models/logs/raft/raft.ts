@@ -1,10 +1,12 @@
 /**
- * A log on one replicated leader: Raft (Ongaro and Ousterhout, USENIX ATC'14), as most systems that need a log have it.
+ * A log replicated with Raft (Ongaro and Ousterhout, USENIX ATC'14), the usual alternative to a shared log.
  *
- * Clients send their records to the leader, which copies its log to all other nodes and answers when most of them have it on disk: 4 hops and one
- * write. Nobody misses a follower. A leader that is gone is missed after one to two election timeouts, and until then nobody appends.
+ * Clients send records to the leader, which replicates them to the followers and acknowledges once a majority
+ * has them on disk: 4 hops and one disk write. Losing a follower does not interrupt appends. Losing the
+ * leader stops them for one to two election timeouts.
  *
- * Trimming drops the start of the log; whoever lacks that gets what is left of it, a snapshot. Left out: changes of the nodes, handing over the lead.
+ * Trimming compacts the start of the log, and a follower that needs trimmed entries gets a snapshot. Not
+ * modelled: membership changes and leadership transfer.
  */
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
@@ -25,30 +27,30 @@ import { append, type RaftTopology, read, tail, trim } from "./operations.ts";
 const ETCD = "etcd";
 
 const settings = {
-  nodes: count(3, "Nodes, each with a copy of the log; it goes on while more than half of them are up.", {
+  nodes: count(3, "Number of nodes, each with a replica of the log. The log is available while a majority is up.", {
     min: 1,
     fuzzValues: [1, 3, 5],
   }),
-  durable: onOff(true, "Nodes answer for entries when they are on disk; off: when they are in memory.", {
+  durable: onOff(true, "Nodes acknowledge entries once they are on disk. If off, once they are in memory.", {
     source: ETCD,
     fuzzValues: [true, false],
   }),
-  recordSize: size(4_096, "What a record takes in messages and on disk.", {
-    source: "as in the other logs: a page",
+  recordSize: size(4_096, "Size of a record in messages and on disk.", {
+    source: "one page, as in the other logs",
   }),
-  heartbeat: time(100 * MILLISECOND, "How often a leader lets the others hear from it.", {
+  heartbeat: time(100 * MILLISECOND, "Interval between the leader's heartbeats.", {
     source: `${ETCD}: \`heartbeat-interval\``,
     min: 1_000,
     fuzzValues: [4 * MILLISECOND],
   }),
   electionTimeout: time(
     SECOND,
-    "After one to two times as long without a leader a node stands for election.",
+    "A node starts an election after hearing from no leader for one to two times this long.",
     { source: `${ETCD}: \`election-timeout\``, fuzzValues: [10 * MILLISECOND, 50 * MILLISECOND] },
   ),
   requestTimeout: time(
     100 * MILLISECOND,
-    "How long a client waits for an answer before it asks the next node.",
+    "How long a client waits for a reply before it tries the next node.",
     {
       fuzzValues: [MILLISECOND, 10 * MILLISECOND],
       formerName: "patience",
@@ -56,13 +58,13 @@ const settings = {
   ),
   retryWait: time(
     MILLISECOND,
-    "How long a client waits while nobody leads before it asks again; each time twice as long, up to `requestTimeout`.",
+    "Initial backoff of a client while there is no leader. It doubles up to `requestTimeout`.",
     { min: 1_000 },
   ),
-  operationTimeout: time(10 * SECOND, "After this a client gives an operation up.", { formerName: "giveUp" }),
+  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", { formerName: "giveUp" }),
 };
 
-/** What a storage node of Boki takes for the same, so that the two differ by their protocols. */
+/** Uses the costs of a Boki storage node, so that a comparison with Boki reflects only the protocols. */
 const nodeCosts: Partial<CostModel<RaftMessage>> = {
   receiveNanos(message) {
     const taken = MESSAGE_COSTS.receiveNanos(message);
@@ -72,36 +74,36 @@ const nodeCosts: Partial<CostModel<RaftMessage>> = {
   },
 };
 
-const COPIES = "copies to the other nodes";
-const LEADER = "way to the leader";
+const COPIES = "replication to the followers";
+const LEADER = "request to the leader";
 
 const phases: PhaseTable = {
   propose: { way: LEADER },
   accepted: { way: "answer" },
-  ready: { way: "batch", waiting: "wait for the batch", takesUp: ["propose"], sends: ["entries"] },
+  ready: { way: "batch", waiting: "wait for the next batch", takesUp: ["propose"], sends: ["entries"] },
   entries: { way: COPIES },
   matched: { way: COPIES },
-  missing: { way: "repair of a log" },
-  snapshot: { way: "repair of a log" },
+  missing: { way: "log repair" },
+  snapshot: { way: "log repair" },
   synced: {
     way: COPIES,
-    waiting: "write to disk",
+    waiting: "disk write",
     takesUp: ["entries", "propose", "matched"],
     sends: ["matched", "entries", "accepted"],
   },
-  refused: { way: "search for the leader" },
+  refused: { way: "redirect to the leader" },
   askTail: { way: "tail" },
   tail: { way: "tail" },
-  read: { way: "look at a node" },
-  content: { way: "look at a node" },
-  trimmed: { way: "look at a node" },
-  behind: { way: "look at a node that is behind" },
+  read: { way: "read from a node" },
+  content: { way: "read from a node" },
+  trimmed: { way: "read from a node" },
+  behind: { way: "read from a lagging node" },
   "#client": { way: "client", waiting: "wait for a leader" },
 };
 
 export const raft = defineSystem({
   name: "raft",
-  summary: "A log on one replicated leader (Raft): what most systems use instead of a shared log",
+  summary: "Raft: a log replicated by a single leader, the usual alternative to a shared log",
   settings,
 
   conflicts({ heartbeat, electionTimeout, requestTimeout, operationTimeout }) {
@@ -111,7 +113,7 @@ export const raft = defineSystem({
             {
               field: "electionTimeout" as const,
               related: ["heartbeat" as const],
-              message: "a single heartbeat that is late would unseat the leader",
+              message: "a single late heartbeat would depose the leader",
             },
           ]
         : []),
@@ -120,7 +122,7 @@ export const raft = defineSystem({
             {
               field: "operationTimeout" as const,
               related: ["requestTimeout" as const],
-              message: "clients give up before they have tried again",
+              message: "operations would time out before their first retry",
             },
           ]
         : []),
@@ -162,18 +164,18 @@ export const raft = defineSystem({
   operations: {
     append: { description: "Append a record.", run: append },
     read: {
-      description: "Read the next position, or one that the client knows of.",
+      description: "Read the client's next unread position or a random known one.",
       input: readInput,
       run: read,
     },
     latest: {
-      description: "Ask where the log ends, and read the last position.",
+      description: "Find the tail of the log and read the last position.",
       input: latestInput,
       run: read,
     },
-    tail: { description: "Ask where the log ends.", run: tail },
+    tail: { description: "Find the tail of the log.", run: tail },
     trim: {
-      description: "Give up the start of the log, up to a position that the client knows of.",
+      description: "Trim the log up to a random position that the client knows of.",
       input: trimInput,
       run: trim,
     },
@@ -184,6 +186,6 @@ export const raft = defineSystem({
   mutations: MUTATIONS,
   phases,
 
-  // Who has its disk has forgotten nothing.
+  // Durable nodes recover their state from disk, so all of them may crash. Otherwise a majority must survive.
   mayCrash: ({ nodes, durable }) => ({ node: durable ? nodes : Math.floor((nodes - 1) / 2) }),
 });

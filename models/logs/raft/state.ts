@@ -1,4 +1,7 @@
-/** The state of a node, and what followers and leaders both do: write down, answer when that is durable, commit, and step back. */
+/**
+ * A Raft node's state, and the steps that all roles share: appending, replying after a sync, committing and
+ * stepping down.
+ */
 
 import type { Address, Effects, Observed } from "../../../sim/machine.ts";
 import type { GrowMap } from "../../../sim/structures/grow-map.ts";
@@ -14,7 +17,7 @@ import type { Mutation } from "./mutations.ts";
 export interface NodeConfig {
   /** All nodes, this one included. */
   readonly nodes: readonly Address[];
-  /** It stands for election when the run begins, instead of waiting until it misses a leader. */
+  /** Makes the node start an election at time 0, instead of waiting for its election timeout. */
   readonly isFirst: boolean;
   readonly durable: boolean;
   readonly recordBytes: Bytes;
@@ -23,67 +26,70 @@ export interface NodeConfig {
   readonly mutation: Mutation | undefined;
 }
 
-/** What is done when the disk has what was written before. */
+/** An action that is deferred until earlier writes are durable. */
 export type Due =
-  /** `through`: how far the log is then durable. */
+  /** Send a reply. `through` is the index up to which the log is durable by then. */
   | { readonly kind: "send"; readonly to: Address; readonly message: RaftMessage; readonly through?: number }
-  /** The leader's own copy. */
+  /** Count the leader's own log toward the quorum. */
   | { readonly kind: "own"; readonly term: number; readonly through: number }
-  /** It has voted for itself, and may ask others. */
+  /** Send RequestVote, now that the candidate's vote for itself is durable. */
   | { readonly kind: "stand"; readonly term: number };
 
 export interface NodeState extends Syncing<Due> {
   readonly config: NodeConfig;
-  /** After a crash what the operating system still had is made durable first. `forgotten`: it has lost what it had answered for, and is silent for ever. */
+  /**
+   * `recovering`: the node has restarted and is syncing the writes that survived in the page cache.
+   * `dataLost`: the node has lost acknowledged writes and never replies again.
+   */
   status: "recovering" | "serving" | "forgotten";
   log: Log;
   term: number;
   votedFor: Address | undefined;
   role: "follower" | "candidate" | "leader";
-  /** Of this term, as far as it knows. */
+  /** The leader of the current term, if known. */
   leader: Address | undefined;
-  /** When it last heard from a leader. */
+  /** When the node last heard from a leader. */
   heardNanos: Nanos;
-  /** The highest index that is known to be committed. */
+  /** The highest index known to be committed. */
   commit: number;
-  /** Of a candidate: whether it has only asked who would vote for it, and who has said yes. */
+  /** Whether a candidate is in the PreVote round. `votes` lists the nodes that granted the current round. */
   isPolling: boolean;
   votes: Address[];
-  /** Of a leader. */
+  /** Set only while the node is the leader. */
   lead: Leading | undefined;
 }
 
 export interface Leading {
   readonly followers: Map<Address, Follower>;
-  /** Its first entry: once that is committed so is all before it. */
+  /** The index of this leader's no-op entry. Committing it commits all earlier entries. */
   readonly first: number;
-  /** Entries up to here have been sent; the next batch waits for the disk. */
+  /** The last index of the latest batch. Later entries wait until that batch's sync has finished. */
   sent: number;
-  /** Its own copy is durable up to here. */
+  /** The leader's own log is durable up to this index. */
   own: number;
   isReadyDue: boolean;
-  /** By id, where the log has it. */
+  /** The index of each record ID in the log, for deduplicating retries. */
   readonly taken: GrowMap<number, number>;
-  /** By index, who waits for it to be committed. */
+  /** For each index, the clients that wait for it to commit. */
   readonly proposals: InFlight<readonly Asker[]>;
-  /** When it last looked whether most others answer. */
+  /** When CheckQuorum last ran. */
   countedNanos: Nanos;
-  /** The latest question whether it still leads. */
+  /** The latest ReadIndex heartbeat round. */
   round: number;
   isConfirming: boolean;
   tails: { readonly asker: Asker; readonly next: number; readonly round: number }[];
 }
 
 export interface Follower {
-  /** What it is sent next. */
+  /** The index of the next entry to send to the follower. */
   next: number;
-  /** Its log is durable and the same up to here. */
+  /** The highest index known to be replicated and durable on the follower. */
   match: number;
-  /** Nobody knows where its log meets the leader's: it is asked before it is sent more. */
+  /** The leader does not know where the logs match, and sends only empty AppendEntries until it does. */
   isProbing: boolean;
-  /** The latest round that it has confirmed. */
+  /** The latest ReadIndex round that the follower has acknowledged. */
   round: number;
-  /** What it was told of commits. */
+  /** The commit index that was last sent to the follower. */
   commit: number;
   heardNanos: Nanos;
 }
@@ -93,13 +99,13 @@ export type Out = Effects<RaftMessage, Timer>;
 
 export const diskOf = ({ config }: NodeState, out: Out): LogDisk => (config.durable ? out : undefined);
 
-/** Of these one for each node, the highest that most of them have reached. */
+/** Given one value per node, returns the highest value that a majority has reached. Sorts its argument. */
 export function byMost(reached: number[]): number {
   reached.sort((a, b) => b - a);
   return reached[Math.floor(reached.length / 2)]!;
 }
 
-/** Sends when all that this node has written is durable; at once where memory is enough. */
+/** Sends a message once all of this node's writes are durable, or immediately if `durable` is off. */
 export function sendDurably(state: NodeState, due: Extract<Due, { readonly kind: "send" }>, out: Out): void {
   const { durable, mutation } = state.config;
   if (durable && mutation === "answersBeforeSync") out.send(due.to, due.message);
@@ -112,14 +118,20 @@ export function sendNow({ to, message, through }: Extract<Due, { readonly kind: 
   out.send(to, message);
 }
 
-/** How long it waits for a leader: one to two timeouts, so that seldom two stand at once. */
+/**
+ * Restarts the election timer with a random duration of one to two election timeouts, which makes split votes
+ * rare.
+ */
 export function waitForLeader({ config }: NodeState, out: Out): void {
   const { electionTimeoutNanos } = config;
   out.setTimer("silence", electionTimeoutNanos + (out.choose(STEPS) * electionTimeoutNanos) / STEPS);
 }
 const STEPS = 1_000;
 
-/** A later term has begun, or this node no longer leads its own. */
+/**
+ * Reverts to follower, because a higher term has started, another node won the election, or CheckQuorum
+ * failed.
+ */
 export function stepBack(state: NodeState, term: number, out: Out): void {
   if (term > state.term) {
     state.term = term;
@@ -128,7 +140,7 @@ export function stepBack(state: NodeState, term: number, out: Out): void {
     writeBallot({ term, votedFor: undefined }, diskOf(state, out));
   }
   if (state.lead !== undefined) {
-    // Whether their entries stay others decide. Who asks again with the same id gets the same position.
+    // The next leader decides whether these proposals commit. A retry with the same ID is deduplicated.
     const { proposals, tails } = state.lead;
     const askers = [...removeAll(proposals).flat(), ...tails.map(({ asker }) => asker)];
     for (const asker of askers) reply(asker, { kind: "refused", leader: undefined }, out);
@@ -162,7 +174,7 @@ function observeEntries(
   }
 }
 
-/** All up to an index is committed. */
+/** Advances `commitIndex` to `through`, and applies the trim entries that this commits. */
 export function commitThrough(state: NodeState, through: number, out: Out): void {
   const { log } = state;
   while (state.commit < through) {

@@ -1,4 +1,7 @@
-/** What must hold inside Scalog, so that it keeps what every log promises. Servers let observe what they have, and all the cuts that they take in. */
+/**
+ * Scalog's invariants and their checker. The checker observes the records that each server stores, the cuts
+ * that the ordering group commits, and the cuts that servers apply.
+ */
 
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
@@ -9,19 +12,19 @@ import { type Cut, firstPosition, orderedIn, trimmedIn } from "./cuts.ts";
 export const SCALOG_PROMISES = {
   ...LOG_PROMISES,
   ...ONCE,
-  forward: "no cut takes back what an earlier one has ordered",
-  noGap: "a cut begins where the one before it ended",
-  onAll: "what a cut orders is on all servers of its shard",
-  sameSegment: "all servers of a shard have the same record where a cut orders one",
-  sameCuts: "servers take in the cuts that are committed, in their order",
-  closed: "nothing of a shard is ordered after its last cut",
-  gone: "no cut gives back what an earlier one has given up",
-  toldOrdered: "an append is acknowledged, and a record read, at the position that a committed cut gives it",
+  forward: "a segment's record count never decreases from one cut to the next",
+  noGap: "each cut starts at the position where the previous cut ended",
+  onAll: "every record that a cut orders is durable on all servers of its shard",
+  sameSegment: "all servers of a shard hold the same record at every index that a cut orders",
+  sameCuts: "servers apply only committed cuts, in order",
+  closed: "no record of a finalized shard is ordered after that shard's final cut",
+  gone: "the trim point never decreases from one cut to the next",
+  toldOrdered: "an append is acknowledged, and a record is read, only at the position that a committed cut assigns to it",
 } as const;
 
 type InvariantName = keyof typeof SCALOG_PROMISES;
 
-/** What servers and the ordering group let observe, by kind. */
+/** The observations that servers and the ordering group emit. */
 type Observation =
   | { readonly kind: "has"; readonly segment: number; readonly index: number; readonly id: number }
   | { readonly kind: "kept"; readonly segment: number; readonly count: number }
@@ -32,20 +35,22 @@ export function scalogChecks(
   reportViolation: (promise: InvariantName, message: string) => void,
 ): Required<Checks> {
   const servers = shards.flat();
-  /** By segment and server: the records there, and how many of them are durable. */
+  /**
+   * For each segment and server, the record IDs stored there. `durable` counts how many of them are durable.
+   */
   const ids = servers.map(() => new Map<Address, number[]>(servers.map((server) => [server, []])));
   const durable = servers.map(() => new Map<Address, number>());
   const cuts: Cut[] = [];
-  /** By position, the record that a committed cut has there, and since when. */
+  /** For each position, the record that a committed cut assigned to it, and when. */
   const ordered: { readonly id: number | undefined; readonly atNanos: Nanos }[] = [];
 
-  /** By cut, below which position everything is given up. */
+  /** The trim point of each cut, and when it was committed. */
   const trims: { readonly below: number; readonly atNanos: Nanos }[] = [];
 
   function observeCut(cut: Cut, atNanos: Nanos): void {
     const before = cuts.at(-1);
     if (cut.number < cuts.length) {
-      if (!isSame(cuts[cut.number], cut)) reportViolation("sameCuts", `there are two cuts ${cut.number}`);
+      if (!isSame(cuts[cut.number], cut)) reportViolation("sameCuts", `two different cuts were committed as cut ${cut.number}`);
       return;
     }
     cuts.push(cut);
@@ -53,13 +58,13 @@ export function scalogChecks(
     if (cut.start !== ended) {
       reportViolation(
         "noGap",
-        `cut ${cut.number} begins at ${cut.start}, and the one before it ended at ${ended}`,
+        `cut ${cut.number} starts at position ${cut.start}, but the previous cut ended at ${ended}`,
       );
     }
     if (cut.trimmedBelow < trimmedIn(before)) {
       reportViolation(
         "gone",
-        `cut ${cut.number} trims below ${cut.trimmedBelow}, after ${trimmedIn(before)}`,
+        `cut ${cut.number} lowers the trim point to ${cut.trimmedBelow} from ${trimmedIn(before)}`,
       );
     }
     trims.push({ below: cut.trimmedBelow, atNanos });
@@ -67,13 +72,13 @@ export function scalogChecks(
       const shard = shards.findIndex((members) => members.includes(servers[segment]!));
       const what = `cut ${cut.number} orders ${count} records of segment ${segment}`;
       const from = orderedIn(before, segment);
-      if (count < from) reportViolation("forward", `${what}, and the one before it ${from}`);
+      if (count < from) reportViolation("forward", `${what}, but the previous cut ordered ${from}`);
       if (count <= from) continue;
       if (before?.closed.includes(shard))
-        reportViolation("closed", `${what}, after the last cut of its shard`);
+        reportViolation("closed", `${what}, although its shard was already finalized`);
       for (const server of shards[shard]!) {
         const there = durable[segment]!.get(server) ?? 0;
-        if (there < count) reportViolation("onAll", `${what}, of which server ${server} has ${there}`);
+        if (there < count) reportViolation("onAll", `${what}, but server ${server} has only ${there}`);
       }
       const first = firstPosition(cut, before, segment);
       const own = ids[segment]!.get(servers[segment]!)!;
@@ -81,7 +86,7 @@ export function scalogChecks(
         ordered[first + index] = { id: own[index], atNanos };
         const other = shards[shard]!.find((server) => ids[segment]!.get(server)![index] !== own[index]);
         if (other === undefined) continue;
-        reportViolation("sameSegment", `${what}, and server ${other} has another record at ${index}`);
+        reportViolation("sameSegment", `${what}, but server ${other} has a different record at index ${index}`);
       }
     }
   }
@@ -102,7 +107,7 @@ export function scalogChecks(
         case "applied": {
           const { cut } = observation;
           if (isSame(cuts[cut.number], cut)) return;
-          reportViolation("sameCuts", `server ${at} took in a cut ${cut.number} that was not committed`);
+          reportViolation("sameCuts", `server ${at} applied a version of cut ${cut.number} that was not committed`);
         }
       }
     },
@@ -119,7 +124,7 @@ export function scalogChecks(
         if (there?.id === content && there!.atNanos <= timeNanos) continue;
         reportViolation(
           "toldOrdered",
-          `a client was told of ${content} at ${position} before a cut had it there`,
+          `a client saw ${content} at position ${position} before a committed cut put it there`,
         );
       }
     },

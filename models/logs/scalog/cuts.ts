@@ -1,29 +1,30 @@
 /**
- * Cuts: what gives the records of Scalog their order.
+ * Cuts, which define Scalog's total order.
  *
- * Each server has a segment, to which it adds the records that clients send it. A cut says how far each segment goes. The records between a cut and
- * the next one follow each other segment by segment, so whoever has the cuts knows the position of every record.
+ * Each storage server appends the records that it receives from clients to its own log segment. A cut lists
+ * how many records of each segment are ordered. The records between two consecutive cuts are ordered by
+ * segment and then by index, so the sequence of cuts determines the position of every record.
  */
 
 import { at, type List, last } from "../../../sim/structures/list.ts";
 import type { Bytes } from "../../../sim/units.ts";
 
 export interface Cut {
-  /** From 0 on, without a gap. */
+  /** Cuts are numbered consecutively from 0. */
   readonly number: number;
-  /** The position of its first record, and the one behind its last. */
+  /** The cut assigns the positions from `start` up to, but not including, `end`. */
   readonly start: number;
   readonly end: number;
-  /** By segment, how many of its records are ordered now. */
+  /** For each segment, the total number of records ordered so far. */
   readonly counts: readonly number[];
-  /** Shards whose last cut this or an earlier one was. */
+  /** The shards that this cut or an earlier one has finalized. */
   readonly closed: readonly number[];
-  /** Positions below this one are given up. */
+  /** Positions below this one are trimmed. */
   readonly trimmedBelow: number;
   readonly bytes: Bytes;
 }
 
-/** A record: which segment it is in, and where. */
+/** A record's segment and its index in that segment. */
 export interface Place {
   readonly segment: number;
   readonly index: number;
@@ -48,7 +49,7 @@ export const orderedIn = (cut: Cut | undefined, segment: number): number => cut?
 
 export const trimmedIn = (cut: Cut | undefined): number => cut?.trimmedBelow ?? 0;
 
-/** Where the record at a position is; undefined: the cuts do not go so far. */
+/** Returns the location of the record at `position`, or undefined if no cut covers that position yet. */
 export function placeOf(cuts: List<Cut>, position: number): Place | undefined {
   if (position >= (last(cuts)?.end ?? 0)) return undefined;
   const number = firstWhere(cuts, (cut) => cut.end > position);
@@ -63,21 +64,24 @@ export function placeOf(cuts: List<Cut>, position: number): Place | undefined {
   }
 }
 
-/** The position of a record; undefined: it has none yet. */
+/** Returns a record's position, or undefined if no cut has ordered it yet. */
 export function positionAt(cuts: List<Cut>, { segment, index }: Place): number | undefined {
   if (index >= orderedIn(last(cuts), segment)) return undefined;
   const number = firstWhere(cuts, ({ counts }) => counts[segment]! > index);
   return firstPosition(at(cuts, number), number === 0 ? undefined : at(cuts, number - 1), segment) + index;
 }
 
-/** What is to be added to an index in a segment for its position, if a cut orders it. */
+/** Returns the offset that turns an index in `segment` into a position, for the records that `cut` orders. */
 export function firstPosition(cut: Cut, before: Cut | undefined, segment: number): number {
   let position = cut.start - orderedIn(before, segment);
   for (let other = 0; other < segment; other++) position += cut.counts[other]! - orderedIn(before, other);
   return position;
 }
 
-/** Of cuts that do not have something at first, and have it from one on: the number of that one. */
+/**
+ * Binary search: returns the index of the first cut for which `has` is true. `has` must be false for all
+ * earlier cuts and true for all later ones.
+ */
 function firstWhere(cuts: List<Cut>, has: (cut: Cut) => boolean): number {
   let [from, to] = [0, cuts.length - 1];
   while (from < to) {

@@ -1,4 +1,6 @@
-/** Messages of Scalog. Those within the ordering group are those of the log that it keeps its cuts in (models/logs/raft/messages.ts). */
+/**
+ * Scalog's messages. Within the ordering group, nodes exchange Raft messages (models/logs/raft/messages.ts).
+ */
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes } from "../../../sim/units.ts";
@@ -7,7 +9,7 @@ import type { LogRecord } from "../records.ts";
 import type { Cut } from "./cuts.ts";
 
 export type StorageMessage =
-  /** `isRepeated`: the record may be there already. */
+  /** `isRetry` marks a resent append, whose record the server may already have. */
   | {
       readonly kind: "append";
       readonly id: number;
@@ -15,14 +17,18 @@ export type StorageMessage =
       readonly isRepeated: boolean;
       readonly bytes: Bytes;
     }
-  /** What becomes of this record? Answered when it is known, for clients whose server is silent. */
+  /**
+   * Asks for the outcome of an append whose server timed out. The reply waits until the record is ordered or
+   * the shard is finalized.
+   */
   | { readonly kind: "locate"; readonly id: number }
   | { readonly kind: "appended"; readonly position: number }
-  /** The shard takes no more, and will never have this record in the order. */
+  /** The shard is finalized and will never order this record. */
   | { readonly kind: "closed" }
   /**
-   * Records of the segment of a server, by its place in the shard, from an index on; none: is there all before it? `life`: when the server began, as
-   * what an earlier life has sent may come late.
+   * Replicates the sender's segment from index `first` on. With no records, it only checks that the backup
+   * has no gap. `slot` is the sender's index in the shard, and `incarnation` lets the backup ignore messages
+   * sent before a restart.
    */
   | {
       readonly kind: "replicate";
@@ -32,7 +38,7 @@ export type StorageMessage =
       readonly ids: readonly LogRecord[];
       readonly bytes: Bytes;
     }
-  /** A server that has restarted: what have you of my segment from there on? */
+  /** A restarted server asks a backup for the records of its own segment from index `from` on. */
   | { readonly kind: "recover"; readonly place: number; readonly life: number; readonly from: number }
   | {
       readonly kind: "rest";
@@ -46,21 +52,24 @@ export type StorageMessage =
   | { readonly kind: "elsewhere"; readonly shard: number }
   | { readonly kind: "behind" }
   | { readonly kind: "trimmed"; readonly below: number }
-  /** Committed cuts, one after the other; none: somebody new gives the order. */
+  /** Consecutive committed cuts. An empty list only announces a new ordering leader. */
   | { readonly kind: "cuts"; readonly cuts: readonly Cut[]; readonly bytes: Bytes }
   | { readonly kind: "refused"; readonly leader: Address | undefined };
 
-/** How many records a server has of each segment of its shard, and how many cuts. */
+/**
+ * A server's periodic report (the paper's local cut): its durable record count for each segment of its shard,
+ * and the number of cuts that it has applied.
+ */
 export interface Report {
   readonly kind: "report";
   readonly counts: readonly number[];
   readonly cuts: number;
-  /** It has later ones, and some before them are missing. */
+  /** The server has received cuts out of order and is missing earlier ones. */
   readonly lacksCuts: boolean;
   readonly bytes: Bytes;
 }
 
-/** For whoever gives the order. Answered with `trimmed` when a committed cut says so. */
+/** A request to the ordering leader, which replies `trimmed` once a committed cut includes the trim point. */
 export interface Trim {
   readonly kind: "trim";
   readonly below: number;

@@ -1,4 +1,7 @@
-/** What clients of Scalog do: give a record to any server, and ask its shard what has become of it when that is silent. */
+/**
+ * Scalog's client library. A client appends at any storage server. If that server times out, the client asks
+ * the rest of the shard for the outcome.
+ */
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
@@ -32,14 +35,14 @@ import { contentsOf } from "../records.ts";
 import type { Message, ScalogMessage, StorageMessage } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";
 
-/** `nodes`: the ordering group. */
+/** The inherited `nodes` are the ordering group. */
 export interface ScalogTopology extends RaftTopology {
   readonly shards: readonly (readonly Address[])[];
   readonly mutation: Mutation | undefined;
 }
 
 interface KnownShards extends Known {
-  /** Shards that take no more. */
+  /** Shards that the client knows to be finalized. */
   readonly closed?: readonly number[];
 }
 
@@ -61,7 +64,10 @@ export function* append(client: ClientArgs<ScalogTopology>): Step<OperationResul
   return unknown();
 }
 
-/** One that takes records, and if possible one whose servers all answer: without any of them it orders nothing. */
+/**
+ * Picks a random shard that is not finalized. Prefers shards with no suspected server, because one failed
+ * server stalls its shard.
+ */
 function* chooseShard(topology: ScalogTopology): Step<number> {
   const closed = yield* closedShards();
   const open = topology.shards.flatMap((_, shard) => (closed.includes(shard) ? [] : [shard]));
@@ -79,8 +85,8 @@ function* closedShards(): Step<readonly number[]> {
 }
 
 /**
- * Gives the record to a server of the shard until it is known what has become of it: before that it may not go elsewhere, or the log could have it
- * twice. Undefined: the client gives up.
+ * Appends to one shard and retries there until the outcome is known. Moving to another shard any earlier
+ * could put the record in the log twice. Returns undefined if the deadline passes.
  */
 function* appendTo(
   { topology, id, input }: ClientArgs<ScalogTopology>,
@@ -109,7 +115,7 @@ function* appendTo(
       : { kind: "locate", id }) satisfies StorageMessage,
   }));
   while ((yield* now()) < until) {
-    // On a slow network no answer would ever be in time.
+    // With a fixed timeout, no reply would ever arrive in time on a slow network.
     patienceNanos *= 2;
     const fate = (yield* askAll<Fate>(questions, patienceNanos, 1)).find((each) => each !== undefined);
     if (fate !== undefined) return fate;
@@ -117,10 +123,10 @@ function* appendTo(
   return undefined;
 }
 
-/** The leader of the ordering group knows, once most of that group have confirmed that it leads. */
+/** Gets the tail from the ordering leader, which confirms its leadership with Raft's ReadIndex. */
 export const tail: (client: ClientArgs<ScalogTopology>) => Step<OperationResult> = askForTail;
 
-/** Gives up all positions below one that the client knows of: the next cut says so. */
+/** Trims the log up to a position that the client knows of. The trim takes effect with the next cut. */
 export function* trim({ topology, input }: ClientArgs<ScalogTopology>): Step<OperationResult> {
   const { end } = yield* known(topology);
   const below = (input as number) % (end + 1);
@@ -129,7 +135,7 @@ export function* trim({ topology, input }: ClientArgs<ScalogTopology>): Step<Ope
   return trimmed === undefined ? unknown({ below }) : ok({ below });
 }
 
-/** Any server knows which shard has a position. */
+/** Reads a position from a random server, which redirects the client if another shard has the record. */
 export function* read({ topology, input }: ClientArgs<ScalogTopology>): Step<OperationResult> {
   const until = yield* giveUpAt(topology);
   const wanted = yield* positionOf(input, yield* known(topology), () => findTail(topology, until));

@@ -1,10 +1,13 @@
 /**
- * The ordering group of Scalog: makes cuts of what storage servers report, and keeps them in a log on a replicated leader.
+ * Scalog's ordering layer: computes global cuts from the storage servers' reports and commits them to a Raft
+ * log.
  *
- * A record counts when all servers of its shard have it. Only the leader makes cuts, each from the one before it in the log, and tells servers of it when
- * it is committed. What servers have reported it may forget: they report again.
+ * A cut includes a record once all servers of its shard have reported it. Only the leader creates cuts. It
+ * derives each cut from the previous one in the log, and sends it to the servers after it is committed.
+ * Reports are soft state, because servers send them again.
  *
- * A shard one of whose servers is silent can order nothing more. It gets its last cut, and clients go on with the other shards.
+ * A shard with an unresponsive server can order no more records. The leader finalizes that shard with a last
+ * cut, and clients move to the other shards.
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
@@ -22,7 +25,7 @@ import type { Mutation } from "./mutations.ts";
 
 export interface OrdererConfig {
   readonly raft: NodeConfig;
-  /** Storage servers, by shard. */
+  /** The storage servers of each shard. */
   readonly shards: readonly (readonly Address[])[];
   readonly cutEveryNanos: Nanos;
   readonly heartbeatNanos: Nanos;
@@ -33,27 +36,27 @@ export interface OrdererConfig {
 export interface OrdererState {
   readonly config: OrdererConfig;
   readonly raft: NodeState;
-  /** Committed, as far as this node knows. */
+  /** The cuts that this node knows to be committed. */
   cuts: List<Cut>;
-  /** Entries of the log up to here have been looked at. */
+  /** The index of the last Raft entry that was applied (Raft's lastApplied). */
   applied: number;
-  /** Of a leader. */
+  /** Set only while the node is the leader. */
   ordering: Ordering | undefined;
 }
 
 interface Ordering {
   readonly term: number;
-  /** The newest in the log, committed or not. */
+  /** The latest cut in the log, whether or not it is committed. */
   newest: Cut | undefined;
   readonly servers: Map<Address, Server>;
-  /** Who waits until what lies below a position is given up. */
+  /** Trim requests that wait for a committed cut. */
   trims: { readonly asker: Asker; readonly below: number }[];
 }
 
 interface Server {
-  /** So much of each segment of its shard it has. */
+  /** The server's reported record count for each segment of its shard. */
   counts: readonly number[];
-  /** So many cuts it has been sent, and when. */
+  /** The number of cuts sent to the server. `sentNanos` is when the last one was sent. */
   told: number;
   toldNanos: Nanos;
   heardNanos: Nanos;
@@ -88,7 +91,7 @@ export const orderer: Machine<OrdererConfig, OrdererState, Report | Trim | RaftM
   },
 };
 
-/** Takes in what has been committed, and begins to give the order or stops. */
+/** Applies newly committed cuts, and starts or stops ordering when Raft leadership changes. */
 function follow(state: OrdererState, out: Out): void {
   const { raft, config } = state;
   while (state.applied < raft.commit) {
@@ -114,7 +117,7 @@ function follow(state: OrdererState, out: Out): void {
   const servers = config.shards.flat();
   const newest = last(state.cuts);
   state.ordering = { term, newest, servers: new Map(servers.map((each) => [each, server()])), trims: [] };
-  // The leader before it may have told nobody of its last cut.
+  // The previous leader may have failed before it sent its last cut.
   const cuts = newest === undefined ? [] : [newest];
   for (const each of servers) out.send(each, { kind: "cuts", cuts, bytes: newest?.bytes ?? 0 });
 }
@@ -158,7 +161,7 @@ function hear(state: OrdererState, from: Address, message: Message<"report">, ou
   const server = ordering.servers.get(from)!;
   const { counts, told, toldNanos } = server;
   server.heardNanos = out.now;
-  // Reports may overtake each other, and what a server has it keeps.
+  // Reports can arrive out of order, and a server's true counts never decrease.
   server.counts =
     config.mutation === "takesOldReports"
       ? message.counts
@@ -199,7 +202,7 @@ function makeCut(state: OrdererState, out: Out): void {
   }
 }
 
-/** How much of each segment of a shard all its servers have. */
+/** Returns, for each segment of a shard, the number of records that all its servers have. */
 function countsOf(config: OrdererConfig, { newest, servers }: Ordering, shard: number): number[] {
   const members = config.shards[shard]!;
   const isClosed = newest?.closed.includes(shard) === true && config.mutation !== "countsClosed";
@@ -208,12 +211,15 @@ function countsOf(config: OrdererConfig, { newest, servers }: Ordering, shard: n
     if (isClosed) return ordered;
     const counting = config.mutation === "countsOwn" ? [own] : members;
     const common = Math.min(...counting.map((each) => servers.get(each)!.counts[place] ?? 0));
-    // Whoever leads anew has not heard from all of them yet.
+    // A new leader has not received every server's report yet, so it must not go below the last cut.
     return config.mutation === "takesOldReports" ? common : Math.max(ordered, common);
   });
 }
 
-/** Shards that are to be closed: one server at least has not reported for too long. One shard always stays open. */
+/**
+ * Returns the shards to finalize: those with a server that has not reported within the detection timeout. One
+ * shard always stays open.
+ */
 function silentShards({ shards, detectionNanos }: OrdererConfig, ordering: Ordering, now: Nanos): number[] {
   const isSilent = (server: Address) => now - ordering.servers.get(server)!.heardNanos > detectionNanos;
   const open = shards.flatMap((_, shard) => (ordering.newest?.closed.includes(shard) ? [] : [shard]));

@@ -1,11 +1,15 @@
 /**
- * Scalog: records are copied first and ordered afterwards (Ding et al., NSDI'20). Boki's log belongs to the same family.
+ * Scalog, a shared log that replicates records first and orders them afterwards (Ding et al., NSDI'20).
+ * Boki's log belongs to the same family.
  *
- * A client gives its record to any storage server, which copies it to the others of its shard. All servers report how many records they have, and an
- * ordering group makes cuts of that: 7 hops for an append, and two waits of up to an interval. No append waits for a sequencer, and a shard more is more
- * throughput. When a server is gone its shard gets a last cut, and clients go on with the others.
+ * A client sends its record to any storage server, which replicates it within its shard. All servers
+ * periodically report their record counts, and the ordering layer turns the reports into cuts. An append
+ * takes 7 hops and two waits of up to one interval each. There is no per-append sequencer, so throughput
+ * grows with the number of shards. When a server fails, its shard is finalized and clients move to the other
+ * shards.
  *
- * Left out: aggregators between servers and the ordering group, which pay from some 50 servers on; shards that join.
+ * Not modelled: adding shards, and aggregators between the servers and the ordering layer, which pay off from
+ * about 50 servers.
  */
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
@@ -26,36 +30,36 @@ import { ON_DISK as SERVER_ON_DISK } from "./segments.ts";
 import { storage } from "./storage.ts";
 
 const settings = {
-  shards: count(2, "Groups of storage servers that have the same records.", {
+  shards: count(2, "Number of shards. The storage servers of a shard replicate each other's records.", {
     min: 1,
     fuzzValues: [1, 2, 3],
   }),
-  replicas: count(3, "Storage servers in a shard: copies of each record.", { min: 1, fuzzValues: [1, 2, 3] }),
-  orderers: count(3, "Nodes of the ordering group, which keeps the cuts in a log on a replicated leader.", {
+  replicas: count(3, "Storage servers per shard, which is the number of replicas of each record.", { min: 1, fuzzValues: [1, 2, 3] }),
+  orderers: count(3, "Number of nodes in the ordering group, which commits the cuts to a Raft log.", {
     min: 1,
     fuzzValues: [1, 3],
   }),
   durable: onOff(
     true,
-    "Servers report records, and cuts count, when they are on disk; off: when they are in memory.",
+    "Records are reported, and cuts are committed, once they are on disk. If off, once they are in memory.",
     {
       fuzzValues: [true, false],
     },
   ),
-  recordSize: size(4_096, "What a record takes in messages and on disk.", { source: "Scalog, NSDI'20" }),
-  reportEvery: time(100 * MICROSECOND, "How often a server reports how many records it has.", {
+  recordSize: size(4_096, "Size of a record in messages and on disk.", { source: "Scalog, NSDI'20" }),
+  reportEvery: time(100 * MICROSECOND, "How often a storage server reports its record counts.", {
     source: "Scalog, NSDI'20; the released configuration has 1 s",
     min: 1_000,
     fuzzValues: [20 * MICROSECOND, MILLISECOND],
   }),
-  cutEvery: time(100 * MICROSECOND, "How often the ordering group makes a cut.", {
+  cutEvery: time(100 * MICROSECOND, "How often the ordering group creates a cut.", {
     source: "Scalog, NSDI'20; the released configuration has 1 s",
     min: 1_000,
     fuzzValues: [20 * MICROSECOND, MILLISECOND],
   }),
   heartbeat: time(
     100 * MILLISECOND,
-    "How often servers and the leader of the ordering group let others hear from them.",
+    "Interval between the heartbeats of the storage servers and of the ordering leader.",
     {
       min: 1_000,
       fuzzValues: [4 * MILLISECOND],
@@ -63,31 +67,31 @@ const settings = {
   ),
   detection: time(
     SECOND,
-    "A server that has been silent for so long is taken for lost, and its shard closed.",
+    "If a server has not reported for this long, it is declared failed and its shard is finalized.",
     {
       fuzzValues: [20 * MILLISECOND, 100 * MILLISECOND],
     },
   ),
   electionTimeout: time(
     SECOND,
-    "After one to two times as long without a leader the ordering group chooses another.",
+    "An ordering node starts an election after hearing from no leader for one to two times this long.",
     {
       fuzzValues: [10 * MILLISECOND, 50 * MILLISECOND],
     },
   ),
   requestTimeout: time(
     100 * MILLISECOND,
-    "How long a client waits for an answer before it asks the others of the shard.",
+    "How long a client waits for a reply before it asks the other servers of the shard.",
     {
       fuzzValues: [MILLISECOND, 10 * MILLISECOND],
       formerName: "patience",
     },
   ),
-  retryWait: time(MILLISECOND, "The first wait before something is tried again.", { min: 1_000 }),
-  operationTimeout: time(10 * SECOND, "After this a client gives an operation up.", { formerName: "giveUp" }),
+  retryWait: time(MILLISECOND, "Initial backoff before a client retries.", { min: 1_000 }),
+  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", { formerName: "giveUp" }),
 };
 
-/** What a storage node of Boki takes for the same, so that the two differ by their protocols. */
+/** Uses the costs of a Boki storage node, so that a comparison with Boki reflects only the protocols. */
 const storageCosts: Partial<CostModel<StorageMessage>> = {
   receiveNanos(message) {
     const taken = MESSAGE_COSTS.receiveNanos(message);
@@ -97,11 +101,11 @@ const storageCosts: Partial<CostModel<StorageMessage>> = {
   },
 };
 
-const COPIES = "copies to the others of the shard";
-const ORDER = "agreement on the cut";
+const COPIES = "replication within the shard";
+const ORDER = "consensus on the cut";
 
 const phases: PhaseTable = {
-  append: { way: "way to a server" },
+  append: { way: "request to a server" },
   appended: { way: "answer" },
   replicate: { way: COPIES },
   report: [
@@ -120,24 +124,24 @@ const phases: PhaseTable = {
   matched: { way: ORDER },
   cuts: { way: "cut" },
   synced: [
-    { at: "storage", way: COPIES, waiting: "write to disk", takesUp: ["append", "replicate"] },
-    { way: ORDER, waiting: "cut to disk", takesUp: ["entries", "cut"] },
+    { at: "storage", way: COPIES, waiting: "disk write", takesUp: ["append", "replicate"] },
+    { way: ORDER, waiting: "disk write of the cut", takesUp: ["entries", "cut"] },
   ],
   trim: { way: "trim" },
   trimmed: { way: "trim" },
   askTail: { way: "tail" },
   tail: { way: "tail" },
-  read: { way: "look at a server" },
-  content: { way: "look at a server" },
-  elsewhere: { way: "look at a server of another shard" },
-  behind: { way: "look at a server that is behind" },
-  locate: { way: "search for the record" },
-  "#client": { way: "client", waiting: "wait for others: time-outs, a new leader" },
+  read: { way: "read from a server" },
+  content: { way: "read from a server" },
+  elsewhere: { way: "redirect to another shard" },
+  behind: { way: "read from a lagging server" },
+  locate: { way: "locate the record after a timeout" },
+  "#client": { way: "client", waiting: "wait for a timeout or a new leader" },
 };
 
 export const scalog = defineSystem({
   name: "scalog",
-  summary: "Scalog: records are copied in shards first, and ordered by periodic cuts afterwards",
+  summary: "Scalog: records are replicated within shards first, then ordered by periodic cuts",
   settings,
 
   conflicts: ({ heartbeat, electionTimeout, detection }) =>
@@ -146,7 +150,7 @@ export const scalog = defineSystem({
       .map((field) => ({
         field,
         related: ["heartbeat"],
-        message: "a single heartbeat that is late would be a failure",
+        message: "a single late heartbeat would be treated as a failure",
       })),
 
   build({ settings, mutation: named, add }): ScalogTopology {
@@ -218,18 +222,18 @@ export const scalog = defineSystem({
   operations: {
     append: { description: "Append a record.", run: append },
     read: {
-      description: "Read the next position, or one that the client knows of.",
+      description: "Read the client's next unread position or a random known one.",
       input: readInput,
       run: read,
     },
     latest: {
-      description: "Ask where the log ends, and read the last position.",
+      description: "Find the tail of the log and read the last position.",
       input: latestInput,
       run: read,
     },
-    tail: { description: "Ask where the log ends.", run: tail },
+    tail: { description: "Find the tail of the log.", run: tail },
     trim: {
-      description: "Give up the start of the log, up to a position that the client knows of.",
+      description: "Trim the log up to a random position that the client knows of.",
       input: trimInput,
       run: trim,
     },
@@ -240,7 +244,8 @@ export const scalog = defineSystem({
   mutations: MUTATIONS,
   phases,
 
-  // Who has its disk has forgotten nothing. Otherwise clients need another shard to go to.
+  // Durable nodes recover their state from disk, so all of them may crash. Otherwise a storage server may
+  // crash only if clients have another shard to move to.
   mayCrash: ({ shards, replicas, orderers, durable }) => ({
     storage: durable ? shards * replicas : shards > 1 ? replicas - 1 : 0,
     orderer: durable ? orderers : Math.floor((orderers - 1) / 2),

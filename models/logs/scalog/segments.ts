@@ -1,7 +1,8 @@
 /**
- * The segments of a storage server: its own, and copies of those of the others in its shard.
+ * A storage server's log segments: its own, for which it is the primary, and a backup of each peer's.
  *
- * A copy is always a prefix of the segment, so a count says all about it. Whoever lacks something says from where on.
+ * Replication is FIFO. A backup is always a prefix of the primary's segment, so a count describes it fully. A
+ * backup that detects a gap asks the primary to resend from there.
  */
 
 import { damageOf } from "../../../sim/faults/damage.ts";
@@ -22,13 +23,15 @@ import {
 } from "./server.ts";
 
 const SERVER = "server";
-/** What a server's disk is set up with. One that has none of it has been lost. */
+/** Initial contents of a server's disk. If they are missing at boot, the disk was lost. */
 export const ON_DISK = [[SERVER, 0, true]] as const;
 const tableOf = (place: number): string => `segment ${place}`;
-/** So much of what a server lacks is sent at a time. */
+/** The most that a primary resends at a time to close a backup's gap. */
 const REPAIR_BYTES: Bytes = 1 << 20;
 
-/** What a server begins with; undefined: its disk has not all that it had reported. */
+/**
+ * Returns the segments that a server boots with, or undefined if it has lost records that it had reported.
+ */
 export function load(
   config: StorageConfig,
   isNew: boolean,
@@ -51,7 +54,7 @@ function loadSegment(place: number, disk: Pick<Effects, "get">): Segment | undef
 
 const emptySegment = (): Segment => ({ ids: list(), durable: 0, missing: -1, life: 0 });
 
-/** Whether all of them could be written. */
+/** Appends records to a segment. Returns false if a disk write failed. */
 export function store(state: StorageState, place: number, ids: readonly LogRecord[], out: Out): boolean {
   const { config, segments } = state;
   const segment = segments[place]!;
@@ -68,7 +71,7 @@ export function store(state: StorageState, place: number, ids: readonly LogRecor
   return true;
 }
 
-/** So many records of each segment are durable. */
+/** Records that each segment is durable up to `counts`, and schedules a report. */
 export function settle(state: StorageState, counts: readonly number[], out: Out): void {
   for (const [place, count] of counts.entries()) {
     const segment = state.segments[place]!;
@@ -105,7 +108,7 @@ export function copy(state: StorageState, from: Address, message: Message<"repli
   segment.life = life;
   const { length } = segment.ids;
   if (first > length && state.config.mutation !== "countsArrivals") {
-    // All that comes before the answer shows the same gap.
+    // Report each gap only once. Every record that arrives before the resend reveals the same gap.
     if (segment.missing === length && ids.length > 0) return;
     segment.missing = length;
     out.send(from, { kind: "lacks", place, from: length });
@@ -115,7 +118,10 @@ export function copy(state: StorageState, from: Address, message: Message<"repli
   if (fresh.length > 0) store(state, place, fresh, out);
 }
 
-/** Asks those that have not answered yet. Without them the shard has to wait anyway. */
+/**
+ * Requests this server's own segment from the peers that have not yet replied. Waiting for all of them costs
+ * nothing, because the shard cannot order records without them.
+ */
 export function recover(state: StorageState, out: Out): void {
   const { config, segments, asked, life } = state;
   const { members, place } = config;
@@ -127,7 +133,7 @@ export function recover(state: StorageState, out: Out): void {
 export function giveBack(state: StorageState, to: Address, message: Message<"recover">, out: Out): void {
   const { place, life, from } = message;
   const segment = state.segments[place]!;
-  // Nothing that it sent before may be added any more.
+  // Ignore any delayed records from the primary's previous incarnation.
   segment.life = Math.max(segment.life, life);
   const ids = slice(segment.ids, from);
   out.send(to, { kind: "rest", first: from, ids, bytes: ids.length * state.config.recordBytes });

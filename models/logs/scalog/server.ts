@@ -1,4 +1,4 @@
-/** The state of a storage server, and its reports. */
+/** A Scalog storage server's state, and its reports to the ordering leader. */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
 import type { InFlight } from "../../../sim/structures/in-flight.ts";
@@ -13,7 +13,7 @@ import type { Mutation } from "./mutations.ts";
 
 export interface StorageConfig {
   readonly shard: number;
-  /** Servers of the shard; this one has this place among them. */
+  /** The servers of the shard. This server is `members[slot]`. */
   readonly members: readonly Address[];
   readonly place: number;
   readonly orderers: readonly Address[];
@@ -24,40 +24,43 @@ export interface StorageConfig {
   readonly mutation: Mutation | undefined;
 }
 
-/** Of a server of the shard: its records, by their ids, as far as they are here. */
+/** The local replica of one server's log segment. */
 export interface Segment {
   readonly ids: List<LogRecord>;
-  /** So many are durable. */
+  /** The number of durable records. */
   durable: number;
-  /** The record that was asked for last, because later ones had come; -1: none. */
+  /** The index of the last gap that was reported to the primary, or -1 if there was none. */
   missing: number;
-  /** Of the server that the segment belongs to. */
+  /** The latest known incarnation of the segment's primary. */
   life: number;
 }
 
 export interface StorageState extends Syncing<readonly number[]> {
   readonly config: StorageConfig;
   /**
-   * After a crash what the operating system still had is made durable first, then the others are asked. `forgotten`: it has lost what it had reported,
-   * and is silent for ever.
+   * After a restart the server is `recovering` while it syncs the writes that survived in the page cache,
+   * then `fetching` while it gets its own segment back from its peers. `dataLost`: it has lost reported
+   * records and never replies again.
    */
   status: "recovering" | "asking" | "serving" | "forgotten";
-  /** When it began, as a number. */
+  /** Derived from the boot time, so it increases with every restart. */
   readonly life: number;
-  /** Who has told what it has of this server's segment. */
+  /** The peers that have returned their backup of this server's segment during recovery. */
   asked: Address[];
-  /** By place in the shard. */
+  /** Indexed by the primary's slot in the shard. */
   readonly segments: Segment[];
   readonly cuts: List<Cut>;
-  /** Cuts that came before one that is still missing. */
+  /** Cuts that arrived out of order and wait for an earlier one. */
   early: Cut[];
-  /** By record, who asks what becomes of it. */
+  /** For each record ID, the clients that wait for the reply to a `locate`. */
   readonly wanted: Map<number, readonly Asker[]>;
-  /** Records whose repetition came first: what was sent before it may still come. */
+  /**
+   * IDs of records whose retry arrived first. The original append may still arrive, and must be deduplicated.
+   */
   readonly overtaken: Set<number>;
-  /** By index in its own segment. */
+  /** For each index in this server's own segment, the clients that wait for its position. */
   readonly askers: InFlight<readonly Asker[]>;
-  /** Who gives the order, as far as it knows. */
+  /** The presumed ordering leader. */
   orderer: Address;
   heardNanos: Nanos;
 }
@@ -72,7 +75,10 @@ export const isClosed = ({ config, cuts }: StorageState): boolean =>
 
 export const lengths = ({ segments }: StorageState): number[] => segments.map(({ ids }) => ids.length);
 
-/** Each server has its own rhythm. */
+/**
+ * Schedules a report for the next tick. Each server has a different phase, so that reports are spread over
+ * the interval.
+ */
 export function reportSoon({ config }: StorageState, out: Out): void {
   const { reportEveryNanos } = config;
   const phaseNanos = Math.floor(((out.self * GOLDEN_RATIO) % 1) * reportEveryNanos);

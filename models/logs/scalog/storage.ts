@@ -1,8 +1,10 @@
 /**
- * A storage server of Scalog: takes records into its own segment, copies them to the others of its shard, and keeps copies of theirs.
+ * A Scalog storage server: appends clients' records to its own segment, replicates them to the other servers
+ * of its shard, and keeps backups of their segments.
  *
- * It reports how many records it has of each segment, and acknowledges its own when a cut has given them positions. One that has restarted first
- * takes back what the others have of its segment: a loss of power may have cost it the end.
+ * The server reports its record counts to the ordering leader, and acknowledges an append once a cut has
+ * assigned its position. After a restart it first fetches its own segment from its peers, because a power
+ * loss may have destroyed the end of it.
  */
 
 import type { Machine } from "../../../sim/machine.ts";
@@ -97,7 +99,7 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, Timer
         state.orderer = from;
         state.heardNanos = out.now;
         takeCuts(state, message.cuts, out);
-        // Whoever begins to give the order has heard of nothing yet.
+        // A new leader has no reports yet.
         if (from !== orderer || state.cuts.length === known) reportSoon(state, out);
         return;
       }
@@ -157,7 +159,7 @@ function take(state: StorageState, asker: Asker, message: Message<"append">, out
   const record = recordOf(message.id, message);
   const known = isRepeated ? lastIndexOf(ids, message.id) : -1;
   const index = known < 0 ? ids.length : known;
-  // A disk that refuses is a server that does not answer.
+  // If the disk rejects the write, the server does not reply.
   if (known < 0 && !store(state, place, [record], out)) return;
   add(askers, index, [...(find(askers, index) ?? []), asker]);
   if (known >= 0) return;
@@ -170,7 +172,10 @@ function take(state: StorageState, asker: Asker, message: Message<"append">, out
   }
 }
 
-/** What has become of a record for good; undefined: nobody knows yet, or it is not here. */
+/**
+ * Returns the final outcome of an append, or undefined if the record is not ordered yet and the shard is
+ * still open.
+ */
 function fateOf(state: StorageState, id: number): StorageMessage | undefined {
   for (const [place, { ids }] of state.segments.entries()) {
     const index = lastIndexOf(ids, id);
@@ -181,14 +186,17 @@ function fateOf(state: StorageState, id: number): StorageMessage | undefined {
   return isClosed(state) ? { kind: "closed" } : undefined;
 }
 
-/** Who asks has appended it not long ago. */
+/** Searches backwards, because retries and `locate` requests concern recent records. */
 function lastIndexOf(ids: List<LogRecord>, id: number): number {
   let index = ids.length - 1;
   while (index >= 0 && idOf(at(ids, index)) !== id) index--;
   return index;
 }
 
-/** One may overtake another. What is lost, or was before this server began, is sent when its next report tells of it. */
+/**
+ * Applies cuts in order, buffering those that arrive early. The leader resends missing cuts when it sees the
+ * next report.
+ */
 function takeCuts(state: StorageState, cuts: readonly Cut[], out: Out): void {
   state.early.push(...cuts.filter(({ number }) => number >= state.cuts.length));
   let next = state.early.find(({ number }) => number === state.cuts.length);
@@ -237,7 +245,10 @@ function answerWanted(state: StorageState, before: Cut | undefined, cut: Cut, ou
   }
 }
 
-/** Tells that it is there, and repeats what may have been lost. */
+/**
+ * Sends a report as a heartbeat, and retries whatever may have been lost: recovery requests, replication, and
+ * contact with the leader.
+ */
 function beat(state: StorageState, out: Out): void {
   const { config, segments, cuts } = state;
   const { place, members, orderers, heartbeatNanos } = config;
