@@ -1,26 +1,31 @@
 /**
- * What must hold of objects on the log, decided on what clients saw and on the whole log, which is folded here once more without any cache.
+ * BokiStore's invariants and their checker. The checker replays the whole log without using aux data, and
+ * compares the result with what clients observed.
  *
- * All writes push an identity to the array `ids` of an object, so a document says which writes it has.
+ * Every test write pushes a unique ID onto an object's `ids` array, so a document shows which writes it
+ * includes.
  */
 
 import type { Seqnum } from "../../boki/protocol/identifiers.ts";
 import { applyChange, type Document, EMPTY } from "./documents.ts";
 import type { Attached, ObjectsRecord } from "./records.ts";
 
-/** What clients did and were told. */
+/** One thing that a client did or observed. `attached` is a write of aux data. */
 export type Seen =
   | { readonly kind: "attached"; readonly seqnum: Seqnum; readonly attached: Attached }
-  /** Objects that were read as of one moment: the beginning of a transaction, or some moment that a snapshot took. */
+  /**
+   * Objects read from one consistent state: the start of the transaction `begun`, or a snapshot if that is
+   * undefined.
+   */
   | {
       readonly kind: "read";
       readonly begun: Seqnum | undefined;
       readonly documents: Readonly<Record<string, Document>>;
     }
   | { readonly kind: "ended"; readonly begun: Seqnum; readonly committed: boolean }
-  /** A number that was added to by the record `seqnum`, and what it was before. */
+  /** The result of a fetch-and-add. `seqnum` is its record, and `found` is the previous value. */
   | { readonly kind: "added"; readonly seqnum: Seqnum; readonly found: unknown }
-  /** What is left of an array that keeps its newest. */
+  /** The contents of a bounded array, read by the transaction `begun`. */
   | {
       readonly kind: "kept";
       readonly begun: Seqnum;
@@ -29,14 +34,14 @@ export type Seen =
       readonly limit: number;
     };
 
-/** Records of the log, of which only what they say counts. */
+/** The records of the log, in order. The checker needs only their values. */
 export type Said = readonly { readonly value?: unknown }[];
 
 interface Folded {
   readonly seqnum: Seqnum;
   readonly record: ObjectsRecord;
   readonly counts: boolean;
-  /** All objects right behind it. */
+  /** The state of all objects immediately after this record. */
   readonly after: Readonly<Record<string, Document>>;
 }
 
@@ -47,7 +52,7 @@ const share = (a: ObjectsRecord, b: ObjectsRecord) => {
   return [...objectsIn(a)].some((object) => objects.has(object));
 };
 
-/** The log from its beginning to its end. */
+/** Replays the whole log, and returns for each record whether it took effect and the resulting state. */
 function fold(records: Said, first: Seqnum): readonly Folded[] {
   const folded: Folded[] = [];
   let after: Readonly<Record<string, Document>> = {};
@@ -69,20 +74,20 @@ const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(
 export const idsOf = (document: Document | undefined) => (document?.ids ?? []) as readonly number[];
 
 export const OBJECT_PROMISES = {
-  S1: "what is attached to a record as an object is that object right behind the record",
-  S3: "a transaction reads objects as they were when it began",
-  S4: "of two transactions that write the same object at the same time only the first commits",
-  S5: "a transaction does not commit over a write that came after its beginning",
-  S6: "a transaction is aborted only where somebody else has written one of its objects",
-  S7: "everybody comes to the same outcome of a transaction",
-  S8: "who sees one effect of a transaction sees all of them",
-  S9: "who adds to a number is told what it was right before",
-  S10: "a snapshot shows all objects at one moment",
-  S11: "a bounded array has the newest values, in order",
+  S1: "an object view cached in a record's aux data equals the object's state after that record",
+  S3: "a transaction reads objects as of its start",
+  S4: "if two concurrent transactions write the same object, only the first committer succeeds",
+  S5: "a transaction aborts if a non-transactional write changed one of its written objects after it started",
+  S6: "a transaction aborts only if another client wrote an object in its write set",
+  S7: "all clients compute the same outcome for a transaction",
+  S8: "a reader sees either all writes of a transaction or none",
+  S9: "a fetch-and-add returns the value immediately before it",
+  S10: "a snapshot shows all objects as of one log position",
+  S11: "a bounded array holds its newest values, in order",
 } as const;
 export type ObjectPromise = keyof typeof OBJECT_PROMISES;
 
-/** Which of the invariants S1 to S11 do not hold. */
+/** Returns the invariants that the observations violate. */
 export function violatedInvariants(
   records: Said,
   first: Seqnum,

@@ -1,4 +1,7 @@
-/** Clients of objects on the log, for whoever attacks them: what they do is plain data, what they see is written down. */
+/**
+ * Test clients for BokiStore. They execute a list of actions given as plain data, and record what they
+ * observe for the checker.
+ */
 
 import type { LogResult, RequestResult } from "../../boki/client/log-api.ts";
 import type { FunctionRequest, FunctionSteps as Steps } from "../../functions/requests.ts";
@@ -12,7 +15,10 @@ export const OBJECTS = ["a", "b", "c"] as const;
 const LIMIT = 3;
 
 export type Action =
-  /** Reads two objects in a transaction, lets others do something, and writes. */
+  /**
+   * A transaction: reads `reads`, runs the `meanwhile` actions outside the transaction, then writes `writes`
+   * and commits.
+   */
   | {
       readonly does: "change";
       readonly writes: readonly string[];
@@ -23,13 +29,13 @@ export type Action =
   | { readonly does: "look"; readonly reads: readonly string[] }
   | { readonly does: "add" | "keep" };
 
-/** What clients share: identities of writes, and what they have seen. */
+/** State shared by the clients: the next unique write ID, and all observations so far. */
 export interface Witness {
   next: number;
   readonly seen: Seen[];
 }
 
-/** Puts an identity into an object; the first one to do so makes the array for it. */
+/** Returns the changes that push an ID onto an object's `ids` array, creating the array if needed. */
 const pushed = (value: number, limit?: number): readonly Change[] => [
   { change: "makeArray", path: "ids" },
   { change: "push", path: "ids", value, ...(limit === undefined ? {} : { limit }) },
@@ -73,7 +79,7 @@ function* actOnce(action: Action, options: ObjectsOptions, witness: Witness): St
   }
 }
 
-/** Steps with the seqnum of the record that they append. */
+/** Runs `steps`, and returns their result with the seqnum of the last record that they appended. */
 function* appending<Result>(steps: Steps<Result>) {
   let seqnum = 0;
   const result = yield* passOn(steps, (request, answer) => {
@@ -88,7 +94,7 @@ function* readAll(objects: Snapshot, names: readonly string[]): Steps<Record<str
   return documents;
 }
 
-/** Steps with all that they attach written down. */
+/** Runs `steps`, and records every write of aux data. */
 const watched = <Result>(steps: Steps<Result>, { seen }: Witness): Steps<Result> =>
   passOn(steps, (request) => {
     if (request.op !== "setAuxData") return;
@@ -108,7 +114,7 @@ function* passOn<Result>(
   return step.value;
 }
 
-/** What is left of the array that keeps its newest: who begins a transaction sees all that was there. */
+/** Reads the bounded array in a transaction, so that the checker knows the log position of the read. */
 export function* look(options: ObjectsOptions, { seen }: Witness): Steps<void> {
   const { result: transaction, seqnum: begun } = yield* appending(openObjects(options).begin());
   const document = yield* transaction.get("kept");

@@ -1,35 +1,37 @@
 /**
- * What an object of BokiStore holds: a document of plain data, which is changed by small changes that say where and what. A change is applied by whoever
- * reads it, not by whoever wrote it, so it may turn out not to fit the document that it meets; then it has no effect, and other changes have.
+ * BokiStore's documents. An object is a JSON document, and the log stores changes to it.
  *
- * A document is never changed, but another made of it: readers and caches share them.
+ * A change is applied when the log is replayed, not when it is written, so it may not match the document's
+ * structure by then. Such a change has no effect, and the other changes in its record still apply.
+ *
+ * Documents are immutable, because readers and caches share them. Applying a change returns a new document.
  */
 
 import { expectStored } from "../../system/stored.ts";
 import { oneLine, userCodeError } from "../../system/user-code-error.ts";
 
-/** Plain data, as JSON has it. */
+/** A JSON value. */
 export type Value = string | number | boolean | null | readonly Value[] | { readonly [name: string]: Value };
-/** What an object holds: values by their names. */
+/** The contents of an object: a JSON object. */
 export type Document = { readonly [name: string]: Value };
 
 export const EMPTY: Document = {};
 
-/** A change of a document. `path` names fields from outside in, with dots between them: `followers.12`. */
+/** A change to a document. `path` is a dot-separated list of field names, such as `followers.12`. */
 export type Change =
-  /** With an empty path the whole document, which has to be an object. */
+  /** Sets a field. An empty path replaces the whole document, and `value` must then be an object. */
   | { readonly change: "set"; readonly path: string; readonly value: Value }
-  /** Makes what is not there yet. */
+  /** Creates an empty object or array, unless the field already exists. */
   | { readonly change: "makeObject" | "makeArray"; readonly path: string }
   | { readonly change: "delete"; readonly path: string }
-  /** Adds to a number; one that is missing counts as 0. */
+  /** Fetch-and-add. A missing field counts as 0. */
   | { readonly change: "add"; readonly path: string; readonly by: number }
-  /** Puts a value behind the last of an array, which keeps its newest `limit`. */
+  /** Appends a value to an array. With `limit`, the array keeps only that many of its newest values. */
   | { readonly change: "push"; readonly path: string; readonly value: Value; readonly limit?: number }
-  /** Takes the last value of an array. */
+  /** Removes the last value of an array. */
   | { readonly change: "pop"; readonly path: string };
 
-/** What each change needs beside its path. */
+/** The field that each kind of change requires in addition to `path`. */
 const NEEDS: Readonly<Record<Change["change"], "value" | "by" | undefined>> = {
   set: "value",
   makeObject: undefined,
@@ -40,38 +42,41 @@ const NEEDS: Readonly<Record<Change["change"], "value" | "by" | undefined>> = {
   pop: undefined,
 };
 
-/** Whoever slips in a change is told when writing it: it is others who would fail with it. */
+/** Validates a change when it is written. Otherwise the error would surface later, in a reader. */
 export function expectChange(object: string, change: Change): void {
   const kind = change?.change;
-  const who = `the change of ${oneLine(object)}`;
+  const who = `the change to ${oneLine(object)}`;
   if (!Object.hasOwn(NEEDS, kind ?? ""))
-    throw userCodeError(`${who} is ${oneLine(kind)}, and there are ${Object.keys(NEEDS).join(", ")}`);
+    throw userCodeError(`${who} has the unknown kind ${oneLine(kind)}; expected one of ${Object.keys(NEEDS).join(", ")}`);
   if (typeof change.path !== "string") throw userCodeError(`${who} needs a path, such as "followers.12"`);
   const need = NEEDS[kind];
   const given = need && (change as unknown as Record<string, unknown>)[need];
   if (need !== undefined && (given === undefined || (need === "by" && !Number.isFinite(given))))
     throw userCodeError(
-      `${who} needs ${need === "by" ? "a number" : "plain data"} as \`${need}\`, and has ${oneLine(given)}`,
+      `${who} needs ${need === "by" ? "a number" : "plain data"} as \`${need}\`, but got ${oneLine(given)}`,
     );
   expectStored(given, who, true);
 }
 
-/** A document after a change. `result`: what an `add` found, what a `pop` took; undefined: nothing, or the change did not fit. */
+/**
+ * The outcome of applying a change. `result` is the previous value for `add`, and the removed value for
+ * `pop`. `fits` is false if the change had no effect.
+ */
 export interface Changed {
   readonly document: Document;
   readonly result?: Value | undefined;
   readonly fits: boolean;
 }
 
-/** Defects of the released library that concern documents (docs/guides/objects.md, "The released library"). */
+/** Defects of the released library that affect documents (docs/guides/objects.md). */
 export interface DocumentDefects {
-  /** REF-10: a push to an array that has its limit drops the oldest value and the new one. */
+  /** REF-10: a push to a full bounded array drops both the oldest value and the new one. */
   readonly fullArrayLosesPush?: boolean;
-  /** REF-11: `delete` looks for the field in the wrong place and never finds it. */
+  /** REF-11: `delete` looks up the wrong field, so it never deletes anything. */
   readonly deleteMisses?: boolean;
 }
 
-/** What stands at a path; undefined: nothing. */
+/** Returns the value at `path`, or undefined if there is none. */
 export function valueAt(document: Document, path: string): Value | undefined {
   let at: Value | undefined = document;
   for (const name of path.split(".")) at = fieldOf(at, name);
@@ -124,7 +129,7 @@ export function applyChange(document: Document, change: Change, defects: Documen
 
 const unfit = (document: Document): Changed => ({ document, fits: false });
 
-/** Undefined: the path leads through something that has no fields. */
+/** Returns a copy with `value` at `path`, or undefined if a parent field is missing or is not an object. */
 function withValue(document: Document, path: readonly string[], value: Value): Document | undefined {
   const [name, ...rest] = path;
   if (rest.length === 0) return { ...document, [name!]: value };
@@ -134,7 +139,7 @@ function withValue(document: Document, path: readonly string[], value: Value): D
   return changed && { ...document, [name!]: changed };
 }
 
-/** The path leads to something. */
+/** Returns a copy without the field at the given path, which must exist. */
 function without(document: Document, [name, ...rest]: readonly string[]): Document {
   if (rest.length > 0) return { ...document, [name!]: without(fieldOf(document, name!) as Document, rest) };
   const { [name!]: _, ...others } = document;

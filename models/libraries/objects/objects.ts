@@ -1,15 +1,17 @@
 /**
- * Durable objects on the shared log (BokiStore; the paper's section 5.2): an object is a document, and its changes are the log's records with its tag.
- * Whoever reads the same log sees the same objects.
+ * BokiStore: durable objects on the shared log (Boki paper, section 5.2). An object is a JSON document, and
+ * its changes are the log records with its tag.
  *
- * A write is one record. What it does is worked out by reading the object: back to a record behind which somebody has worked it out before and attached
- * it as aux data, and forth again.
+ * A write appends one record. A read scans backwards to a record whose aux data caches a view of the object,
+ * and replays the log forwards from there.
  *
- * A transaction begins with a record, and reads objects as they were just before that. It keeps its writes to itself until one record has all of them. Whether
- * that record counts is not decided by anybody, but follows from the log: it does if none of its objects was written in between. The transaction
- * itself asks at once, and every reader that comes across the record can find out for itself, so who dies in between holds up nobody.
+ * A transaction appends a begin record and reads objects as of that record. It buffers its writes and appends
+ * them as one commit record. The outcome follows from the log alone: the transaction commits unless another
+ * write to its write set lies between the two records (first committer wins). Any reader can compute the
+ * outcome, so a client that crashes during a commit blocks no one.
  *
- * This is snapshot isolation: two transactions that have read the same and write different objects both commit.
+ * This gives snapshot isolation. Write skew is possible: two transactions that read the same objects and
+ * write different ones both commit.
  */
 
 import { append, checkTail, LogError, RequestError, work } from "../../boki/client/log-api.ts";
@@ -32,37 +34,48 @@ import {
 } from "./records.ts";
 import { attach, catchUp, decide, type ObjectsOptions, UNREAD, type View } from "./replay.ts";
 
-/** Objects to be read: each is read once, and stays as it was then. */
+/**
+ * A read-only view of objects. Each object is read from the log once, and later reads return the same
+ * document.
+ */
 export interface Snapshot {
-  /** An object's document, or what stands in it at a path. An object that nobody has written is an empty document. */
+  /**
+   * Returns an object's document, or the value at `path` in it. An object that was never written is an empty
+   * document.
+   */
   get(object: string): Steps<Document>;
   get(object: string, path: string): Steps<Value | undefined>;
 }
 
-/** The durable objects of a LogBook, as one call sees them. */
+/** The durable objects of a LogBook, as seen by one function call. */
 export interface Objects extends Snapshot {
-  /** Reads an object anew. */
+  /** Reads the object's latest state from the log, replacing the cached one. */
   refresh(object: string): Steps<Document>;
-  /** Changes an object, now and whatever transactions are under way. The results are those of the changes, in their order. */
+  /** Changes an object immediately, outside any transaction. Returns the result of each change, in order. */
   write(object: string, ...changes: readonly Change[]): Steps<readonly (Value | undefined)[]>;
-  /** Writes whole documents, each at once with what a reader would attach: what is there before anybody comes. */
+  /** Bulk-loads initial data: writes whole documents and caches their views as aux data. */
   load(documents: Readonly<Record<string, Document>>): Steps<void>;
-  /** All objects as they are now, to be read and not written. */
+  /** Starts a read-only transaction: a consistent snapshot of all objects at the log's current tail. */
   snapshot(): Steps<Snapshot>;
-  /** Begins a transaction, which sees objects as they are now. */
+  /** Starts a read-write transaction with snapshot isolation. */
   begin(): Steps<Transaction>;
 }
 
-/** Objects as they were when it began, and changes that take effect together or not at all. */
+/** A transaction. It reads objects as of its start, and its writes take effect atomically. */
 export interface Transaction extends Snapshot {
-  /** To be done when it commits; what it reads does not change by that. */
+  /** Buffers changes until the commit. The transaction's own reads do not see them. */
   write(object: string, ...changes: readonly Change[]): void;
-  /** False: somebody else has written one of its objects since it began, and nothing has happened. */
+  /**
+   * Returns false, and changes nothing, if another client has written an object in the write set since the
+   * transaction started.
+   */
   commit(): Steps<boolean>;
   abort(): Steps<void>;
 }
 
-/** The objects of the log, for the call that asks: what it learns of them is forgotten with it. */
+/**
+ * Opens the LogBook's objects for the current call. Cached views last only as long as the returned handle.
+ */
 export function openObjects(options: ObjectsOptions = {}): Objects {
   const views = new Map<string, View>();
 
@@ -112,9 +125,9 @@ export function openObjects(options: ObjectsOptions = {}): Objects {
 }
 
 const UNREADABLE: Snapshot = {
-  // biome-ignore lint/correctness/useYield: it fails before it asks for anything.
+  // biome-ignore lint/correctness/useYield: it throws before its first request.
   *get() {
-    throw new RequestError("a snapshot of an empty log has no views");
+    throw new RequestError("a snapshot of an empty log cannot be read (defect REF-12 of the released library)");
   },
 };
 
@@ -125,7 +138,7 @@ function beginAt(begun: Seqnum, options: ObjectsOptions): Transaction {
   const expectOpen = (): void => {
     if (isOver)
       throw userCodeError(
-        "a transaction on objects is used again that has committed or aborted; begin another",
+        "this BokiStore transaction has already committed or aborted; call begin() to start a new one",
       );
   };
   return {
@@ -154,12 +167,12 @@ function beginAt(begun: Seqnum, options: ObjectsOptions): Transaction {
 }
 
 function writesOf(object: string, changes: readonly Change[]): readonly Write[] {
-  expectKey(object, "a write of an object");
+  expectKey(object, "an object write");
   for (const change of changes) expectChange(object, change);
   return changes.map((change) => ({ object, change }));
 }
 
-/** Reads objects as they are before `end`, each once. */
+/** Returns a reader of the objects as of just before seqnum `end`. It reads each object once. */
 function reader(views: Map<string, View>, end: Seqnum, options: ObjectsOptions): Snapshot {
   function get(object: string): Steps<Document>;
   function get(object: string, path: string): Steps<Value | undefined>;
@@ -171,7 +184,7 @@ function reader(views: Map<string, View>, end: Seqnum, options: ObjectsOptions):
 }
 
 function* read(views: Map<string, View>, object: string, end: Seqnum, options: ObjectsOptions): Steps<View> {
-  expectKey(object, "a read of an object");
+  expectKey(object, "an object read");
   const view = yield* catchUp(object, views.get(object) ?? UNREAD, end, options);
   views.set(object, view);
   return view;
@@ -186,7 +199,7 @@ function* appendRecord(record: ObjectsRecord): Steps<Seqnum> {
   } catch (error) {
     if (!(error instanceof LogError) || error.outcome !== "badArguments") throw error;
     throw userCodeError(
-      `changes of objects take ${bytes} bytes and ${tags.length} tags, more than a record of the log holds`,
+      `the object changes need ${bytes} bytes and ${tags.length} tags, which is more than one log record holds; write less at a time`,
     );
   }
 }

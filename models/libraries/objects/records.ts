@@ -1,17 +1,17 @@
-/** What BokiStore writes into the log, and what it attaches to its records as aux data (objects.ts). */
+/** BokiStore's log records, their tags and sizes, and the aux data that caches object views. */
 
 import type { LogEntry } from "../../boki/client/log-api.ts";
 import type { Seqnum, Tag } from "../../boki/protocol/identifiers.ts";
 import type { AuxData } from "../../boki/protocol/messages.ts";
 import type { Change, Document } from "./documents.ts";
 
-/** One change of one object. */
+/** One change to one object. */
 export interface Write {
   readonly object: string;
   readonly change: Change;
 }
 
-/** `begun`: the transaction, by the seqnum of the record that began it. */
+/** A BokiStore log record. `begun` is the transaction ID, which is the seqnum of its begin record. */
 export type ObjectsRecord =
   | { readonly store: "write"; readonly writes: readonly Write[] }
   | { readonly store: "begin" }
@@ -19,17 +19,19 @@ export type ObjectsRecord =
   | { readonly store: "abort"; readonly begun: Seqnum };
 export type WritingRecord = Extract<ObjectsRecord, { store: "write" | "commit" }>;
 
-/** The objects that a record changes, each once. */
+/** Returns a record's write set: the distinct objects that it changes. */
 export function objectsOf({ writes }: WritingRecord): readonly string[] {
   const objects = writes.map(({ object }) => object);
   if (objects.length > WRITES_FEW) return [...new Set(objects)];
   return objects.filter((object, i) => objects.indexOf(object) === i);
 }
 
-/** To look through so many is quicker than to make a set. */
+/** Up to this many writes, a linear search is faster than building a Set. */
 const WRITES_FEW = 32;
 
-/** What is worked out of a record and kept beside it: whether its transaction has committed, and what objects are right behind it. */
+/**
+ * The contents of a record's aux data: the commit outcome, and views of objects as of just after the record.
+ */
 export interface Attached {
   readonly committed?: boolean | undefined;
   readonly views: Readonly<Record<string, Document>>;
@@ -37,7 +39,7 @@ export interface Attached {
 
 export const NOTHING_ATTACHED: Attached = { views: {} };
 
-/** A record that changes objects, as it was read. */
+/** A decoded write or commit record, with its aux data. */
 export interface Read {
   readonly seqnum: Seqnum;
   readonly record: WritingRecord;
@@ -45,7 +47,10 @@ export interface Read {
   attached: Attached;
 }
 
-/** Undefined: the record is somebody else's, who has the same tag. */
+/**
+ * Decodes a log entry. Returns undefined if it is not a BokiStore write or commit, as happens when another
+ * application uses the same tag.
+ */
 export function readOf({ seqnum, record, aux }: LogEntry): Read | undefined {
   const written = record.value as ObjectsRecord | undefined;
   if (written?.store !== "write" && written?.store !== "commit") return undefined;
@@ -58,7 +63,7 @@ export function readOf({ seqnum, record, aux }: LogEntry): Read | undefined {
   };
 }
 
-/** A record as whoever has appended it knows it. */
+/** Builds the decoded form of a record that this client has just appended, without reading it back. */
 export const justAppended = (seqnum: Seqnum, record: WritingRecord, attached: Attached): Read => ({
   seqnum,
   record,
@@ -68,7 +73,10 @@ export const justAppended = (seqnum: Seqnum, record: WritingRecord, attached: At
 
 // ---- Tags --------------------------------------------------------------------------------------------------------------
 
-/** All records of transactions; the records of one; and those that change an object. Nobody reads the first two. */
+/**
+ * Every transaction record has this tag, and commits and aborts also have their transaction's tag. Only
+ * object tags are ever read.
+ */
 const TRANSACTIONS: Tag = tagOf(1, "transactions");
 const transactionTag = (begun: Seqnum): Tag => tagOf(3, String(begun));
 export const objectTag = (object: string): Tag => tagOf(2, object);
@@ -86,7 +94,10 @@ export function tagsOf(record: ObjectsRecord): readonly Tag[] {
   }
 }
 
-/** A hash of 49 bits with the kind behind it. Names that share one are told apart by what their records say. */
+/**
+ * A 49-bit hash of the name, with the kind in the low 3 bits. Collisions are harmless, because readers check
+ * the names in each record.
+ */
 function tagOf(kind: number, name: string): Tag {
   let high = 0x811c9dc5;
   let low = 0x2f0b4c47;
@@ -103,22 +114,26 @@ function tagOf(kind: number, name: string): Tag {
 
 const TAG_BYTES = 8;
 /**
- * Records and views are JSON that snappy has compressed: it finds nothing to leave out in the first words, and half of what follows. Measured with
- * documents of Retwis: 141 of 146 bytes of a post, 528 of 831 of a user, 964 of 1,835 of a timeline, 1,862 of 3,570 of five users.
+ * Records and views are snappy-compressed JSON. The model leaves the first 160 bytes uncompressed and halves
+ * the rest. Compressed sizes measured on Retwis documents: 141 of 146 bytes for a post, 528 of 831 for a
+ * user, 964 of 1,835 for a timeline, and 1,862 of 3,570 for five users.
  */
 const FIRST_WORDS = 160;
 const COMPRESSED = 0.5;
-/** What one message carries beside a record's tags and payload. */
+/** The limit on a record's payload, tags and aux data together in one message. */
 const MESSAGE_BYTES_MAX = 2_496;
 
-/** Of what takes so many bytes in the log. */
+/** Returns the uncompressed size of `storedBytes` of compressed JSON. */
 export const textBytes = (storedBytes: number): number =>
   storedBytes + Math.round(Math.max(0, storedBytes - FIRST_WORDS) * (1 / COMPRESSED - 1));
 
 const compressed = (length: number): number =>
   Math.ceil(length - Math.max(0, length - FIRST_WORDS) * (1 - COMPRESSED));
 
-/** Documents never change, and each is attached again with every other view of its record. */
+/**
+ * Caches JSON lengths. Documents are immutable, and each is measured again whenever its record's aux data is
+ * rewritten.
+ */
 const LENGTHS = new WeakMap<Document, number>();
 
 function lengthOf(document: Document): number {
@@ -130,17 +145,20 @@ function lengthOf(document: Document): number {
   return length;
 }
 
-/** Of `{ committed, ...views }` as JSON. */
+/** Returns the length of `{ committed, ...views }` as JSON. */
 function attachedLength({ committed, views }: Attached): number {
   const hasOutcome = committed !== undefined && !Object.hasOwn(views, "committed");
-  // A field has its comma or the closing brace behind it.
+  // Each field is followed by a comma or the closing brace.
   let fields = hasOutcome ? `"committed":${committed},`.length : 0;
   for (const [object, view] of Object.entries(views))
     fields += JSON.stringify(object).length + 1 + lengthOf(view) + 1;
   return 1 + Math.max(1, fields);
 }
 
-/** Payload of a record: of each change its words and values, without the names that this file has for them. */
+/**
+ * Returns a record's compressed payload size. It counts the values of each change, but not this model's field
+ * names.
+ */
 export function storedBytes(record: ObjectsRecord): number {
   if (!("writes" in record)) return compressed(JSON.stringify(record).length);
   return compressed(
@@ -149,8 +167,9 @@ export function storedBytes(record: ObjectsRecord): number {
 }
 
 /**
- * What is attached, as aux data: an outcome, or with `object` its view. It comes back only in a message with its record, so other views are left out
- * that have no room there. Undefined: there is none at all. `unbounded`: nothing is left out.
+ * Builds a record's aux data: the commit outcome and, if `object` is given, that object's view. A read
+ * returns aux data only if it fits in one message with its record, so the other views are dropped if
+ * necessary. Returns undefined if it still does not fit. `unbounded` disables the size limit.
  */
 export function auxOf(
   { record, recordBytes, attached }: Read,
@@ -164,14 +183,18 @@ export function auxOf(
     const sizeBytes = compressed(attachedLength(kept));
     if (!unbounded && recordBytes + sizeBytes > MESSAGE_BYTES_MAX) continue;
     const included = objectsOf(record).map((name) => Object.hasOwn(each, name));
-    // Which outcome and views there are says what they are: they follow from the log up to their record.
+    // The outcome and the views are functions of the log prefix, so a bitmask of which are present identifies
+    // the aux data.
     const data = included.reduce((sum, has, i) => sum + (has ? 2 ** (i + 2) : 0), committed ? 1 : 0);
     return { aux: { data, sizeBytes, value: kept }, attached: kept };
   }
   return undefined;
 }
 
-/** Objects in groups that each have room in a record, and their views beside it. */
+/**
+ * Packs documents into as few consecutive records as possible, leaving room in each for the views as aux
+ * data.
+ */
 export function packed(documents: Readonly<Record<string, Document>>): readonly WritingRecord[] {
   const groups: Write[][] = [];
   let room = 0;

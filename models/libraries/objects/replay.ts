@@ -1,6 +1,6 @@
 /**
- * What a log says of BokiStore's objects (objects.ts): the document of an object at a place of the log, and whether a transaction has committed. Both
- * follow from the records alone. What somebody has worked out before and attached to a record saves reading further back, and nothing else.
+ * BokiStore's log replay: computes an object's document at a log position, and the outcome of a commit. Both
+ * depend only on the records. Aux data is a cache that shortens the replay.
  */
 
 import { type LogEntry, readPrev, setAuxData, work } from "../../boki/client/log-api.ts";
@@ -9,7 +9,7 @@ import type { FunctionSteps as Steps } from "../../functions/requests.ts";
 import { applyChange, type Document, type DocumentDefects, EMPTY } from "./documents.ts";
 import { auxOf, objectsOf, objectTag, type Read, readOf, textBytes } from "./records.ts";
 
-/** An object as it is before `next`, as far as its reader knows. */
+/** An object's document after all records below seqnum `next`. */
 export interface View {
   readonly document: Document;
   readonly next: Seqnum;
@@ -17,15 +17,18 @@ export interface View {
 
 export const UNREAD: View = { document: EMPTY, next: 0 };
 
-/** Defects of the released library, each a switch (docs/guides/objects.md, "The released library"). */
+/** Defects of the released library, which can be enabled individually (docs/guides/objects.md). */
 export interface ObjectsDefects extends DocumentDefects {
   /** REF-12: a snapshot of an empty log cannot be read. */
   readonly emptySnapshotFails?: boolean;
-  /** REF-13: views are attached whatever their size. One that is too large for a message ends the call; one that has no room beside its record is lost. */
+  /**
+   * REF-13: views are cached regardless of size. A view larger than a message fails the call, and a view that
+   * does not fit in one message with its record is never returned.
+   */
   readonly largeViewsFail?: boolean;
 }
 
-/** All that the released library has. */
+/** Enables all defects of the released library. */
 export const RELEASED_DEFECTS: ObjectsDefects = {
   fullArrayLosesPush: true,
   deleteMisses: true,
@@ -33,27 +36,30 @@ export const RELEASED_DEFECTS: ObjectsDefects = {
   largeViewsFail: true,
 };
 
-/** Slips that checkers must find (docs/guides/objects.md, "What it promises"). */
+/**
+ * Bugs that can be injected to test the checker. Each comment names the invariant that the bug violates
+ * (checks.ts).
+ */
 export type ObjectsMutation =
-  /** S1: a view is attached to the newest record that was read instead of the one that it is behind. */
+  /** S1: caches a view on the newest record that was read, instead of the record that produced it. */
   | "viewOfNewest"
-  /** S2: a commit whose outcome nobody has attached is taken for committed. */
+  /** S2: treats a commit record with no cached outcome as committed. */
   | "missingOutcomeCommits"
-  /** S3: a transaction reads the newest documents instead of those at its beginning. */
+  /** S3: a transaction reads the latest documents instead of those at its start. */
   | "readsNewest"
-  /** S4: only the first object of a commit is checked for conflicts. */
+  /** S4: checks only the first object of a commit for conflicts. */
   | "firstObjectOnly"
-  /** S5: writes outside transactions are no conflicts. */
+  /** S5: ignores conflicts with non-transactional writes. */
   | "writesIgnored"
-  /** S6: commits that were aborted are conflicts. */
+  /** S6: treats aborted transactions as conflicts. */
   | "abortedConflicts"
-  /** S7: who commits attaches that it has, without having looked. */
+  /** S7: the committing client caches a successful outcome without checking for conflicts. */
   | "outcomeGuessed"
-  /** S8: a reader asks for the outcome of a commit only where its object is the first of it. */
+  /** S8: a reader checks a commit's outcome only if it is reading the commit's first object. */
   | "secondUnchecked"
-  /** S9: the result of a write comes from the document that its writer knew. */
+  /** S9: computes a write's result from the writer's cached document. */
   | "staleResult"
-  /** S10: a snapshot is taken anew for each object. */
+  /** S10: takes a new snapshot for each object. */
   | "snapshotPerObject";
 
 export interface ObjectsOptions {
@@ -62,15 +68,19 @@ export interface ObjectsOptions {
 }
 
 /**
- * Takes the text of a record apart, and that of what is attached. That counts twice: both are short values that become maps and structures, which
- * take Go 15 to 32 ns a byte. Undefined: the record is not about objects.
+ * Decodes an entry, and charges the CPU time for parsing its JSON. Aux data is charged double, because it
+ * consists of short values that become maps and structs, which cost Go 15 to 32 ns per byte. Returns
+ * undefined for a record that changes no objects.
  */
 function* understand(entry: LogEntry): Steps<Read | undefined> {
   yield* work("json", textBytes(entry.record.dataBytes + 2 * (entry.aux?.sizeBytes ?? 0)));
   return readOf(entry);
 }
 
-/** The object before `end`, from what is known of it: back to a record with its view attached, and forth again. */
+/**
+ * Advances the view `known` to just before seqnum `end`. Scans backwards to a record with a cached view, then
+ * replays forwards and caches each new view.
+ */
 export function* catchUp(object: string, known: View, end: Seqnum, options: ObjectsOptions): Steps<View> {
   const { defects = {}, mutation } = options;
   const missing: Read[] = [];
@@ -107,8 +117,9 @@ export function* catchUp(object: string, known: View, end: Seqnum, options: Obje
 }
 
 /**
- * Whether what a record says counts. A commit does unless another write of one of its objects, which counts, lies between the beginning of its
- * transaction and itself: the first to commit wins. Who asks this looks at nothing behind the record, so all come to the same.
+ * Returns whether a record took effect. A plain write always does. A commit does unless an effective write to
+ * its write set lies between the transaction's begin record and the commit record (first committer wins). The
+ * result depends only on earlier records, so all readers agree.
  */
 export function* hasCommitted(read: Read, options: ObjectsOptions): Steps<boolean> {
   const { record, attached } = read;
@@ -118,7 +129,7 @@ export function* hasCommitted(read: Read, options: ObjectsOptions): Steps<boolea
   return yield* attachOutcome(read, !(yield* hasConflict(read, record.begun, options)), options);
 }
 
-/** The same for a commit that has just been appended. */
+/** Computes and caches the outcome of a commit record that this client has just appended. */
 export function* decide(read: Read, begun: Seqnum, options: ObjectsOptions): Steps<boolean> {
   const guesses = options.mutation === "outcomeGuessed";
   return yield* attachOutcome(read, guesses || !(yield* hasConflict(read, begun, options)), options);
@@ -148,7 +159,7 @@ function* hasConflict({ seqnum, record }: Read, begun: Seqnum, options: ObjectsO
   return false;
 }
 
-/** Keeps what is worked out of a record beside it: its outcome, or with `object` a view. */
+/** Writes a record's aux data: its commit outcome and, if `object` is given, that object's view. */
 export function* attach(
   read: Read,
   object: string | undefined,

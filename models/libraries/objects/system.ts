@@ -1,6 +1,7 @@
 /**
- * BokiStore by itself, for campaigns (`bokisim fuzz --system boki-store`): clients read and write objects by the library that functions use, on a log that is one process
- * and never fails. What is attacked is the library: clients that crash, pause and are cut off between any two of its steps.
+ * BokiStore as a standalone system for fuzzing (`bokisim fuzz --system boki-store`). Clients run the same
+ * library code as functions do, on a single-process log that never fails. Faults target the clients, which
+ * may crash, pause or be partitioned between any two steps of the library.
  */
 
 import { MILLISECOND } from "../../../sim/units.ts";
@@ -21,28 +22,28 @@ interface Topology {
   readonly options: ObjectsOptions;
 }
 
-/** Identities that an operation may give to what it writes. */
+/** The number of unique write IDs reserved for each operation. */
 const IDENTITIES = 10;
 
 // biome-ignore format: one bug per line reads as a table.
 const MUTATIONS = {
-  viewOfNewest: { description: "an object is attached to the newest record that was read instead of the one that it is behind", breaks: ["S1"] },
-  missingOutcomeCommits: { description: "a transaction whose outcome nobody has attached is taken for committed", breaks: ["S3", "S8"] },
-  readsNewest: { description: "a transaction reads the newest objects instead of those at its beginning", breaks: ["S3"] },
+  viewOfNewest: { description: "an object view is cached on the newest record that was read, instead of the record that produced it", breaks: ["S1"] },
+  missingOutcomeCommits: { description: "a commit record with no cached outcome is treated as committed", breaks: ["S3", "S8"] },
+  readsNewest: { description: "a transaction reads the latest objects instead of those at its start", breaks: ["S3"] },
   firstObjectOnly: { description: "only the first object of a transaction is checked for conflicts", breaks: ["S4", "S5"] },
-  writesIgnored: { description: "writes outside transactions are no conflicts", breaks: ["S5"] },
-  abortedConflicts: { description: "transactions that were aborted are conflicts", breaks: ["S6"] },
-  outcomeGuessed: { description: "who commits attaches that it has, without having looked", breaks: ["S7", "S4", "S5"] },
-  secondUnchecked: { description: "a reader asks for the outcome of a transaction only where its object is the first of it", breaks: ["S8", "S3"] },
-  staleResult: { description: "the result of a write comes from the object that its writer knew", breaks: ["S9"] },
-  snapshotPerObject: { description: "a snapshot is taken anew for each object", breaks: ["S10", "S8"] },
+  writesIgnored: { description: "conflicts with non-transactional writes are ignored", breaks: ["S5"] },
+  abortedConflicts: { description: "aborted transactions are treated as conflicts", breaks: ["S6"] },
+  outcomeGuessed: { description: "the committing client caches a successful outcome without checking for conflicts", breaks: ["S7", "S4", "S5"] },
+  secondUnchecked: { description: "a reader checks a transaction's outcome only if it is reading the transaction's first object", breaks: ["S8", "S3"] },
+  staleResult: { description: "a write's result is computed from the writer's cached object", breaks: ["S9"] },
+  snapshotPerObject: { description: "a new snapshot is taken for each object", breaks: ["S10", "S8"] },
 } as const satisfies Readonly<Record<ObjectsMutation, Bug<ObjectPromise>>>;
 
 export const bokiStore = defineSystem({
   name: "boki-store",
-  summary: "BokiStore: what its clients do, on a log that never fails",
+  summary: "BokiStore's client library, on a log that never fails",
   settings: {
-    requestTimeout: time(100 * MILLISECOND, "A client waits for the log this long.", {
+    requestTimeout: time(100 * MILLISECOND, "How long a client waits for a reply from the log.", {
       formerName: "patience",
     }),
   },
@@ -53,7 +54,7 @@ export const bokiStore = defineSystem({
   }),
   operations: {
     change: {
-      description: "Read an object or two in a transaction, and write one or two.",
+      description: "Run a transaction that reads one or two objects and writes one or two.",
       run: ({ topology, id }) =>
         doing(topology, id, function* () {
           const [reads, writes] = [yield* some(), yield* some()];
@@ -61,22 +62,22 @@ export const bokiStore = defineSystem({
         }),
     },
     push: {
-      description: "Write an object outside transactions.",
+      description: "Write an object outside any transaction.",
       run: ({ topology, id }) =>
         doing(topology, id, function* () {
           return { does: "push", object: OBJECTS[yield* choose(OBJECTS.length)]! };
         }),
     },
     look: {
-      description: "Read two objects of a snapshot.",
+      description: "Read two objects from a snapshot.",
       run: ({ topology, id }) => doing(topology, id, always({ does: "look", reads: ["a", "b"] })),
     },
     add: {
-      description: "Add to a number.",
+      description: "Increment a counter with fetch-and-add.",
       run: ({ topology, id }) => doing(topology, id, always({ does: "add" })),
     },
     keep: {
-      description: "Write to an array that keeps its newest values, and read it.",
+      description: "Push to a bounded array, then read it.",
       run: ({ topology, id }) => doing(topology, id, always({ does: "keep" })),
     },
   },
@@ -102,12 +103,15 @@ function* some(): Step<readonly string[]> {
 }
 
 const always = (action: Action) =>
-  // biome-ignore lint/correctness/useYield: there is nothing to draw.
+  // biome-ignore lint/correctness/useYield: a constant action needs no random choice.
   function* (): Step<Action> {
     return action;
   };
 
-/** What an operation has seen. One whose library has given up: nobody knows what has become of it, unless it was refused. */
+/**
+ * Runs one action as an operation whose output is its observations. The outcome is unknown after a log error,
+ * and failed after any other request error.
+ */
 function* doing(topology: Topology, id: number, actionOf: () => Step<Action>): Step<OperationResult> {
   const witness = { next: id * IDENTITIES, seen: [] as Seen[] };
   try {
@@ -121,7 +125,7 @@ function* doing(topology: Topology, id: number, actionOf: () => Step<Action>): S
   }
 }
 
-/** The steps of a function without its computing: there is only a log. */
+/** Runs function code, skipping its CPU work and passing on only its log requests. */
 function* ofLog<Result>(steps: FunctionSteps<Result>): Generator<LogRequest, Result, RequestResult> {
   let step = steps.next();
   while (step.done !== true) {

@@ -1,4 +1,7 @@
-/** What must hold of queues on a log, whoever crashes: decided on the whole log and on what consumers were given (queue-system.ts). */
+/**
+ * BokiQueue's invariants, checker and injectable bugs. The checker replays the whole log and compares the
+ * result with what consumers received.
+ */
 
 import type { Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { Bug } from "../../system/bugs.ts";
@@ -10,28 +13,34 @@ import type { QueueTags } from "./replay.ts";
 import { shardTags } from "./shards.ts";
 import type { VacuumMutation } from "./vacuum.ts";
 
-/** Of the queue whose pops are for good, and of the one whose messages are leased. */
+/** The first tag of the plain queue. `LEASED` has the tags of the queue with leases. */
 export const TAG = 1;
 export const LEASED: QueueTags = shardTags(1_001, 0);
 
 export const QUEUE_PROMISES = {
-  once: "no message is given to two consumers that take it for good",
-  byLog: "what a consumer gets is the oldest message before it in the log that nobody has",
-  counted: "a confirmation counts if the message was not returned before it, and so for one consumer only",
+  once: "no message is popped by two consumers",
+  byLog: "a consumer gets the oldest available message, according to the order of the log",
+  counted: "a confirmation succeeds if and only if its lease was not returned first, so at most one succeeds per message",
 } as const;
 
-/** What a pop was given, and by which record; none where it has appended none. */
+/**
+ * The output of `pop`: the seqnums of its own record, if it appended one, and of the message that it
+ * received.
+ */
 export interface Popped {
   readonly own: Seqnum | undefined;
   readonly push: Seqnum | undefined;
 }
 
-/** What somebody has worked on, and whether that counts; undefined: there was nothing to do. */
+/**
+ * The output of `work`: the lease, its message, and whether the confirmation succeeded. Undefined if the
+ * queue was empty.
+ */
 export type Worked = { readonly take: Seqnum; readonly push: Seqnum; readonly counts: boolean } | undefined;
 
 type Broken = (promise: keyof typeof QUEUE_PROMISES, message: string) => void;
 
-const what = (push?: Seqnum) => (push === undefined ? "nothing" : `the message at ${push - FIRST}`);
+const what = (push?: Seqnum) => (push === undefined ? "nothing" : `the message at position ${push - FIRST}`);
 
 export function queueChecks(shards: number, reportViolation: Broken): Required<Checks> {
   const appended: Appended[] = [];
@@ -61,7 +70,7 @@ function checkPops(
   const taken = new Set<Seqnum>();
   for (const { push } of pops) {
     if (push === undefined) continue;
-    if (taken.has(push)) reportViolation("once", `${what(push)} was given to two`);
+    if (taken.has(push)) reportViolation("once", `${what(push)} was delivered to two consumers`);
     taken.add(push);
   }
   for (let shard = 0; shard < shards; shard++) {
@@ -78,7 +87,7 @@ function checkPops(
       if (seen !== undefined && seen.push !== first)
         reportViolation(
           "byLog",
-          `the pop at ${seqnum - FIRST} got ${what(seen.push)} instead of ${what(first)}`,
+          `the pop at position ${seqnum - FIRST} got ${what(seen.push)} instead of ${what(first)}`,
         );
     }
   }
@@ -101,7 +110,7 @@ function checkWorks(
     }
     const { queue: written, take = seqnum } = value as { readonly queue: string; readonly take?: Seqnum };
     if (written === "take") {
-      // What was returned is older than all that nobody has had.
+      // Returned messages are older than all undelivered ones, so they go first.
       const push = waiting.sort((a, b) => a - b).shift();
       takenBy.set(seqnum, push);
       if (push !== undefined) leased.set(seqnum, push);
@@ -116,11 +125,11 @@ function checkWorks(
   for (const { take, push, counts } of works) {
     const first = takenBy.get(take);
     if (push !== first)
-      reportViolation("byLog", `who took at ${take - FIRST} got ${what(push)} instead of ${what(first)}`);
+      reportViolation("byLog", `the take at position ${take - FIRST} got ${what(push)} instead of ${what(first)}`);
     if (counts !== counted.has(take))
       reportViolation(
         "counted",
-        `who took ${what(push)} was told that it ${counts ? "counts" : "does not count"}`,
+        `confirming ${what(push)} returned ${counts}, but according to the log it should have returned ${!counts}`,
       );
   }
 }
@@ -132,17 +141,17 @@ type Mutation =
 
 // biome-ignore format: one bug per line reads as a table.
 export const QUEUE_MUTATIONS = {
-  takesTwo: { description: "a pop takes two messages, if the second one comes right behind the first", breaks: ["byLog"] },
-  answersFromCache: { description: "a consumer answers from what it knew before its pop", breaks: ["once", "byLog"] },
-  newestFirst: { description: "the newest message is taken", breaks: ["byLog"] },
-  attachesBefore: { description: "the state that is attached to a record is the one before it", breaks: ["byLog"] },
-  seesItself: { description: "a pop sees its own effect", breaks: ["byLog"] },
-  takesAny: { description: "any record is taken for a message", breaks: ["byLog"] },
-  trustsTrimmed: { description: "a consumer trusts what is left of a log that was trimmed behind its back", breaks: ["byLog"] },
-  trimsToTail: { description: "a vacuum trims messages that nobody has taken", breaks: ["byLog"] },
-  leavesNothing: { description: "a vacuum leaves nothing behind that would say what the queue was", breaks: ["byLog"] },
-  trimsAtOnce: { description: "a vacuum trims up to now, whoever is still looking", breaks: ["byLog", "counted"] },
-  trustsConfirmation: { description: "a consumer takes its confirmation to count without looking", breaks: ["counted"] },
-  confirmsReturned: { description: "a confirmation counts although the message was returned before it", breaks: ["counted"] },
+  takesTwo: { description: "a pop consumes two messages if they are adjacent in the log", breaks: ["byLog"] },
+  answersFromCache: { description: "a consumer computes a pop's result from its cached state, without replaying up to the pop", breaks: ["once", "byLog"] },
+  newestFirst: { description: "a pop takes the newest message instead of the oldest", breaks: ["byLog"] },
+  attachesBefore: { description: "a record's aux data caches the state before the record instead of after it", breaks: ["byLog"] },
+  seesItself: { description: "a pop's result is computed after applying the pop itself", breaks: ["byLog"] },
+  takesAny: { description: "a pop treats any log record as a message", breaks: ["byLog"] },
+  trustsTrimmed: { description: "a consumer does not check whether a vacuum has trimmed the records that it replayed", breaks: ["byLog"] },
+  trimsToTail: { description: "a vacuum trims messages that have not been consumed", breaks: ["byLog"] },
+  leavesNothing: { description: "a vacuum trims without appending a checkpoint of the queue's state", breaks: ["byLog"] },
+  trimsAtOnce: { description: "a vacuum trims up to the current state, ignoring pops that are in progress", breaks: ["byLog", "counted"] },
+  trustsConfirmation: { description: "a consumer assumes that its confirmation succeeded without replaying the log", breaks: ["counted"] },
+  confirmsReturned: { description: "a confirmation succeeds although the message was already returned to the queue", breaks: ["counted"] },
   trimsLeased: { description: "a vacuum trims messages that are leased", breaks: ["byLog"] },
 } as const satisfies Readonly<Record<Mutation, Bug<keyof typeof QUEUE_PROMISES>>>;

@@ -1,10 +1,12 @@
 /**
- * A queue on the shared log that loses no message with its consumer. BokiQueue as published delivers at most once: who dies with a message has lost it.
- * Here a consumer takes a message for a time and says when it is done with it. If it does not, the message goes back, and the next one takes it.
+ * An at-least-once queue on the shared log, using leases. The released BokiQueue delivers at most once: if a
+ * consumer crashes after a pop, the message is lost. Here a consumer leases a message and confirms it after
+ * processing. If the lease expires first, the message returns to the queue.
  *
- * All of this is records of the queue: takes, confirmations, and returns, which whoever takes next appends for those whose time is over. Which of them
- * counts follows from their order in the log: a confirmation does unless the message was returned before it. So of all who have taken a message exactly one is
- * told that it was the one, however slow the others were.
+ * Takes, confirmations and returns are all log records. The next consumer to take a message appends the
+ * returns for expired leases. Log order decides races: a confirmation succeeds unless a return precedes it.
+ * So a message may be processed more than once, but exactly one consumer's confirmation succeeds, however
+ * slow the others are.
  */
 
 import { type Nanos, SECOND } from "../../../sim/units.ts";
@@ -22,9 +24,9 @@ import {
 } from "./replay.ts";
 import { type VacuumOptions, vacuumBy } from "./vacuum.ts";
 
-/** A message that somebody has taken and not confirmed. */
+/** A message that has been taken but not yet confirmed or returned. */
 interface Lease {
-  /** The record that took it. */
+  /** The seqnum of the take record, which identifies the lease. */
   readonly take: Seqnum;
   readonly push: Seqnum;
   readonly sinceNanos: Nanos;
@@ -32,25 +34,25 @@ interface Lease {
 
 interface LeasedState extends QueueState {
   readonly leases: readonly Lease[];
-  /** Messages that were returned, the oldest first. */
+  /** Messages whose leases expired, oldest first. */
   readonly returned: readonly Seqnum[];
 }
 
-/** What a consumer knows: the queue's state before `next`. */
+/** A consumer's cached state of a leased queue, after all records below seqnum `next`. */
 export type LeasedView = View<LeasedState>;
 
-/** Of a consumer that has read nothing yet. */
+/** The initial view of a consumer that has not read the leased queue yet. */
 export const NOTHING_LEASED: LeasedView = { consumed: 0, tail: 0, leases: [], returned: [], next: 0 };
 
-/** Slips that checkers must find (docs/guides/queues.md, "What always holds"). */
+/** Bugs that can be injected to test the checker (docs/guides/queues.md). */
 export type LeaseMutation =
-  /** L1: a message whose consumer is gone stays with it. */
+  /** L1: never returns a message whose lease has expired. */
   | "neverReturns"
-  /** L2: a confirmation is taken to count without looking. */
+  /** L2: assumes that a confirmation succeeded without replaying the log. */
   | "trustsConfirmation"
-  /** L2: a confirmation counts although the message was returned before it. */
+  /** L2: a confirmation succeeds although the message was already returned. */
   | "confirmsReturned"
-  /** L1: a vacuum gives up messages that somebody has taken and not confirmed. */
+  /** L1: a vacuum trims messages that are still leased. */
   | "trimsLeased";
 
 type Written =
@@ -58,17 +60,20 @@ type Written =
   | { readonly queue: "confirm" | "return"; readonly take: Seqnum };
 
 const RECORD_BYTES = 60;
-/** What is larger has no room beside a message of a kilobyte when that is read. */
+/** Larger aux data would not fit in one read reply together with a 1 KB message. */
 const ATTACHED_BYTES_MAX = 1_400;
 
-/** What a consumer knows after it has asked for a message, and that message with what it is confirmed by. */
+/**
+ * The result of `takeLeased`: the consumer's updated view, and the message with the `take` seqnum to pass to
+ * `confirm`.
+ */
 export interface Taken {
   readonly view: LeasedView;
-  /** Undefined: there was no message. */
+  /** Undefined if the queue was empty. */
   readonly taken: { readonly entry: LogEntry; readonly take: Seqnum } | undefined;
 }
 
-/** Takes the oldest message that nobody has, for so long at least. */
+/** Leases the oldest available message for at least `leaseNanos`. */
 export function* takeLeased(
   tags: QueueTags,
   known: LeasedView,
@@ -91,7 +96,10 @@ export function* takeLeased(
   return { view: before, taken: entry && { entry, take } };
 }
 
-/** Says that a message is done with. False: it was returned before that, and somebody else has it or will have it. */
+/**
+ * Confirms that a leased message has been processed. Returns false if the message was returned to the queue
+ * first, in which case another consumer gets it.
+ */
 export function* confirm(
   tags: QueueTags,
   known: LeasedView,
@@ -104,7 +112,7 @@ export function* confirm(
   return before.leases.some((lease) => lease.take === take) || mutation === "confirmsReturned";
 }
 
-/** As `vacuum` does for a queue without leases. */
+/** Like `vacuum`, for a queue with leases. Leased and returned messages are not trimmed. */
 export function* vacuumLeased(
   tags: QueueTags,
   options?: VacuumOptions,
@@ -123,7 +131,7 @@ function* write({ queue }: QueueTags, written: Written): Steps<Seqnum> {
 
 const hasMessage = (state: LeasedState): boolean => state.returned.length > 0 || !isEmpty(state);
 
-/** The push that the next take gets. */
+/** Returns the seqnum of the message that the next take will get. */
 function* nextPush(tags: QueueTags, state: LeasedState): Steps<Seqnum | undefined> {
   const [returned] = state.returned;
   return returned ?? (yield* first(tags, state))?.seqnum;

@@ -1,4 +1,4 @@
-/** A log that is one process and never fails, for libraries that are attacked by themselves (queue-system.ts). */
+/** A single-process log that never fails, for fuzzing the libraries in isolation. */
 
 import type { Address, Machine } from "../../../sim/machine.ts";
 import {
@@ -21,7 +21,7 @@ type Message =
 
 export interface LogState {
   readonly records: LogRecord[];
-  /** Places of the records with each tag; `TAG_ALL`: of all. */
+  /** For each tag, the indices of its records. `TAG_ALL` lists every record. */
   readonly tagged: Map<Tag, IntList>;
   readonly aux: Map<Seqnum, AuxData>;
   readonly trimmed: Map<number, Seqnum>;
@@ -30,11 +30,11 @@ export interface LogState {
 export const FIRST = join(logspaceId(0, 1), 0);
 const NOTHING = { seqnum: 0, record: undefined, aux: undefined };
 
-/** One copy of the log, which carries out an operation at a time. Aux data is a hint: it forgets one of four when it is read. */
+/** Executes one log operation at a time. Aux data is best-effort, so 25% of reads omit it. */
 export const log: Machine<undefined, LogState, Message> = {
   start: () => ({ records: [], tagged: new Map([[TAG_ALL, intList()]]), aux: new Map(), trimmed: new Map() }),
   receive(state, from, message, out) {
-    if (message.kind !== "operate") throw new Error(`a log does not take ${message.kind}`);
+    if (message.kind !== "operate") throw new Error(`the log received an unexpected message: ${message.kind}`);
     const { operation } = message;
     const result = operate(state, operation, () => out.choose(4) > 0);
     if (operation.op === "append")
@@ -86,11 +86,11 @@ function operate(
       return { outcome: "ok", seqnum: FIRST + at, record: records[at], aux: attached };
     }
     default:
-      throw new Error(`no library asks for ${asked.op}`);
+      throw new Error(`the log does not support the operation ${asked.op}`);
   }
 }
 
-/** Lets checks know of a record. */
+/** The observation that the log emits for each appended record. */
 export interface Appended {
   readonly kind: "appended";
   readonly seqnum: Seqnum;
@@ -98,7 +98,10 @@ export interface Appended {
   readonly value: unknown;
 }
 
-/** Carries out steps of the library; `note` is told of every append. */
+/**
+ * Runs library code in a client process, sending its requests to the log. `note` is called with the seqnum of
+ * each append.
+ */
 export function* onLog<Result>(
   { log: to, patienceNanos }: { readonly log: Address; readonly patienceNanos: Nanos },
   steps: Steps<Result>,

@@ -1,13 +1,15 @@
 /**
- * A message queue on the shared log (BokiQueue; the paper's section 5.3): a queue is the log's records with its tag, and what is in it
- * follows from them, so whoever reads the same log sees the same queue.
+ * BokiQueue: a message queue on the shared log (Boki paper, section 5.3). A queue is a replicated state
+ * machine whose commands are the log records with its tag.
  *
- * A push is a record with the queue's tag and that of its pushes, and nothing else. A pop is a record as well: it takes the first push
- * that no pop before it has taken. To know which, a consumer reads back to a record whose state somebody has worked out and attached as
- * aux data, and goes on from there. Each push so goes to one pop, in the order of the log, whoever consumes.
+ * A push appends one record, with the queue tag and the push tag. A pop also appends a record, and takes the
+ * oldest push that no earlier pop has taken. To find that push, the consumer scans backwards to a record
+ * whose aux data caches the queue's state, and replays from there. Each push thus goes to exactly one pop, in
+ * log order.
  *
- * A consumer that thinks its queue is empty looks first and appends nothing if it is. It thinks so only once a pop has come back with
- * nothing: that pop is wasted, one each time the queue runs dry.
+ * If a consumer's cached state is empty, it syncs first, and appends nothing if the queue is still empty. The
+ * cached state becomes empty only after a pop has returned nothing, so one pop record is wasted each time the
+ * queue drains.
  */
 
 import { type Nanos, SECOND } from "../../../sim/units.ts";
@@ -33,46 +35,49 @@ import {
   type View,
 } from "./replay.ts";
 
-/** What a consumer knows: the queue's state before `next`. */
+/** A consumer's cached state of a queue, after all records below seqnum `next`. */
 export type QueueView = View<QueueState>;
 
-/** Of a consumer that has read nothing yet. */
+/** The initial view of a consumer that has not read the queue yet. */
 export const UNSEEN: QueueView = { consumed: 0, tail: 0, next: 0 };
 
-/** Slips that checkers must find (docs/guides/queues.md, "What always holds"). */
+/** Bugs that can be injected to test the checker (docs/guides/queues.md). */
 export type QueueMutation =
-  /** Q1: a pop takes two messages, if the second one comes right behind the first. */
+  /** Q1: a pop consumes two messages if they are adjacent in the log. */
   | "takesTwo"
-  /** Q2, Q3: a consumer answers from what it knew before its pop. */
+  /** Q2, Q3: computes a pop's result from the cached state, without replaying up to the pop. */
   | "answersFromCache"
-  /** Q4: the newest message is taken. */
+  /** Q4: takes the newest message instead of the oldest. */
   | "newestFirst"
-  /** Q4: the state that is attached to a record is the one before it. */
+  /** Q4: caches the state before a record instead of after it. */
   | "attachesBefore"
-  /** Q5: a pop sees its own effect. */
+  /** Q5: computes a pop's result after applying the pop itself. */
   | "seesItself"
-  /** Q6: any record is taken for a message. */
+  /** Q6: treats any log record as a message. */
   | "takesAny"
-  /** Q8: a consumer that waits misses what came while it looked. */
+  /** Q8: a blocking pop misses a message that arrives just before it starts to wait. */
   | "waitsFromTail"
-  /** Q10: a consumer trusts what is left of a log that was trimmed behind its back. */
+  /** Q10: does not check whether a vacuum has trimmed the replayed records. */
   | "trustsTrimmed";
 
 const POP_BYTES = 60;
 const AUX_BYTES = 50;
 
-/** Gives a message to the queue. */
+/** Appends a message to the queue and returns its seqnum. */
 export function* push({ queue, pushes }: QueueTags, dataBytes: number, value: unknown): Steps<Seqnum> {
   return yield* append([queue, pushes], dataBytes, value);
 }
 
-/** What a consumer knows after a pop, and the push that it took; undefined: the queue was empty. */
+/**
+ * The result of a pop: the consumer's updated view, and the message, which is undefined if the queue was
+ * empty.
+ */
 export interface Popped {
   readonly view: QueueView;
   readonly popped: LogEntry | undefined;
 }
 
-/** Takes the oldest push of the queue, if there is one. */
+/** Removes and returns the oldest message, if there is one. */
 export function* pop(tags: QueueTags, known: QueueView, mutation?: QueueMutation): Steps<Popped> {
   const rules = rulesOf(mutation);
   const view = isEmpty(known) ? yield* catchUp(rules, tags, known, SEQNUM_MAX) : known;
@@ -86,8 +91,8 @@ export function* pop(tags: QueueTags, known: QueueView, mutation?: QueueMutation
 }
 
 /**
- * The same, and waits while the queue is empty. It comes back with nothing when so much time has passed; it may be late by as long as a read of the log
- * blocks, which is a second.
+ * A blocking pop: waits up to `waitNanos` for a message. It may overrun by up to 1 s, the timeout of a
+ * blocking log read.
  */
 export function* popWaiting(
   tags: QueueTags,
@@ -100,7 +105,7 @@ export function* popWaiting(
     const result = yield* pop(tags, view, mutation);
     ({ view } = result);
     if (result.popped !== undefined) return result;
-    // Somebody else was faster: this one has still to see that the queue is empty.
+    // Another consumer took the message. Pop again, to bring the view up to date before blocking.
     if (!isEmpty(view)) continue;
     if ((yield* now()) >= until) return result;
     const newest = mutation === "waitsFromTail" ? yield* readPrev(tags.pushes, SEQNUM_MAX) : undefined;
@@ -109,20 +114,21 @@ export function* popWaiting(
 }
 
 /**
- * Whoever takes so long for a pop that the queue has been vacuumed twice meanwhile cannot know any more what it took: the message is lost, as with a
- * consumer that dies. Records are looked for after all others were read, because a vacuum gives up its own first.
+ * Throws if the queue was vacuumed twice during the pop whose record is `own`. The replay may then have
+ * missed trimmed records, and the message is lost as if the consumer had crashed. Call this after all other
+ * reads: a vacuum trims old checkpoints first, so any trim that affected those reads is visible here.
  */
 export function* expectUntrimmed(tags: QueueTags, own: Seqnum): Steps<void> {
   const oldest = yield* readNext(tags.vacuums!, 0);
   if (oldest !== undefined && leftIn(tags, oldest)!.next > own)
-    throw new RequestError("a pop took so long that its records were given up");
+    throw new RequestError("a pop was so slow that a vacuum trimmed the records it needed");
 }
 
 export function isEmpty({ consumed, tail }: QueueState): boolean {
   return consumed >= tail;
 }
 
-/** The first push that nobody has taken. */
+/** Reads the oldest message that has not been consumed in `state`. */
 export function* first(
   { pushes }: QueueTags,
   state: QueueState,
@@ -156,7 +162,10 @@ function* apply(
   return { ...state, consumed: taken.seqnum + (mutation === "takesTwo" ? 2 : 1) };
 }
 
-/** Aux data is one number here: how far behind the record's end the two places of the state lie, 26 bits each. */
+/**
+ * The state is packed into one number: the distances of `consumed` and `tail` from the record, in 26 bits
+ * each. This value encodes seqnum 0.
+ */
 const FAR = 2 ** 26 - 1;
 
 function auxOf({ consumed, tail }: QueueState, seqnum: Seqnum): AuxData | undefined {

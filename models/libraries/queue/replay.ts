@@ -1,6 +1,7 @@
 /**
- * What a log says of a queue (queue.ts): its state at a place of the log follows from the records before it. Who needs it reads back to a record whose
- * state somebody has worked out and attached, or that a vacuum has left behind (queue-vacuum.ts), and goes on from there.
+ * BokiQueue's log replay. A queue's state at a log position depends only on the earlier records. A reader
+ * scans backwards to a state that is cached in aux data or checkpointed by a vacuum (vacuum.ts), and replays
+ * from there.
  */
 
 import {
@@ -16,37 +17,40 @@ import type { AuxData } from "../../boki/protocol/messages.ts";
 
 export type Steps<Result> = Generator<LogRequest, Result, RequestResult>;
 
-/** The tags that a queue's records have; those of two queues share none. */
+/** The tags of a queue's records. Different queues must use different tags. */
 export interface QueueTags {
-  /** Of all its records. */
+  /** The tag on all of the queue's records. */
   readonly queue: Tag;
   readonly pushes: Tag;
-  /** Of what a vacuum leaves behind. Absent: nobody vacuums the queue. */
+  /** The tag of the checkpoints that vacuums append. Omit it if the queue is never vacuumed. */
   readonly vacuums?: Tag;
 }
 
-/** The queue up to some place of the log. It is empty if nothing lies between the two. */
+/** A queue's state at some log position. The queue is empty if `consumed >= tail`. */
 export interface QueueState {
-  /** Every push below this has been taken, */
+  /** All pushes below this seqnum have been consumed. */
   readonly consumed: Seqnum;
-  /** and there is none from here on. */
+  /** The seqnum after the last push. */
   readonly tail: Seqnum;
 }
 
-/** A state, and that it is the one before `next`. */
+/** A queue's state after all records below seqnum `next`. */
 export type View<State extends QueueState> = State & { readonly next: Seqnum };
 
-/** A kind of queue: what its records do, and how a state is attached to one. */
+/** The state machine of one kind of queue: how to apply a record, and how to encode the state as aux data. */
 export interface QueueRules<State extends QueueState> {
   apply(tags: QueueTags, state: State, entry: LogEntry): Steps<State>;
-  /** Undefined: the state does not fit, and is worked out by whoever needs it. */
+  /** Returns undefined if the state is too large to cache. Readers then replay further back. */
   auxOf(state: State, seqnum: Seqnum): AuxData | undefined;
   stateOf(aux: AuxData, seqnum: Seqnum): State;
-  /** A slip that checkers must find: what is attached is the state before the record. */
+  /** Injects a bug: caches the state before a record instead of after it. */
   readonly attachesBefore?: boolean;
 }
 
-/** The state after all records of the queue up to `last`: back to one whose state is known, and forth again. */
+/**
+ * Advances `view` through seqnum `last`. Scans backwards to a known state, then replays forwards and caches
+ * each new state as aux data.
+ */
 export function* catchUp<State extends QueueState>(
   rules: QueueRules<State>,
   tags: QueueTags,
@@ -54,7 +58,7 @@ export function* catchUp<State extends QueueState>(
   last: Seqnum,
 ): Steps<View<State>> {
   let state: State = view;
-  /** What lies before is in `state`. */
+  /** `state` includes all records below this seqnum. */
   let from = view.next;
   let { next } = view;
   const missing: LogEntry[] = [];
@@ -85,12 +89,15 @@ export function* catchUp<State extends QueueState>(
   return { ...state, next };
 }
 
-/** Records and what is attached to them are JSON, and the library takes all of it apart whenever it looks at one. */
+/**
+ * Charges the CPU time for parsing an entry. The library parses the whole JSON record and its aux data on
+ * every read.
+ */
 export function decode({ record, aux }: LogEntry): Steps<void> {
   return work("json", record.dataBytes + (aux?.sizeBytes ?? 0));
 }
 
-/** What a vacuum has written down in a record; undefined: this is another one. */
+/** Returns the state in a vacuum's checkpoint record, or undefined for any other record. */
 export function leftIn<State extends QueueState>(
   { vacuums }: QueueTags,
   { record }: LogEntry,

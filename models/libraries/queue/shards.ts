@@ -1,6 +1,7 @@
 /**
- * A queue of several shards on the shared log: each is a queue of its own (queue.ts), so that they can be emptied at the same time. Whoever uses it takes them
- * in turn, in an order of its own: messages keep their order within a shard, and those of a producer that go to the same shard, and have none beyond.
+ * A sharded queue. Each shard is an independent queue (queue.ts), so shards can be consumed in parallel. Each
+ * client visits the shards round-robin, in its own random order. Messages are FIFO within a shard, and
+ * unordered across shards.
  */
 
 import type { Bytes } from "../../../sim/units.ts";
@@ -10,11 +11,11 @@ import { userCodeError } from "../../system/user-code-error.ts";
 import { pop, push, type QueueView, UNSEEN } from "./queue.ts";
 import type { QueueTags, Steps } from "./replay.ts";
 
-/** A way through the shards of a queue: an order of one's own, in which they are taken in turn. */
+/** A client's round-robin position among the shards of a queue. */
 export interface ShardTurn {
-  /** Which order: drawn when the queue is opened. */
+  /** The seed of the client's permutation of the shards, chosen when it opens the queue. */
   readonly order: number;
-  /** How often a shard has been taken. */
+  /** The number of shards visited so far. */
   readonly taken: number;
 }
 
@@ -26,7 +27,7 @@ export function* firstTurn(): Steps<ShardTurn> {
 
 export const nextTurn = ({ order, taken }: ShardTurn): ShardTurn => ({ order, taken: taken + 1 });
 
-/** The shard whose turn it is. */
+/** Returns the shard to use next. */
 export function shardOf({ order, taken }: ShardTurn, shards: number): number {
   return shards < 2 ? 0 : shuffledAt(taken % shards, shards, order);
 }
@@ -34,8 +35,8 @@ export function shardOf({ order, taken }: ShardTurn, shards: number): number {
 const ROUNDS = 4;
 
 /**
- * What stands at a place of the numbers below `count` once they are shuffled, worked out without a list of them: a Feistel network takes each
- * number of so many bits to another one, and again if that is none of these.
+ * Returns element `place` of a pseudorandom permutation of the numbers below `count`, without building the
+ * permutation. Uses a Feistel network with cycle walking.
  */
 function shuffledAt(place: number, count: number, seed: number): number {
   const halfBits = (33 - Math.clz32(count - 1)) >>> 1;
@@ -51,46 +52,46 @@ function shuffledAt(place: number, count: number, seed: number): number {
   return at;
 }
 
-/** A queue as one of its users knows it: plain data, which a program can hand on to its next round. */
+/** A client's handle to a sharded queue. It is plain data, so a program can pass it on to its next round. */
 export interface ShardedQueue {
-  /** The first of the tags of its records: each shard has three. */
+  /** The queue's first tag. Each shard uses three consecutive tags. */
   readonly tag: Tag;
   readonly turn: ShardTurn;
-  /** What is known of each shard. */
+  /** The cached state of each shard. */
   readonly views: readonly QueueView[];
 }
 
 const TAGS_PER_SHARD = 3;
 
-/** The tags of a shard. */
+/** Returns the tags of one shard of the queue whose first tag is `tag`. */
 export const shardTags = (tag: Tag, shard: number): QueueTags => ({
   queue: tag + shard * TAGS_PER_SHARD,
   pushes: tag + shard * TAGS_PER_SHARD + 1,
   vacuums: tag + shard * TAGS_PER_SHARD + 2,
 });
 
-/** Opens a queue, which is there without being made. Its records have tags from this one on, three for each shard. */
+/** Opens a queue, which need not be created first. It uses three tags per shard, starting at `tag`. */
 export function* openQueue(tag: Tag, shards = 1): Steps<ShardedQueue> {
   if (!Number.isInteger(shards) || shards < 1)
-    throw userCodeError(`a queue has ${shards} shards; 1 at least are wanted`);
+    throw userCodeError(`a queue needs an integer number of shards, at least 1, but got ${shards}`);
   return { tag, turn: yield* firstTurn(), views: new Array<QueueView>(shards).fill(UNSEEN) };
 }
 
-/** Gives a message to the shard whose turn it is, and returns the queue as it is known then. */
+/** Pushes a message to the next shard, and returns the updated handle. */
 export function* pushTo(queue: ShardedQueue, dataBytes: Bytes, value?: unknown): Steps<ShardedQueue> {
   const { tag, turn, views } = queue;
   yield* push(shardTags(tag, shardOf(turn, views.length)), dataBytes, value);
   return { ...queue, turn: nextTurn(turn) };
 }
 
-/** A queue as it is known after a pop, and what that took. */
+/** The result of `popFrom`: the updated handle and the message. */
 export interface PoppedFrom {
   readonly queue: ShardedQueue;
-  /** Undefined: no shard had any. */
+  /** Undefined if all shards were empty. */
   readonly popped: LogEntry | undefined;
 }
 
-/** Takes the oldest message of the next shard that has any. */
+/** Pops the oldest message of the next non-empty shard. */
 export function* popFrom(queue: ShardedQueue): Steps<PoppedFrom> {
   const { tag, views } = queue;
   const known = [...views];

@@ -1,6 +1,7 @@
 /**
- * BokiQueue by itself, for campaigns (`bokisim fuzz --system boki-queue`): clients push, pop and vacuum by the library that functions use, on a log that is one
- * process and never fails. What is attacked is the library: clients that crash, pause and are cut off between any two of its steps.
+ * BokiQueue as a standalone system for fuzzing (`bokisim fuzz --system boki-queue`). Clients run the same
+ * library code as functions do, on a single-process log that never fails. Faults target the clients, which
+ * may crash, pause or be partitioned between any two steps of the library.
  */
 
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
@@ -45,16 +46,16 @@ interface Topology {
 
 export const bokiQueue = defineSystem({
   name: "boki-queue",
-  summary: "BokiQueue: what its clients do, on a log that never fails",
+  summary: "BokiQueue's client library, on a log that never fails",
   settings: {
-    shards: count(1, "Shards of the queue.", { min: 1, max: 64, fuzzValues: [1, 2] }),
-    requestTimeout: time(100 * MILLISECOND, "A client waits for the log this long.", {
+    shards: count(1, "Number of shards in the queue.", { min: 1, max: 64, fuzzValues: [1, 2] }),
+    requestTimeout: time(100 * MILLISECOND, "How long a client waits for a reply from the log.", {
       formerName: "patience",
     }),
-    rest: time(100 * MILLISECOND, "A vacuum so soon after another one does nothing.", {
+    rest: time(100 * MILLISECOND, "Minimum interval between vacuums. A vacuum that comes sooner does nothing.", {
       fuzzValues: [0, 2 * MILLISECOND, 20 * MILLISECOND],
     }),
-    lease: time(30 * MILLISECOND, "How long a message is leased for.", {
+    lease: time(30 * MILLISECOND, "Duration of a message's lease.", {
       fuzzValues: [2 * MILLISECOND, 10 * MILLISECOND],
     }),
   },
@@ -68,14 +69,14 @@ export const bokiQueue = defineSystem({
   }),
   operations: {
     push: {
-      description: "Give a message to a shard.",
+      description: "Push a message to a random shard.",
       run: ({ topology, id }) =>
         whole(function* () {
           return yield* onLog(topology, push(shardTags(TAG, yield* choose(topology.shards)), 100, id));
         }),
     },
     pop: {
-      description: "Take the oldest message of a shard.",
+      description: "Pop the oldest message of a random shard.",
       run: ({ topology }) =>
         whole(function* (): Step<Popped> {
           const shard = yield* choose(topology.shards);
@@ -90,7 +91,7 @@ export const bokiQueue = defineSystem({
         }),
     },
     vacuum: {
-      description: "Trim what a shard does not need any more.",
+      description: "Trim the consumed records of a random shard.",
       run: ({ topology }) =>
         whole(function* () {
           const tags = shardTags(TAG, yield* choose(topology.shards));
@@ -98,11 +99,11 @@ export const bokiQueue = defineSystem({
         }),
     },
     pushLeased: {
-      description: "Give a message to another queue, whose consumers say when they are done.",
+      description: "Push a message to a second queue, which uses leases.",
       run: ({ topology, id }) => whole(() => onLog(topology, push(LEASED, 100, id))),
     },
     work: {
-      description: "Take a message from it, work on it for up to two leases, and confirm it.",
+      description: "Lease a message from the second queue, process it for up to two lease durations, and confirm it.",
       run: ({ topology }) =>
         whole(function* (): Step<Worked> {
           const mutation = topology.mutation as LeaseMutation | undefined;
@@ -115,7 +116,7 @@ export const bokiQueue = defineSystem({
         }),
     },
     vacuumLeased: {
-      description: "Trim what that queue does not need any more.",
+      description: "Trim the confirmed records of the second queue.",
       run: ({ topology }) =>
         whole(() =>
           onLog(
@@ -135,7 +136,10 @@ type Views = Readonly<Record<number, QueueView>>;
 const vacuumOf = ({ restNanos, mutation }: Topology) =>
   mutation === undefined ? { restNanos } : { restNanos, mutation: mutation as VacuumMutation };
 
-/** An operation whose library has given up: nobody knows what has become of it, unless it was too slow. */
+/**
+ * Runs library code as an operation. The outcome is unknown after a log error, and failed if a vacuum
+ * overtook it.
+ */
 function* whole(steps: () => Step<unknown>): Step<OperationResult> {
   try {
     return ok(yield* steps());

@@ -1,12 +1,13 @@
 /**
- * Trims what a queue on the log does not need any more (queue.ts): what was taken, and who took it.
+ * Vacuuming: garbage collection of a queue's consumed pushes and of their pops.
  *
- * A vacuum writes the queue's state into a record of the queue. The next one trims what lies before that state: readers find the record instead. It does so
- * only then, because a consumer may have appended its pop before the record and still be looking for what it took. One that takes longer than the time
- * between two vacuums notices (`expectUntrimmed`), because the records of vacuums are trimmed first.
+ * A vacuum appends a checkpoint of the queue's state. The next vacuum trims the records that this checkpoint
+ * covers, and readers start from the checkpoint instead. The trim is delayed by one vacuum because a consumer
+ * may have appended its pop before the checkpoint and still be replaying. A pop that outlasts a whole vacuum
+ * interval detects the trim (`expectUntrimmed`), because old checkpoints are trimmed first.
  *
- * Trims by tag hide records from readers. The disks of storage nodes are freed by a trim of the whole LogBook, so a queue that is to stay small has
- * one to itself.
+ * Trimming by tag only hides records from readers. Storage nodes free disk space only when the whole LogBook
+ * is trimmed, so give a queue its own LogBook to bound its size.
  */
 
 import { type Nanos, SECOND } from "../../../sim/units.ts";
@@ -16,28 +17,37 @@ import { userCodeError } from "../../system/user-code-error.ts";
 import { RULES, UNSEEN } from "./queue.ts";
 import { catchUp, leftIn, type QueueRules, type QueueState, type QueueTags, type Steps } from "./replay.ts";
 
-/** Slips that checkers must find (docs/guides/queues.md, "What always holds"). */
+/** Bugs that can be injected to test the checker (docs/guides/queues.md). */
 export type VacuumMutation =
-  /** Q10: messages that nobody has taken are trimmed. */
+  /** Q10: trims messages that have not been consumed. */
   | "trimsToTail"
-  /** Q10: nothing is left behind that would say what the queue was. */
+  /** Q10: trims without appending a checkpoint. */
   | "leavesNothing"
-  /** Q10: what this vacuum leaves behind is trimmed to at once. */
+  /** Q10: trims up to the new checkpoint instead of the previous one. */
   | "trimsAtOnce";
 
-/** How a vacuum goes about it. */
+/** Options of `vacuum` and `vacuumLeased`. */
 export interface VacuumOptions {
-  /** A vacuum so soon after another one does nothing, so that pops have at least that long. */
+  /**
+   * The minimum interval between vacuums, and so the time that a pop has to finish. A vacuum that comes
+   * sooner does nothing. Default: 10 s.
+   */
   readonly restNanos?: Nanos;
   readonly mutation?: VacuumMutation;
 }
 
-/** What lies below is needed by nobody who uses the queue; 0: nothing was trimmed. */
+/**
+ * Checkpoints the queue and trims its consumed records. Returns the seqnum below which the queue needs no
+ * records, or 0 if nothing was trimmed.
+ */
 export function* vacuum(tags: QueueTags, options?: VacuumOptions): Steps<Seqnum> {
   return yield* vacuumBy(RULES, UNSEEN, (state) => state.consumed, tags, options);
 }
 
-/** `neededFrom`: the first push that somebody may still ask for. */
+/**
+ * Vacuums any kind of queue. `neededFrom` returns the seqnum of the oldest push that a consumer may still
+ * need.
+ */
 export function* vacuumBy<State extends QueueState>(
   rules: QueueRules<State>,
   unseen: State & { readonly next: Seqnum },
@@ -47,12 +57,12 @@ export function* vacuumBy<State extends QueueState>(
 ): Steps<Seqnum> {
   const { queue, pushes, vacuums } = tags;
   if (vacuums === undefined)
-    throw userCodeError("a queue that is vacuumed needs a tag for what vacuums leave behind");
+    throw userCodeError("this queue cannot be vacuumed, because it has no tag for checkpoints; add `vacuums` to its tags");
   const at = yield* now();
   const last = yield* readPrev(vacuums, SEQNUM_MAX);
   const left = last && (leftIn<State>(tags, last) as Left<State>);
   if (left !== undefined && at - left.atNanos < restNanos) return 0;
-  // The first one says that nothing was trimmed before it, which consumers can rely on from then on.
+  // The first checkpoint holds the initial state, which tells consumers that nothing has been trimmed yet.
   const state =
     left === undefined && mutation === undefined ? unseen : yield* catchUp(rules, tags, unseen, SEQNUM_MAX);
   const written: Left<State> = { ...state, atNanos: at };
@@ -70,7 +80,7 @@ export function* vacuumBy<State extends QueueState>(
 type Left<State> = State & { readonly next: Seqnum; readonly atNanos: Nanos };
 const LEFT_BYTES = 100;
 
-/** Gives up the LogBook below this, for a queue that has it to itself. */
+/** Trims the whole LogBook below `bound`. Use it only if the queue has the LogBook to itself. */
 export function* trimBook(bound: Seqnum): Steps<void> {
   if (bound > 0) yield* trim(TAG_ALL, bound);
 }

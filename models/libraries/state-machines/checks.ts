@@ -107,7 +107,7 @@ export function machineChecks(machine: AnyStateMachine, machines: number, report
           } else if (position < played && gaps.get(position) !== end) {
             reportViolation(
               "agreed",
-              `process ${at} skipped from ${position} to ${end}, but other servers did not`,
+              `server ${at} skipped from position ${position} to ${end}, but other servers did not`,
             );
           }
           return;
@@ -115,12 +115,12 @@ export function machineChecks(machine: AnyStateMachine, machines: number, report
         case "command": {
           const { position, command, isEffective, digest } = seen;
           const effect = effects.get(command.id);
-          const what = `${command.name} ${command.id} at ${position}`;
+          const what = `command ${command.name} ${command.id} at position ${position}`;
           if (isEffective && effect !== undefined && effect.position < position) {
-            reportViolation("once", `${what} took effect again, after ${effect.position}`);
+            reportViolation("once", `${what} was applied a second time, after position ${effect.position}`);
           } else if (isEffective && effect?.digest !== digest) {
             const promise = returned.has(at) ? "rebuilt" : "agreed";
-            reportViolation(promise, `after ${what} the copy of process ${at} was not what the log makes`);
+            reportViolation(promise, `after ${what}, the replica on server ${at} differed from a replay of the log`);
           }
           return;
         }
@@ -128,7 +128,7 @@ export function machineChecks(machine: AnyStateMachine, machines: number, report
           const { machine: number, next, digest } = seen;
           kept[number] = Math.max(kept[number]!, next);
           if (next <= played && digest !== digestAt(number, next))
-            reportViolation("snapshots", `the snapshot of ${number} at ${next} is not what the log makes`);
+            reportViolation("snapshots", `the snapshot of state machine ${number} at position ${next} differs from a replay of the log`);
           return;
         }
         case "trims": {
@@ -136,7 +136,7 @@ export function machineChecks(machine: AnyStateMachine, machines: number, report
           if (seen.below > covered)
             reportViolation(
               "covered",
-              `trimmed below ${seen.below}, and snapshots have all below ${covered}`,
+              `the log was trimmed below position ${seen.below}, but snapshots cover it only below ${covered}`,
             );
         }
       }
@@ -151,7 +151,7 @@ export function machineChecks(machine: AnyStateMachine, machines: number, report
         visitedMax: VISITED_MAX,
       });
       if (verdict === "violated")
-        reportViolation("linearizable", "no order of the operations explains what clients were told");
+        reportViolation("linearizable", "no linearization of the operations explains the results that clients received");
     },
   };
 }
@@ -201,15 +201,15 @@ function checkEffects(
       if (outcome === "ok" && name in commands)
         reportViolation(
           "decided",
-          `the client of ${name} ${id} was told what it came to, and the log does not have it`,
+          `command ${name} ${id} returned a result, but it is not in the log`,
         );
       continue;
     }
-    const what = `${name} ${id} at ${effect.position}`;
+    const what = `command ${name} ${id} at position ${effect.position}`;
     if (!stateEquals(effect.command.input, input))
-      reportViolation("whole", `${what} was only a part of what was asked for`);
+      reportViolation("whole", `${what} contains only part of the input that the client sent`);
     else if (outcome === "ok" && !stateEquals((output as Output).result, effect.result))
-      reportViolation("decided", `the client of ${what} was told something else than what it came to`);
+      reportViolation("decided", `the client of ${what} received a result that differs from the result at that position`);
   }
 }
 
@@ -235,7 +235,7 @@ function checkOrder(operations: readonly Operation[], reportViolation: Broken): 
     const { next } = output as Output;
     const before = atLeast.get(operation)!;
     if (next < before)
-      reportViolation("fresh", `${name} showed the log up to ${next}, after somebody was shown ${before}`);
+      reportViolation("fresh", `${name} reflected the log only up to position ${next}, although an earlier response reflected it up to ${before}`);
     highest.set(key, Math.max(told, next));
   }
 }

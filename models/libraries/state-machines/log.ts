@@ -8,7 +8,10 @@ import type { ClientArgs, Conflict, Deployment } from "../../system/definition.t
 import type { OperationResult, Step } from "../../system/requests.ts";
 import type { Settings, ValuesOf } from "../../system/settings.ts";
 
-/** `Places` is what a server needs to know about the log, such as addresses and timeouts. */
+/**
+ * A shared log that state machines can run on. `Topology` is what a server needs to know about it, such as
+ * addresses and timeouts.
+ */
 export interface Log<S extends Settings, Topology> {
   readonly settings: S;
   conflicts?(settings: ValuesOf<S>, servers: number): readonly Conflict<S>[];

@@ -11,7 +11,7 @@ import { bokiLog } from "./boki-log.ts";
 import type { AttachServer, Log, LogClient } from "./log.ts";
 import { SHARED_SETTINGS } from "./shared-settings.ts";
 
-// biome-ignore lint/suspicious/noExplicitAny: each log has its own settings and places.
+// biome-ignore lint/suspicious/noExplicitAny: each log has its own settings and topology.
 type AnyLog = Log<any, any>;
 
 /** Adapts a log that is a defined system. Servers run on their own hosts and use the log's client operations. */
@@ -43,8 +43,8 @@ const NAMES = Object.keys(LOGS) as [LogName, ...LogName[]];
 /** The kinds of reply that a server gets from the logs, by the phase that `bokisim explain` shows for them. */
 export const LOG_ANSWERS = {
   "log: append": ["accepted", "written", "appended", "placed"],
-  "log: its end": ["tail", "end", "projection"],
-  "log: what came before": ["content"],
+  "log: tail": ["tail", "end", "projection"],
+  "log: read": ["content"],
   "log: append or read": ["opResult"],
 } as const;
 

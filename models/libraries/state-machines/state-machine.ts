@@ -29,16 +29,16 @@ interface Asked {
 
 export interface Command<State> extends Asked {
   /** Changes the state, and returns the result for the client. */
-  // biome-ignore lint/suspicious/noExplicitAny: inputs of every kind side by side.
+  // biome-ignore lint/suspicious/noExplicitAny: each operation has its own input type.
   apply(state: State, input: any): unknown;
 }
 
 export interface Query<State> extends Asked {
-  // biome-ignore lint/suspicious/noExplicitAny: inputs of every kind side by side.
+  // biome-ignore lint/suspicious/noExplicitAny: each operation has its own input type.
   evaluate(state: State, input: any): unknown;
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: machines with states of every kind side by side.
+// biome-ignore lint/suspicious/noExplicitAny: each machine has its own state type.
 export type AnyStateMachine = StateMachine<any>;
 
 /** Copies a result, so that later commands cannot change it. `by` names the command or query. */
@@ -47,7 +47,7 @@ export function told<Value>(value: Value, by: string): Value {
   try {
     return cloneState(value);
   } catch (error) {
-    throw userCodeError(`${by} returns what is no plain data: ${(error as Error).message}`);
+    throw userCodeError(`${by} must return plain data: ${(error as Error).message}`);
   }
 }
 
@@ -57,11 +57,11 @@ export function expectMachine({ name, initial, commands, queries = {} }: AnyStat
     throw userCodeError(`the state machine ${name} has no commands`);
   const both = Object.keys(queries).find((query) => query in commands || staleName(query) in commands);
   if (both !== undefined)
-    throw userCodeError(`${name} has a command and a query that are both called ${both}`);
+    throw userCodeError(`the state machine ${name} has both a command and a query named ${both}; rename one of them`);
   const state: unknown = initial();
   if (typeof state !== "object" || state === null)
     throw userCodeError(
-      `${name} begins with ${state}, which no command can change; an object, an array or a Map is wanted`,
+      `the initial state of ${name} is ${state}, which commands cannot modify in place; use an object, an array or a Map`,
     );
 }
 

@@ -78,8 +78,8 @@ const OWN_SETTINGS = {
 const { log, ...others } = LOG_SETTINGS;
 const settings = { log, ...OWN_SETTINGS, ...others };
 const phases: PhaseTable = {
-  update: { way: "way to a server" },
-  query: { way: "way to a server" },
+  update: { way: "request to a server" },
+  query: { way: "request to a server" },
   answer: { way: "answer" },
   ...Object.fromEntries(
     Object.entries(LOG_ANSWERS).flatMap(([way, kinds]) =>
@@ -87,7 +87,7 @@ const phases: PhaseTable = {
     ),
   ),
   "#client": { way: "client", waiting: "wait for another server" },
-  "#server": { way: "server", waiting: "wait for the log: time-outs, holes" },
+  "#server": { way: "server", waiting: "wait for a log timeout or a hole" },
 };
 
 /**
@@ -97,8 +97,8 @@ const phases: PhaseTable = {
  *       name: "counter",
  *       summary: "A counter",
  *       initial: () => ({ total: 0 }),
- *       commands: { add: { says: "Add one.", apply: (state) => ++state.total } },
- *       queries: { read: { says: "Read it.", answer: (state) => state.total } },
+ *       commands: { add: { description: "Add one.", apply: (state) => ++state.total } },
+ *       queries: { read: { description: "Read it.", evaluate: (state) => state.total } },
  *     });
  *
  * `mutations` lists the server bugs that can be injected.
@@ -125,7 +125,7 @@ export function defineStateMachine<State extends object>(
             ]
           : []),
         ...(commandSize > recordSize
-          ? [{ field: "commandSize" as const, message: "a command does not fit into a record of the log" }]
+          ? [{ field: "commandSize" as const, message: "a command is larger than a log record" }]
           : []),
         ...(chosenLog(values).conflicts() as never[]),
       ];

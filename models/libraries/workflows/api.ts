@@ -1,54 +1,67 @@
-/** What workflows ask for, whichever library carries it out. */
+/** The workflow API, which BokiFlow, Beldi and the unsafe baseline all implement. */
 
 import type { CallOf } from "../../functions/call.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
 import type { Invocation } from "./invocation.ts";
 
-/** Names an item in its table. */
+/** The key of an item in its table. */
 export type Key = string | number;
 
-/** What must hold of an item's value, or of a field of it, for a write to take place. `below` also holds where there is none. */
+/**
+ * The condition of a conditional write, on the item's value or on one `field` of it. `below` also holds if
+ * the value is absent.
+ */
 export interface OnlyIf {
   readonly field?: string;
   readonly is: "absent" | "present" | "equal" | "below";
   readonly value?: unknown;
 }
 
-/** A change of fields, whatever the others are. */
+/** An update of some fields of an item's value. The other fields are unchanged. */
 export interface ItemChange {
   readonly set?: Readonly<Record<string, unknown>>;
-  /** Numbers that are added; what is missing counts as 0. */
+  /** Amounts to add to numeric fields. A missing field counts as 0. */
   readonly add?: Readonly<Record<string, number>>;
 }
 
-/** What a function's body asks for; everything is used with `yield*`. */
+/** The operations available to a workflow. Call each one with `yield*`. */
 export interface Workflow {
-  /** A number of this execution's own, the same when it is run again: for keys of new items. */
+  /**
+   * The instance ID. It is unique to this workflow instance and stable across re-executions, so it can be the
+   * key of a new item.
+   */
   readonly id: number;
-  /** The value of an item; undefined: there is none. */
+  /** Returns an item's value, or undefined if the item does not exist. */
   read(table: string, key: Key): FunctionSteps<unknown>;
-  /** The values of all items of a table. */
+  /** Returns the values of all items in a table. */
   scan(table: string): FunctionSteps<readonly unknown[]>;
-  /** Puts a value in the place of an item's. Whether the condition held is not told. */
+  /**
+   * Replaces an item's value. With `onlyIf` the write is conditional, and does not report whether the
+   * condition held.
+   */
   write(table: string, key: Key, value: unknown, onlyIf?: OnlyIf): FunctionSteps<void>;
-  /** Changes fields of a value that has fields. */
+  /** Updates some fields of an item whose value is an object. */
   change(table: string, key: Key, change: ItemChange): FunctionSteps<void>;
-  /** Gives up an item that nobody asks for again. It may stay where it is: BokiFlow knows by it which writes there have been. */
+  /**
+   * Marks an item as no longer needed. It may not be deleted, because BokiFlow needs its version to detect
+   * repeated writes.
+   */
   discard(table: string, key: Key): FunctionSteps<void>;
-  /** Calls a method that is a workflow as well, and gives what it returned. */
+  /** Calls another workflow and returns its result. */
   call(method: string, input?: unknown): FunctionSteps<unknown>;
-  /** Calls it and goes on. */
+  /** Calls another workflow without waiting for it. */
   callAsync(method: string, input?: unknown): FunctionSteps<void>;
-  /** Calls several at the same time. */
+  /** Calls several workflows concurrently and returns their results in order. */
   callAll(calls: readonly (readonly [method: string, input?: unknown])[]): FunctionSteps<readonly unknown[]>;
   /**
-   * What the body reads and writes, and the workflows that it calls, take place together or not at all. An item that is read or written in a
-   * transaction is locked for it; if another one has the lock, nothing takes place and this gives undefined. Reads see what was there before.
+   * Runs `body`, including the workflows that it calls, as one atomic transaction with two-phase locking.
+   * Every item that it reads or writes is locked. If another transaction holds a lock, this one aborts and
+   * returns undefined. Reads do not see the transaction's own writes.
    */
   transaction<Value>(body: () => FunctionSteps<Value>): FunctionSteps<Value | undefined>;
 }
 
 export type Body = (workflow: Workflow, input: unknown) => FunctionSteps<unknown>;
 
-/** Runs a body, and what belongs to a call beside it. */
+/** A workflow library: runs one execution of `body`, with the bookkeeping before and after it. */
 export type Library = (body: Body, invocation: Invocation, call: CallOf) => FunctionSteps<unknown>;

@@ -1,4 +1,7 @@
-/** What workflows promise whoever crashes, decided on what they have returned and left behind (attacked.ts) once nobody is there any more. */
+/**
+ * Checks the exactly-once and transaction guarantees of the test workflows (fuzz-workflows.ts), from their
+ * outputs and the final contents of the tables.
+ */
 
 import { checkTransactions } from "../../../histories/transactions/check.ts";
 import type { MicroOperation, Transaction } from "../../../histories/transactions/transaction.ts";
@@ -7,17 +10,17 @@ import { ACCOUNTS, type Entries, type Moved, PARTS } from "./attacked.ts";
 import type { Id } from "./invocation.ts";
 import type { WorkflowPromise } from "./mutations.ts";
 
-/** A run of a function that has come to its end. */
+/** One completed execution of a workflow instance. */
 export interface EndedRun {
   readonly execution: Id;
   readonly method: string;
   readonly output: unknown;
 }
 
-/** Takes what is broken. */
+/** Reports a violated invariant. */
 export type Broken = (promise: WorkflowPromise, message: string) => void;
 
-/** Whether runs of one execution have returned the same. */
+/** Checks that all executions of an instance returned the same output. */
 export function checkSame(runs: readonly EndedRun[], reportViolation: Broken): void {
   const returned = new Map<Id, string>();
   for (const { execution, method, output } of runs) {
@@ -26,13 +29,13 @@ export function checkSame(runs: readonly EndedRun[], reportViolation: Broken): v
     if (before !== undefined && before !== text)
       reportViolation(
         "same",
-        `a run of ${method} returned ${before}, and another run of the same one ${text}`,
+        `two executions of one ${method} instance returned different outputs: ${before} and ${text}`,
       );
     returned.set(execution, text);
   }
 }
 
-/** Whether an update of BokiFlow's comes behind those that the item has had; `before`: the item as it was. */
+/** Checks that a BokiFlow update has a higher version than the item had `before`. */
 export function checkAge(
   { update: { table, set }, before }: { readonly update: Update; readonly before: Item | undefined },
   reportViolation: Broken,
@@ -40,12 +43,12 @@ export function checkAge(
   const version = set?.VERSION as number | undefined;
   const had = (before?.VERSION as number | undefined) ?? -1;
   if (version !== undefined && version <= had)
-    reportViolation("inOrder", `an item of ${table} was written by record ${version} after record ${had}`);
+    reportViolation("inOrder", `an item of table ${table} was written with version ${version} after version ${had}`);
 }
 
-/** What workflows have left behind that they should not, when all of them have ended. */
+/** Checks the final contents of the tables. Call it only after all workflows have finished. */
 export function checkEffects(tables: Tables, runs: readonly EndedRun[], reportViolation: Broken): void {
-  /** How often each effect took place, by the execution that it belongs to. */
+  /** Returns how many times each effect in a table was applied, by key. */
   const counted = (table: string) => {
     const times = new Map<string, number>();
     for (const key of tables.get(table)?.keys() ?? []) {
@@ -57,15 +60,15 @@ export function checkEffects(tables: Tables, runs: readonly EndedRun[], reportVi
   const [payments, mails, followed] = [counted("payments"), counted("mails"), counted("moves")];
   const [trips, parts] = [counted("trips"), counted("parts")];
   for (const times of [payments, mails, followed, trips, parts].flatMap((each) => [...each.values()]))
-    if (times !== 1) reportViolation("once", `an effect of a workflow took place ${times} times`);
+    if (times !== 1) reportViolation("once", `an effect of a workflow was applied ${times} times`);
   const { bought = 0 } = (latestRow(tables, "shop", "all")?.V ?? {}) as { readonly bought?: number };
   if (payments.size !== bought || mails.size !== bought)
-    reportViolation("ended", `${bought} purchases have ${payments.size} payments and ${mails.size} mails`);
+    reportViolation("ended", `${bought} purchases resulted in ${payments.size} payments and ${mails.size} mails`);
   if (parts.size !== PARTS.length * trips.size)
-    reportViolation("ended", `${trips.size} trips have ${parts.size} parts, and not ${PARTS.length} each`);
+    reportViolation("ended", `${trips.size} trips have ${parts.size} parts in total, instead of ${PARTS.length} each`);
   for (const { method, execution } of runs)
     if (method === "Shop.Buy" && !payments.has(String(execution)))
-      reportViolation("ended", "a purchase has ended without its payment");
+      reportViolation("ended", "a purchase finished without its payment");
 
   const moves = new Map(
     runs.flatMap(({ method, execution, output }) =>
@@ -76,24 +79,24 @@ export function checkEffects(tables: Tables, runs: readonly EndedRun[], reportVi
   for (const move of new Set([...entries.flat(), ...moves.keys()])) {
     const times = entries.map((each) => each.filter((id) => id === move).length);
     if (times.some((each) => each > 1))
-      reportViolation("once", "a transaction has written the same account twice");
+      reportViolation("once", "a transaction wrote the same account twice");
     const written = times.filter((each) => each > 0).length;
-    if (written === 1) reportViolation("whole", "of the two accounts of a transaction one was written");
+    if (written === 1) reportViolation("whole", "a transaction wrote only one of its two accounts");
     const isCommitted = moves.has(move) ? moves.get(move) !== undefined : written > 0;
     if (isCommitted && written === 0)
-      reportViolation("whole", "a transaction was committed, and has written nothing");
+      reportViolation("whole", "a transaction committed, but none of its writes were applied");
     if (!isCommitted && written > 0)
-      reportViolation("whole", "a transaction was given up, and has written all the same");
+      reportViolation("whole", "a transaction aborted, but its writes were applied");
     if (isCommitted !== followed.has(String(move)))
       reportViolation(
         "ended",
-        `what follows a transaction ${isCommitted ? "is missing" : "took place without it"}`,
+        `the step after a transaction ${isCommitted ? "is missing, although it committed" : "ran, although it aborted"}`,
       );
   }
   checkSerial(entries, moves, reportViolation);
 }
 
-/** Whether there is an order of the transactions that explains what they have read. */
+/** Checks that the transactions are serializable, using the list-append checker. */
 function checkSerial(
   entries: readonly Entries[],
   moves: ReadonlyMap<Id, Moved>,
@@ -111,7 +114,7 @@ function checkSerial(
           ["append", account, move],
         ]),
       ]);
-  // Nobody has told what these have read.
+  // These transactions wrote but never returned, so their reads are unknown.
   for (const move of new Set(entries.flat()))
     if (moves.get(move) === undefined)
       add(
@@ -125,10 +128,10 @@ function checkSerial(
   const { verdict, anomalies } = checkTransactions(transactions, { consistencyModels: ["serializable"] });
   if (verdict !== "invalid") return;
   const found = anomalies.filter(({ harmless }) => !harmless).map(({ name }) => name);
-  reportViolation("serial", `no order of the transactions explains what they have read: ${found.join(", ")}`);
+  reportViolation("serial", `the transactions are not serializable: ${found.join(", ")}`);
 }
 
-/** An item; of Beldi's its last row. */
+/** Returns an item. For a Beldi item, returns the last row of its linked DAAL. */
 export function latestRow(tables: Tables, table: string, key: string): Item | undefined {
   const rows = tables.get(table)?.get(key);
   let row = rows?.get("");

@@ -1,4 +1,4 @@
-/** Workflows whose effects can be counted afterwards, for whoever attacks them: what must hold is in attacked-checks.ts. */
+/** Test workflows for fuzzing. Their effects can be counted afterwards, which effect-checks.ts does. */
 
 import { MILLISECOND } from "../../../sim/units.ts";
 import { sleep } from "../../boki/client/log-api.ts";
@@ -6,32 +6,41 @@ import type { FunctionSteps } from "../../functions/requests.ts";
 import type { Body, Workflow } from "./api.ts";
 import { type Id, TransactionAborted } from "./invocation.ts";
 
-/** Of seven accounts, any two transactions that do not begin with the same have one in common: they meet there and nowhere else. */
+/**
+ * A transaction uses the accounts at offsets 0, 1 and 3. With seven accounts, two transactions with different
+ * first accounts share exactly one.
+ */
 export const ACCOUNTS = ["a", "b", "c", "d", "e", "f", "g"] as const;
 export type Account = (typeof ACCOUNTS)[number];
 
-/** What `Bank.Move` is told. It writes two accounts and reads another one. */
+/** The input of `Bank.Move`, which writes two accounts and reads a third. */
 export interface Move {
-  /** The account that it begins with, from 0; it follows which the others are. */
+  /** The index of the first account, which determines the other two. */
   readonly first: number;
-  /** How long it thinks between reading an account and writing it. */
+  /** The delay between reading an account and writing it. */
   readonly thinksMillis: number;
-  /** It gives up when it has done everything. */
+  /** Abort the transaction after its last write. */
   readonly givesUp: boolean;
-  /** Both accounts are written at the same time, and not one after the other. */
+  /** Write the two accounts concurrently instead of sequentially. */
   readonly atOnce?: boolean;
 }
 const USUAL: Move = { first: 0, thinksMillis: 0, givesUp: false };
 
-/** What an account has: the transactions that have written it. */
+/** An account's value: the IDs of the transactions that have written it, in order. */
 export type Entries = readonly Id[];
 
-/** What `Bank.Move` returns: the accounts that it has written, and the one that it has read, as they were. Undefined: nothing has taken place. */
+/**
+ * The output of `Bank.Move`: the previous values of the accounts that it wrote, and the value of the one that
+ * it read. Undefined if it aborted.
+ */
 export type Moved =
   | { readonly written: readonly (readonly [Account, Entries])[]; readonly read: readonly [Account, Entries] }
   | undefined;
 
-/** What `Account.Add` is told: where a transaction writes itself down, which account it reads besides, and whether it is to give up. */
+/**
+ * The input of `Account.Add`, which appends the ID `move` to the account `to`. It may also read another
+ * account, and abort.
+ */
 interface Addition extends Pick<Move, "thinksMillis"> {
   readonly to: Account;
   readonly move: Id;
@@ -43,7 +52,7 @@ function* entriesOf(flow: Workflow, account: Account): FunctionSteps<Entries> {
   return ((yield* flow.read("accounts", account)) as Entries | undefined) ?? [];
 }
 
-/** What a trip needs, each from a workflow of its own. */
+/** The parts of a trip. A separate workflow books each one. */
 export const PARTS = ["flight", "hotel", "car"] as const;
 
 export const ATTACKED = {
@@ -93,7 +102,7 @@ export const ATTACKED = {
   },
   *"Account.Add"(flow, input): FunctionSteps<Added> {
     const { to, move, thinksMillis, reads, givesUp = false } = input as Addition;
-    // Whoever only reads an item locks it as well.
+    // A read takes the item's lock too.
     const read = reads && (yield* entriesOf(flow, reads));
     const written = yield* entriesOf(flow, to);
     if (thinksMillis > 0) yield* sleep(thinksMillis * MILLISECOND);

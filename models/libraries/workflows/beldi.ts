@@ -1,11 +1,15 @@
 /**
- * Beldi (OSDI'20): workflows whose effects happen once, by the store alone. It does for each step with conditional writes what BokiFlow does with the log:
+ * Beldi (OSDI'20): exactly-once workflows that use only DynamoDB. Beldi uses conditional writes wherever
+ * BokiFlow uses the log.
  *
- * - Results of reads and of calls are items of a log table, of which the first one put there counts.
- * - Items remember their writes (daal.ts) and who has locked them.
- * - Executions that have begun and not ended are items of a table, for whoever starts lost ones again.
+ * - A log table records the result of each read and call (the paper's read log and invoke log). The first
+ *   entry for a step wins.
+ * - Each data item is a linked DAAL (daal.ts), which holds its write log and its lock.
+ * - The intent table lists the instances that have started but not finished, so that the intent collector can
+ *   restart them (restart.ts).
  *
- * What transactions will write is in an item of each execution that takes part, and comes to its place when the root commits.
+ * In a transaction, each participating instance buffers its writes in a shadow item. They are applied when
+ * the root commits.
  */
 
 import { now } from "../../boki/client/log-api.ts";
@@ -59,7 +63,7 @@ export const runOnBeldi: Library = function* (body, invocation, context) {
   return caller === undefined ? value : returned;
 };
 
-/** Notes that an execution begins. */
+/** Records in the intent table that an instance has started. */
 function* registerIntent(
   ask: ReturnType<typeof askerOf>,
   method: string,
@@ -73,7 +77,7 @@ function* registerIntent(
 const isSameItem = (one: ItemName, other: ItemName): boolean =>
   one.table === other.table && one.key === other.key;
 
-/** Each item once. */
+/** Removes duplicate items, keeping the first of each. */
 const distinct = (items: readonly Locked[]): Locked[] =>
   items.filter((item, i) => items.findIndex((each) => isSameItem(each, item)) === i);
 
@@ -83,10 +87,10 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
   let steps = 0;
   let current: Id | undefined = part?.task === "run" ? part.id : undefined;
   let transactions = 0;
-  /** Items that a transaction has locked, by this execution and those that it has called. */
+  /** The items that this instance and its callees have locked for a transaction. */
   const locked: Locked[] = [];
 
-  /** Logs what a step came to; if it has been before, that counts. */
+  /** Logs a step's result and returns it. If an earlier execution logged one, returns that instead. */
   function* log(step: number, result: Item): FunctionSteps<Item> {
     const place = { table: LOG_TABLE, key: String(instance), sort: String(step) };
     const isFirst = { attribute: "LOGGED", is: "absent" } as const;
@@ -97,7 +101,10 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
   const write = (item: ItemName, change: Partial<Update>, when: readonly Condition[] = []) =>
     writeRow(ask, { ...item, name: `${instance}-${steps++}`, change, when }, workflows);
 
-  /** In a transaction: the item is this execution's, or the transaction ends. */
+  /**
+   * In a transaction, locks the item, and aborts if another transaction holds the lock. Otherwise does
+   * nothing.
+   */
   function* claim(item: ItemName): FunctionSteps<void> {
     if (current === undefined) return;
     const isFree = { attribute: "HOLDER", is: "absentOrEqual", value: current } as const;
@@ -112,12 +119,14 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
     key: String(idOf(transaction, by)),
   });
 
-  /** Begins to take part in a transaction. */
+  /** Creates this instance's shadow item for a transaction. */
   function* openPart(transaction: Id): FunctionSteps<void> {
     yield* write(placeOf(transaction, instance), { set: { V: {} } });
   }
 
-  /** Notes what a commit will do; it takes place at most once for each name. */
+  /**
+   * Records a write or a callee in the shadow item, for the commit. Repeating a name has no further effect.
+   */
   function* defer(name: string, what: Deferred | Called): FunctionSteps<void> {
     yield* write(placeOf(current!, instance), { setFields: { V: { [name]: what } } });
   }
@@ -163,8 +172,9 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
   const ownPart = (): Part | undefined => (current === undefined ? undefined : { id: current, task: "run" });
 
   /**
-   * Ends what an execution has done in a transaction: its writes take place, or not, and the locks are free that only it has needed. `all`: those of the
-   * whole transaction.
+   * Commits or aborts one instance's part of a transaction: applies its writes on commit, releases the locks
+   * that no other instance needs, and recurses into its callees. `all` lists the locks of the whole
+   * transaction.
    */
   function* end({ id, task, of = instance, locked: all = [] }: Part): FunctionSteps<void> {
     const place = placeOf(id, of);
@@ -178,7 +188,8 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
       const isLast = !writes.some((each, j) => j > i && isSameItem(each, item));
       const given = isLast && isOwn(item) ? free : {};
       if (task === "commit") {
-        // Value and lock change together; a condition of the write does not keep the lock.
+        // One update writes the value and releases the lock. If the user's condition fails, the lock must
+        // still be released.
         const held = yield* write(item, { ...updateOf(item), ...given }, conditionsOf(item.onlyIf));
         if (!held) yield* write(item, given, [isHeld(id)]);
       } else if (isLast && isOwn(item) && !workflows.abortsKeepLocks) yield* write(item, free, [isHeld(id)]);
@@ -192,7 +203,7 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
       const theirs: Part = { id, task, of: callee.instance, locked: all };
       resultOf(yield* makeCall(yield* proposeCall(callee.method, undefined, theirs)));
     }
-    // Others have written them, too, and all have come to their ends.
+    // The root releases the locks that several instances share, now that all of them have finished.
     const isShared = (item: Locked) => all.some((each) => each.by !== item.by && isSameItem(each, item));
     if (of === instance)
       for (const item of distinct(all)) if (isShared(item)) yield* write(item, free, [isHeld(id)]);
@@ -232,12 +243,12 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
       const proposed: Proposed[] = [];
       for (const [callee, input] of calls) proposed.push(yield* proposeCall(callee, input, ownPart()));
       const returned = yield* all(proposed.map(makeCall));
-      // One that gives up ends the transaction, and what the others have locked is given back as well.
+      // Collect all callees' locks first, so that they are released even if one callee aborted.
       locked.push(...returned.flatMap((each) => each.locked));
       return returned.map((each) => resultOf({ ...each, locked: [] }));
     },
     *transaction(body) {
-      // A part of the one that it takes part in.
+      // A nested transaction joins the enclosing one.
       if (current !== undefined) return yield* body();
       const id = idOf(instance, "transaction", transactions++);
       yield* openPart(id);

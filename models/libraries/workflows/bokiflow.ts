@@ -1,14 +1,17 @@
 /**
- * BokiFlow: workflows whose effects happen once, by the shared log (the paper's section 5.1).
+ * BokiFlow: exactly-once workflows on the shared log (Boki paper, section 5.1).
  *
- * Data is in DynamoDB, and all that says how far a workflow has come is in the log: the steps of each execution (steps.ts), who has which lock (locks.ts),
- * what transactions will write (transactions.ts), and which workflows have begun and ended, for those that nobody has brought to an end (restart.ts).
+ * Application data is in DynamoDB. All workflow state is in the log: each instance's steps (steps.ts), locks
+ * (locks.ts), the deferred writes of transactions (transactions.ts), and the intents that mark the start and
+ * end of each instance (restart.ts).
  *
- * Why each effect happens once:
- * - What a step read or was given is logged. Who runs the function again gets it from the log.
- * - A write takes place under the condition that the item is older than the write's record, and gives it that age. The second time it changes nothing.
- * - An execution that is called has a number that follows from its caller's and the step. Called again, it goes on with its own steps, and the result
- *   that it logs for its caller is the one that counts for good.
+ * Each effect happens exactly once, however often an instance is re-executed:
+ *
+ * - The result of every read and call is logged, and a re-execution takes it from the log.
+ * - A write uses the seqnum of its step record as a version, and is conditional on the item having a lower
+ *   version. Repeating it changes nothing.
+ * - A callee's instance ID is derived from the caller's ID and step number. A repeated call resumes the same
+ *   instance, and the first result that it logs for the caller wins.
  */
 
 import { choose, now, readNext } from "../../boki/client/log-api.ts";
@@ -50,7 +53,8 @@ export const runOnBokiFlow: Library = function* (body, invocation, context) {
   const { instance, caller, part, input, isAsync } = invocation;
   const flow = bokiflow(invocation, context);
   yield* catchUp(flow.steps);
-  // Who waits for a call makes it again; others are only known by this.
+  // A re-executed caller repeats its synchronous calls. Only external and asynchronous calls need an intent
+  // that the restarter can re-execute.
   const isRoot = caller === undefined || isAsync;
   const stream = isRoot ? ROOTS : CALLED;
   const intent: Intent = isRoot
@@ -77,9 +81,9 @@ function* beginning(method: string, invocation: Invocation): FunctionSteps<Begun
   return { method, invocation, atNanos: yield* now() };
 }
 
-/** A call that has been logged. */
+/** A call whose step record has been logged. */
 interface Proposed {
-  /** Of its step. */
+  /** The call's step number. */
   readonly number: number;
   readonly callee: string;
   readonly invocation: Invocation;
@@ -91,10 +95,13 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
   const steps = newSteps(instance, bug);
   const ask = askerOf(store);
   const locks: KnownLocks = new Map();
-  /** The transaction that this takes part in now, and those that it has begun itself. */
+  /**
+   * The transaction that this instance is currently in. `begun` lists the transactions that it has started
+   * itself.
+   */
   let current: Id | undefined = part?.task === "run" ? part.id : undefined;
   const begun: Id[] = [];
-  /** How often it has asked for a lock, and how many writes it has put off. */
+  /** Counts lock requests. `deferred` counts deferred writes. */
   let claims = 0;
   let deferred = 0;
 
@@ -102,13 +109,16 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     return !workflows.locksOutlive && (yield* readNext(tagOf("end", transaction), 0)) !== undefined;
   }
 
-  /** In a transaction: the item is this execution's, or the transaction ends. */
+  /**
+   * In a transaction, locks the item, and aborts if another transaction holds the lock. Otherwise does
+   * nothing.
+   */
   function* claim(table: string, key: string, writes: boolean): FunctionSteps<void> {
     if (current === undefined) return;
     const claim = claims++;
     const next = known(steps);
     if (next?.did === "abort" && next.claim === claim) throw new TransactionAborted();
-    // An earlier run of this had the lock, and has gone on.
+    // The next step is already logged, so an earlier execution got this lock.
     if (next !== undefined && !workflows.locksOutlive) return;
     const isMine = yield* lock(
       locks,
@@ -124,14 +134,20 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     yield* abort({ did: "abort", claim });
   }
 
-  /** Gives up the transaction, unless another run of this has been luckier and gone on. */
+  /**
+   * Aborts the transaction, unless another execution of this instance has already logged a step that
+   * continues it.
+   */
   function* abort(step: Step): FunctionSteps<void> {
     const taken = yield* propose(steps, step);
     if (taken?.step.did === "abort") throw new TransactionAborted();
     if (taken !== undefined) steps.next--;
   }
 
-  /** Takes a step; it may turn out that another run of this has found a lock taken. */
+  /**
+   * Proposes a step and returns the winning record. Throws `TransactionAborted` if another execution has
+   * logged an abort instead.
+   */
   function* take(proposed: Step, intent?: Intent): FunctionSteps<Taken> {
     const taken = yield* propose(steps, proposed, intent);
     if (taken === undefined) yield* propose(steps, { did: "abort", call: steps.abortedCall! });
@@ -139,12 +155,14 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     return taken;
   }
 
-  /** Changes an item once. */
+  /** Updates an item exactly once. */
   function* update(
     table: string,
     key: string,
     change: (seqnum: Seqnum) => Omit<Update, "table" | "key">,
-    /** Of a write that was put off: it counts from then. */
+    /**
+     * For a deferred write, the seqnum of its record in the transaction stream, which is used as its version.
+     */
     age?: Seqnum,
   ): FunctionSteps<void> {
     const { seqnum, number, isOwn } = yield* take({ did: "write", table, key });
@@ -164,7 +182,10 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
       set: { ...change.set, VERSION: seqnum },
     });
 
-  /** What is added must not get lost where a later write comes first, so the item remembers which changes it has. */
+  /**
+   * A version check would drop an increment that arrives after a later write. Instead, the item records the
+   * seqnum of each change that it has applied.
+   */
   const added = (change: Omit<Update, "table" | "key">) => (seqnum: Seqnum) => ({
     ...change,
     when: [{ attribute: "CHANGES", field: String(seqnum), is: "absent" } as const],
@@ -188,7 +209,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     if (current === undefined) yield* write(item);
     else {
       const name = `write ${deferred++}`;
-      // Whoever has logged the next step has logged this.
+      // If the next step is already logged, an earlier execution has logged this write too.
       if (known(steps) === undefined || workflows.repeatedCommits) {
         const write = { ...item, lock: locks.get(nameOf(item)) };
         yield* defer({ stream: idOf(current, instance), name, write });
@@ -196,7 +217,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     }
   }
 
-  /** Logs a call: from here on it will be made. */
+  /** Logs the step for a call. From then on, every execution of this instance makes the same call. */
   function* proposeCall(
     callee: string,
     input: unknown,
@@ -221,22 +242,25 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     return { number, callee, invocation };
   }
 
-  /** Makes a call that has been logged, unless its result has been as well. */
+  /** Makes a logged call, or returns its result if that is already in the log. */
   function* makeCall({ number, callee, invocation }: Proposed): FunctionSteps<Returned> {
     return (steps.results.get(number) ?? (yield* call(callee, inEnvelope(invocation)))) as Returned;
   }
 
-  /** What a call has returned; the transaction ends with it if it could not go on. */
+  /** Returns a callee's value, or aborts the transaction if the callee aborted. */
   function* resultOf({ number }: Proposed, returned: Returned): FunctionSteps<unknown> {
     if (!returned.aborted) return returned.value;
     yield* abort({ did: "abort", call: number });
-    // Another run of it was luckier, and logged its result first.
+    // Another execution of the callee succeeded and logged its result first.
     return (steps.results.get(number) as Returned).value;
   }
 
   const ownPart = (): Part | undefined => (current === undefined ? undefined : { id: current, task: "run" });
 
-  /** Ends what an execution has done in a transaction: its writes take place, or not, and its locks are free. */
+  /**
+   * Commits or aborts one instance's part of a transaction: applies its deferred writes on commit, releases
+   * their locks, and recurses into its callees.
+   */
   function* end({ id, task, of = instance }: Part): FunctionSteps<void> {
     const { writes, calls } = yield* readDeferred(idOf(id, of), workflows.repeatedCommits);
     for (const { lock, ...item } of writes) if (lock !== undefined) locks.set(nameOf(item), lock);
@@ -293,7 +317,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
       return results;
     },
     *transaction(body) {
-      // A part of the one that it takes part in.
+      // A nested transaction joins the enclosing one.
       if (current !== undefined) return yield* body();
       const id = idOf(instance, "transaction", begun.length);
       begun.push(id);

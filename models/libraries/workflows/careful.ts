@@ -1,11 +1,11 @@
-/** What a workflow asks for is looked at when it asks, so that a slip is told with its place. */
+/** Validates the arguments of workflow operations at the call, so that an error points to the user's line. */
 
 import type { FunctionSteps } from "../../functions/requests.ts";
 import { expectKey, expectStored, wordOf } from "../../system/stored.ts";
 import { expectSteps, oneLine, userCodeError } from "../../system/user-code-error.ts";
 import type { ItemChange, Key, Workflow } from "./api.ts";
 
-/** The same, which throws where it is given what cannot be meant. */
+/** Wraps a `Workflow` so that invalid arguments throw a user code error. */
 export function careful(flow: Workflow): Workflow {
   return {
     ...flow,
@@ -40,13 +40,13 @@ export function careful(flow: Workflow): Workflow {
       return flow.callAll(calls);
     },
     transaction: <Value>(body: () => FunctionSteps<Value>) =>
-      flow.transaction(() => expectSteps(body(), "what flow.transaction(...) is given")),
+      flow.transaction(() => expectSteps(body(), "the body of flow.transaction(...)")),
   };
 }
 
 function expectItem(what: string, table: string, key: Key): string {
   if (typeof table !== "string" || table === "")
-    throw userCodeError(`flow.${what}(...) needs the name of a table, and has ${oneLine(table)}`);
+    throw userCodeError(`flow.${what}(...) needs a table name, but got ${oneLine(table)}`);
   const who = `flow.${what}("${table}", ...)`;
   expectKey(key, who);
   return who;
@@ -55,9 +55,9 @@ function expectItem(what: string, table: string, key: Key): string {
 function expectFields(change: ItemChange, who: string): void {
   const odd = Object.keys(change ?? {}).find((each) => each !== "set" && each !== "add");
   if (typeof change !== "object" || change === null || odd !== undefined)
-    throw userCodeError(`${who} takes { set, add }, and has ${odd ?? wordOf(change)}`);
+    throw userCodeError(`${who} takes { set, add }, but got ${odd ?? wordOf(change)}`);
   for (const [field, value] of Object.entries(change.add ?? {}))
     if (!Number.isFinite(value))
-      throw userCodeError(`${who} adds ${wordOf(value)} to ${field}; a number is wanted`);
+      throw userCodeError(`${who} cannot add ${wordOf(value)} to ${field}; expected a number`);
   expectStored(change.set, who);
 }

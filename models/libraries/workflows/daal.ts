@@ -1,9 +1,10 @@
 /**
- * Items that remember which writes they have had (Beldi's linked DAAL): each write is of a row of the item, together with its name in the row's log. Who
- * writes again finds the name and changes nothing.
+ * Beldi's linked DAAL (distributed atomic affinity log). One atomic update both changes an item and adds the
+ * write's name to a log in the same row. A repeated write finds its name there and changes nothing.
  *
- * A row holds so many names. Then another one follows it, with the value as it was. The first row is the item that any other client of the store would see;
- * the last one counts.
+ * A row holds at most `rowCapacity` names. When it is full, a new row is linked after it, starting with the
+ * same value. The head row is the item that a plain DynamoDB client would see, and the last row holds the
+ * current value.
  */
 
 import { choose } from "../../boki/client/log-api.ts";
@@ -13,7 +14,10 @@ import type { ItemName } from "./invocation.ts";
 import type { Ask } from "./items.ts";
 import type { WorkflowSettings } from "./settings.ts";
 
-/** A row's own attributes: `LOGS` has the outcome of each write by its name, `NEXTROW` the row behind it. */
+/**
+ * A row of a linked DAAL. `LOGS` maps each write's name to whether its condition held. `NEXTROW` is the sort
+ * key of the next row.
+ */
 interface Row extends Item {
   readonly ROW?: string;
   readonly LOGS?: Readonly<Record<string, boolean>>;
@@ -25,16 +29,16 @@ interface Row extends Item {
 const HEAD = "";
 
 export interface Write extends ItemName {
-  /** The same whenever it is tried again. */
+  /** Identifies the write. It must be the same on every re-execution. */
   readonly name: string;
   readonly change: Partial<Update>;
-  /** Empty: it takes place in any case. */
+  /** The write's conditions. Empty for an unconditional write. */
   readonly when: readonly Condition[];
 }
 
 type RowSettings = Pick<WorkflowSettings, "rowCapacity" | "rowsLoseLocks" | "bug">;
 
-/** The last row, from what the first request tells of all of them: their names and what follows. */
+/** Follows the `NEXTROW` links in a query's result, and returns the sort key of the last row. */
 function lastOf(rows: readonly Row[]): string {
   let last = HEAD;
   for (;;) {
@@ -48,18 +52,18 @@ function* queryRows(ask: Ask, { table, key }: ItemName): FunctionSteps<readonly 
   return (yield* ask("query", { table, key })) as readonly Row[];
 }
 
-/** The row that counts. */
+/** Reads an item's last row, which holds its current value. */
 export function* readRow(ask: Ask, item: ItemName): FunctionSteps<Row | undefined> {
   let sort = lastOf(yield* queryRows(ask, item));
   for (;;) {
     const row = (yield* ask("get", { ...item, sort })) as Row | undefined;
-    // It was the last one when the rows were asked for.
+    // Another row may have been linked since the query.
     if (row?.NEXTROW === undefined) return row;
     sort = row.NEXTROW;
   }
 }
 
-/** Writes an item once. Whether the conditions held, the first time. */
+/** Writes an item exactly once. Returns whether the conditions held on the first attempt. */
 export function* writeRow(ask: Ask, write: Write, settings: RowSettings): FunctionSteps<boolean> {
   const { table, key, name, change, when } = write;
   const rows = yield* queryRows(ask, write);
@@ -80,7 +84,7 @@ export function* writeRow(ask: Ask, write: Write, settings: RowSettings): Functi
       if (yield* ask("update", { ...row, ...refused })) return false;
     }
     const found = (yield* ask("get", row)) as Row | undefined;
-    // Somebody who has done the same has already given the item up.
+    // A concurrent execution has already made this write and deleted the item.
     if (found === undefined) return true;
     const { LOGS, NEXTROW } = found;
     if (LOGS?.[name] !== undefined) return LOGS[name];
@@ -90,7 +94,10 @@ export function* writeRow(ask: Ask, write: Write, settings: RowSettings): Functi
   }
 }
 
-/** Puts a row behind a full one, unless somebody else does. Its name; undefined: the item has been given up meanwhile. */
+/**
+ * Links a new row after a full one, unless another writer does so first. Returns the next row's sort key, or
+ * undefined if the item was deleted in the meantime.
+ */
 function* addRow(
   ask: Ask,
   write: Write,

@@ -1,19 +1,25 @@
-/** How workflows call each other: which execution of which function this is, and whose step it is. */
+/**
+ * The metadata that workflows pass to each other: the instance ID, the caller's step, and the transaction
+ * context.
+ */
 
 import { choose } from "../../boki/client/log-api.ts";
 import type { CallOf } from "../../functions/call.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
 import { userCodeError } from "../../system/user-code-error.ts";
 
-/** Numbers an execution of a function, or a transaction: the same however often it is run again. Below 2^49. */
+/** The ID of a workflow instance or a transaction. It is stable across re-executions, and below 2^49. */
 export type Id = number;
 
-/** The part that a function has in a transaction. `commit` and `abort` end what the execution `of` has done in it. */
+/**
+ * The transaction context of a call. `run` executes the function in the transaction. `commit` and `abort`
+ * finish the work that instance `of` did in it.
+ */
 export interface Part {
   readonly id: Id;
   readonly task: "run" | "commit" | "abort";
   readonly of?: Id;
-  /** All items that the transaction has locked, where the locks are in the items. */
+  /** Beldi only: all items that the transaction has locked. */
   readonly locked?: readonly Locked[];
 }
 
@@ -22,19 +28,19 @@ export interface ItemName {
   readonly key: string;
 }
 
-/** An item that an execution has locked. */
+/** An item that the instance `by` has locked. */
 export interface Locked extends ItemName {
   readonly by: Id;
 }
 
-/** Whose step a call is. */
+/** The instance and step that made a call. */
 export interface Caller {
   readonly method: string;
   readonly instance: Id;
   readonly step: number;
 }
 
-/** What a workflow is called with. */
+/** The input of a workflow call, with its metadata. */
 export interface Invocation {
   readonly instance: Id;
   readonly caller: Caller | undefined;
@@ -43,16 +49,19 @@ export interface Invocation {
   readonly input: unknown;
 }
 
-/** What a workflow gives the one that has called it. */
+/** The reply of a workflow to the workflow that called it. */
 export interface Returned {
   readonly value: unknown;
-  /** It cannot go on with the transaction that it is part of. */
+  /** The callee aborted the enclosing transaction. */
   readonly aborted: boolean;
-  /** See `Part`: by itself and by all that it has called. */
+  /** Beldi only: the items that the callee and its own callees have locked. */
   readonly locked: readonly Locked[];
 }
 
-/** Thrown in a transaction, it ends that without effects: `transaction` returns undefined. Locks that others have do the same. */
+/**
+ * Throw this inside `transaction` to abort it. The transaction then has no effect and returns undefined. A
+ * lock conflict aborts in the same way.
+ */
 export class TransactionAborted extends Error {
   override readonly name = "TransactionAborted";
 }
@@ -61,14 +70,14 @@ const ENVELOPE = "workflowCall";
 
 export const inEnvelope = (invocation: Invocation): unknown => ({ [ENVELOPE]: invocation });
 
-/** Undefined: a function was called with this from outside. */
+/** Unwraps an invocation. Returns undefined for an external call, which has no envelope. */
 export const invocationIn = (value: unknown): Invocation | undefined =>
   (value as { readonly [ENVELOPE]?: Invocation } | undefined)?.[ENVELOPE];
 
-/** What whoever runs a workflow again has to know of the call besides. */
+/** Returns the request context that the restarter needs to re-execute a call. */
 export const causeOf = ({ request, variables }: CallOf): Cause => ({ request, variables });
 
-/** What a function was called with. From outside it begins a workflow of its own. */
+/** Returns the invocation of a call. An external call starts a new instance with a random ID. */
 export function* openEnvelope(value: unknown): FunctionSteps<Invocation> {
   const given = invocationIn(value);
   if (given !== undefined) return given;
@@ -76,7 +85,7 @@ export function* openEnvelope(value: unknown): FunctionSteps<Invocation> {
   return { instance, caller: undefined, isAsync: false, part: undefined, input: value };
 }
 
-/** A number for a text: two hashes of 32 bits, of which 49 are left. */
+/** Hashes its arguments to a 49-bit ID, using two 32-bit hashes. */
 export function idOf(...parts: readonly (string | number)[]): Id {
   const text = parts.join(" ");
   let high = 0x811c9dc5;
@@ -94,13 +103,16 @@ function spread(hash: number): number {
   return mixed ^ (mixed >>> 15);
 }
 
-/** A workflow that is run again has to ask for the same as before. */
+/**
+ * Throws if a re-execution's step differs from the logged step, which means that the workflow is not
+ * deterministic.
+ */
 export function expectSame(asked: object, found: object, step: number): void {
   for (const [name, value] of Object.entries(asked)) {
     const before = (found as Record<string, unknown>)[name];
     if (before === value) continue;
     throw userCodeError(
-      `a workflow that was run again asks as its step ${step} for ${name} ${value}, and had asked for ${before}; what it does must follow from what it was given and has read`,
+      `a workflow is not deterministic: on re-execution, its step ${step} has ${name} ${value}, but the logged step has ${before}; a workflow may depend only on its arguments, its input and the results of its steps`,
     );
   }
 }

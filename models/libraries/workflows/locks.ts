@@ -1,11 +1,13 @@
 /**
- * Locks of items on the log (BokiFlow; the paper's section 5.1): the records of an item's lock say who has it.
+ * BokiFlow's log-based locks (Boki paper, section 5.1). Each item's lock is a replicated state machine with
+ * its own log stream.
  *
- * Records are numbered, and only the first with a number counts: who appends a record reads on to see whether it was his. Nobody waits: an item is locked or the
- * transaction ends.
+ * Each record has a generation number, and only the first record with a given number takes effect, like a
+ * compare-and-swap. After appending, a client reads the stream to see whether its record won. Locking never
+ * waits: on a conflict, the transaction aborts.
  *
- * Each record also says which one it follows, and that one counts, because whoever appended the record had found that it does. So who needs to know the state reads
- * back no further than that.
+ * Each record also names its predecessor, which its writer had verified to be effective. A reader therefore
+ * scans back only as far as that predecessor.
  */
 
 import { type LogEntry, readPrev } from "../../boki/client/log-api.ts";
@@ -15,31 +17,34 @@ import { type Id, type ItemName, idOf } from "./invocation.ts";
 import type { WorkflowBug } from "./mutations.ts";
 import { appendRecord, tagOf } from "./steps.ts";
 
-/** Who has a lock: an execution, in a transaction. Of an item that several executions of one write, `SHARED`. */
+/**
+ * The transaction and instance that hold a lock. `instance` is `SHARED` if several instances of the
+ * transaction write the item.
+ */
 export interface Holder {
   readonly transaction: Id;
   readonly instance: Id;
 }
 
-/** Nobody gives such a lock back before the transaction is over: others of it may not have written yet. */
+/** A shared lock is held until the transaction ends, because the other instances may not have written yet. */
 const SHARED: Id = -1;
 
-/** Of an item's lock, in the log. */
+/** A record in a lock's stream. `number` is its generation. */
 export interface LockRecord {
   readonly item: string;
   readonly number: number;
-  /** Undefined: it is free from here on. */
+  /** Undefined for an unlock. */
   readonly holder: Holder | undefined;
-  /** The record that it follows; -1: it is the first. */
+  /** The seqnum of the preceding effective record, or -1 if there is none. */
   readonly after: Seqnum;
 }
 
-/** The last record that counts. */
+/** The state of a lock: its last effective record. */
 export interface Lock {
   readonly seqnum: Seqnum;
   readonly number: number;
   readonly holder: Holder | undefined;
-  /** All records below this have been taken in. */
+  /** The state includes all records below this seqnum. */
   readonly next: Seqnum;
 }
 
@@ -48,15 +53,16 @@ const FREE: Lock = { seqnum: -1, number: 0, holder: undefined, next: 0 };
 const isSame = (one: Holder | undefined, other: Holder): boolean =>
   one?.transaction === other.transaction && one.instance === other.instance;
 
-/** Names an item among the locks that are known. */
+/** Returns the name of an item's lock. */
 export const nameOf = ({ table, key }: ItemName): string => `${table}/${key}`;
 
-/** Locks that an execution knows something of. */
+/** An execution's cache of lock states, by lock name. */
 export type KnownLocks = Map<string, Lock>;
 
 /**
- * Takes an item's lock for a transaction, unless another one has it. `isOver`: whether that has ended, which leaves its locks to whoever comes. `writes`: not
- * only to read the item.
+ * Tries to lock an item for a transaction, and returns whether it holds the lock. `writes` is false if the
+ * caller only reads the item. `isOver` reports whether the current holder's transaction has ended, which
+ * frees its locks.
  */
 export function* lock(
   locks: KnownLocks,
@@ -78,7 +84,7 @@ export function* lock(
   return bug === "takesLockUnseen" || (yield* readLock(locks, item)).holder?.transaction === transaction;
 }
 
-/** Gives a lock back. Who does not have it changes nothing. */
+/** Releases a lock. Does nothing unless `holder` holds it. */
 export function* unlock(
   locks: KnownLocks,
   item: ItemName,
@@ -99,13 +105,13 @@ function* appendLock(
   yield* appendRecord([tagOf("lock", idOf(name))], record);
 }
 
-/** Brings up to date what is known of a lock. */
+/** Replays a lock's new records, and returns its current state. */
 function* readLock(locks: KnownLocks, item: ItemName): FunctionSteps<Lock> {
   const name = nameOf(item);
   const tag = tagOf("lock", idOf(name));
   let lock = locks.get(name) ?? FREE;
   let { next } = lock;
-  /** The latest record that is known to count. */
+  /** The seqnum of the latest record that is known to be effective. */
   let sure = lock.seqnum;
   const missing: LogEntry[] = [];
   for (let at = SEQNUM_MAX; ; ) {

@@ -1,16 +1,16 @@
-/** What workflows promise, whoever crashes, and the bugs of their libraries that can be switched on to prove that it is tested (system.ts). */
+/** The invariants of workflows, and the bugs that can be injected into BokiFlow and Beldi to test them. */
 
 import type { Bug } from "../../system/bugs.ts";
 
 export const WORKFLOW_PROMISES = {
-  once: "no effect of a workflow takes place twice",
-  ended: "a workflow that has begun comes to its end, with all its effects",
-  whole: "a transaction takes place as a whole or not at all",
-  serial: "transactions read and write as if one came after the other",
-  unlocked: "when nobody is there any more, no item is locked",
-  same: "whoever runs a workflow again is given what was given before",
-  inOrder: "a write of an item never comes after that of a later record, or a second time",
-  skipped: "what has been done is not asked for again",
+  once: "no effect of a workflow is applied twice",
+  ended: "every workflow that starts eventually finishes, with all its effects applied",
+  whole: "transactions are atomic",
+  serial: "transactions are serializable",
+  unlocked: "no item is locked once all workflows have finished",
+  same: "all executions of a workflow instance return the same output",
+  inOrder: "writes to an item are applied in log order, and at most once",
+  skipped: "re-executing a finished instance repeats no write or call",
 } as const;
 export type WorkflowPromise = keyof typeof WORKFLOW_PROMISES;
 
@@ -18,23 +18,23 @@ type Bugs = Readonly<Record<string, Bug<WorkflowPromise | "exception" | "stuck">
 
 // biome-ignore format: one bug per line reads as a table.
 export const BOKIFLOW_BUGS = {
-  ownProposal: { description: "goes on with what it has proposed itself, whoever was first", breaks: ["same", "once", "whole", "serial"] },
-  writesAgain: { description: "writes an item whatever its age", breaks: ["inOrder", "whole", "serial"] },
-  ownVersion: { description: "gives an item the age of its own record, not of the one that counts", breaks: ["once", "ended"] },
-  freshCallee: { description: "calls another execution when it is run again", breaks: ["once", "same", "whole"] },
-  lastResult: { description: "takes the last result of a call, not the first", breaks: ["exception", "same"] },
-  repeatsDone: { description: "does again what has been done", breaks: ["skipped"] },
-  beginsLate: { description: "logs that a workflow has begun when it has ended", breaks: ["ended", "unlocked", "whole"] },
-  takesLockUnseen: { description: "takes a lock to be its own because it has logged that it wants it", breaks: ["serial", "whole"] },
-  unlocksOthers: { description: "gives back a lock that it did not get", breaks: ["serial", "whole"] },
-  skipsCommit: { description: "does not commit a function again whose commit has begun", breaks: ["whole", "unlocked"] },
-  unlocksEarly: { description: "gives a lock back before it has written", breaks: ["serial", "whole"] },
+  ownProposal: { description: "an execution continues with its own step record, even if another execution logged that step first", breaks: ["same", "once", "whole", "serial"] },
+  writesAgain: { description: "a write skips the version check", breaks: ["inOrder", "whole", "serial"] },
+  ownVersion: { description: "a write takes its version from its own step record instead of the first one", breaks: ["once", "ended"] },
+  freshCallee: { description: "a re-execution gives its callee a new instance ID", breaks: ["once", "same", "whole"] },
+  lastResult: { description: "a caller uses the last logged result of a call instead of the first", breaks: ["exception", "same"] },
+  repeatsDone: { description: "a re-execution repeats writes that are logged as done", breaks: ["skipped"] },
+  beginsLate: { description: "a workflow's start is logged only when it ends", breaks: ["ended", "unlocked", "whole"] },
+  takesLockUnseen: { description: "a transaction assumes that it got a lock, without checking that its record won", breaks: ["serial", "whole"] },
+  unlocksOthers: { description: "a transaction releases a lock that it failed to get", breaks: ["serial", "whole"] },
+  skipsCommit: { description: "a re-execution skips a callee whose commit was logged but may not have finished", breaks: ["whole", "unlocked"] },
+  unlocksEarly: { description: "a commit releases a lock before it writes the item", breaks: ["serial", "whole"] },
 } as const satisfies Bugs;
 
 // biome-ignore format: one bug per line reads as a table.
 export const BELDI_BUGS = {
-  looksAtLastRow: { description: "looks for a write of Beldi's in the last row of an item only", breaks: ["once", "unlocked", "whole"] },
-  linksEmptyRow: { description: "puts an empty row behind a full one, and its value later", breaks: ["ended", "whole", "serial", "unlocked"] },
+  looksAtLastRow: { description: "a write looks for its earlier attempt only in the last row of the linked DAAL", breaks: ["once", "unlocked", "whole"] },
+  linksEmptyRow: { description: "a new row of the linked DAAL is linked before its value is copied", breaks: ["ended", "whole", "serial", "unlocked"] },
 } as const satisfies Bugs;
 
 export type WorkflowBug = keyof typeof BOKIFLOW_BUGS | keyof typeof BELDI_BUGS;

@@ -1,8 +1,9 @@
 /**
- * Runs workflows again that have begun and not ended: those whose function, engine or caller was lost on the way. Who waits for a call makes it again, so
- * only those are looked for that come from outside or were called asynchronously.
+ * The restarter (Beldi's intent collector): re-executes workflows that have started but not finished, because
+ * a function, engine or caller failed. A re-executed caller repeats its synchronous calls, so only external
+ * and asynchronous calls need a restart.
  *
- * One that is only slow is then run twice at the same time, which does no harm.
+ * A workflow that is merely slow then runs twice concurrently, which is safe.
  */
 
 import { now, readNext, trim } from "../../boki/client/log-api.ts";
@@ -16,7 +17,7 @@ import { type Begun, type Intent, ROOTS } from "./steps.ts";
 type Lost = Begun & Required<Pick<Intent, "cause">>;
 
 export const restart: FunctionProgram = {
-  description: "Runs workflows again that have begun and not ended.",
+  description: "Re-executes workflows that have started but not finished.",
   *run(_, { workflows, store }) {
     const { library, restartAfterNanos } = workflows;
     const open = library === "bokiflow" ? yield* openInLog() : yield* openInTable(store);
@@ -27,7 +28,7 @@ export const restart: FunctionProgram = {
   },
 };
 
-/** Reads what has begun and ended, and gives up the records before the first that is still open. */
+/** Returns the unfinished intents in the log, and trims the stream up to the oldest of them. */
 function* openInLog(): FunctionSteps<readonly Lost[]> {
   const open = new Map<Id, Lost & { readonly seqnum: number }>();
   const ended = new Set<Id>();

@@ -1,4 +1,7 @@
-/** What workflows run on, and in which points the released code departs from its design (docs/models/libraries.md). */
+/**
+ * The settings of workflows: the library, the restarter, and the defects of the released code
+ * (docs/models/libraries.md).
+ */
 
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { count, defaultsOf, oneOf, onOff, time, type ValuesOf } from "../../system/settings.ts";
@@ -7,47 +10,47 @@ import type { WorkflowBug } from "./mutations.ts";
 export const WORKFLOW_SETTINGS = {
   library: oneOf(
     ["bokiflow", "beldi", "unsafe"],
-    "What makes each effect of a workflow happen once: BokiFlow on the shared log, Beldi on the store itself, or nothing (`unsafe`).",
+    "The library that makes workflow effects exactly-once: BokiFlow on the shared log, Beldi on DynamoDB alone, or none (`unsafe`).",
   ),
   restartEveryNanos: time(
     10 * SECOND,
-    "How often workflows are looked for that have begun and not ended, to be run again; 0: nobody does, as released.",
+    "How often the restarter looks for unfinished workflows to re-execute. 0 disables it, as in the released code.",
   ),
-  restartAfterNanos: time(500 * MILLISECOND, "So long after its beginning a workflow counts as lost."),
-  rowCapacity: count(1_000, "Writes that a row of Beldi's items remembers before there is a new row.", {
-    source: "constant of the release",
+  restartAfterNanos: time(500 * MILLISECOND, "An unfinished workflow is re-executed once it is this old."),
+  rowCapacity: count(1_000, "Writes that one row of a Beldi item logs before a new row is linked.", {
+    source: "a constant in the released code",
     min: 1,
     max: 1_000_000,
   }),
 
-  emptyScans: onOff(false, "BokiFlow's scans ask for a table that there is not, and find nothing."),
+  emptyScans: onOff(false, "BokiFlow scans a table that does not exist, so every scan is empty."),
   lostUpdates: onOff(
     false,
-    "BokiFlow drops a change of an item that comes after one with a later record, whatever it would have added.",
+    "BokiFlow drops an update that reaches an item after one with a later log record, even if it is an increment.",
   ),
   locksOutlive: onOff(
     false,
-    "Locks stay with a transaction that is over: those that it only read by, and those that a late copy of one of its functions takes.",
+    "A finished transaction keeps its read locks, and any locks that a late duplicate execution takes.",
   ),
   repeatedCommits: onOff(
     false,
-    "BokiFlow commits a function as often as records say that it was called, also those that a run again has added.",
+    "BokiFlow commits a callee once per logged call record, including the duplicates from re-executions.",
   ),
   abortsKeepLocks: onOff(
     false,
-    "Beldi's aborted transactions keep the locks of what they would have written.",
+    "An aborted Beldi transaction keeps its write locks.",
   ),
-  rowsLoseLocks: onOff(false, "A new row of Beldi's items has the value of the old one, and not its lock."),
+  rowsLoseLocks: onOff(false, "A new row of a Beldi item copies the value of the previous row, but not its lock."),
 };
 
 export interface WorkflowSettings extends ValuesOf<typeof WORKFLOW_SETTINGS> {
-  /** One that is switched on. */
+  /** The injected bug, if any. */
   readonly bug?: WorkflowBug;
 }
 
 export const WORKFLOW_DEFAULTS: WorkflowSettings = defaultsOf(WORKFLOW_SETTINGS);
 
-/** The released code. */
+/** The settings that reproduce the released code. */
 export const WORKFLOWS_RELEASED: Partial<WorkflowSettings> = {
   restartEveryNanos: 0,
   emptyScans: true,

@@ -1,9 +1,10 @@
 /**
- * The steps of one execution, as the log has them (BokiFlow; the paper's section 5.1).
+ * BokiFlow's step log: the steps of one workflow instance (Boki paper, section 5.1).
  *
- * Whoever runs a function proposes each of its steps by appending a record, then reads the function's records as far as its own. Of several records
- * for a step the first in the log counts, so all who run it, at the same time or one after a crash of the other, go on with the same. Who begins by reading what there is skips
- * what has been done.
+ * An execution proposes each step by appending a record, then reads the instance's stream at least up to that
+ * record. If several records exist for a step, the first in the log wins. All executions of the instance,
+ * concurrent or after a crash, therefore continue with the same results. A re-execution first reads the
+ * stream, and skips the steps that are already done.
  */
 
 import { append, LogError, readNext } from "../../boki/client/log-api.ts";
@@ -13,20 +14,25 @@ import { userCodeError } from "../../system/user-code-error.ts";
 import { expectSame, type Id, type Invocation, type Returned } from "./invocation.ts";
 import type { WorkflowBug } from "./mutations.ts";
 
-/** Streams of records, by the low bits of their tags. */
+/** The kinds of log stream. The kind is the low 3 bits of a tag. */
 const STREAMS = { intents: 1, steps: 2, lock: 3, transaction: 4, end: 5 } as const;
 
 export const tagOf = (stream: keyof typeof STREAMS, id: Id): Tag => id * 8 + STREAMS[stream];
-/** Beginnings and ends of executions: of those that a caller waits for, which nobody reads, and of all others. */
+/**
+ * The intent streams, which record the start and end of instances. `CALLED` is for synchronous callees and is
+ * never read. `ROOTS` is for external and asynchronous calls.
+ */
 export const CALLED = tagOf("intents", 0);
 export const ROOTS = tagOf("intents", 1);
 
-/** What a step was. */
+/** The content of a step record. */
 export type Step =
   | { readonly did: "read" | "scan"; readonly table: string; readonly key?: string; readonly value: unknown }
   | { readonly did: "write"; readonly table: string; readonly key: string }
   | { readonly did: "call"; readonly method: string }
-  /** The transaction cannot go on: a lock was taken, the `claim`th that it asked for, or the call of step `call` could not go on itself. */
+  /**
+   * The transaction aborts, because lock request number `claim` failed or the callee of step `call` aborted.
+   */
   | { readonly did: "abort"; readonly claim?: number; readonly call?: number };
 
 export interface Begun {
@@ -35,12 +41,12 @@ export interface Begun {
   readonly atNanos: number;
 }
 
-/** Of an execution that will be made, has begun or ended: for whoever starts lost ones again. */
+/** A record that an instance is about to be called, has started or has ended. The restarter reads these. */
 export interface Intent {
   readonly instance: Id;
-  /** Of one that nobody waits for who would call it again. */
+  /** How to re-execute the instance. Set only for external and asynchronous calls. */
   readonly begun?: Begun | undefined;
-  /** What it was begun for; its arguments follow from that. */
+  /** The request that the instance serves, from which its arguments are derived. */
   readonly cause?: Cause;
   readonly hasEnded?: boolean;
 }
@@ -51,13 +57,13 @@ type StepRecord =
       readonly instance: Id;
       readonly step: number;
       readonly proposed: Step;
-      /** Of the execution that an asynchronous call begins. */
+      /** For an asynchronous call, the callee's intent. */
       readonly intent?: Intent;
     }
-  /** What a step came to: the result of a call, or that a write has taken place. */
+  /** The result of a call, or the completion of a write. */
   | { readonly kind: "result"; readonly instance: Id; readonly step: number; readonly result: unknown };
 
-/** A step that counts, and where it is in the log. */
+/** The winning record of a step, with its seqnum. */
 export interface Logged {
   readonly step: Step;
   readonly seqnum: Seqnum;
@@ -65,13 +71,13 @@ export interface Logged {
 
 export interface Steps {
   readonly instance: Id;
-  /** Number of the step that comes next. */
+  /** The number of the next step. */
   next: number;
-  /** The last record that has been read. */
+  /** The seqnum of the last record that was read. */
   tail: Seqnum;
   readonly logged: Logged[];
   readonly results: Map<number, unknown>;
-  /** A call could not go on with the transaction, and no step has said yet that it is over. */
+  /** The step of a call whose callee aborted, until the abort itself is logged as a step. */
   abortedCall: number | undefined;
   readonly bug: WorkflowBug | undefined;
 }
@@ -86,7 +92,9 @@ export const newSteps = (instance: Id, bug: WorkflowBug | undefined): Steps => (
   bug,
 });
 
-/** Records are compressed documents: half of a document is names that come again and again. */
+/**
+ * A record is a fixed overhead plus its compressed JSON. Repeated field names make up about half of the JSON.
+ */
 const RECORD_BYTES = 100;
 const COMPRESSION = 0.5;
 
@@ -102,12 +110,12 @@ export function* appendRecord(
   } catch (error) {
     if (!(error instanceof LogError) || error.outcome !== "badArguments") throw error;
     throw userCodeError(
-      `a workflow has read or returned something that takes ${bytes} bytes, more than a record of the log holds`,
+      `a workflow read or returned a value of ${bytes} bytes, which is more than one log record holds`,
     );
   }
 }
 
-/** Reads what has been logged since. */
+/** Reads and applies the instance's new records. */
 export function* catchUp(steps: Steps): FunctionSteps<void> {
   const tag = tagOf("steps", steps.instance);
   for (;;) {
@@ -118,7 +126,8 @@ export function* catchUp(steps: Steps): FunctionSteps<void> {
     if (record.instance !== steps.instance) continue;
     const { step } = record;
     if (record.kind === "step") {
-      // The first one counts. Nobody proposes a step without having read those before it.
+      // The first record for a step wins. An execution proposes a step only after it has read all earlier
+      // ones.
       if (step !== steps.logged.length || !isPossible(steps, record.proposed)) continue;
       steps.logged.push({ step: record.proposed, seqnum: entry.seqnum });
       steps.abortedCall = undefined;
@@ -132,24 +141,28 @@ export function* catchUp(steps: Steps): FunctionSteps<void> {
 const isAborted = (result: unknown): boolean => (result as Partial<Returned> | undefined)?.aborted === true;
 
 /**
- * A function that is run twice at the same time may get a lock in one run and not in the other, and its callers two answers, of which the first in the log
- * counts. What somebody proposes who was given the other one does not.
+ * Returns whether a step is consistent with the logged results of calls. Of two concurrent executions of a
+ * callee, one may get a lock while the other aborts. The first result in the log wins, and a step proposed by
+ * a caller that received the other result is ignored.
  */
 function isPossible({ results, abortedCall }: Steps, proposed: Step): boolean {
   if (proposed.did !== "abort") return abortedCall === undefined;
   return proposed.call === undefined || isAborted(results.get(proposed.call));
 }
 
-/** The next step, where somebody has logged it. */
+/** Returns the next step if some execution has already logged it. */
 export const known = (steps: Steps): Step | undefined => steps.logged[steps.next]?.step;
 
 export interface Taken extends Logged {
   readonly number: number;
-  /** It was logged just now, and by this run. */
+  /** This execution appended the winning record. */
   readonly isOwn: boolean;
 }
 
-/** Takes the next step: as proposed, or as somebody has done it before. Undefined: it does not fit what calls have come to. */
+/**
+ * Proposes the next step and returns the winning record, which may be another execution's. Returns undefined
+ * if the proposal contradicts the logged result of a call.
+ */
 export function* propose(steps: Steps, proposed: Step, intent?: Intent): FunctionSteps<Taken | undefined> {
   const number = steps.next++;
   let own: Seqnum | undefined;
@@ -158,7 +171,8 @@ export function* propose(steps: Steps, proposed: Step, intent?: Intent): Functio
     const tag = tagOf("steps", steps.instance);
     if (intent === undefined) own = yield* appendRecord([tag], record satisfies StepRecord, proposed);
     else {
-      // Real functions have their arguments in their input.
+      // `cause` does not count toward the record's size, because a real function's input includes its
+      // arguments.
       const { cause: _, ...content } = intent;
       own = yield* appendRecord([tag, ROOTS], { ...record, intent } satisfies StepRecord, [
         proposed,
@@ -182,7 +196,7 @@ export function* propose(steps: Steps, proposed: Step, intent?: Intent): Functio
   return { step: logged.step, seqnum, number, isOwn: logged.seqnum === own };
 }
 
-/** Logs what a step of an execution came to. */
+/** Appends the result of a step to an instance's stream. */
 export function* logResult(instance: Id, step: number, result: unknown): FunctionSteps<void> {
   const record: StepRecord = { kind: "result", instance, step, result };
   yield* appendRecord([tagOf("steps", instance)], record, result);

@@ -1,11 +1,13 @@
-/** Tables of items in one process that never fails, for libraries that are attacked by themselves (system.ts). */
+/**
+ * A single-process DynamoDB that never fails, for fuzzing the workflow libraries in isolation (system.ts).
+ */
 
 import type { Machine } from "../../../sim/machine.ts";
 import { answerOfTables, type Item, type Tables, type Update } from "../../stores/items.ts";
 import { replyTo } from "../../system/requests.ts";
 import type { WorkerMessage } from "./worker.ts";
 
-/** Lets checks know of an item that was changed; `before`: as it was. */
+/** The observation that the store emits for each successful update. `before` is the previous item. */
 export interface Updated {
   readonly kind: "updated";
   readonly update: Update;
@@ -19,7 +21,7 @@ export interface StoreState {
 export const store: Machine<undefined, StoreState, WorkerMessage> = {
   start: () => ({ tables: new Map() }),
   receive({ tables }, from, message, out) {
-    if (message.kind !== "command") throw new Error(`a store does not take ${message.kind}`);
+    if (message.kind !== "command") throw new Error(`the store received an unexpected message: ${message.kind}`);
     const { command, question } = message;
     const update = question as Update;
     const before = command === "update" ? (answerOfTables(tables, "get", update) as Item) : undefined;

@@ -1,4 +1,7 @@
-/** Watches workflows that are attacked (system.ts): what their functions ask for and return, and what they have left behind when all is over. */
+/**
+ * The checker for fuzzed workflows (system.ts). It observes the requests and outputs of functions, and
+ * inspects the final state of the log and the store.
+ */
 
 import type { Address } from "../../../sim/machine.ts";
 import type { LogRecord } from "../../boki/protocol/messages.ts";
@@ -21,16 +24,18 @@ import { type Intent, tagOf } from "./steps.ts";
 import type { Updated } from "./store.ts";
 import type { WorkerObserved } from "./worker.ts";
 
-/** A run of the system, as far as it can be looked at. */
+/** The checker's access to the state of a running simulation. */
 export interface Seen {
   readonly workflows: WorkflowSettings;
   records(): readonly LogRecord[];
   tables(): Tables;
-  /** Whether a worker runs something. */
+  /** Returns whether any worker is running a workflow. */
   isBusy(): boolean;
 }
 
-/** Whether nobody is there any more: nothing runs, and every workflow that has begun has ended. */
+/**
+ * Returns whether the system is quiescent: nothing is running, and every workflow that started has finished.
+ */
 export function isOver({ workflows, records, tables, isBusy }: Seen): boolean {
   if (isBusy()) return false;
   if (workflows.library === "beldi")
@@ -47,7 +52,7 @@ export function isOver({ workflows, records, tables, isBusy }: Seen): boolean {
 
 interface Run extends Pick<Invocation, "instance" | "part" | "caller"> {
   readonly method: string;
-  /** An earlier run of the same has come to its end before this one began. */
+  /** Another execution of the same instance finished before this one started. */
   readonly isRepeated: boolean;
 }
 
@@ -76,18 +81,19 @@ export function workflowChecks(seen: Seen, reportViolation: Broken): Checks {
     const run = running.get(name);
     if (run === undefined) return;
     if (observed.kind === "asked") {
-      // Beldi's writes and calls are themselves what says whether they have been.
+      // Beldi is exempt, because it must repeat a write or call to find out that it is already done.
       if (run.isRepeated && library === "bokiflow")
         reportViolation(
           "skipped",
-          `${run.method} was run again after its end, and asks for ${observed.command}`,
+          `${run.method} was re-executed after it had finished, and issued another ${observed.command}`,
         );
       return;
     }
     running.delete(name);
     if (observed.failed === true) return;
     finished.add(run.instance);
-    // Of two runs in a transaction one may get a lock that the other does not get.
+    // Executions inside a transaction may legitimately differ, because one may get a lock that the other does
+    // not.
     if (run.part !== undefined) return;
     const output = run.caller === undefined ? observed.output : (observed.output as Returned).value;
     ended.push({ execution: run.instance, method: run.method, output });
@@ -102,16 +108,19 @@ export function workflowChecks(seen: Seen, reportViolation: Broken): Checks {
     },
     finish() {
       checkSame(ended, reportViolation);
-      // Who is not done yet has left behind half of it.
+      // Unfinished workflows have partial effects, which would look like violations.
       if (!isOver(seen)) return;
       checkEffects(tables(), ended, reportViolation);
       const [locked] = library === "beldi" ? lockedItems(tables()) : heldLocks(records(), workflows);
-      if (locked !== undefined) reportViolation("unlocked", `${locked} is locked`);
+      if (locked !== undefined) reportViolation("unlocked", `${locked} is still locked after all workflows have finished`);
     },
   };
 }
 
-/** BokiFlow: who has a lock has it until its transaction is over. */
+/**
+ * Returns BokiFlow's locks that are still held. A transaction's end frees its locks, unless `locksOutlive` is
+ * on.
+ */
 function heldLocks(records: readonly LogRecord[], { locksOutlive }: WorkflowSettings): string[] {
   const last = new Map<string, LockRecord>();
   for (const { value } of records) {
@@ -125,7 +134,7 @@ function heldLocks(records: readonly LogRecord[], { locksOutlive }: WorkflowSett
   );
 }
 
-/** Beldi: the item says who has it. */
+/** Returns Beldi's locked items. The lock is an attribute of the item. */
 const lockedItems = (tables: Tables): string[] =>
   [...tables].flatMap(([table, items]) =>
     [...items.keys()]

@@ -1,7 +1,7 @@
 /**
- * Workflows by themselves, for campaigns (`bokisim fuzz --system boki-flow`, `--system beldi`): functions run on workers, and what they keep is in a log and a
- * store that are one process each and never fail. What is attacked is the library: workers and clients crash, pause and are cut off between any two steps of a
- * workflow.
+ * BokiFlow and Beldi as standalone systems for fuzzing (`bokisim fuzz --system boki-flow` or `beldi`).
+ * Functions run on workers. The log and the store are single processes that never fail. Faults target the
+ * workers and clients, which may crash, pause or be partitioned between any two steps of a workflow.
  */
 
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
@@ -37,38 +37,38 @@ interface Topology {
   readonly workflows: WorkflowSettings;
 }
 
-// biome-ignore format: a defect a line, as the table that it is.
+// biome-ignore format: one defect per line reads as a table.
 const DEFECTS = {
-  lostUpdates: { description: "as released: a change of an item is dropped that comes after one with a later record", breaks: ["ended"] },
-  repeatedCommits: { description: "as released: a function is committed as often as records say that it was called", breaks: ["exception", "skipped", "once", "whole"] },
-  abortsKeepLocks: { description: "as released: an aborted transaction keeps the locks of what it would have written", breaks: ["unlocked"] },
-  rowsLoseLocks: { description: "as released: a new row of an item has the value of the old one, and not its lock", breaks: ["serial", "whole", "unlocked"] },
-  locksOutlive: { description: "as released: locks stay with a transaction that is over", breaks: ["unlocked"] },
+  lostUpdates: { description: "as released: an update is dropped if it reaches an item after one with a later log record", breaks: ["ended"] },
+  repeatedCommits: { description: "as released: a callee is committed once per logged call record, including duplicates", breaks: ["exception", "skipped", "once", "whole"] },
+  abortsKeepLocks: { description: "as released: an aborted transaction keeps its write locks", breaks: ["unlocked"] },
+  rowsLoseLocks: { description: "as released: a new row of an item copies the value of the previous row, but not its lock", breaks: ["serial", "whole", "unlocked"] },
+  locksOutlive: { description: "as released: a finished transaction keeps some of its locks", breaks: ["unlocked"] },
 } as const satisfies Readonly<Record<string, Bug<WorkflowPromise | "exception">>>;
 
 const UNSAFE = {
-  description: "no library: functions ask the store alone, and who crashes leaves behind what he has done",
+  description: "no library: functions use the store directly, so a crash leaves partial effects",
   breaks: ["once", "ended", "whole", "serial", "same"],
 } as const satisfies Bug<WorkflowPromise>;
 
 const SETTINGS = {
-  workers: count(2, "Workers that run functions.", { min: 1, max: 64, fuzzValues: [1, 2, 3] }),
-  requestTimeout: time(SECOND, "A function waits for an answer this long.", { formerName: "patience" }),
-  retryAfter: time(SECOND, "A client that has no answer asks again after this time.", {
+  workers: count(2, "Number of workers that run functions.", { min: 1, max: 64, fuzzValues: [1, 2, 3] }),
+  requestTimeout: time(SECOND, "How long a function waits for a reply.", { formerName: "patience" }),
+  retryAfter: time(SECOND, "How long a client waits for a reply before it retries.", {
     fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND, SECOND],
   }),
   restartEvery: time(
     SECOND,
-    "How often workflows are looked for that have begun and not ended, to be run again.",
+    "How often the restarter looks for unfinished workflows to re-execute.",
     { min: MILLISECOND, fuzzValues: [300 * MILLISECOND, SECOND] },
   ),
-  restartAfter: time(500 * MILLISECOND, "So long after its beginning a workflow counts as lost.", {
+  restartAfter: time(500 * MILLISECOND, "An unfinished workflow is re-executed once it is this old.", {
     fuzzValues: [100 * MILLISECOND, 2 * SECOND],
   }),
 };
 
 const BELDI_SETTINGS = {
-  rowCapacity: count(3, "Writes that a row of Beldi's items remembers before there is a new row.", {
+  rowCapacity: count(3, "Writes that one row of a Beldi item logs before a new row is linked.", {
     min: 1,
     max: 1_000_000,
     fuzzValues: [1, 2, 1_000],
@@ -107,7 +107,7 @@ function workflowsOn(
         ...settingsWith(library, mutation),
       };
       const machine = createWorker(methodsOn(workflows));
-      // Each is told of all, itself as well.
+      // The workers share this array, so each one sees the complete list.
       const workers: number[] = [];
       const topology = {
         log: add("log", { machine: log, config: undefined }),
@@ -124,11 +124,11 @@ function workflowsOn(
     },
     operations: {
       buy: {
-        description: "Pay for something, and have a mail sent.",
+        description: "Make a purchase: a synchronous payment and an asynchronous mail.",
         run: ({ topology, id }) => call(topology, "Shop.Buy", idOf("client", id)),
       },
       move: {
-        description: "Write two accounts and read a third in a transaction of three functions.",
+        description: "Write two accounts and read a third, in a transaction that spans three functions.",
         input: ({ choose }): Move => ({
           first: choose(ACCOUNTS.length),
           thinksMillis: THINKS_MILLIS[choose(THINKS_MILLIS.length)]!,
@@ -137,7 +137,7 @@ function workflowsOn(
         run: ({ topology, id, input }) => call(topology, "Bank.Move", idOf("client", id), input),
       },
       moveAtOnce: {
-        description: "The same, with the two functions that write called at the same time.",
+        description: "Like `move`, but call the two writing functions concurrently.",
         input: ({ choose }): Move => ({
           first: choose(ACCOUNTS.length),
           thinksMillis: 0,
@@ -147,7 +147,7 @@ function workflowsOn(
         run: ({ topology, id, input }) => call(topology, "Bank.Move", idOf("client", id), input),
       },
       book: {
-        description: "Have three things done at the same time, and one more when all are.",
+        description: "Book a trip: three concurrent calls, then a final write.",
         run: ({ topology, id }) => call(topology, "Trip.Book", idOf("client", id)),
       },
     },
@@ -174,12 +174,12 @@ const seenOf = (
     ),
 });
 
-/** Who thinks long meets others that were quicker. */
+/** Long think times make slow transactions overlap with faster ones. */
 const THINKS_MILLIS = [0, 0, 1, 10, 100] as const;
 
 const RESTART = "Restarter.Run";
 
-/** What each method runs. */
+/** Returns the program of each method. */
 function methodsOn(workflows: WorkflowSettings) {
   const functions = Object.fromEntries(
     Object.entries(ATTACKED).map(([method, body]) => [
@@ -190,7 +190,10 @@ function methodsOn(workflows: WorkflowSettings) {
   return programsOf({ ...functions, [RESTART]: restart } as Functions, { workflows, store: "items" });
 }
 
-/** Who hears nothing asks again, as clients do that want to be served: the same execution, on any worker. */
+/**
+ * After a timeout or failure, a client retries the same instance on a random worker, up to this many
+ * attempts.
+ */
 const ATTEMPTS_MAX = 3;
 
 function* call(topology: Topology, method: string, instance: Id, input?: unknown): Step<OperationResult> {
@@ -215,7 +218,7 @@ interface RestarterConfig {
 
 function* lookForLost({ topology, everyNanos }: RestarterConfig): Step<void> {
   yield* sleep(everyNanos);
-  // It reads all that there is, one thing after the other.
+  // The timeout is long, because the restarter reads all intents sequentially.
   yield* askWorker(topology, SECOND, RESTART);
 }
 
@@ -223,12 +226,12 @@ const { lostUpdates, repeatedCommits, abortsKeepLocks, rowsLoseLocks, locksOutli
 
 export const bokiFlow = workflowsOn("bokiflow", {
   name: "boki-flow",
-  summary: "BokiFlow: workflows whose workers crash, on a log and a store that never fail",
+  summary: "BokiFlow workflows on crashing workers, with a log and a store that never fail",
   mutations: { ...BOKIFLOW_BUGS, lostUpdates, repeatedCommits, locksOutlive, unsafe: UNSAFE },
 });
 
 export const beldi = workflowsOn("beldi", {
   name: "beldi",
-  summary: "Beldi: workflows whose workers crash, on a store that never fails",
+  summary: "Beldi workflows on crashing workers, with a store that never fails",
   mutations: { ...BELDI_BUGS, abortsKeepLocks, rowsLoseLocks, locksOutlive },
 });

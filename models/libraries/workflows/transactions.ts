@@ -1,6 +1,7 @@
 /**
- * What an execution will have done once its transaction commits (BokiFlow; the paper's section 5.1): writes, and executions that it has called, which have
- * streams of their own. Nothing of it takes place before the transaction's root has come to its end with all locks.
+ * BokiFlow's transaction streams (Boki paper, section 5.1). Each participating instance logs its deferred
+ * writes and its callees, which have their own streams. No write is applied until the transaction's root has
+ * finished its body with all locks held.
  */
 
 import { readNext } from "../../boki/client/log-api.ts";
@@ -11,14 +12,14 @@ import type { Id, ItemName } from "./invocation.ts";
 import type { Lock } from "./locks.ts";
 import { appendRecord, tagOf } from "./steps.ts";
 
-/** A write that has yet to take place. */
+/** A write that is deferred until the commit. */
 export interface Deferred extends ItemName {
   readonly value?: unknown;
   readonly onlyIf?: OnlyIf | undefined;
   readonly change?: ItemChange;
-  /** What its writer knew of the item's lock. */
+  /** The lock's state as the writer last saw it, which saves the commit from replaying the lock's stream. */
   readonly lock?: Lock | undefined;
-  /** Of the record that says so. */
+  /** The seqnum of this write's record in the transaction stream. */
   readonly seqnum?: Seqnum;
 }
 
@@ -29,7 +30,7 @@ export interface Called {
 
 interface DeferredRecord {
   readonly stream: Id;
-  /** The same when the execution is run again and logs it again. */
+  /** Deduplicates the record if a re-execution logs it again. */
   readonly name: string;
   readonly write?: Deferred;
   readonly call?: Called;
@@ -39,7 +40,7 @@ export function* defer(record: DeferredRecord): FunctionSteps<void> {
   yield* appendRecord([tagOf("transaction", record.stream)], record, record.write ?? record.call);
 }
 
-/** All that an execution has put off, each once. `areRepeated`: as often as it was logged. */
+/** Returns an instance's deferred writes and callees. Duplicates are removed unless `areRepeated` is set. */
 export function* readDeferred(
   stream: Id,
   areRepeated: boolean,

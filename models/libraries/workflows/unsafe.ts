@@ -1,4 +1,7 @@
-/** No guarantee at all: what a workflow asks for is asked of the store, and whatever crashes leaves behind what it has done so far. */
+/**
+ * The unsafe baseline: workflows use the store directly, with no guarantees. A crash leaves partial effects
+ * behind.
+ */
 
 import { all, call, callAsync, type FunctionSteps } from "../../functions/requests.ts";
 import type { Library, Workflow } from "./api.ts";
@@ -8,7 +11,7 @@ import { askerOf, changeOf, conditionsOf, valueIn, valuesIn } from "./items.ts";
 export const runUnsafe: Library = function* (body, { instance, input, part }, { store }) {
   const ask = askerOf(store);
   let calls = 0;
-  /** A transaction is only what ends together. */
+  /** Here a transaction only propagates aborts. It takes no locks and rolls nothing back. */
   let isInTransaction = part !== undefined;
 
   const envelope = (given: unknown, isPart = false) => {

@@ -1,6 +1,7 @@
 /**
- * A worker that runs functions for whoever attacks them (system.ts): many calls at a time, each of which asks the log, the store and other workers. It may be gone
- * between any two of its steps, and then nobody hears of them but by not being answered.
+ * A minimal function worker for fuzzing workflows (system.ts). It runs many calls concurrently, and forwards
+ * their requests to the log, the store and other workers. It may crash between any two steps, which its
+ * callers notice only as a timeout.
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
@@ -24,13 +25,13 @@ import { replyTo } from "../../system/requests.ts";
 export interface WorkerConfig {
   readonly log: Address;
   readonly store: Address;
-  /** All of them, itself as well. */
+  /** All workers, including this one. */
   readonly workers: readonly Address[];
-  /** What takes longer has failed, as far as a function knows. */
+  /** A request fails if it has no reply within this time. */
   readonly patienceNanos: Nanos;
 }
 
-/** Whoever asks gives a `request`, by which it knows the answer. */
+/** The messages between clients, workers, the log and the store. `request` matches a reply to its request. */
 export type WorkerMessage = (
   | { readonly kind: "call"; readonly method: string; readonly value: unknown; readonly isAsync: boolean }
   | { readonly kind: "operate"; readonly operation: LogRequest }
@@ -39,7 +40,10 @@ export type WorkerMessage = (
   | ({ readonly kind: "returned" } & Reply)
 ) & { readonly request?: number };
 
-/** Lets checks know of a call that is run: its beginning, each write and call that it asks for, and its end. */
+/**
+ * The observations that a worker emits for each call: its start, each update and synchronous call that it
+ * issues, and its end.
+ */
 export type WorkerObserved = { readonly run: number } & (
   | { readonly kind: "began"; readonly method: string; readonly value: unknown }
   | { readonly kind: "asked"; readonly command: string }
@@ -48,7 +52,7 @@ export type WorkerObserved = { readonly run: number } & (
 
 interface Call {
   readonly run: ProgramRun<RunArguments, RequestResult>;
-  /** Who waits for it, and the message that it has come with. */
+  /** The caller. `message` is its request. */
   readonly from: Address;
   readonly message: Extract<WorkerMessage, { kind: "call" }>;
   results: (RequestResult | undefined)[];
@@ -56,7 +60,10 @@ interface Call {
   isList: boolean;
 }
 
-/** A message that has no answer yet: which call waits for it and in which place, and what that is told if none comes. */
+/**
+ * A request in flight: the call that waits for it, its index among that call's requests, and the result to
+ * use on a timeout.
+ */
 interface Asked {
   readonly call: number;
   readonly place: number;
@@ -65,7 +72,7 @@ interface Asked {
 
 export interface WorkerState {
   readonly config: WorkerConfig;
-  /** Numbers of calls and of messages; no two lives count from the same. */
+  /** The next ID for a call or request. Each incarnation starts from a different number. */
   next: number;
   readonly open: InFlight<Call>;
   readonly asked: InFlight<Asked>;
@@ -79,7 +86,10 @@ const DONE: Reply = { output: undefined };
 const FAILED: Reply = { output: undefined, failed: true };
 const TIMED_OUT: LogResult = { outcome: "timedOut", seqnum: 0, record: undefined, aux: undefined };
 
-/** `methods`: what each runs. They are code, so they are no part of its state. */
+/**
+ * Creates a worker that runs the given methods. They are passed here because a machine's state cannot hold
+ * code.
+ */
 export function createWorker(
   methods: Readonly<Record<string, Code>>,
 ): Machine<WorkerConfig, WorkerState, WorkerMessage, number> {
@@ -114,14 +124,17 @@ export function createWorker(
           take(state, message.request!, { output: message.output, failed: message.failed === true }, out);
           return;
         default:
-          throw new Error(`a worker does not take ${message.kind}`);
+          throw new Error(`the worker received an unexpected message: ${message.kind}`);
       }
     },
 
     timeout: (state, request, out) => take(state, request, undefined, out),
   };
 
-  /** An answer; undefined: none has come in time. What comes later belongs to nobody any more. */
+  /**
+   * Handles a reply, or a timeout if `result` is undefined. A reply that arrives after its timeout is
+   * ignored.
+   */
   function take(state: WorkerState, request: number, result: RequestResult | undefined, out: Out): void {
     const asked = remove(state.asked, request);
     if (asked === undefined) return;
@@ -135,7 +148,7 @@ export function createWorker(
     return resumeProgram(methods[message.method]!, run, result, out.programs);
   }
 
-  /** Carries out what a function asks for, until it has to wait or has ended. */
+  /** Runs a function and issues its requests, until it has to wait or has finished. */
   function follow(state: WorkerState, number: number, first: () => Went, out: Out): void {
     const call = find(state.open, number)!;
     for (let go = first; ; ) {
@@ -143,7 +156,7 @@ export function createWorker(
       try {
         went = go();
       } catch (error) {
-        // What it has asked for has failed, and so has it. Any other error is a bug.
+        // An uncaught request failure fails the call. Any other error is a bug.
         if (!(error instanceof RequestError)) throw error;
         out.programs.delete(number);
         end(state, number, FAILED, out);
@@ -175,7 +188,7 @@ function end(state: WorkerState, number: number, reply: Reply, out: Out): void {
   if (!message.isAsync) out.send(from, replyTo(message, { kind: "returned", ...reply }));
 }
 
-/** Asks whoever knows. */
+/** Sends a function's request to the log, the store or a random worker, and starts its timeout. */
 function send(state: WorkerState, of: Pick<Asked, "call" | "place">, asked: FunctionRequest, out: Out): void {
   const { log, store, workers, patienceNanos } = state.config;
   const request = state.next++;

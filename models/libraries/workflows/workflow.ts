@@ -1,8 +1,9 @@
 /**
- * Workflows: functions whose effects happen once, however often they are run (docs/guides/workflows.md).
+ * Workflows: functions whose effects happen exactly once, however often they are re-executed
+ * (docs/guides/workflows.md).
  *
- * A function's body is written once. What it asks for is carried out by BokiFlow, by Beldi or without any guarantee, as the scenario says: each is
- * a `Workflow` of its own.
+ * A workflow's body is written once, against the `Workflow` interface. The scenario selects the
+ * implementation: BokiFlow, Beldi or the unsafe baseline.
  */
 
 import type { CallOf } from "../../functions/call.ts";
@@ -23,17 +24,18 @@ const LIBRARIES: Readonly<Record<CallOf["workflows"]["library"], Library>> = {
   unsafe: runUnsafe,
 };
 
-/** A program whose effects happen once. */
+/** The definition of a workflow, a program whose effects happen exactly once. */
 export interface WorkflowProgram<Given extends Arguments>
   extends Pick<FunctionProgram<Given>, "description" | "says" | "arguments" | "measures"> {
   /**
-   * It may be run again from its beginning, also long after, and must then ask for the same: it follows from its arguments, its input and what it was
-   * given, and draws nothing.
+   * The workflow's body. It may be re-executed from the start at any later time, so it must be deterministic:
+   * it may depend only on its arguments, its input and the results of its steps, and must not use random
+   * numbers.
    */
   run(workflow: Workflow, given: Given, input: unknown): FunctionSteps<unknown>;
 }
 
-/** Makes a program of a workflow, for `defineFunctions`. */
+/** Turns a workflow into a program for `defineFunctions`. */
 export function workflow<const Given extends Arguments>({
   run,
   ...about
@@ -51,7 +53,7 @@ export function workflow<const Given extends Arguments>({
       } catch (error) {
         if (!(error instanceof TransactionAborted)) throw error;
         throw userCodeError(
-          `${call.method} has thrown TransactionAborted, and there is no transaction around it`,
+          `${call.method} threw TransactionAborted outside a transaction; throw it only inside flow.transaction(...)`,
         );
       }
     },

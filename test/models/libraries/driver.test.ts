@@ -13,7 +13,7 @@ function* add(): FunctionSteps<unknown> {
   return yield* ask("items", "get", counter);
 }
 
-test("without draws, one thing is carried out after the other, and counted", () => {
+test("by default, effects run sequentially and are counted", () => {
   const { answer, tables } = itemStore();
   const world = createWorld({
     methods: {
@@ -32,7 +32,7 @@ test("without draws, one thing is carried out after the other, and counted", () 
   expect(world.counts).toEqual({ callAsync: 1, call: 2, append: 3, update: 3, get: 3 });
 });
 
-test("a call may crash before and after each of its effects, and its caller hears of it", () => {
+test("a call can crash before or after each effect, and its caller sees the failure", () => {
   const outcomes = [0, 1, 2, 3, 4, 5, 6, 7].map((at) => {
     const { answer, tables } = itemStore();
     const world = createWorld({
@@ -55,7 +55,7 @@ test("a call may crash before and after each of its effects, and its caller hear
     return [run.output, world.records.length, tables.size];
   });
   const whole = [{ n: 1 }, 1, 1];
-  // Boundary 0 is the call itself, the others lie before and after the append, the update and the get.
+  // Boundary 0 is the call itself. The others come before and after the append, the update and the get.
   expect(outcomes).toEqual([
     whole,
     ["crashed", 0, 0],
@@ -68,7 +68,7 @@ test("a call may crash before and after each of its effects, and its caller hear
   ]);
 });
 
-test("a late index misses what others have appended, and never what the call has seen", () => {
+test("a lagging index may miss other calls' appends, but never a record that the call has seen", () => {
   const missed = new Set<boolean>();
   fc.assert(
     fc.property(fc.infiniteStream(fc.nat()), (draws) => {

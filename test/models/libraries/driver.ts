@@ -1,7 +1,8 @@
 /**
- * Runs function code against a log and stores in memory, one effect at a time. What happens next is drawn by `choose`, so a test that draws it sees
- * orders, late indexes and crashes that a simulated deployment hardly ever comes to; without it things happen one after the other, and `counts` is what
- * a call costs that nobody disturbs.
+ * Runs function code against an in-memory log and stores, one effect at a time. `choose` picks what happens
+ * next, so a randomized test reaches interleavings, lagging indexes and crashes that a simulated deployment
+ * rarely does. Without `choose`, effects run sequentially, and `counts` gives the cost of an uncontended
+ * call.
  *
  *     const world = createWorld({ methods: { "Shop.Buy": buy }, stores: { items: itemStore().answer } });
  *     const order = world.call("Shop.Buy", { seat: 7 });
@@ -16,45 +17,54 @@ import type { FunctionRequest, FunctionSteps } from "../../../models/functions/r
 import { answerOfTables, type Command, type Tables } from "../../../models/stores/items.ts";
 
 export interface WorldOptions {
-  /** What each method runs; `request` is the number of the call from outside that it is for. */
+  /** The program of each method. `request` is the number of the external call that it serves. */
   readonly methods?: Readonly<Record<string, (value: unknown, request: number) => FunctionSteps<unknown>>>;
-  /** Services that keep data, by their names. */
+  /** The data stores, by name. */
   readonly stores?: Readonly<Record<string, (command: string, question: unknown) => unknown>>;
-  /** An integer in [0, options). Default: one thing after the other, what was called asynchronously at the end, and draws of the code count up. */
+  /**
+   * Returns an integer in [0, options). By default effects run sequentially, asynchronous calls run last, and
+   * the code's random choices count up.
+   */
   readonly choose?: (options: number) => number;
-  /** Which of so many things goes on, the newest one last. Default: as `choose` says. */
+  /** Picks which pending effect runs next. The newest has the highest index. Default: `choose`. */
   readonly next?: (options: number) => number;
-  /** Whether the aux data of a record that is read is still there. Default: yes. */
+  /** Whether a read still finds its record's aux data. Default: always. */
   readonly keepsAux?: () => boolean;
-  /** Whether reads may miss what others have appended since the call began, as far as the log allows. Default: no. */
+  /**
+   * Whether reads may miss records that other calls appended since this call began, within the log's
+   * guarantees. Default: no.
+   */
   readonly isIndexLate?: boolean | (() => boolean);
-  /** Whether a call's process ends at this boundary: before an effect takes place, or before its result is there. They are numbered from 0. */
+  /**
+   * Whether a call crashes at this boundary. There is one before each effect and one before its result,
+   * numbered from 0.
+   */
   readonly crashes?: (boundary: number, run: Run) => boolean;
 }
 
-/** A call, or steps that run by themselves. */
+/** A function call, or standalone steps. */
 export interface Run {
   readonly method: string;
   readonly value: unknown;
   readonly request: number;
   state: "running" | "ended" | "failed" | "crashed";
   output: unknown;
-  /** Why it failed. */
+  /** The reason for a failure. */
   error: unknown;
 }
 
 interface RunningRun extends Run {
   readonly steps: FunctionSteps<unknown>;
-  /** Who waits for it. */
+  /** The run that waits for this one. */
   readonly caller: Effect | undefined;
-  /** It sees the log up to here at least. */
+  /** The run sees the log at least up to here. */
   seen: Seqnum;
   missing: number;
   results: (RequestResult | undefined)[];
   isList: boolean;
 }
 
-/** Something that a run has asked for. */
+/** An effect that a run has requested. */
 interface Effect {
   readonly run: RunningRun;
   readonly request: FunctionRequest;
@@ -66,7 +76,7 @@ const START = join(logspaceId(0, 1), 0);
 const DONE = { output: undefined };
 const NOTHING = { seqnum: 0, record: undefined, aux: undefined };
 
-/** DynamoDB's tables, as a store of a world. */
+/** An in-memory DynamoDB store for a world. */
 export function itemStore(tables: Tables = new Map()) {
   return {
     tables,
@@ -79,11 +89,11 @@ export function createWorld(options: WorldOptions = {}) {
   const pick = options.choose ?? ((count: number) => count - 1);
   const { next = pick } = options;
   const records: LogRecord[] = [];
-  /** Places of the records with each tag; 0: of all. */
+  /** For each tag, the indices of its records. Tag 0 lists every record. */
   const tagged = new Map<Tag, number[]>([[0, []]]);
   const aux = new Map<Seqnum, AuxData>();
   const trimmed = new Map<Tag, Seqnum>();
-  /** Effects that have not taken place, or whose results are on their way. */
+  /** Effects that have not run yet, or whose results have not been delivered. */
   const open: Effect[] = [];
   const counts: Record<string, number> = {};
   const runs: Run[] = [];
@@ -124,10 +134,10 @@ export function createWorld(options: WorldOptions = {}) {
     let step: IteratorResult<FunctionRequest, unknown>;
     try {
       step = run.steps.next(result!);
-      // Nobody can tell when a run computes, so that takes none of its turns.
+      // CPU work is not observable, so it is not a scheduling point.
       while (step.done !== true && step.value.op === "work") step = run.steps.next(DONE);
     } catch (error) {
-      // Any other error is a bug of the code.
+      // Any other error is a bug in the code under test.
       if (!(error instanceof RequestError)) throw error;
       run.error = error;
       end(run, "failed");
@@ -144,7 +154,7 @@ export function createWorld(options: WorldOptions = {}) {
     run.results = asked.map(() => undefined);
     run.missing = asked.length;
     if (asked.length === 0) goOn(run, []);
-    // The first of several is carried out first where nothing is drawn.
+    // With the default scheduler, the first of several requests runs first.
     asked.forEach((each, place) => {
       open.push({ run, request: each, place, result: undefined });
     });
@@ -157,21 +167,21 @@ export function createWorld(options: WorldOptions = {}) {
     if (caller !== undefined) answer(caller, { output: run.output, failed: state !== "ended" });
   }
 
-  /** The result of an effect is on its way to its run. */
+  /** Queues an effect's result for delivery to its run. */
   function answer(effect: Effect, result: RequestResult): void {
     if (effect.run.state !== "running") return;
     effect.result = result;
     open.push(effect);
   }
 
-  /** Ends the process that a run is in: nobody hears of it but its caller, and what it has called goes on. */
+  /** Crashes a run. Only its caller is notified, and its callees continue. */
   function crash(run: Run): void {
     if (run.state !== "running") return;
     for (let i = open.length - 1; i >= 0; i--) if (open[i]!.run === run) open.splice(i, 1);
     end(run as RunningRun, "crashed");
   }
 
-  /** What comes of an effect; undefined: somebody else's end answers it. */
+  /** Executes an effect and returns its result, or undefined if the result comes from a callee later. */
   function carryOut(effect: Effect): RequestResult | undefined {
     const { run, request } = effect;
     switch (request.op) {
@@ -270,7 +280,7 @@ export function createWorld(options: WorldOptions = {}) {
     };
   }
 
-  /** How far the index is that answers a read: at least as far as the call has seen. */
+  /** Returns how far the index that serves a read has progressed: at least as far as the call has seen. */
   function indexOf(run: RunningRun): Seqnum {
     const behind = START + records.length - run.seen;
     run.seen += isLate() && behind > 0 ? pick(behind + 1) : behind;
@@ -281,7 +291,7 @@ export function createWorld(options: WorldOptions = {}) {
     counts[what] = (counts[what] ?? 0) + 1;
   }
 
-  /** Carries on with one thing. False: nothing is left to do. */
+  /** Runs one pending effect. Returns false if there is none. */
   function step(): boolean {
     if (open.length === 0) return false;
     steps++;
@@ -303,25 +313,25 @@ export function createWorld(options: WorldOptions = {}) {
   }
 
   return {
-    /** What was asked for, by operation of the log, command of a store, `call` and `callAsync`. */
+    /** Request counts by log operation, store command, `call` and `callAsync`. */
     counts,
-    /** All calls so far, in the order in which they began. */
+    /** All calls so far, in start order. */
     runs,
     records,
     boundaries: () => boundaries,
-    /** Calls a method from outside. */
+    /** Makes an external call to a method. */
     call(method: string, value?: unknown): Run {
       const request = requests++;
       return begin(method, value, request, codeOf(method, value, request));
     },
-    /** Runs steps by themselves. */
+    /** Starts standalone steps. */
     begin: (code: FunctionSteps<unknown>): Run => begin("", undefined, requests++, code),
     step,
-    /** Goes on until nothing is left to do. */
+    /** Runs until no effect is pending. */
     finish(): void {
       while (step());
     },
-    /** Runs steps, and everything else, to the end; what they came to. */
+    /** Runs the steps and all other pending work to completion, and returns the steps' result. */
     run<Value>(code: FunctionSteps<Value>): Value {
       const run = begin("", undefined, requests++, code);
       while (run.state === "running" && step());

@@ -1,10 +1,10 @@
-/** Cases of a shared log as campaigns draw them, a few at a time. */
+/** Helpers that run a few fuzzer-generated cases against a shared log. */
 
 import { fuzzTargetOf } from "../../../models/registry.ts";
 import { drawCase } from "../../../scenarios/cases/draw-case.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
 
-/** The promises that a case breaks. */
+/** Returns the invariants that a case violates. */
 function* verdicts(name: string, mutation: string, runs: number, seed = 1): Generator<readonly string[]> {
   const system = fuzzTargetOf({ system: name });
   const campaign = { system: name, seed, mutation, calm: false, given: {} };
@@ -16,7 +16,7 @@ function* verdicts(name: string, mutation: string, runs: number, seed = 1): Gene
 export const failuresOf = (system: string, runs: number): string[] =>
   [...verdicts(system, "none", runs)].flat();
 
-/** Whether one of 300 cases breaks a promise. */
+/** Returns whether any of 300 cases violates the invariant. */
 export function isFound(system: string, mutation: string, promise: string, seed?: number): boolean {
   for (const violated of verdicts(system, mutation, 300, seed)) if (violated.includes(promise)) return true;
   return false;

@@ -1,4 +1,4 @@
-/** Runs of a shared log, short and seeded, for its tests. */
+/** Short, seeded runs of a shared log for tests. */
 
 import { NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
 import type { SystemDefinition } from "../../../models/system/definition.ts";
@@ -14,7 +14,7 @@ export interface RunOptions<S extends Settings> extends Partial<Omit<SystemConfi
   readonly settings?: Partial<ValuesOf<S>>;
   readonly faults?: FaultPlan;
   readonly untilNanos?: Nanos;
-  /** Given the simulation before it starts. */
+  /** Called with the simulation before it starts. */
   readonly prepare?: (simulation: Simulation) => void;
 }
 
@@ -41,7 +41,7 @@ export function runLog<S extends Settings, Topology>(
   invariants?.finish(untilNanos);
   return {
     ...deployment,
-    /** Names of the promises that were broken, in the order in which they were. */
+    /** The names of the violated invariants, in order of violation. */
     violated: [...new Set((invariants?.violations ?? []).map(({ invariant }) => invariant))],
     digest: String(simulation.digest),
     outputs: (operation: string): unknown[] => {

@@ -7,7 +7,7 @@ import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 import { runLog } from "./log-run.ts";
 
-/** One client, which does one thing after the other. */
+/** A single client that runs its operations sequentially. */
 function run(system: typeof erwin, mix: Record<string, number>) {
   const think = { kind: "constant", value: 100 * MICROSECOND } as const;
   const { outputs, violated } = runLog(system, {
@@ -32,7 +32,7 @@ interface Read {
 }
 
 describe.each([corfu, erwin, raft, scalog] as (typeof erwin)[])("in $name", (system) => {
-  test("what is trimmed is gone for readers, and nothing else", () => {
+  test("a trim removes exactly the positions below its trim point", () => {
     const outputs = run(system, { append: 4, read: 8, trim: 1 });
     const reads = (outputs("read") as Read[]).filter(({ content }) => content !== undefined);
     const gone = reads.filter(({ content }) => content === "trimmed");
@@ -42,7 +42,7 @@ describe.each([corfu, erwin, raft, scalog] as (typeof erwin)[])("in $name", (sys
     expect(Math.max(...gone.map(({ position }) => position))).toBeLessThan(highest);
   });
 
-  test("the latest record is the one that was appended last", () => {
+  test("latest returns the last appended record", () => {
     const latest = run(system, { append: 1, latest: 1 })("latest") as Read[];
     const positions = latest.map(({ position }) => position);
     expect(positions.length).toBeGreaterThan(20);
@@ -50,7 +50,7 @@ describe.each([corfu, erwin, raft, scalog] as (typeof erwin)[])("in $name", (sys
     expect(new Set(positions).size).toBeGreaterThan(10);
   });
 
-  test("of trims at the same time the furthest counts, also after a restart", () => {
+  test("the highest of concurrent trims wins, even after a restart", () => {
     const several = (operation: string, fromMillis: number, count: number) =>
       Array.from({ length: count }, () => ({ atNanos: fromMillis * MILLISECOND, operation }));
     const operations = [

@@ -1,4 +1,4 @@
-/** What objects ask of the log where nobody disturbs them, as counted in the published library. */
+/** The log operations of uncontended BokiStore calls, compared with the counts of the released library. */
 
 import { expect, test } from "vitest";
 import type { FunctionSteps as Steps } from "../../../../models/functions/requests.ts";
@@ -8,7 +8,7 @@ import { createWorld, type World } from "../driver.ts";
 
 const add: Change = { change: "add", path: "n", by: 1 };
 
-/** Appends, readPrev, tails and aux data of these steps alone. */
+/** Counts the appends, `readPrev`s, tail checks and aux data writes of these steps alone. */
 function costOf(world: World, steps: () => Steps<unknown>): number[] {
   const before = { ...world.counts };
   world.run(steps());
@@ -20,7 +20,7 @@ function costOf(world: World, steps: () => Steps<unknown>): number[] {
 const get = (object: string) => () => openObjects().get(object);
 const write = (object: string) => () => openObjects().write(object, add);
 
-/** Snapshot that have been written, and read since. */
+/** Objects that have been written and then read, so that their views are cached. */
 function warmWorld(...objects: readonly string[]): World {
   const world = createWorld();
   for (const object of objects) {
@@ -30,7 +30,7 @@ function warmWorld(...objects: readonly string[]): World {
   return world;
 }
 
-test("a read costs one look at the log, and one more for each write that nobody has read", () => {
+test("a read costs one readPrev, plus one for each write without a cached view", () => {
   const world = warmWorld("a");
   expect(costOf(world, get("a"))).toEqual([0, 1, 0, 0]);
   expect(costOf(world, get("never written"))).toEqual([0, 1, 0, 0]);
@@ -43,12 +43,12 @@ test("a read costs one look at the log, and one more for each write that nobody 
   ).toEqual([0, 1, 0, 0]);
   for (const unread of [1, 2, 5]) {
     for (let i = 0; i < unread; i++) world.run(transfer(["a"])());
-    // Outcomes are known: whoever has committed has attached them.
+    // The committers have already cached their outcomes.
     expect(costOf(world, get("a"))).toEqual([0, unread + 1, 0, unread]);
   }
 });
 
-test("a write costs an append and a look, and two in a run of writes that nobody reads", () => {
+test("a write costs an append and one readPrev, or two if the previous write was never read", () => {
   const world = warmWorld("a");
   expect(costOf(world, write("a"))).toEqual([1, 1, 0, 0]);
   expect(costOf(world, write("a"))).toEqual([1, 2, 0, 1]);
@@ -64,13 +64,13 @@ function transfer(objects: readonly string[], meanwhile: () => Steps<unknown> = 
   };
 }
 
-test("a transaction costs two appends, and a look for each object and each write in between", () => {
+test("a transaction costs two appends, and one readPrev per object and per concurrent write", () => {
   const objects = ["a", "b", "c"];
   const world = warmWorld(...objects, "d");
   expect(costOf(world, () => openObjects().begin())).toEqual([1, 0, 0, 0]);
   expect(costOf(world, () => openObjects().snapshot())).toEqual([0, 0, 1, 0]);
   expect(costOf(world, transfer(objects))).toEqual([2, 3, 0, 1]);
-  // Somebody commits another object meanwhile: no conflict, and nothing that is looked at.
+  // A concurrent commit to another object causes no conflict and no extra read.
   expect(costOf(world, transfer(["a"], transfer(["d"])))).toEqual([4, 2, 0, 2]);
   // The first conflict ends the search.
   world.run(get("a")());
@@ -82,7 +82,7 @@ test("a transaction costs two appends, and a look for each object and each write
   ).toEqual([2, 0, 0, 0]);
 });
 
-test("whoever reads a commit without its outcome finds it out, with a look for each of its objects", () => {
+test("a reader computes a commit's missing outcome, with one readPrev per object in the write set", () => {
   const world = warmWorld("a", "b");
   // As if its client had died before it could attach the outcome.
   const steps = transfer(["a", "b"])();
@@ -102,7 +102,7 @@ test("whoever reads a commit without its outcome finds it out, with a look for e
   expect(costOf(world, get("b"))).toEqual([0, 2, 0, 1]);
 });
 
-test("a program that asks for what cannot be is told so", () => {
+test("invalid use of the API throws a user code error", () => {
   const endedTwice = function* (): Steps<boolean> {
     const transaction = yield* openObjects().begin();
     transaction.write("a", add);
@@ -111,7 +111,7 @@ test("a program that asks for what cannot be is told so", () => {
   };
   expect(() => createWorld().run(endedTwice())).toThrow("used again that has committed or aborted");
   const refused = write("a")();
-  refused.next(); // What it takes to pack the record.
+  refused.next(); // The CPU work of encoding the record.
   refused.next({ output: undefined });
   const answer = { outcome: "badArguments", seqnum: 0, record: undefined, aux: undefined } as const;
   expect(() => refused.next(answer)).toThrow("more than a record of the log holds");

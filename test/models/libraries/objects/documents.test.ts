@@ -13,7 +13,7 @@ import { createWorld } from "../driver.ts";
 const user: Document = { name: "ann", posts: [1, 2, 3], follows: { 7: true }, age: 30 };
 const changed = (change: Change, defects?: DocumentDefects) => applyChange(user, change, defects).document;
 
-describe("a change of a document", () => {
+describe("a change to a document", () => {
   test.each<[string, Change, unknown, unknown]>([
     ["sets a field", { change: "set", path: "follows.8", value: true }, { 7: true, 8: true }, undefined],
     ["takes a field away", { change: "delete", path: "follows.7" }, {}, undefined],
@@ -39,7 +39,7 @@ describe("a change of a document", () => {
     ["it is no number", { change: "add", path: "name", by: 1 }],
     ["it is no array", { change: "push", path: "age", value: 1 }],
     ["it is no array", { change: "pop", path: "follows" }],
-  ])("has no effect where %s", (_, change) => {
+  ])("has no effect if %s", (_, change) => {
     expect(applyChange(user, change)).toEqual({ document: user, fits: false });
   });
 });
@@ -49,7 +49,7 @@ test.each<[string, object]>([
   ['the change of a needs a path, such as "followers.12"', { change: "pop" }],
   ["the change of a needs a number as `by`, and has NaN", { change: "add", path: "n", by: Number.NaN }],
   ["the change of a needs plain data as `value`, and has undefined", { change: "set", path: "n" }],
-])("whoever slips is told when writing that %s", (message, change) => {
+])("an invalid change is rejected when it is written: %s", (message, change) => {
   expect(() => createWorld().run(openObjects().write("a", change as Change))).toThrow(message);
 });
 
@@ -75,7 +75,7 @@ describe("as released,", () => {
     expect(() => read(true)).toThrow(RequestError);
   });
 
-  test("a large view is attached although it has no room beside its record (REF-13)", () => {
+  test("a large view is cached although it does not fit in a message with its record (REF-13)", () => {
     const largest = (largeViewsFail: boolean) => {
       const objects = openObjects({ defects: { largeViewsFail } });
       const world = createWorld();

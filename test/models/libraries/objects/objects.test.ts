@@ -1,4 +1,4 @@
-/** Objects on a log that answers in any order, late, and forgets aux data. */
+/** BokiStore on a log that reorders replies, has lagging indexes and loses aux data. */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -36,7 +36,10 @@ const { actions } = fc.letrec<{ action: Action; actions: Action[] }>((tie) => ({
   ),
 }));
 
-/** The same as transactions on lists, for checkers of isolation levels: a write outside them is one by itself. */
+/**
+ * Converts the observations to list-append transactions for the isolation checker. A plain write is its own
+ * transaction.
+ */
 function transactionsOf(records: Said, seen: readonly Seen[]): Transaction[] {
   return records.flatMap(({ value }, process): Transaction[] => {
     const record = value as ObjectsRecord;
@@ -66,7 +69,7 @@ function transactionsOf(records: Said, seen: readonly Seen[]): Transaction[] {
 
 const FIRST = join(logspaceId(0, 1), 0);
 
-/** Who comes last sees in which order everything was written. */
+/** A final read reveals the order of all writes. */
 function* readAll(): FunctionSteps<Transaction> {
   const transaction = yield* openObjects().begin();
   const operations: MicroOperation[] = [];
@@ -74,7 +77,7 @@ function* readAll(): FunctionSteps<Transaction> {
   return { process: "last", outcome: "ok", invoked: 0, returned: 1, operations };
 }
 
-/** The log and what clients saw that act at the same time. */
+/** Runs concurrent clients, and returns the log and their observations. */
 function playAtOnce(
   clients: readonly (readonly Action[])[],
   draws: Iterator<number>,
@@ -108,7 +111,7 @@ function brokenBy(...play: Parameters<typeof playAtOnce>): readonly string[] {
 const clients = fc.array(actions, { minLength: 2, maxLength: 4 });
 const draws = () => fc.infiniteStream(fc.nat(1_000_000));
 
-test("whatever clients do at the same time, and wherever they die, all invariants hold", () => {
+test("all invariants hold with concurrent clients that crash", () => {
   fc.assert(
     fc.property(clients, draws(), fc.boolean(), (each, drawn, crash) => {
       expect(brokenBy(each, drawn, {}, crash)).toEqual([]);
@@ -117,7 +120,7 @@ test("whatever clients do at the same time, and wherever they die, all invariant
   );
 });
 
-test("transactions have snapshot isolation, and are not serializable: two may each read what the other writes", () => {
+test("transactions have snapshot isolation, but are not serializable because of write skew", () => {
   const anomalies = new Set<string>();
   const change = fc.record({
     does: fc.constant("change" as const),
@@ -140,7 +143,7 @@ test("transactions have snapshot isolation, and are not serializable: two may ea
   expect([...anomalies]).toEqual(["G2-item"]);
 });
 
-describe("each slip breaks what it is named for:", () => {
+describe("each injected bug violates its invariant:", () => {
   test.each<[string, ObjectsOptions]>([
     ["S1", { mutation: "viewOfNewest" }],
     ["S3", { mutation: "readsNewest" }],
@@ -161,7 +164,9 @@ describe("each slip breaks what it is named for:", () => {
   });
 });
 
-/** What clients see that act one after the other. `keepsAux`: whether aux data is still there, read by read. */
+/**
+ * Returns the observations of sequential clients. `keepsAux` decides for each read whether it finds aux data.
+ */
 function playInTurn(all: readonly Action[], options: ObjectsOptions, keepsAux: () => boolean) {
   const world = createWorld({ keepsAux });
   const witness: Witness = { next: 1, seen: [] };
@@ -174,7 +179,7 @@ const differs = (all: readonly Action[], kept: Iterator<boolean>, options: Objec
   JSON.stringify(playInTurn(all, options, () => true)) !==
   JSON.stringify(playInTurn(all, options, () => kept.next().value));
 
-test("what clients see does not hang on aux data (S2), unless somebody takes a missing outcome for a commit", () => {
+test("results do not depend on aux data (S2), unless a missing outcome is treated as a commit", () => {
   const kept = () => fc.infiniteStream(fc.boolean());
   fc.assert(
     fc.property(actions, kept(), (all, each) => !differs(all, each, {})),

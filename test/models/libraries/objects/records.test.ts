@@ -14,7 +14,7 @@ const recordOf = (objects: readonly string[]): WritingRecord => ({
   writes: objects.map((object) => ({ object, change: { change: "delete", path: "a" } })),
 });
 
-test("the objects of a record are each there once, in the order of their first writes", () => {
+test("a record's write set lists each object once, in order of first write", () => {
   fc.assert(
     fc.property(fc.array(fc.nat(40).map(String), { maxLength: 80, size: "max" }), (objects) => {
       expect(objectsOf(recordOf(objects))).toEqual([...new Set(objects)]);
@@ -22,7 +22,7 @@ test("the objects of a record are each there once, in the order of their first w
   );
 });
 
-test("what is attached to a record is as long as its JSON", () => {
+test("the size of aux data follows the length of its JSON", () => {
   const name = fc.oneof(fc.string({ unit: "binary" }), fc.constant("committed"));
   const document = fc.dictionary(fc.string(), fc.jsonValue()) as fc.Arbitrary<Document>;
   const outcome = fc.constantFrom(true, false, undefined);
@@ -30,7 +30,7 @@ test("what is attached to a record is as long as its JSON", () => {
     fc.property(outcome, fc.dictionary(name, document, { maxKeys: 4 }), (committed, views) => {
       const read = justAppended(1, recordOf(Object.keys(views)), { committed, views });
       const { length } = JSON.stringify({ committed, ...views });
-      // Compressed it is rounded up to a byte, which stands for two.
+      // The compressed size is rounded up to a byte, which corresponds to two uncompressed bytes.
       expect([length, length + 1]).toContain(textBytes(auxOf(read, undefined, true)!.aux.sizeBytes));
     }),
   );

@@ -1,26 +1,32 @@
-/** What always holds of queues on the log (docs/guides/queues.md), decided on the whole log and on what consumers were given. */
+/**
+ * Checks the queue invariants (docs/guides/queues.md) against the whole log and the messages that consumers
+ * received.
+ */
 
 import type { LogEntry, LogRequest, RequestResult } from "../../../../models/boki/client/log-api.ts";
 import { join, logspaceId, type Seqnum } from "../../../../models/boki/protocol/identifiers.ts";
 import type { LogRecord } from "../../../../models/boki/protocol/messages.ts";
 import type { QueueTags } from "../../../../models/libraries/queue/replay.ts";
 
-/** The first record of a driver's log. */
+/** The seqnum of the first record in the driver's log. */
 export const FIRST = join(logspaceId(0, 1), 0);
 
 /** A pop as its consumer saw it. */
 export interface Seen {
   readonly tags: QueueTags;
-  /** Its record; undefined: it has appended none. */
+  /** The seqnum of the pop's record, or undefined if it appended none. */
   own: Seqnum | undefined;
-  /** `given`: what came of it, maybe nothing. Otherwise its consumer has died, or it has failed. */
+  /**
+   * `given` means that the pop returned, possibly with no message. Otherwise it failed or its consumer
+   * crashed.
+   */
   state: "open" | "given";
   popped: LogEntry | undefined;
 }
 
 type Steps<Result> = Generator<LogRequest, Result, RequestResult>;
 
-/** Carries out steps and notes what becomes of each request. */
+/** Runs the steps and reports the result of each request. */
 export function* watched<Result>(
   steps: Steps<Result>,
   note: (request: LogRequest, result: RequestResult) => void,
@@ -34,7 +40,7 @@ export function* watched<Result>(
   return step.value;
 }
 
-/** What each pop of a queue takes, by the log alone: the first push before it that none before it has taken. */
+/** Computes from the log which push each pop takes: the oldest earlier push that no earlier pop has taken. */
 export function takenByPops(records: readonly LogRecord[], tags: QueueTags): Map<Seqnum, Seqnum | undefined> {
   const waiting: Seqnum[] = [];
   const taken = new Map<Seqnum, Seqnum | undefined>();
@@ -46,7 +52,7 @@ export function takenByPops(records: readonly LogRecord[], tags: QueueTags): Map
   return taken;
 }
 
-/** The invariants that are broken once live consumers have found the queues empty. */
+/** Returns the violated invariants. Call it after live consumers have drained the queues. */
 export function violated(
   records: readonly LogRecord[],
   queues: readonly QueueTags[],
@@ -59,7 +65,7 @@ export function violated(
     const given = own.flatMap(({ state, popped }) =>
       state === "given" && popped !== undefined ? [popped.seqnum] : [],
     );
-    // A consumer may have died before it knew of its own record.
+    // A consumer may have crashed before it learned its own record's seqnum.
     const answered = new Set(own.flatMap(({ state, own: at }) => (state === "given" ? [at] : [])));
     const lost = [...byLog].flatMap(([at, push]) => (answered.has(at) ? [] : [push]));
     const pushed = records.flatMap(({ tags: each }, i) => (each.includes(tags.pushes) ? [FIRST + i] : []));

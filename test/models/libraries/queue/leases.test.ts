@@ -1,4 +1,4 @@
-/** Queues whose consumers say when they are done, with consumers that die or are slow, on a log that answers in any order. */
+/** Leased queues with slow and crashing consumers, on a log that reorders replies. */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -20,7 +20,7 @@ import { FIRST } from "./checks.ts";
 
 const TAGS = shardTags(1, 0);
 const MESSAGES = 6;
-/** In steps of the driver. */
+/** Measured in steps of the driver. */
 const LEASE = 60;
 
 interface Confirmed {
@@ -28,7 +28,7 @@ interface Confirmed {
   readonly counts: boolean;
 }
 
-/** What the log alone says: who had which message when it was confirmed. */
+/** Computes from the log which lease held each message when it was confirmed. */
 function confirmedIn(records: readonly LogRecord[]): { messages: Seqnum[]; takes: Seqnum[] } {
   const waiting: Seqnum[] = [];
   const leased = new Map<Seqnum, Seqnum>();
@@ -42,7 +42,7 @@ function confirmedIn(records: readonly LogRecord[]): { messages: Seqnum[]; takes
       return;
     }
     const { queue, take = at } = value as { queue: string; take?: Seqnum };
-    // Returned ones are older than all that nobody has taken.
+    // Returned messages are older than all undelivered ones.
     waiting.sort((a, b) => a - b);
     if (queue === "take") {
       const message = waiting.shift();
@@ -75,7 +75,7 @@ function* consume(rounds: number, seen: Confirmed[], slip?: LeaseMutation): Func
       if (taken === undefined) continue;
       seen.push({ take: taken.take, counts: yield* confirm(TAGS, view, taken.take, slip) });
     } catch (error) {
-      // It took too long, and the message comes back.
+      // The take was too slow, and the message will be returned.
       if (!(error instanceof RequestError)) throw error;
       view = NOTHING_LEASED;
     }
@@ -129,7 +129,7 @@ const plays = fc.record({
 });
 const draws = () => fc.infiniteStream(fc.nat(1_000_000));
 
-test("no message is lost with its consumer, and of all that had it exactly one is told that it counts", () => {
+test("a consumer crash loses no message, and exactly one confirmation succeeds per message", () => {
   let returned = 0;
   fc.assert(
     fc.property(plays, draws(), (each, drawn) => {
@@ -142,7 +142,7 @@ test("no message is lost with its consumer, and of all that had it exactly one i
   expect(returned).toBeGreaterThan(50);
 });
 
-describe("each slip breaks what it is named for:", () => {
+describe("each injected bug violates its invariant:", () => {
   test.each<[string, LeaseMutation]>([
     ["L1", "neverReturns"],
     ["L1", "trimsLeased"],

@@ -1,4 +1,7 @@
-/** Queues on a log that answers in any order, late, and forgets aux data, with producers and consumers that die. */
+/**
+ * Queues with crashing producers and consumers, on a log that reorders replies, has lagging indexes and loses
+ * aux data.
+ */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -27,13 +30,13 @@ import { type Seen, takenByPops, violated, watched } from "./checks.ts";
 
 const QUEUES: readonly QueueTags[] = [shardTags(1, 0), shardTags(1, 1)];
 
-/** Enough to empty any queue here; with some slips it never seems to be. */
+/** Enough pops to drain any queue here. With some injected bugs, a queue never appears empty. */
 const POPS_MAX = 100;
 
 interface Slips {
   readonly consumer?: QueueMutation;
   readonly vacuum?: VacuumMutation;
-  /** Q7: a producer does not wait for a push before it begins the next one. */
+  /** Q7: a producer starts its next push without waiting for the previous one. */
   readonly producer?: "doesNotWait";
 }
 
@@ -56,7 +59,7 @@ function* produce(producer: number, messages: number, slip: Slips["producer"]): 
   }
 }
 
-/** Pops from a queue, and notes what comes of it. */
+/** Pops from a queue and records the result. */
 function* consume(tags: QueueTags, pops: number, seen: Seen[], slip: Slips["consumer"]): FunctionSteps<void> {
   let view = UNSEEN;
   for (let empty = 0, i = 0; pops > 0 ? i < pops : empty < 2 && i < POPS_MAX; i++) {
@@ -72,7 +75,7 @@ function* consume(tags: QueueTags, pops: number, seen: Seen[], slip: Slips["cons
       each.state = "given";
       if (result.popped === undefined) empty++;
     } catch (error) {
-      // It took too long, and has lost what it took.
+      // The pop was too slow, and its message is lost.
       if (!(error instanceof RequestError)) throw error;
       view = UNSEEN;
     }
@@ -90,7 +93,7 @@ function play(
   slips: Slips = {},
 ) {
   let draining = false;
-  // Once all is over, indexes are not late any more.
+  // Indexes stop lagging for the final drain.
   const choose = (count: number) => (draining ? count - 1 : draws.next().value % count);
   let crashing = false;
   const world = createWorld({
@@ -108,7 +111,7 @@ function play(
   world.finish();
   crashing = false;
   draining = true;
-  // What is left goes to consumers that live.
+  // Consumers that do not crash drain the rest.
   for (const tags of QUEUES) world.run(consume(tags, 0, seen, slips.consumer));
   return { violated: [...violated(world.records, QUEUES, seen)].sort(), seen, world };
 }
@@ -122,7 +125,7 @@ const plays = fc.record({
 });
 const draws = () => fc.infiniteStream(fc.nat(1_000_000));
 
-test("whatever producers, consumers and vacuums do at the same time, and wherever they die, all invariants hold", () => {
+test("all invariants hold with concurrent producers, consumers and vacuums that crash", () => {
   let trimmed = 0;
   let failed = 0;
   fc.assert(
@@ -138,7 +141,7 @@ test("whatever producers, consumers and vacuums do at the same time, and whereve
   expect(failed).toBeGreaterThan(20);
 });
 
-describe("each slip breaks what it is named for:", () => {
+describe("each injected bug violates its invariant:", () => {
   test.each<[string, Slips]>([
     ["Q1", { consumer: "takesTwo" }],
     ["Q2", { consumer: "answersFromCache" }],
@@ -177,7 +180,10 @@ test.each<[string, QueueMutation | undefined, boolean]>([
   if (!notices) expect((slow.output as Popped).popped?.record.value).not.toEqual({ producer: 0, number: 0 });
 });
 
-/** Pushes once a consumer that waits has gone so many steps; whether each read that blocked from then on has found the message (Q8). */
+/**
+ * Pushes after a blocking consumer has taken the given number of steps. Returns whether every later blocking
+ * read found the message (Q8).
+ */
 function pushAfter(steps: number, slip?: QueueMutation) {
   const world = createWorld();
   const [tags] = QUEUES;
@@ -197,7 +203,7 @@ function pushAfter(steps: number, slip?: QueueMutation) {
   };
 }
 
-test("a consumer that waits is woken by a message whenever that comes (Q8)", () => {
+test("a blocking pop is woken by a message, whenever it arrives (Q8)", () => {
   const moments = Array.from({ length: 30 }, (_, steps) => steps);
   expect(moments.map((steps) => pushAfter(steps))).toEqual(
     moments.map(() => ({ value: "work", woken: true })),
@@ -207,7 +213,7 @@ test("a consumer that waits is woken by a message whenever that comes (Q8)", () 
   expect(world.run(popWaiting(QUEUES[0]!, UNSEEN, 50)).popped).toBeUndefined();
 });
 
-test("who takes all shards in turn leaves nothing behind, unlike consumers of fewer shards than there are (Q9)", () => {
+test("a round-robin consumer drains all shards, unlike consumers pinned to some of them (Q9)", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 6 }),
@@ -217,7 +223,7 @@ test("who takes all shards in turn leaves nothing behind, unlike consumers of fe
         const world = createWorld({ choose: (options) => drawn.next().value % options });
         let own: ShardedQueue = world.run(openQueue(1, shards));
         for (let i = 0; i < count; i++) own = world.run(pushTo(own, 100, i));
-        // A user of its own, with another order.
+        // A separate client, with a different shard order.
         let others = world.run(openQueue(1, shards));
         const taken: unknown[] = [];
         for (let more = true; more; ) {
@@ -233,7 +239,7 @@ test("who takes all shards in turn leaves nothing behind, unlike consumers of fe
         const left = [...takenByPops(world.records, shardTags(1, 0)).values()].filter(
           (push) => push !== undefined,
         );
-        // Whoever consumes the first shard only gets that much.
+        // A consumer of the first shard gets only that shard's messages.
         if (shards > 1 && count >= shards) expect(left.length).toBeLessThan(count);
       },
     ),

@@ -1,4 +1,4 @@
-/** Queues on a log that answers at once; who acts next is drawn. */
+/** Queues on a log that replies immediately, with randomly interleaved clients. */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -16,10 +16,13 @@ type Steps<Result> = Generator<LogRequest, Result, RequestResult>;
 
 const START = join(logspaceId(0, 1), 0);
 const TAGS = { queue: 1, pushes: 2 };
-/** Another queue of the same log. */
+/** Another queue in the same log. */
 const OTHERS = { queue: 3, pushes: 4 };
 
-/** A log in memory. `keepsAux`: whether it still has the aux data of a record that is read; it may always forget. */
+/**
+ * An in-memory log. `keepsAux` decides for each read whether it finds aux data, which may be lost at any
+ * time.
+ */
 function createLog(keepsAux: () => boolean = () => true) {
   const records: LogRecord[] = [];
   const aux = new Map<Seqnum, AuxData>();
@@ -69,8 +72,8 @@ function countsOf(asked: readonly string[]): number[] {
   );
 }
 
-describe("a consumer alone", () => {
-  test("takes messages in their order, and nothing from an empty queue", () => {
+describe("a single consumer", () => {
+  test("pops messages in FIFO order, and nothing from an empty queue", () => {
     const { run } = createLog();
     for (const data of [1, 2, 3]) run(push(TAGS, 100, data));
     run(push(OTHERS, 100, 9));
@@ -83,7 +86,7 @@ describe("a consumer alone", () => {
     expect(taken).toEqual([1, 2, 3, undefined, undefined]);
   });
 
-  test("asks the log as often as the published library", () => {
+  test("issues as many log operations as the released library", () => {
     const { run, asked } = createLog();
     let view: QueueView = UNSEEN;
     const popOnce = () => {
@@ -99,19 +102,19 @@ describe("a consumer alone", () => {
     // One push since the last pop.
     run(push(TAGS, 100, 4));
     expect(popOnce()).toEqual([1, 3, 2, 2]);
-    // None: from what is left.
+    // No push since the last pop, so this one takes from the backlog.
     expect(popOnce()).toEqual([1, 2, 2, 1]);
-    // Drained: a pop that is wasted, a look that takes it in, then looks that find nothing new.
+    // Drained: one wasted pop, one sync that applies it, then syncs that find nothing new.
     expect(popOnce()).toEqual([1, 2, 1, 1]);
     expect(popOnce()).toEqual([0, 2, 0, 1]);
     expect(popOnce()).toEqual([0, 1, 0, 0]);
   });
 
-  test("decodes a message when it comes upon it and when it takes it, and nothing while there is nothing new", () => {
+  test("decodes a message when replaying it and when popping it, and decodes nothing while idle", () => {
     const { run, decoded } = createLog();
     run(push(TAGS, 1_000, 1));
     let { view } = run(pop(TAGS, UNSEEN));
-    // The second time the queue's state is attached.
+    // The second time, the record also has the queue's state as aux data.
     expect(decoded).toEqual([1_000, 1_050]);
     for (let i = 0; i < 2; i++) ({ view } = run(pop(TAGS, view)));
     decoded.length = 0;
@@ -120,7 +123,7 @@ describe("a consumer alone", () => {
   });
 });
 
-test("each message goes to one pop, in the order of the log, whoever consumes and whatever aux data is lost", () => {
+test("each message goes to one pop, in log order, with any consumers and any loss of aux data", () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 4 }),
@@ -155,7 +158,8 @@ test("each message goes to one pop, in the order of the log, whoever consumes an
           if (turn < consumers) go(turn);
           else run(push(TAGS, 100, ++pushed));
         }
-        // Those that had begun end, then one drains the queue. One that comes back empty has the log's end behind it.
+        // Finish the pops in progress, then drain the queue. A pop that returns nothing has read to the end
+        // of the log.
         for (let consumer = 0; consumer < consumers; consumer++)
           while (results[consumer] !== undefined) go(consumer);
         for (let empty = 0; empty < 2; ) if (go(0)) empty++;

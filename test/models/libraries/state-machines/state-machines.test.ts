@@ -14,7 +14,7 @@ import { type RunOptions, runLog } from "../../logs/log-run.ts";
 const HOP = 100 * MICROSECOND;
 const LOAD_NANOS = 40 * MILLISECOND;
 const always = <Value>(value: Value) => ({ kind: "constant", value }) as const;
-/** Steps and lines take no time, and each message a hop. */
+/** CPU work and transmission are free, and each message takes one hop. */
 const FREE = {
   free: true,
   network: { ...NETWORK_DEFAULTS, coresPerHost: 8, latency: always(HOP) },
@@ -43,7 +43,7 @@ const crash = (name: string): TimedFault => ({
 const serversOf = ({ simulation, topology }: ReturnType<typeof run>) =>
   topology.hosts[0]!.map((server) => simulation.stateOf(server) as ServerState);
 
-describe("on a replicated leader", () => {
+describe("on Raft", () => {
   const hopsOf = (operation: string, servers: number) => {
     const { simulation } = run({ settings: { servers }, clients: [client("a", { [operation]: 1 })] });
     const results = simulation.recorder.results();
@@ -51,18 +51,18 @@ describe("on a replicated leader", () => {
     return { most: maxNanos / HOP, mean: Math.round(sumNanos / count / HOP) };
   };
 
-  test("an update takes 2 hops, an append, and a read where another server has made the one before", () => {
+  test("an update takes 2 hops and an append, plus a read if another server made the previous update", () => {
     expect(hopsOf("add", 1)).toEqual({ most: 6, mean: 6 });
     expect(hopsOf("add", 3)).toEqual({ most: 8, mean: 7 });
   });
 
-  test("a query takes 2 hops and a tail, and a stale one only 2", () => {
+  test("a query takes 2 hops and a tail request, and a stale query only 2 hops", () => {
     expect(hopsOf("read", 3).mean).toBe(6);
     expect(hopsOf("readStale", 3)).toEqual({ most: 2, mean: 2 });
   });
 });
 
-describe("a server that has lost its copies", () => {
+describe("a server that has lost its replicas", () => {
   const options = {
     clients: [client("a", { add: 1 }), client("b", { add: 1, read: 1 })],
     faults: { timed: [crash("server-1")] },
@@ -75,7 +75,7 @@ describe("a server that has lost its copies", () => {
       "finds snapshots in what is left of the log",
       { snapshotEvery: 4 * MILLISECOND, snapshotsIn: "log", snapshotSize: 8_192 },
     ],
-  ] as const)("%s, and has the same ones again", (_, settings) => {
+  ] as const)("%s, and rebuilds the same state", (_, settings) => {
     const result = run({ ...options, settings });
     const [first, ...others] = serversOf(result).map(({ copies }) => copies.get(0)!);
     expect(first!.state).toEqual({ total: expect.any(Number) });
@@ -84,21 +84,21 @@ describe("a server that has lost its copies", () => {
     expect(result.outputs("comeBack")).toHaveLength(1);
   });
 
-  test("does so in the same way in both modes", () => {
+  test("recovers identically in fast and checked mode", () => {
     const settings = { snapshotEvery: 4 * MILLISECOND };
     expect(run({ ...options, settings, mode: "checked" }).digest).toBe(run({ ...options, settings }).digest);
   });
 });
 
-test("every promise holds in cases as campaigns draw them", () => {
+test("all invariants hold in fuzzed cases", () => {
   expect([...failuresOf("replicated-kv", 30), ...failuresOf("replicated-counter", 10)]).toEqual([]);
 });
 
-test.each(Object.entries(MUTATIONS_OF_LISTS))("%s is found", (mutation, { breaks }) => {
+test.each(Object.entries(MUTATIONS_OF_LISTS))("fuzzing finds %s", (mutation, { breaks }) => {
   expect(isFound("replicated-kv", mutation, breaks[0])).toBe(true);
 });
 
-test("settings that contradict each other are told by their own names, those of the log too", () => {
+test("conflicting settings, including the log's, are reported by name", () => {
   const conflicts = (given: object) =>
     keyValues.conflicts!({
       ...Object.fromEntries(
@@ -116,7 +116,7 @@ test("settings that contradict each other are told by their own names, those of 
   ]).toEqual([[], [], ["replicas"], ["commandSize"], ["raftElectionTimeout"], ["operationTimeout"]]);
 });
 
-test("a definition that could not do what its author expects is refused in words", () => {
+test("an invalid definition is rejected with an explanation", () => {
   const define = (more: object) => () =>
     defineStateMachine({
       name: "clicks",

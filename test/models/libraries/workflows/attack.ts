@@ -1,6 +1,7 @@
 /**
- * Workflows under attack: several at a time in an order that is drawn, with crashes between any two things that they do, and with runs again that come too early.
- * Afterwards all that was lost is run again, and what they have left behind is held against what they promise.
+ * A randomized test of workflows: runs several in a random interleaving, with crashes between any two effects
+ * and with premature restarts. It then restarts all unfinished workflows and checks the invariants on the
+ * final state.
  */
 
 import { ACCOUNTS, ATTACKED, type Move } from "../../../../models/libraries/workflows/attacked.ts";
@@ -20,14 +21,14 @@ import { createWorkflows } from "./workflows.ts";
 export interface Attack {
   readonly seed: number;
   readonly crashes: number;
-  /** Workflows that buy something, and such that move money in a transaction. */
+  /** The numbers of purchase workflows and of transfer transactions. */
   readonly buyers: number;
   readonly movers: number;
-  /** With how many of the accounts those begin; default: any. */
+  /** How many different first accounts the transfers use. Default: all. */
   readonly firsts?: number;
 }
 
-/** Numbers below 2^32, the same for the same seed. */
+/** A seeded generator of integers below 2^32. */
 export function drawsOf(seed: number): (options: number) => number {
   let state = seed;
   return (options) => {
@@ -38,7 +39,7 @@ export function drawsOf(seed: number): (options: number) => number {
   };
 }
 
-/** The promises that were broken, or why a function could not go on; empty: none. */
+/** Returns the violated invariants and the errors that stopped a function. Empty if all is well. */
 export function attack(
   { seed, crashes, buyers, movers, firsts = ACCOUNTS.length }: Attack,
   settings: Partial<WorkflowSettings>,
@@ -53,7 +54,7 @@ export function attack(
     { restartAfterNanos: 0, rowCapacity: 3, ...settings },
     {
       choose: draw,
-      // Some have everybody go on by turns, others have somebody do a lot while others wait.
+      // Some seeds interleave executions finely, and others let one run far ahead.
       next: (options) => (seed % 2 === 0 && draw(20) > 0 ? options - 1 : draw(options)),
       keepsAux: () => draw(4) > 0,
       isIndexLate: () => isAttacked,
@@ -84,7 +85,7 @@ export function attack(
       if (run.output === 0) break;
       if (rounds === 10) return [...invariants, "a workflow never ends"];
     }
-    // Nobody is there any more, so whoever comes has every lock.
+    // All workflows have finished, so a new transaction must get every lock.
     for (let first = 0; first < ACCOUNTS.length; first += 2) {
       const run = call("Bank.Move", { first, thinksMillis: 0, givesUp: false });
       world.finish();
@@ -92,7 +93,7 @@ export function attack(
     }
     if (settings.library !== "beldi" && repeatsAnything(world)) reportViolation("skipped");
   } catch (error) {
-    // What is asked for again must be the same as before.
+    // A re-execution must issue the same steps as before.
     return [...invariants, (error as Error).message.replaceAll(/\d+/g, "N")];
   }
   const ended = world.runs.flatMap(({ state, method, value, output }) => {
@@ -105,7 +106,7 @@ export function attack(
   return [...invariants];
 }
 
-/** Runs everything again that has ended: whether anybody writes or calls anything. */
+/** Re-executes all finished workflows, and returns whether any of them writes or calls anything. */
 function repeatsAnything({ records, counts, call, finish }: World): boolean {
   const asked = () => [counts.update, counts.call, counts.callAsync].join();
   const before = asked();

@@ -1,4 +1,4 @@
-/** What cannot be meant is told to whoever writes a workflow, where it is asked for. */
+/** Invalid arguments of workflow operations are reported at the call. */
 
 import { expect, test } from "vitest";
 import { openObjects } from "../../../../models/libraries/objects/objects.ts";
@@ -43,19 +43,19 @@ test.each<[slip: () => unknown, description: string]>([
   expect(slip).toThrow(description);
 });
 
-test("a name that a template has made of what is not there", () => {
+test("a key that a template built from a missing value is rejected", () => {
   expect(() => flow.read("hours", `7-${missing}`)).toThrow('got "7-undefined"');
   expect(() => flow.read("titles", "what is undefined behaviour")).not.toThrow();
   expect(() => openObjects().get(`lot:${missing}`).next()).toThrow("a read of an object needs");
   expect(() => openMongodb("db").find("lots", { _id: missing }).next()).toThrow("_id in lots needs");
 });
 
-test("MongoDB keeps dates", () => {
+test("MongoDB accepts dates", () => {
   const sold = { _id: 1, at: new Date(5) } as never;
   expect(openMongodb("db").insert("lots", [sold]).next().done).toBe(false);
 });
 
-test("data of all kinds that stores keep is taken", () => {
+test("all kinds of data that the stores support are accepted", () => {
   const value = { name: "a", tags: ["b", null], none: undefined, isOpen: true, nested: { count: 1.5 } };
   expect(() => flow.write("stock", "a", value)).not.toThrow();
   expect(() => flow.call("Money.Charge")).not.toThrow();

@@ -1,4 +1,6 @@
-/** What undisturbed workflows ask of the log and of the store, as counted in the released libraries. */
+/**
+ * The log and store operations of uncontended workflows, compared with the counts of the released libraries.
+ */
 
 import { describe, expect, test } from "vitest";
 import { TransactionAborted } from "../../../../models/libraries/workflows/invocation.ts";
@@ -10,7 +12,7 @@ type Counts = readonly [appends: number, logReads: number, storeReads: number, s
 
 const EMPTY: Body = function* () {};
 
-/** What the second of two identical calls asks for. */
+/** Counts the operations of the second of two identical calls. */
 function countsOf(library: Library, body: Body, callee: Body = EMPTY): Counts {
   const world = createWorkflows({ "F.It": body, "F.Callee": callee }, { library });
   const ask = (): Counts => {
@@ -29,7 +31,7 @@ function countsOf(library: Library, body: Body, callee: Body = EMPTY): Counts {
 const minus = (counts: Counts, others: Counts): Counts =>
   counts.map((count, i) => count - others[i]!) as unknown as Counts;
 
-/** Without what a call costs that does nothing. */
+/** Subtracts the overhead of an empty call. */
 const costOf = (library: Library, body: Body): Counts =>
   minus(countsOf(library, body), countsOf(library, EMPTY));
 
@@ -37,13 +39,13 @@ const LIBRARIES = ["bokiflow", "beldi", "unsafe"] as const;
 const callEmpty: Body = (flow) => flow.call("F.Callee");
 
 describe("undisturbed", () => {
-  test("a call costs what says that it has begun and ended, and its result where somebody waits", () => {
+  test("a call costs its start and end intents, plus its result if it has a caller", () => {
     expect(LIBRARIES.map((library) => countsOf(library, EMPTY))).toEqual([
       [2, 1, 0, 0],
       [0, 0, 0, 2],
       [0, 0, 0, 0],
     ]);
-    // The caller's side, and that of the one that is called.
+    // The caller's side plus the callee's.
     expect(LIBRARIES.map((library) => costOf(library, callEmpty))).toEqual([
       [1 + 3, 2 + 1, 0, 0],
       [0, 0, 0, 1 + 3],
@@ -81,7 +83,7 @@ describe("undisturbed", () => {
     expect(LIBRARIES.map((library) => costOf(library, body))).toEqual([bokiflow, beldi, unsafe]);
   });
 
-  test("a read behind a write or a call has one record more to read", () => {
+  test("a read after a write or a call reads one more record", () => {
     const both: Body = function* (flow) {
       yield* flow.write("t", "a", 1);
       yield* flow.call("F.Callee");
@@ -101,7 +103,7 @@ describe("undisturbed", () => {
   });
 });
 
-test.for(LIBRARIES)("on %s a workflow may end the transaction that it was called in", (library) => {
+test.for(LIBRARIES)("on %s, a callee can abort the enclosing transaction", (library) => {
   const world = createWorkflows(
     {
       *"F.It"(flow) {

@@ -1,4 +1,4 @@
-/** What workflows promise, whatever crashes and whoever runs them again; and that each of it is tested. */
+/** The workflow invariants hold under crashes and re-execution, and each one can be seen to fail. */
 
 import { expect, test } from "vitest";
 import type { WorkflowSettings } from "../../../../models/libraries/workflows/settings.ts";
@@ -6,13 +6,15 @@ import { attack } from "./attack.ts";
 
 const attackOf = (seed: number) => ({ seed, crashes: seed % 5, buyers: seed % 3, movers: 1 + (seed % 4) });
 
-/** Attacks in which many transactions meet, from a seed on; they begin with so many of the accounts. */
+/**
+ * High-contention trials, starting from a seed, whose transactions use the given number of first accounts.
+ */
 interface Crowd {
   readonly seed: number;
   readonly firsts: number;
 }
 
-/** What the first attack has broken that breaks anything. */
+/** Returns the violations of the first trial that has any. */
 function firstBroken(settings: Partial<WorkflowSettings>, crowd?: Crowd): string[] {
   for (let seed = crowd?.seed ?? 0, last = seed + 500; seed < last; seed++) {
     const each = crowd === undefined ? attackOf(seed) : { ...crowd, seed, crashes: 3, buyers: 0, movers: 8 };
@@ -22,7 +24,7 @@ function firstBroken(settings: Partial<WorkflowSettings>, crowd?: Crowd): string
   return [];
 }
 
-test.for(["bokiflow", "beldi"] as const)("each effect of a workflow on %s takes place once", (library) => {
+test.for(["bokiflow", "beldi"] as const)("each effect of a workflow on %s is applied exactly once", (library) => {
   for (let seed = 0; seed < 100; seed++) {
     const each = attackOf(seed);
     expect({ ...each, violated: attack(each, { library }) }).toEqual({ ...each, violated: [] });
@@ -52,6 +54,6 @@ test.for<[Partial<WorkflowSettings>, string, Crowd?]>([
   [{ library: "beldi", locksOutlive: true }, "unlocked"],
   [{ library: "beldi", abortsKeepLocks: true }, "unlocked"],
   [{ library: "beldi", rowsLoseLocks: true, rowCapacity: 2 }, "whole"],
-])("with %o this is noticed: %s", ([settings, promise, crowd]) => {
+])("with %o, the checker reports %s", ([settings, promise, crowd]) => {
   expect(firstBroken({ library: "bokiflow", ...settings }, crowd).join("; ")).toContain(promise);
 });

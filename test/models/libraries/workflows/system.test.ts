@@ -1,4 +1,6 @@
-/** Workflows as campaigns attack them: on a simulated network, with workers and clients that crash, pause and are cut off. */
+/**
+ * Fuzzed workflows on a simulated network, with workers and clients that crash, pause and are partitioned.
+ */
 
 import { expect, test } from "vitest";
 import { hunt } from "../../../../experiments/fuzz/hunt.ts";
@@ -10,11 +12,11 @@ const foundIn = (system: string, runs: number) =>
   hunt({ campaign: { system, seed: 1, mutation: "none", calm: false, given: {} }, runs, shrinkAttempts: 1 })
     .found;
 
-test.for(["boki-flow", "beldi"])("%s keeps what it promises, whoever crashes", (system) => {
+test.for(["boki-flow", "beldi"])("%s satisfies its invariants despite crashes", (system) => {
   expect(foundIn(system, 25)).toBeUndefined();
 });
 
-test("without a guarantee transactions take place in part, and effects twice", () => {
+test("the unsafe baseline applies transactions partially and effects twice", () => {
   const names = new Set(
     [...Array(4)].flatMap((_, i) => {
       const campaign = { system: "boki-flow", seed: i, mutation: "unsafe", calm: false, given: {} };
@@ -24,7 +26,7 @@ test("without a guarantee transactions take place in part, and effects twice", (
   expect([...names]).toEqual(expect.arrayContaining(["whole", "once"]));
 });
 
-test.for([bokiFlow, beldi])("$name does the same in checked mode", (system) => {
+test.for([bokiFlow, beldi])("$name behaves identically in checked mode", (system) => {
   const run = (mode: "fast" | "checked") =>
     runLog(system, {
       mode,

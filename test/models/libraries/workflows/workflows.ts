@@ -1,4 +1,4 @@
-/** Workflows in a world of their own (driver.ts). */
+/** Helpers that run workflows on the in-memory driver (driver.ts). */
 
 import { readFileSync } from "node:fs";
 import { type Functions, programsOf, type RunArguments } from "../../../../models/functions/functions.ts";
@@ -14,11 +14,11 @@ import { createWorld, itemStore, type WorldOptions } from "../driver.ts";
 export type Body = (flow: Workflow, input: unknown) => FunctionSteps<unknown>;
 
 interface Options extends Omit<WorldOptions, "methods" | "stores"> {
-  /** Is told of every change of an item that takes place, with the item as it was. */
+  /** Called for every successful update, with the previous item. */
   readonly onUpdate?: (update: Update, before: Item | undefined) => void;
 }
 
-/** A world with workflows as its methods, and one store. */
+/** Creates a world with the given workflows as methods, and one store. */
 export function createWorkflows(
   bodies: Readonly<Record<string, Body>>,
   settings: Partial<WorkflowSettings> = {},
@@ -65,7 +65,7 @@ function create(
 
 const MIXES: Readonly<Record<string, string>> = { travel: "travellers", movie: "reviewers" };
 
-/** A world with a shipped application, whose methods each run one program. */
+/** Creates a world for a shipped application whose methods each run one program. */
 export function createApplication(name: string, settings: Partial<WorkflowSettings>, options: Options = {}) {
   const path = `scenarios/apps/${name}.yaml`;
   const application = loadApplication(readFileSync(path, "utf8"), path, { mix: MIXES[name] });

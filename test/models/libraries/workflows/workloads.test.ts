@@ -1,4 +1,4 @@
-/** What the published workloads ask of the log and of the store, as counted in the released code. */
+/** The log and store operations of the published workloads, compared with the counts of the released code. */
 
 import { describe, expect, test } from "vitest";
 import type { WorkflowSettings } from "../../../../models/libraries/workflows/settings.ts";
@@ -6,7 +6,7 @@ import { WORKFLOW_DEFAULTS } from "../../../../models/libraries/workflows/settin
 import { nearestOf } from "../../../../models/workloads/travel.ts";
 import { createApplication } from "./workflows.ts";
 
-/** Functions that run; appends and reads of the log; reads and writes of the store. */
+/** Function calls, log appends and reads, and store reads and writes. */
 type Totals = readonly number[];
 
 function totalsOf(
@@ -27,7 +27,7 @@ function totalsOf(
 const FAR = { north: 470, east: 0 };
 const NEAR = { north: 200, east: 110 };
 
-test("half of the places that travellers ask for are near hotels", () => {
+test("half of the searched locations are near hotels", () => {
   const hotels = Array.from({ length: 80 }, (_, i) => i + 1);
   const counts = new Array<number>(6).fill(0);
   for (let north = 0; north <= 480; north += 3)
@@ -37,7 +37,7 @@ test("half of the places that travellers ask for are near hotels", () => {
   expect(counts[5]! / sum).toBeCloseTo(0.503, 2);
 });
 
-describe("as counted in the released code", () => {
+describe("operation counts match the released code", () => {
   test.for<[string, string, Readonly<Record<string, number>>, Totals, Totals, Totals]>([
     ["travel", "search", FAR, [4, 15, 13, 1, 0], [4, 0, 0, 1, 15], [4, 0, 0, 1, 0]],
     ["travel", "search", NEAR, [4, 15 + 5, 13 + 10, 1 + 5, 0], [4, 0, 0, 1 + 10, 15 + 5], [4, 0, 0, 6, 0]],

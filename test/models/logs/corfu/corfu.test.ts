@@ -16,7 +16,7 @@ import { QUICK } from "./runs.ts";
 const HOP = 100 * MICROSECOND;
 const always = <Value>(value: Value) => ({ kind: "constant", value }) as const;
 
-/** Steps and lines take no time, and each message a hop. */
+/** CPU work and transmission are free, and each message takes one hop. */
 const FREE = {
   free: true,
   network: { ...NETWORK_DEFAULTS, coresPerHost: 8, latency: always(HOP) },
@@ -40,11 +40,11 @@ const run = (options: RunOptions<typeof corfu.settings>) =>
 const newestOf = ({ simulation, topology }: ReturnType<typeof run>) =>
   (simulation.stateOf(topology.auxiliary) as AuxiliaryState<Projection>).projections.at(-1)!;
 
-describe("the time of an operation is", () => {
+describe("the latency of an operation is", () => {
   const latenciesOf = ({ simulation }: ReturnType<typeof run>) =>
     simulation.recorder.results().map(({ name, count, sumNanos, maxNanos }) => {
       expect(count).toBeGreaterThan(10);
-      // All are alike.
+      // All operations have the same latency.
       return [name, sumNanos / count, maxNanos];
     });
 
@@ -56,7 +56,7 @@ describe("the time of an operation is", () => {
     ]);
   });
 
-  test("longer by one write after the other where they have to be durable", () => {
+  test("longer by R sequential disk writes if the units are durable", () => {
     const disk = { ...DISK_DEFAULTS, syncLatency: always(30 * MICROSECOND), bytesPerSecond: 1e18 };
     const expected = 8 * HOP + 3 * 30 * MICROSECOND;
     expect(
@@ -69,7 +69,7 @@ describe("the time of an operation is", () => {
   });
 });
 
-test("the time of an append is the way to its position, and its writes", () => {
+test("an append's latency consists of getting a token and writing the chain", () => {
   const { keyOf, phaseOf, takenUpBy } = createPhases(corfu.phases!, () => undefined);
   const phases = new Set<string>();
   let appends = 0;
@@ -101,7 +101,7 @@ test("the time of an append is the way to its position, and its writes", () => {
   ]);
 });
 
-describe("a position whose client has failed", () => {
+describe("a hole left by a failed client", () => {
   const failsAfter = (hops: number) =>
     run({
       clients: [once("a", "append", 0), once("b", "read", 2 * MILLISECOND)],
@@ -109,26 +109,26 @@ describe("a position whose client has failed", () => {
       faults: { timed: [crash("client-a", (hops + 0.5) * HOP, MILLISECOND)] },
     });
 
-  test("is filled with junk where nothing was written", () => {
+  test("is filled with junk if nothing was written", () => {
     const { simulation, outputs, violated } = failsAfter(1);
     expect(outputs("read")).toEqual([{ position: 0, content: "junk" }]);
-    // It asks for the tail, looks, waits, looks again, fills, and reads what was decided.
+    // The reader gets the tail, reads, waits, reads again, fills the hole, and reads the result.
     const { maxNanos } = simulation.recorder.results().find(({ name }) => name === "read")!;
     expect(maxNanos).toBeGreaterThan(QUICK.fillWait);
     expect(maxNanos).toBeLessThan(QUICK.fillWait + 16 * HOP);
     expect(violated).toEqual([]);
   });
 
-  test("is completed where the first replica has its record", () => {
+  test("is completed if the first replica has the record", () => {
     const [read] = failsAfter(2).outputs("read") as { content: unknown }[];
     expect(read!.content).toEqual(expect.any(Number));
   });
 });
 
-describe("who has failed is replaced", () => {
+describe("reconfiguration replaces", () => {
   const FOREVER = 1_000 * MILLISECOND;
 
-  test("a sequencer by another, which begins above all that was acknowledged", () => {
+  test("a failed sequencer with another, which starts above all acknowledged positions", () => {
     const result = run({
       clients: [client("a", { append: 1 })],
       faults: { timed: [crash("sequencer-1", 10 * MILLISECOND, FOREVER)] },
@@ -140,7 +140,7 @@ describe("who has failed is replaced", () => {
     expect(result.violated).toEqual([]);
   });
 
-  test("a sequencer that is alone by itself, when it is back", () => {
+  test("the only sequencer with itself, after it restarts", () => {
     const result = run({
       settings: { sequencers: 1 },
       clients: [client("a", { append: 1 })],
@@ -151,7 +151,7 @@ describe("who has failed is replaced", () => {
     expect(result.violated).toEqual([]);
   });
 
-  test("a storage unit by a spare one, which copies what it lacks and then serves all positions", () => {
+  test("a failed storage unit with a spare, which catches up and then serves all positions", () => {
     const result = run({
       clients: [client("a", { append: 1, read: 1 })],
       faults: { timed: [crash("storage-1", 10 * MILLISECOND, FOREVER)] },
@@ -161,14 +161,14 @@ describe("who has failed is replaced", () => {
       from,
       chains.map((chain) => chain.map((unit) => result.simulation.processes[unit]!.name)),
     ]);
-    // One change without the failed unit, one when the new one has caught up.
+    // One reconfiguration removes the failed unit, and a second follows when the spare has caught up.
     expect([epoch, names]).toEqual([2, [[0, [["storage-2", "storage-3"]]]]]);
     expect(result.violated).toEqual([]);
   });
 });
 
-describe("settings contradict each other", () => {
-  test("where clients give up too early", () => {
+describe("settings conflict", () => {
+  test("if the operation timeout is too short", () => {
     const conflicts = (given: object) =>
       corfu.conflicts!({ ...QUICK, ...given } as never).map(({ field, related }) => [field, related]);
     expect(conflicts({})).toEqual([]);

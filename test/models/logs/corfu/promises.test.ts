@@ -10,7 +10,7 @@ import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
 import { runLog } from "../log-run.ts";
 import { QUICK, randomRun } from "./runs.ts";
 
-test("every promise holds while sequencers, storage units, managers and clients fail", () => {
+test("all invariants hold while sequencers, storage units, managers and clients fail", () => {
   let [operations, epochs] = [0, 0];
   for (let seed = 0; seed < 300; seed++) {
     const { simulation, topology, invariants } = randomRun(seed);
@@ -18,18 +18,18 @@ test("every promise holds while sequencers, storage units, managers and clients 
     for (const { count } of simulation.recorder.results()) operations += count;
     epochs += (simulation.stateOf(topology.auxiliary) as { projections: unknown[] }).projections.length - 1;
   }
-  // Not for want of anything to break.
+  // Make sure that the runs did enough to test something.
   expect(operations).toBeGreaterThan(30_000);
   expect(epochs).toBeGreaterThan(300);
 });
 
-test("checked mode does the same", () => {
+test("checked mode behaves identically", () => {
   for (let seed = 0; seed < 8; seed++) {
     expect(randomRun(seed, undefined, "checked").digest).toBe(randomRun(seed).digest);
   }
 });
 
-/** What each slip breaks, and nothing else is needed to break it than a few random runs. */
+/** The injected bugs that a few random runs are enough to find, with the invariants that they violate. */
 const FOUND: readonly (readonly [keyof typeof CORFU_PROMISES, Mutation])[] = [
   ["readable", "answersBeforeSync"],
   ["ordered", "keepsToken"],
@@ -44,7 +44,7 @@ const FOUND: readonly (readonly [keyof typeof CORFU_PROMISES, Mutation])[] = [
   ["decided", "fillsOnlyJunk"],
 ];
 
-describe("a promise is seen to be broken", () => {
+describe("the checker reports a violation of", () => {
   test.each(FOUND)("%s, by %s", (promise, mutation) => {
     let seed = 0;
     while (seed < 200 && !randomRun(seed, mutation).violated.includes(promise)) seed++;
@@ -85,13 +85,13 @@ const cut = (role: string, name: string): Fault => ({
   from: { names: [name] },
 });
 
-test("whoever comes to its position when that is filled and trimmed does not take its record for written", () => {
-  // The writer has just been given a position.
+test("a writer whose position was filled and trimmed does not report its record as written", () => {
+  // The writer has just received its token.
   const timed = [during(4.41, 30, cut("storage", "client-writer"))];
   expect(violated({ writer: { append: 1 }, other: { append: 2, read: 8, trim: 1 } }, timed)).toEqual([]);
 });
 
-describe("what campaigns have found:", () => {
+describe("regressions found by fuzzing:", () => {
   const failures = (subject: Partial<DefinedCase>) =>
     runCase(fuzzTargetOf({ system: "corfu" }), {
       system: "corfu",
@@ -110,7 +110,7 @@ describe("what campaigns have found:", () => {
   const ask = (operation: string, ...atMillis: number[]) =>
     atMillis.map((at) => ({ client: 1, atNanos: at * MILLISECOND, operation }));
 
-  test("a record that is not on its whole chain is not read, also while it is being trimmed", () => {
+  test("a partly written record is not read, even while it is being trimmed", () => {
     const latency = { kind: "exponential", mean: 1_765_000, floor: 441_250 } as const;
     const settings = { durable: false, requestTimeout: 10 * MILLISECOND, detection: 10 * MILLISECOND };
     const requests = [
@@ -123,7 +123,7 @@ describe("what campaigns have found:", () => {
     expect(failures({ seed: 52, network: { latency }, settings, requests })).toEqual([]);
   });
 
-  test("a trim that waits for a new epoch does not lose its patience with units", () => {
+  test("a trim does not increase its timeout while it waits for a new epoch", () => {
     const crash = (name: string, atMillis: number): TimedFault => ({
       atNanos: atMillis * MILLISECOND,
       forNanos: 0,
@@ -139,9 +139,9 @@ describe("what campaigns have found:", () => {
   });
 });
 
-describe("where few random runs find it, a schedule shows it:", () => {
+describe("a hand-written schedule exposes a rare violation:", () => {
   test("writtenOnce and agreed, by replacesJunk", () => {
-    // What the writer sends takes longer than a reader waits.
+    // The writer's messages take longer than the reader waits before it fills.
     const rule = { extraLatency: { kind: "constant", value: 2.5 * MILLISECOND } } as const;
     const slow: Fault = { kind: "link", of: { names: ["client-writer"] }, to: { role: "storage" }, rule };
     const run = (mutation?: Mutation) =>
@@ -151,7 +151,8 @@ describe("where few random runs find it, a schedule shows it:", () => {
   });
 
   test("tail, by tailUnconfirmed", () => {
-    // The manager takes the sequencer for dead, and who only asks for tails never meets a sealed unit.
+    // The manager declares the sequencer failed. A client that only requests tails never contacts a sealed
+    // unit.
     const unseen = during(5, 100, cut("manager", "sequencer-1"));
     const run = (mutation?: Mutation) =>
       violated({ writer: { append: 1 }, reader: { tail: 1 } }, [unseen], mutation);
@@ -167,7 +168,8 @@ describe("where few random runs find it, a schedule shows it:", () => {
   });
 
   test("sealed, by sealInMemory", () => {
-    // A client has a position that it cannot write before the unit was sealed and has restarted. The next epoch is still being agreed on.
+    // A client's write reaches the unit only after it was sealed and has restarted, while the next epoch is
+    // still being agreed on.
     const timed = [
       during(5, 14, cut("client", "storage-1")),
       during(6, 100, { kind: "crash", of: { names: ["sequencer-1"] } }),

@@ -1,4 +1,4 @@
-/** What the roles of CORFU do at their edges, step by step. */
+/** Edge cases of CORFU's roles, tested one message at a time. */
 
 import { describe, expect, test } from "vitest";
 import { auxiliaryOf } from "../../../../models/logs/auxiliary.ts";
@@ -9,7 +9,7 @@ import { DAMAGED } from "../../../../sim/faults/damage.ts";
 import type { Effects, Machine, Tagged } from "../../../../sim/machine.ts";
 import { type FakeEffects, fakeEffects, takeSent } from "../../boki/fake-effects.ts";
 
-/** A role at which messages arrive one by one, and what it answers. */
+/** Drives one role with individual messages and collects its replies. */
 function begin<Config, State, Message extends Tagged>(
   machine: Machine<Config, State, Message, never>,
   config: Config,
@@ -21,12 +21,12 @@ function begin<Config, State, Message extends Tagged>(
   return {
     state,
     out,
-    /** What is sent by the step itself. */
+    /** Returns the messages that the step sends immediately. */
     give(message: Message): unknown[] {
       machine.receive(state, 1, message, effects);
       return answers();
     },
-    /** What is sent when a sync is done. */
+    /** Completes a sync and returns the messages that this releases. */
     synced(): unknown[] {
       machine.timeout(state, "synced" as never, effects);
       return answers();
@@ -39,7 +39,7 @@ const badEpoch = { kind: "badEpoch" };
 describe("a sequencer", () => {
   const token = (epoch: number) => ({ kind: "token", epoch }) as const;
 
-  test("gives each position once, to those of its epoch", () => {
+  test("issues each position once, and only to clients of its epoch", () => {
     const { give } = begin(sequencer, { isFirst: true });
     expect([give(token(0)), give(token(0)), give(token(1))]).toEqual([
       [{ kind: "position", position: 0 }],
@@ -49,11 +49,11 @@ describe("a sequencer", () => {
     expect(give({ kind: "askTail", epoch: 0 })).toEqual([{ kind: "tail", next: 2 }]);
   });
 
-  test("serves nobody after a crash, until a new epoch begins at it", () => {
+  test("serves no client after a crash, until a new epoch starts on it", () => {
     const { give } = begin(sequencer, { isFirst: true }, fakeEffects({ now: 1 }));
     expect(give(token(0))).toEqual([badEpoch]);
     give({ kind: "lead", epoch: 3, next: 40 });
-    // A change that was overtaken by a later one.
+    // A delayed message from an older reconfiguration.
     give({ kind: "lead", epoch: 2, next: 30 });
     expect(give(token(3))).toEqual([{ kind: "position", position: 40 }]);
   });
@@ -70,19 +70,19 @@ describe("a storage unit", () => {
     return unit;
   };
 
-  test("answers a write, and shows it, when it is durable", () => {
+  test("acknowledges and serves a write only once it is durable", () => {
     const { give, synced } = started();
     expect([give(write(5, 1)), give(write(5, 2)), give(read(5))]).toEqual([[], [], [{ kind: "unwritten" }]]);
-    // The second write came when the sync had begun.
+    // The second write arrived after the sync had started.
     expect([synced(), synced()]).toEqual([[{ kind: "written" }], [{ kind: "overwritten" }]]);
     expect(give(read(5))).toEqual([{ kind: "content", content: 1, bytes: 10 }]);
   });
 
-  test("answers at once where memory is enough", () => {
+  test("acknowledges immediately if it is not durable", () => {
     expect(started({ ...config, durable: false }).give(write(0, 1))).toEqual([{ kind: "written" }]);
   });
 
-  test("keeps what it has: a late record does not replace junk, and the same once more is no conflict", () => {
+  test("is write-once: a late record does not replace junk, and a duplicate write succeeds", () => {
     const { give, synced } = started();
     give(write(0, "junk"));
     synced();
@@ -92,7 +92,7 @@ describe("a storage unit", () => {
     ]);
   });
 
-  test("refuses epochs up to that of its seal, also after a crash", () => {
+  test("rejects epochs up to its sealed epoch, even after a crash", () => {
     const { give, synced, out } = started();
     give(write(8, 1));
     expect(give({ kind: "seal", epoch: 2 })).toEqual([]);
@@ -110,7 +110,7 @@ describe("a storage unit", () => {
     expect(again.give(read(8, 3))).toEqual([{ kind: "content", content: 1, bytes: 10 }]);
   });
 
-  test("is silent for ever when it has lost what it had acknowledged", () => {
+  test("never replies again after losing acknowledged writes", () => {
     const lost = begin(storage, config, fakeEffects({ now: 1 }));
     const inMemory = begin(storage, { ...config, durable: false }, fakeEffects({ now: 1 }));
     for (const { give, synced } of [lost, inMemory]) {
@@ -119,7 +119,7 @@ describe("a storage unit", () => {
     }
   });
 
-  test("does not answer for a disk that fails", () => {
+  test("does not reply if its disk fails", () => {
     const { give, synced, out } = started();
     give(write(0, 1));
     synced();
@@ -158,7 +158,7 @@ describe("the projection after a failure", () => {
   const change = { sequencer: 9, next: 11, spares: [5, 6], replicas: 2, joining: undefined };
   const after = successor(projection, { ...change, standing: new Set([2, 3, 4]) });
 
-  test("has survivors for old positions, and a spare unit from the tail on", () => {
+  test("uses the survivors for old positions, and adds a spare unit from the tail on", () => {
     expect([after.epoch, after.next, after.spares]).toEqual([1, 11, [6]]);
     expect([9, 10, 11, 12].map((position) => chainOf(after, position))).toEqual([
       [3, 4],
@@ -168,7 +168,7 @@ describe("the projection after a failure", () => {
     ]);
   });
 
-  test("is followed by one in which the new unit has them all", () => {
+  test("is followed by one in which the new unit serves all positions", () => {
     const joining = newcomerOf(after);
     expect(joining).toEqual({ unit: 5, chain: 0, below: 11 });
     const standing = new Set([2, 3, 4, 5]);
@@ -185,7 +185,7 @@ describe("the projection after a failure", () => {
     expect(newcomerOf(whole)).toBeUndefined();
   });
 
-  test("has shorter chains where no spare unit is left", () => {
+  test("has shorter chains if no spare unit is left", () => {
     const { ranges } = successor(projection, { ...change, spares: [], standing: new Set([2, 4]) });
     expect(ranges).toEqual([{ from: 0, chains: [[2], [4]] }]);
   });

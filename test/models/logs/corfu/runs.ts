@@ -1,4 +1,7 @@
-/** Random runs of CORFU in which sequencers, storage units, managers and clients fail and are cut off: all of it follows from the seed. */
+/**
+ * Seeded random runs of CORFU in which sequencers, storage units, managers and clients fail and are
+ * partitioned.
+ */
 
 import { corfu } from "../../../../models/logs/corfu/corfu.ts";
 import type { Mutation } from "../../../../models/logs/corfu/mutations.ts";
@@ -7,7 +10,7 @@ import { type RandomStream, streamFor } from "../../../../sim/random/streams.ts"
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
 import { runLog } from "../log-run.ts";
 
-/** Everything is quicker than in a data centre, so that much happens in little time. */
+/** Timeouts are shorter than in a real deployment, so that much happens in a short run. */
 export const QUICK = {
   requestTimeout: 3 * MILLISECOND,
   detection: 3 * MILLISECOND,
@@ -52,7 +55,8 @@ export function randomRun(seed: number, mutation?: Mutation, mode: "fast" | "che
 }
 
 function faults(random: RandomStream, replicas: number, durable: boolean): TimedFault[] {
-  // What a unit loses for good must be elsewhere. Where all of it comes back any number may fail.
+  // Data that a unit loses permanently must survive on another. If units recover their data, any number may
+  // fail.
   const losesDisks = random.below(2) === 0;
   const storageCrashes = durable && !losesDisks ? 4 : replicas - 1;
   const timed = (fault: Fault, longest: number): TimedFault => ({

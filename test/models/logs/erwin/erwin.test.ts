@@ -13,7 +13,7 @@ import { type RunOptions, runLog } from "../log-run.ts";
 const HOP = 100 * MICROSECOND;
 const always = <Value>(value: Value) => ({ kind: "constant", value }) as const;
 
-/** Steps and lines take no time, and each message a hop. */
+/** CPU work and transmission are free, and each message takes one hop. */
 const run = (mix: Record<string, number>, options: RunOptions<typeof erwin.settings> = {}) =>
   runLog(erwin, {
     free: true,
@@ -39,18 +39,19 @@ const run = (mix: Record<string, number>, options: RunOptions<typeof erwin.setti
     },
   });
 
-test("an append takes 2 hops, and 8 if its position is wanted", () => {
+test("an append takes 2 hops, or 8 if the client waits for its position", () => {
   const latencies = (mix: Record<string, number>) =>
     run(mix, { settings: { durable: false } })
       .simulation.recorder.results()
       .map(({ name, count, sumNanos, maxNanos }) => [name, count > 20, sumNanos / count, maxNanos]);
   expect(latencies({ append: 1 })).toEqual([["append", true, 2 * HOP, 2 * HOP]]);
-  // To the replicas, a shard, its copies and back, and to the other replicas and back: the question for it was on its way meanwhile.
+  // Client to replicas, round trips from the leader through a shard's primary to its backups and then to the
+  // other replicas, and the reply. The request for the position overlaps with these.
   expect(latencies({ place: 1 })).toEqual([["place", true, 8 * HOP, 8 * HOP]]);
   expect(latencies({ tail: 1 })).toEqual([["tail", true, 2 * HOP, 2 * HOP]]);
 });
 
-test("a view without the lost replica begins, and has all records", () => {
+test("a view change removes a failed replica and keeps all records", () => {
   const options = {
     faults: {
       timed: [
@@ -72,14 +73,14 @@ test("a view without the lost replica begins, and has all records", () => {
   expect(run(mix, { ...options, mode: "checked" }).digest).toBe(result.digest);
 });
 
-test("a storage server that loses power before its first sync serves when it is back", () => {
+test("a storage server that loses power before its first sync serves again after a restart", () => {
   const crash = { kind: "crash", of: { names: ["storage-1"] }, wholeHost: true } as const;
   const timed = [{ atNanos: 10 * MICROSECOND, forNanos: MILLISECOND, fault: crash }];
   const { outputs } = run({ place: 1 }, { faults: { timed }, settings: { resendEvery: MILLISECOND } });
   expect(outputs("place").length).toBeGreaterThan(10);
 });
 
-test("a storage server that has forgotten what was trimmed is seen to show it again", () => {
+test("the checker reports a storage server that forgets its trim point", () => {
   const restart = { kind: "crash", of: { role: "storage" } } as const;
   const faults = { timed: [{ atNanos: 50 * MILLISECOND, forNanos: 1_000, fault: restart }] };
   const client = {
@@ -94,7 +95,7 @@ test("a storage server that has forgotten what was trimmed is seen to show it ag
   expect(run({}, { ...options, mutation: "trimsInMemory" }).violated).toEqual(["gone"]);
 });
 
-test("appends for which replicas have no room wait until others are ordered", () => {
+test("appends wait for ordering while the replicas' memory is full", () => {
   const client = { name: "a", mix: { append: 1 }, startNanos: 0, stopNanos: 10 * MILLISECOND };
   const clients = [{ ...client, arrival: { kind: "closedLoop", clients: 40, think: always(0) } } as const];
   const appends = (memory: number) => {
@@ -105,11 +106,11 @@ test("appends for which replicas have no room wait until others are ordered", ()
   const [roomy, full] = [appends(1 << 29), appends(10 * 4_096)];
   expect(roomy.maxNanos).toBe(2 * HOP);
   expect(full.maxNanos).toBeGreaterThan(8 * HOP);
-  // As many as there is room for, each time that a batch has been ordered.
+  // Each ordered batch frees memory for the same number of appends.
   expect(full.count).toBeLessThan(roomy.count / 8);
 });
 
-test("every promise holds in cases as campaigns draw them", () => {
+test("all invariants hold in fuzzed cases", () => {
   expect(failuresOf("erwin", 60)).toEqual([]);
 });
 
@@ -123,11 +124,11 @@ const FOUND: readonly (readonly [promise: string, mutation: Mutation])[] = [
   ["fenced", "takesOldOrders"],
   ["toldStable", "readsUnstable"],
 ];
-test.each(FOUND)("%s is seen to be broken by %s", (promise, mutation) => {
+test.each(FOUND)("the checker reports %s for the injected bug %s", (promise, mutation) => {
   expect(isFound("erwin", mutation, promise)).toBe(true);
 });
 
-test("unchanged and kept are seen to be broken by a server that stores something else, and by a record that nobody has", () => {
+test("the checker reports unchanged for an overwritten stable record, and kept for a lost record", () => {
   const violated: string[] = [];
   const { observe, finish } = erwinChecks({
     first: { epoch: 0, members: [0] },

@@ -16,7 +16,7 @@ const HOP = 100 * MICROSECOND;
 const WRITE = 30 * MICROSECOND;
 const always = <Value>(value: Value) => ({ kind: "constant", value }) as const;
 
-/** Steps and lines take no time, each message a hop, and each sync the same. */
+/** CPU work and transmission are free, each message takes one hop, and all syncs take the same time. */
 const FREE = {
   free: true,
   network: { ...NETWORK_DEFAULTS, coresPerHost: 8, latency: always(HOP) },
@@ -47,7 +47,7 @@ const down = (name: string, fromNanos: number, forNanos: number): TimedFault => 
 const nodesOf = ({ simulation, topology }: ReturnType<typeof run>) =>
   topology.nodes.map((node) => simulation.stateOf(node) as NodeState);
 
-describe("the time of an operation is", () => {
+describe("the latency of an operation is", () => {
   const latencies = (mix: Record<string, number>, settings: Partial<ValuesOf<typeof raft.settings>>) =>
     run({ settings, clients: [client("a", mix)] })
       .simulation.recorder.results()
@@ -57,12 +57,12 @@ describe("the time of an operation is", () => {
     expect(latencies({ append: 1 }, { nodes, durable: false })).toEqual([["append", true, 4 * HOP, 4 * HOP]]);
   });
 
-  test("one write more where they have it on disk", () => {
+  test("longer by one disk write if the nodes are durable", () => {
     const expected = 4 * HOP + WRITE;
     expect(latencies({ append: 1 }, {})).toEqual([["append", true, expected, expected]]);
   });
 
-  test("4 hops for a tail, as most nodes have to confirm it", () => {
+  test("4 hops for a tail, which ReadIndex confirms with a majority", () => {
     expect(latencies({ tail: 1 }, {})).toEqual([["tail", true, 4 * HOP, 4 * HOP]]);
   });
 });
@@ -75,7 +75,7 @@ describe("when a node fails", () => {
       return ids;
     });
 
-  test("another leads after one to two election timeouts, and the old leader's log is repaired", () => {
+  test("a new leader is elected after one to two election timeouts, and the old leader's log is repaired", () => {
     const result = run({
       clients: [client("a", { append: 1 }), client("b", { append: 1 })],
       faults: { timed: [down("node-1", 20 * MILLISECOND, 30 * MILLISECOND)] },
@@ -92,21 +92,21 @@ describe("when a node fails", () => {
     expect(result.violated).toEqual([]);
   });
 
-  test("and the others trim what it lacks, it gets a snapshot of the start", () => {
+  test("and the others trim entries that it lacks, it gets a snapshot", () => {
     const options = {
       clients: [client("a", { append: 8, trim: 1 })],
       faults: { timed: [down("node-3", 5 * MILLISECOND, 60 * MILLISECOND)] },
     };
     const result = run(options);
     const [first, , third] = nodesOf(result);
-    // It has nothing from before, while the others only have no use for it.
+    // This node no longer holds the earlier entries. The others still hold them, but never read them.
     expect([first!.log.from, third!.log.from > 10]).toEqual([0, true]);
     expect([third!.log.base, lastOf(third!.log)]).toEqual([first!.log.base, lastOf(first!.log)]);
     expect(result.violated).toEqual([]);
     expect(run({ ...options, mode: "checked" }).digest).toBe(result.digest);
   });
 
-  test("for good, because its memory was all it had, the others go on", () => {
+  test("permanently, because it was not durable, the others continue", () => {
     const result = run({
       settings: { durable: false },
       clients: [client("a", { append: 1 })],
@@ -118,7 +118,7 @@ describe("when a node fails", () => {
   });
 });
 
-test("every promise holds in cases as campaigns draw them", () => {
+test("all invariants hold in fuzzed cases", () => {
   expect(failuresOf("raft", 80)).toEqual([]);
 });
 
@@ -133,11 +133,11 @@ const FOUND: readonly (readonly [promise: string, mutation: Mutation])[] = [
   ["addsOnly", "dropsUncommitted"],
   ["toldCommitted", "acknowledgesOwn"],
 ];
-test.each(FOUND)("%s is seen to be broken by %s", (promise, mutation) => {
+test.each(FOUND)("the checker reports %s for the injected bug %s", (promise, mutation) => {
   expect(isFound("raft", mutation, promise)).toBe(true);
 });
 
-test("samePrefix is seen to be broken by two logs that meet again", () => {
+test("the checker reports samePrefix (Log Matching) for logs that diverge and then agree again", () => {
   const violated: string[] = [];
   const { observe } = raftChecks([0, 1], (promise) => violated.push(promise));
   const entry = { term: 3, id: 7 };
@@ -148,7 +148,7 @@ test("samePrefix is seen to be broken by two logs that meet again", () => {
   expect(violated).toEqual(["samePrefix"]);
 });
 
-test("settings contradict each other where one late heartbeat would unseat a leader, or clients never ask again", () => {
+test("settings conflict if one late heartbeat would depose the leader, or if clients could never retry", () => {
   const conflicts = (given: object) =>
     raft.conflicts!({ ...QUICK, operationTimeout: LOAD_NANOS, ...given } as never).map(({ field }) => field);
   expect([

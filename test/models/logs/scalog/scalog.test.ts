@@ -16,7 +16,7 @@ import { type RunOptions, runLog } from "../log-run.ts";
 const HOP = 100 * MICROSECOND;
 const always = <Value>(value: Value) => ({ kind: "constant", value }) as const;
 
-/** Steps and lines take no time, and each message a hop. */
+/** CPU work and transmission are free, and each message takes one hop. */
 const FREE = {
   free: true,
   network: { ...NETWORK_DEFAULTS, coresPerHost: 8, latency: always(HOP) },
@@ -62,7 +62,7 @@ test("an append takes 7 hops and two waits of up to an interval", () => {
   expect(maxNanos).toBeLessThanOrEqual(7 * HOP + 2 * every);
 });
 
-test("what comes before somebody gives the order does not wait for a heartbeat", () => {
+test("an append that arrives before the first ordering leader is elected does not wait for a heartbeat", () => {
   const heartbeat = 50 * MILLISECOND;
   const first = { ...client("a", { append: 1 }), startNanos: 0 };
   const { simulation } = run(
@@ -72,7 +72,7 @@ test("what comes before somebody gives the order does not wait for a heartbeat",
   expect(simulation.recorder.results()[0]!.maxNanos).toBeLessThan(5 * MILLISECOND);
 });
 
-test("cuts say where each record is", () => {
+test("cuts determine the position of each record", () => {
   const first = cutAfter(undefined, [2, 1], []);
   const second = cutAfter(first, [3, 3], []);
   const cuts = list([first, second]);
@@ -94,7 +94,7 @@ test("cuts say where each record is", () => {
 describe("when a server fails", () => {
   const clients = [client("a", { append: 4, read: 1 })];
 
-  test("for long, its shard is closed and clients go on with the other", () => {
+  test("for long, its shard is finalized and clients move to the other shard", () => {
     const { simulation, topology, violated, outputs } = run(
       {},
       { clients, faults: { timed: [down("storage-1", 20, 500)] } },
@@ -105,7 +105,7 @@ describe("when a server fails", () => {
     expect(violated).toEqual([]);
   });
 
-  test("for a moment, it takes back what it had, and its shard goes on", () => {
+  test("briefly, it recovers its segment from its peers and the shard continues", () => {
     const options = { clients, faults: { timed: [down("storage-1", 20, 3)] } };
     const result = run({}, options);
     const [first, second] = result.topology.shards[0]!.map(
@@ -117,7 +117,7 @@ describe("when a server fails", () => {
     expect(run({}, { ...options, mode: "checked" }).digest).toBe(result.digest);
   });
 
-  test("that leads the ordering group, records wait for the next leader and none is lost", () => {
+  test("that leads the ordering group, appends wait for the next leader and none is lost", () => {
     const { simulation, violated, outputs } = run(
       {},
       { clients, faults: { timed: [down("orderer-1", 20, 500)] } },
@@ -130,11 +130,11 @@ describe("when a server fails", () => {
   });
 });
 
-test("every promise holds in cases as campaigns draw them", () => {
+test("all invariants hold in fuzzed cases", () => {
   expect(failuresOf("scalog", 60)).toEqual([]);
 });
 
-/** The seeds are some that come to it soon. */
+/** The seeds were chosen to find each bug quickly. */
 const FOUND: readonly (readonly [promise: string, mutation: Mutation, seed: number])[] = [
   ["once", "movesAtOnce", 1],
   ["tail", "tailUnconfirmed", 1],
@@ -147,6 +147,6 @@ const FOUND: readonly (readonly [promise: string, mutation: Mutation, seed: numb
   ["closed", "countsClosed", 10],
   ["toldOrdered", "acknowledgesStored", 1],
 ];
-test.each(FOUND)("%s is seen to be broken by %s", (promise, mutation, seed) => {
+test.each(FOUND)("the checker reports %s for the injected bug %s", (promise, mutation, seed) => {
   expect(isFound("scalog", mutation, promise, seed)).toBe(true);
 });
