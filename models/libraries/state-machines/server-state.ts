@@ -2,7 +2,7 @@
 
 import type { Address, Effects, Tagged } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
-import type { Asker } from "../../logs/asker.ts";
+import type { Asker } from "../../logs/requester.ts";
 import { type Coroutines, noCoroutines } from "../../system/coroutines.ts";
 import type { Command, Copy, Item, Saved, Snapshot } from "./commands.ts";
 import type { Message } from "./messages.ts";

@@ -11,7 +11,7 @@
  */
 
 import type { Machine, Tagged } from "../../../sim/machine.ts";
-import { type Asker, askerOf } from "../../logs/asker.ts";
+import { type Asker, askerOf } from "../../logs/requester.ts";
 import { BY_REQUEST_FIELD, coroutineDriver } from "../../system/coroutines.ts";
 import type { OperationResult } from "../../system/requests.ts";
 import {
@@ -25,12 +25,12 @@ import {
   type Snapshot,
   snapshotOf,
 } from "./commands.ts";
-import { beginAt, coveredBelow, find } from "./in-log.ts";
-import { createKeeper } from "./keeper.ts";
+import { beginAt, coveredBelow, find } from "./log-snapshots.ts";
+import { createKeeper } from "./snapshot-tasks.ts";
 import type { LogClient, ReadResult, TailInput } from "./log.ts";
 import type { Message, ServerMessage } from "./messages.ts";
-import { answerQuery, beginWith, noteGap, play, tell } from "./playing.ts";
-import { look, restore, save } from "./saving.ts";
+import { answerQuery, beginWith, noteGap, play, tell } from "./replay.ts";
+import { look, restore, save } from "./snapshot-client.ts";
 import {
   newState,
   type Out,

@@ -12,7 +12,7 @@ import { chosenLog, LOG_ANSWERS, LOG_SETTINGS } from "./logs.ts";
 import { INVARIANTS, MUTATIONS, type Mutation } from "./mutations.ts";
 import { operationsOf, type Topology } from "./operations.ts";
 import { createServer } from "./server.ts";
-import { snapshots } from "./snapshots.ts";
+import { snapshots } from "./snapshot-store.ts";
 import { expectMachine, type StateMachine } from "./state-machine.ts";
 
 const OWN_SETTINGS = {

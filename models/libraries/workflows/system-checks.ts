@@ -15,7 +15,7 @@ import {
   checkSame,
   type EndedRun,
   latestRow,
-} from "./attacked-checks.ts";
+} from "./effect-checks.ts";
 import { INTENT_TABLE } from "./beldi.ts";
 import { type Id, type Invocation, invocationIn, type Returned } from "./invocation.ts";
 import type { LockRecord } from "./locks.ts";

@@ -12,7 +12,7 @@ import { defineSystem } from "../../system/definition.ts";
 import { ask, choose, type OperationResult, ok, type Step, sleep, unknown } from "../../system/requests.ts";
 import { count, time, type ValuesOf } from "../../system/settings.ts";
 import { type LogState, log } from "../queue/log.ts";
-import { ACCOUNTS, ATTACKED, type Move } from "./attacked.ts";
+import { ACCOUNTS, ATTACKED, type Move } from "./fuzz-workflows.ts";
 import { type Id, idOf, inEnvelope } from "./invocation.ts";
 import {
   BELDI_BUGS,

@@ -14,7 +14,7 @@ import { expectSteps, userCodeError } from "../../system/user-code-error.ts";
 import type { Body, Library, Workflow } from "./api.ts";
 import { runOnBeldi } from "./beldi.ts";
 import { runOnBokiFlow } from "./bokiflow.ts";
-import { careful } from "./careful.ts";
+import { careful } from "./validate-arguments.ts";
 import { openEnvelope, TransactionAborted } from "./invocation.ts";
 import { runUnsafe } from "./unsafe.ts";
 

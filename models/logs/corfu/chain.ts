@@ -10,7 +10,7 @@
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import { ask, askAll, type Step } from "../../system/requests.ts";
-import { questions } from "../insist.ts";
+import { questions } from "../retry.ts";
 import type { Content, Reply, StorageMessage } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";
 import { type Chain, chainOf, type Projection } from "./projection.ts";

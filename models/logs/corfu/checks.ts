@@ -7,7 +7,7 @@ import type { Address, Observed } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { Checks } from "../../system/definition.ts";
-import { checkLog, contentsTold, LOG_PROMISES } from "../log-promises.ts";
+import { checkLog, contentsTold, LOG_PROMISES } from "../log-invariants.ts";
 import type { Content } from "./messages.ts";
 import { chainOf, type Projection } from "./projection.ts";
 

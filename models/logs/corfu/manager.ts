@@ -14,7 +14,7 @@ import type { Address, Tagged } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import { ask, askAll, type RpcRequest, recall, remember, type Step, sleep } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
-import { ATTEMPTS, insist, questions } from "../insist.ts";
+import { ATTEMPTS, insist, questions } from "../retry.ts";
 import { fill, type WriterConfig } from "./chain.ts";
 import type { Reply, SequencerMessage, StorageMessage } from "./messages.ts";
 import {

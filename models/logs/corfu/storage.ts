@@ -12,7 +12,7 @@ import { damageOf } from "../../../sim/faults/damage.ts";
 import type { Address, Effects, Machine, Observed } from "../../../sim/machine.ts";
 import type { Bytes } from "../../../sim/units.ts";
 import { replyTo } from "../../system/requests.ts";
-import { type Syncing, takeSynced, whenSynced } from "../after-sync.ts";
+import { type Syncing, takeSynced, whenSynced } from "../group-commit.ts";
 import { type Content, nameOf, type StorageMessage } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";
 

@@ -15,7 +15,7 @@ import type { Address } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import { ask, askAll, recall, remember, type Step, sleep } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
-import { ATTEMPTS, insist, questions } from "../insist.ts";
+import { ATTEMPTS, insist, questions } from "../retry.ts";
 import type { ErwinMessage, Message, View } from "./messages.ts";
 
 export interface ControllerConfig {

@@ -21,7 +21,7 @@ import {
   unknown,
 } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
-import { questions } from "../insist.ts";
+import { questions } from "../retry.ts";
 import { positionOf, type Reading } from "../log-clients.ts";
 import { contentsOf } from "../records.ts";
 import type { ErwinMessage, Message, View } from "./messages.ts";

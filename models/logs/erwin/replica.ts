@@ -11,7 +11,7 @@ import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import { type GrowMap, get, growMap, set } from "../../../sim/structures/grow-map.ts";
 import { append, type List, list, slice } from "../../../sim/structures/list.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
-import { type Asker, askerOf, reply } from "../asker.ts";
+import { type Asker, askerOf, reply } from "../requester.ts";
 import { recordOf } from "../records.ts";
 import type { ErwinMessage, Message, Placed, ReplicaMessage, View } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";

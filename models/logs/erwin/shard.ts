@@ -9,8 +9,8 @@
 import { damageOf } from "../../../sim/faults/damage.ts";
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import type { Bytes } from "../../../sim/units.ts";
-import { type Syncing, takeSynced, whenSynced } from "../after-sync.ts";
-import { type Asker, askerOf, reply } from "../asker.ts";
+import { type Syncing, takeSynced, whenSynced } from "../group-commit.ts";
+import { type Asker, askerOf, reply } from "../requester.ts";
 import { idOf, type LogRecord } from "../records.ts";
 import type { ErwinMessage, Message, Placed, ShardMessage } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";

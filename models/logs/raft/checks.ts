@@ -8,7 +8,7 @@ import type { Address, Observed } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { Checks } from "../../system/definition.ts";
-import { checkLog, checkOnce, contentsTold, LOG_PROMISES, ONCE } from "../log-promises.ts";
+import { checkLog, checkOnce, contentsTold, LOG_PROMISES, ONCE } from "../log-invariants.ts";
 import type { Entry } from "./messages.ts";
 
 export const RAFT_PROMISES = {

@@ -11,7 +11,7 @@
  */
 
 import type { Address } from "../../../sim/machine.ts";
-import { whenSynced } from "../after-sync.ts";
+import { whenSynced } from "../group-commit.ts";
 import { takeLead } from "./leader.ts";
 import { lastOf, termAt, writeBallot } from "./log.ts";
 import type { Message } from "./messages.ts";

@@ -6,8 +6,8 @@
  */
 
 import type { Address, Machine } from "../../../sim/machine.ts";
-import { takeSynced } from "../after-sync.ts";
-import { askerOf, reply } from "../asker.ts";
+import { takeSynced } from "../group-commit.ts";
+import { askerOf, reply } from "../requester.ts";
 import { askForVotes, poll, takeRequest, takeVote } from "./elections.ts";
 import { takeEntries, takeSnapshot } from "./follower.ts";
 import { askTail, beat, hearFollower, ownIsDurable, propose, sendNext } from "./leader.ts";

@@ -6,7 +6,7 @@
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { Checks } from "../../system/definition.ts";
-import { checkLog, checkOnce, contentsTold, LOG_PROMISES, ONCE } from "../log-promises.ts";
+import { checkLog, checkOnce, contentsTold, LOG_PROMISES, ONCE } from "../log-invariants.ts";
 import { type Cut, firstPosition, orderedIn, trimmedIn } from "./cuts.ts";
 
 export const SCALOG_PROMISES = {

@@ -13,7 +13,7 @@
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import { append, type List, last, list, slice } from "../../../sim/structures/list.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
-import { type Asker, askerOf, reply } from "../asker.ts";
+import { type Asker, askerOf, reply } from "../requester.ts";
 import { askTail, put } from "../raft/leader.ts";
 import { entryAt } from "../raft/log.ts";
 import type { RaftMessage } from "../raft/messages.ts";

@@ -9,7 +9,7 @@ import { damageOf } from "../../../sim/faults/damage.ts";
 import type { Address, Effects } from "../../../sim/machine.ts";
 import { append, list, slice } from "../../../sim/structures/list.ts";
 import type { Bytes } from "../../../sim/units.ts";
-import { whenSynced } from "../after-sync.ts";
+import { whenSynced } from "../group-commit.ts";
 import { idOf, type LogRecord } from "../records.ts";
 import type { Message } from "./messages.ts";
 import {

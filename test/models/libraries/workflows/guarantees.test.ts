@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import type { WorkflowSettings } from "../../../../models/libraries/workflows/settings.ts";
-import { attack } from "./attack.ts";
+import { attack } from "./random-trial.ts";
 
 const attackOf = (seed: number) => ({ seed, crashes: seed % 5, buyers: seed % 3, movers: 1 + (seed % 4) });
 

@@ -8,8 +8,8 @@
 import { damageOf } from "../../../sim/faults/damage.ts";
 import type { Effects, Machine } from "../../../sim/machine.ts";
 import type { Bytes } from "../../../sim/units.ts";
-import { type Syncing, takeSynced, whenSynced } from "../../logs/after-sync.ts";
-import { type Asker, askerOf, reply } from "../../logs/asker.ts";
+import { type Syncing, takeSynced, whenSynced } from "../../logs/group-commit.ts";
+import { type Asker, askerOf, reply } from "../../logs/requester.ts";
 import { digestOf, type Saved, type Snapshot, UNSAVED } from "./commands.ts";
 import type { SnapshotMessage } from "./messages.ts";
 

@@ -4,7 +4,7 @@
  */
 
 import { type Item, type Saved, type Snapshot, snapshotOf, UNSAVED } from "./commands.ts";
-import type { Restoring, Saving } from "./saving.ts";
+import type { Restoring, Saving } from "./snapshot-client.ts";
 import type { Out, ServerState, Task } from "./server-state.ts";
 
 /** `begin` starts a coroutine of the server, and `appendRecord` appends one record. */

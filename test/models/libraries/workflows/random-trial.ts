@@ -4,8 +4,8 @@
  * final state.
  */
 
-import { ACCOUNTS, ATTACKED, type Move } from "../../../../models/libraries/workflows/attacked.ts";
-import { checkAge, checkEffects, checkSame } from "../../../../models/libraries/workflows/attacked-checks.ts";
+import { ACCOUNTS, ATTACKED, type Move } from "../../../../models/libraries/workflows/fuzz-workflows.ts";
+import { checkAge, checkEffects, checkSame } from "../../../../models/libraries/workflows/effect-checks.ts";
 import {
   idOf,
   inEnvelope,

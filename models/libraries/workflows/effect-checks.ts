@@ -6,7 +6,7 @@
 import { checkTransactions } from "../../../histories/transactions/check.ts";
 import type { MicroOperation, Transaction } from "../../../histories/transactions/transaction.ts";
 import type { Item, Tables, Update } from "../../stores/items.ts";
-import { ACCOUNTS, type Entries, type Moved, PARTS } from "./attacked.ts";
+import { ACCOUNTS, type Entries, type Moved, PARTS } from "./fuzz-workflows.ts";
 import type { Id } from "./invocation.ts";
 import type { WorkflowPromise } from "./mutations.ts";
 

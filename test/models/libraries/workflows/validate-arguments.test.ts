@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { openObjects } from "../../../../models/libraries/objects/objects.ts";
 import type { Workflow } from "../../../../models/libraries/workflows/api.ts";
-import { careful } from "../../../../models/libraries/workflows/careful.ts";
+import { careful } from "../../../../models/libraries/workflows/validate-arguments.ts";
 import { openMongodb } from "../../../../models/stores/mongodb-client.ts";
 
 const nothing = function* () {};

@@ -1,6 +1,6 @@
 /** Replays the log on a server, and answers the clients that waited for it. */
 
-import { type Asker, reply } from "../../logs/asker.ts";
+import { type Asker, reply } from "../../logs/requester.ts";
 import {
   apply,
   type Command,
@@ -11,7 +11,7 @@ import {
   resultOf,
   type Snapshot,
 } from "./commands.ts";
-import { noteSaved } from "./in-log.ts";
+import { noteSaved } from "./log-snapshots.ts";
 import type { ServerMessage } from "./messages.ts";
 import type { Asking, Out, ServerState } from "./server-state.ts";
 import { type AnyStateMachine, told } from "./state-machine.ts";
