@@ -9,30 +9,30 @@
 import type { Machine } from "../../sim/machine.ts";
 import { replyTo } from "../system/requests.ts";
 
-interface OfEpoch {
+interface WithEpoch {
   readonly epoch: number;
 }
 
-export type AuxiliaryMessage<Projection extends OfEpoch> =
+export type AuxiliaryMessage<Projection extends WithEpoch> =
   | { readonly kind: "getProjection" }
   | { readonly kind: "projection"; readonly projection: Projection }
   | { readonly kind: "putProjection"; readonly projection: Projection }
   | { readonly kind: "put" }
   | { readonly kind: "exists" };
 
-export interface AuxiliaryConfig<Projection extends OfEpoch> {
+export interface AuxiliaryConfig<Projection extends WithEpoch> {
   readonly first: Projection;
   /** Injects a bug: a later write overwrites the epoch's projection. */
   readonly replaces: boolean;
 }
 
-export interface AuxiliaryState<Projection extends OfEpoch> {
+export interface AuxiliaryState<Projection extends WithEpoch> {
   readonly replaces: boolean;
   /** Indexed by epoch. */
   readonly projections: Projection[];
 }
 
-export const auxiliaryOf = <Projection extends OfEpoch>(): Machine<
+export const auxiliaryOf = <Projection extends WithEpoch>(): Machine<
   AuxiliaryConfig<Projection>,
   AuxiliaryState<Projection>,
   AuxiliaryMessage<Projection>

@@ -6,32 +6,36 @@
 import type { Effects, Tagged } from "../../sim/machine.ts";
 
 /** The part of a process's state that tracks deferred actions. */
-export interface Syncing<Due> {
+export interface GroupCommit<Action> {
   /** Actions that the sync in progress will release, or undefined if no sync is in progress. */
-  syncing: Due[] | undefined;
+  syncing: Action[] | undefined;
   /** Actions that wait for the next sync. */
-  waiting: Due[];
+  waiting: Action[];
 }
 
 /** A sync ends by firing the timer `synced`, whose handler must call `onSynced`. */
 type Out = Pick<Effects<Tagged, "synced">, "sync">;
 
 /** Defers `action` until everything written so far is durable. */
-export function whenSynced<Due>(state: Syncing<Due>, due: Due, out: Out): void {
-  state.waiting.push(due);
-  if (state.syncing === undefined) begin(state, out);
+export function whenSynced<Action>(state: GroupCommit<Action>, action: Action, out: Out): void {
+  state.waiting.push(action);
+  if (state.syncing === undefined) startSync(state, out);
 }
 
 /**
  * Delivers the actions that the finished sync covered, and starts the next sync if more actions are waiting.
  */
-export function takeSynced<Due>(state: Syncing<Due>, out: Out, deliver: (due: Due) => void): void {
-  for (const due of state.syncing!) deliver(due);
+export function onSynced<Action>(
+  state: GroupCommit<Action>,
+  out: Out,
+  deliver: (action: Action) => void,
+): void {
+  for (const action of state.syncing!) deliver(action);
   state.syncing = undefined;
-  if (state.waiting.length > 0) begin(state, out);
+  if (state.waiting.length > 0) startSync(state, out);
 }
 
-function begin<Due>(state: Syncing<Due>, out: Out): void {
+function startSync<Action>(state: GroupCommit<Action>, out: Out): void {
   state.syncing = state.waiting;
   state.waiting = [];
   out.sync("synced");

@@ -8,7 +8,7 @@ import type { InputContext } from "../system/definition.ts";
 import type { Step } from "../system/requests.ts";
 
 /** A client's progress through the log. Both fields only increase. */
-export interface Reading {
+export interface ReadProgress {
   /** The client has read all positions below this one. */
   readonly readBelow: number;
   /** The highest tail that the client has seen. All positions below it have been assigned. */
@@ -34,33 +34,40 @@ export const latestInput = (): "latest" => "latest";
  */
 export function* positionOf(
   input: unknown,
-  { readBelow, end: knownEnd }: Reading,
+  { readBelow, end: knownEnd }: ReadProgress,
   findTail: () => Step<number | undefined>,
-): Step<{ readonly position: number; readonly isThere: boolean } | undefined> {
+): Step<{ readonly position: number; readonly exists: boolean } | undefined> {
   const isLatest = input === "latest";
   const isNext = input === "next" || (knownEnd === 0 && !isLatest);
   const isBehind = isNext && knownEnd <= readBelow;
   const end = isBehind || isLatest ? yield* findTail() : knownEnd;
   if (end === undefined) return undefined;
-  if (isLatest) return { position: Math.max(0, end - 1), isThere: end > 0 };
+  if (isLatest) return { position: Math.max(0, end - 1), exists: end > 0 };
   return isNext
-    ? { position: readBelow, isThere: readBelow < end }
-    : { position: (input as number) % end, isThere: true };
+    ? { position: readBelow, exists: readBelow < end }
+    : { position: (input as number) % end, exists: true };
 }
 
 /** Nodes that recently timed out, each with the time until which the client avoids it. */
-export type Silent = readonly { readonly node: Address; readonly untilNanos: Nanos }[];
+export type Suspects = readonly { readonly node: Address; readonly untilNanos: Nanos }[];
 
 /** How long a node stays suspected, in request timeouts. */
-const SILENT_FOR = 10;
+const SUSPECTED_FOR = 10;
 
-export const withSilent = (silent: Silent, node: Address, now: Nanos, patienceNanos: Nanos): Silent => [
-  ...silent.filter((each) => each.node !== node),
-  { node, untilNanos: now + SILENT_FOR * patienceNanos },
+export const withSuspect = (
+  suspects: Suspects,
+  node: Address,
+  now: Nanos,
+  requestTimeoutNanos: Nanos,
+): Suspects => [
+  ...suspects.filter((each) => each.node !== node),
+  { node, untilNanos: now + SUSPECTED_FOR * requestTimeoutNanos },
 ];
 
 /** Returns the nodes that are not suspected, or all nodes if every one is. */
-export function answering(nodes: readonly Address[], silent: Silent, now: Nanos): readonly Address[] {
-  const others = nodes.filter((node) => !silent.some((each) => each.node === node && each.untilNanos > now));
+export function unsuspected(nodes: readonly Address[], suspects: Suspects, now: Nanos): readonly Address[] {
+  const others = nodes.filter(
+    (node) => !suspects.some((each) => each.node === node && each.untilNanos > now),
+  );
   return others.length > 0 ? others : nodes;
 }

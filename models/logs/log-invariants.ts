@@ -12,7 +12,7 @@
 import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../sim/units.ts";
 
-export const LOG_PROMISES = {
+export const LOG_INVARIANTS = {
   readable: "an acknowledged record stays at its position until it is trimmed",
   agreed: "all reads of a position return the same content",
   ordered: "an append that starts after another was acknowledged gets a higher position",
@@ -32,7 +32,7 @@ interface Begun {
 
 export function checkLog(
   history: readonly HistoryEvent[],
-  reportViolation: (promise: keyof typeof LOG_PROMISES, message: string) => void,
+  reportViolation: (invariant: keyof typeof LOG_INVARIANTS, message: string) => void,
 ): void {
   const begun = new Map<number, Begun>();
   const appended = new Set<unknown>();
@@ -79,7 +79,10 @@ export function checkLog(
     } else if (name === "tail") {
       const { next } = value as { next: number };
       if (next <= start.highest) {
-        reportViolation("tail", `the tail was reported as ${next}, although position ${start.highest} was already acknowledged`);
+        reportViolation(
+          "tail",
+          `the tail was reported as ${next}, although position ${start.highest} was already acknowledged`,
+        );
       }
     } else if (isRead(name)) {
       const { position, content } = value as { position: number; content?: unknown };
@@ -100,7 +103,10 @@ export function checkLog(
       }
       if (content === "trimmed") {
         if (!trims.some((trim) => trim.line < line && trim.below > position)) {
-          reportViolation("readable", `position ${position} was reported as trimmed, although no client had trimmed it`);
+          reportViolation(
+            "readable",
+            `position ${position} was reported as trimmed, although no client had trimmed it`,
+          );
         }
         continue;
       }
@@ -113,11 +119,17 @@ export function checkLog(
       }
       const before = contents.get(position);
       if (before !== undefined && before !== content) {
-        reportViolation("agreed", `a read of position ${position} returned ${content}, but an earlier read returned ${before}`);
+        reportViolation(
+          "agreed",
+          `a read of position ${position} returned ${content}, but an earlier read returned ${before}`,
+        );
       }
       contents.set(position, content);
       if (typeof content === "number" && !appended.has(content)) {
-        reportViolation("appended", `a read of position ${position} returned record ${content}, which was never appended`);
+        reportViolation(
+          "appended",
+          `a read of position ${position} returned record ${content}, which was never appended`,
+        );
       }
     }
   }
@@ -151,7 +163,7 @@ function trimsIn(history: readonly HistoryEvent[]): { readonly line: number; rea
 }
 
 /** Returns the contents of positions as clients saw them, in the results of appends and reads. */
-export function contentsTold(history: readonly HistoryEvent[]): Told[] {
+export function contentsSeen(history: readonly HistoryEvent[]): SeenContent[] {
   const ids = new Map<number, number>();
   return history.flatMap(({ type, name, operation, value, timeNanos }) => {
     if (type === "invoke" && isAppend(name)) ids.set(operation, (value as { id: number }).id);
@@ -174,7 +186,7 @@ export function idsAcknowledged(
   });
 }
 
-export interface Told {
+export interface SeenContent {
   /** True if a read returned the content, false if an append was acknowledged. */
   readonly isRead: boolean;
   readonly position: number;
@@ -184,10 +196,10 @@ export interface Told {
 
 export function checkOnce(
   history: readonly HistoryEvent[],
-  reportViolation: (promise: keyof typeof ONCE, message: string) => void,
+  reportViolation: (invariant: keyof typeof ONCE, message: string) => void,
 ): void {
   const positions = new Map<unknown, number>();
-  for (const { position, content } of contentsTold(history)) {
+  for (const { position, content } of contentsSeen(history)) {
     if (typeof content !== "number") continue;
     const before = positions.get(content);
     if (before !== undefined && before !== position) {

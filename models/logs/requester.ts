@@ -3,18 +3,18 @@
 import type { Address, Effects, Tagged } from "../../sim/machine.ts";
 import { replyTo } from "../system/requests.ts";
 
-export interface Asker {
+export interface Requester {
   readonly to: Address;
   readonly request: number | undefined;
 }
 
-export const askerOf = (to: Address, message: Tagged): Asker => ({
+export const requesterOf = (to: Address, message: Tagged): Requester => ({
   to,
   request: (message as Tagged & { readonly request?: number }).request,
 });
 
 export const reply = <Message extends Tagged>(
-  { to, request }: Asker,
+  { to, request }: Requester,
   message: Message,
   out: Pick<Effects<Message>, "send">,
 ): void => out.send(to, replyTo({ kind: "", request } as Tagged, message));

@@ -9,14 +9,14 @@ import { askAll, type RpcRequest, type Step } from "../system/requests.ts";
 /** Attempts per request within the failure detection timeout. */
 export const ATTEMPTS = 3;
 
-export const questions = (to: readonly Address[], message: RpcRequest["message"]): RpcRequest[] =>
+export const requestsTo = (to: readonly Address[], message: RpcRequest["message"]): RpcRequest[] =>
   to.map((each) => ({ to: each, message }));
 
 /**
  * Sends the requests in parallel and retries those that time out. A request with no reply within
  * `withinNanos` yields undefined.
  */
-export function* insist<Answer extends RpcRequest["message"]>(
+export function* askWithRetries<Answer extends RpcRequest["message"]>(
   asked: readonly RpcRequest[],
   withinNanos: Nanos,
 ): Step<(Answer | undefined)[]> {

@@ -7,14 +7,14 @@ import { afterAll, expect, test } from "vitest";
 import { runReplication } from "../../experiments/run/replication.ts";
 import type { Functions } from "../../models/functions/functions.ts";
 import { useFunctions } from "../../models/functions/registry.ts";
-import { ATTACKED } from "../../models/libraries/workflows/fuzz-workflows.ts";
 import { checkEffects } from "../../models/libraries/workflows/effect-checks.ts";
+import { FUZZ_WORKFLOWS } from "../../models/libraries/workflows/fuzz-workflows.ts";
 import { workflow } from "../../models/libraries/workflows/workflow.ts";
 import type { DynamodbState } from "../../models/stores/dynamodb.ts";
 import type { Running } from "../../models/system/run/running.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
-const METHODS = Object.entries(ATTACKED);
+const METHODS = Object.entries(FUZZ_WORKFLOWS);
 const programOf = (method: string) => method.replace(".", "-");
 useFunctions(
   Object.fromEntries(

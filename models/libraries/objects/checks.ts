@@ -8,11 +8,11 @@
 
 import type { Seqnum } from "../../boki/protocol/identifiers.ts";
 import { applyChange, type Document, EMPTY } from "./documents.ts";
-import type { Attached, ObjectsRecord } from "./records.ts";
+import type { CachedState, ObjectsRecord } from "./records.ts";
 
 /** One thing that a client did or observed. `attached` is a write of aux data. */
-export type Seen =
-  | { readonly kind: "attached"; readonly seqnum: Seqnum; readonly attached: Attached }
+export type ObjectObservation =
+  | { readonly kind: "attached"; readonly seqnum: Seqnum; readonly attached: CachedState }
   /**
    * Objects read from one consistent state: the start of the transaction `begun`, or a snapshot if that is
    * undefined.
@@ -35,7 +35,7 @@ export type Seen =
     };
 
 /** The records of the log, in order. The checker needs only their values. */
-export type Said = readonly { readonly value?: unknown }[];
+export type LogValues = readonly { readonly value?: unknown }[];
 
 interface Folded {
   readonly seqnum: Seqnum;
@@ -47,13 +47,13 @@ interface Folded {
 
 const writesOf = (record: ObjectsRecord) => ("writes" in record ? record.writes : []);
 const objectsIn = (record: ObjectsRecord) => new Set(writesOf(record).map(({ object }) => object));
-const share = (a: ObjectsRecord, b: ObjectsRecord) => {
+const writeSetsOverlap = (a: ObjectsRecord, b: ObjectsRecord) => {
   const objects = objectsIn(b);
   return [...objectsIn(a)].some((object) => objects.has(object));
 };
 
 /** Replays the whole log, and returns for each record whether it took effect and the resulting state. */
-function fold(records: Said, first: Seqnum): readonly Folded[] {
+function fold(records: LogValues, first: Seqnum): readonly Folded[] {
   const folded: Folded[] = [];
   let after: Readonly<Record<string, Document>> = {};
   records.forEach(({ value }, i) => {
@@ -61,7 +61,9 @@ function fold(records: Said, first: Seqnum): readonly Folded[] {
     const counts =
       record.store === "write" ||
       (record.store === "commit" &&
-        !folded.some((each) => each.counts && each.seqnum > record.begun && share(each.record, record)));
+        !folded.some(
+          (each) => each.counts && each.seqnum > record.begun && writeSetsOverlap(each.record, record),
+        ));
     if (counts)
       for (const { object, change } of writesOf(record))
         after = { ...after, [object]: applyChange(after[object] ?? EMPTY, change).document };
@@ -73,7 +75,7 @@ function fold(records: Said, first: Seqnum): readonly Folded[] {
 const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
 export const idsOf = (document: Document | undefined) => (document?.ids ?? []) as readonly number[];
 
-export const OBJECT_PROMISES = {
+export const OBJECT_INVARIANTS = {
   S1: "an object view cached in a record's aux data equals the object's state after that record",
   S3: "a transaction reads objects as of its start",
   S4: "if two concurrent transactions write the same object, only the first committer succeeds",
@@ -85,17 +87,17 @@ export const OBJECT_PROMISES = {
   S10: "a snapshot shows all objects as of one log position",
   S11: "a bounded array holds its newest values, in order",
 } as const;
-export type ObjectPromise = keyof typeof OBJECT_PROMISES;
+export type ObjectInvariant = keyof typeof OBJECT_INVARIANTS;
 
 /** Returns the invariants that the observations violate. */
 export function violatedInvariants(
-  records: Said,
+  records: LogValues,
   first: Seqnum,
-  seen: readonly Seen[],
-): ReadonlySet<ObjectPromise> {
+  seen: readonly ObjectObservation[],
+): ReadonlySet<ObjectInvariant> {
   const log = fold(records, first);
-  const found = new Set<ObjectPromise>();
-  const expect = (invariant: ObjectPromise, holds: boolean) => void (holds || found.add(invariant));
+  const found = new Set<ObjectInvariant>();
+  const expect = (invariant: ObjectInvariant, holds: boolean) => void (holds || found.add(invariant));
   const before = (seqnum: Seqnum) => log[seqnum - first - 1]?.after ?? {};
   const between = (from: Seqnum, to: Seqnum) => log.slice(from - first + 1, to - first);
   const shows = (documents: Readonly<Record<string, Document>>, state: Readonly<Record<string, Document>>) =>
@@ -130,7 +132,9 @@ export function violatedInvariants(
       case "ended": {
         const { begun, committed } = event;
         const own = log.find(({ record }) => record.store === "commit" && record.begun === begun)!;
-        const others = between(begun, own.seqnum).filter(({ record }) => share(record, own.record));
+        const others = between(begun, own.seqnum).filter(({ record }) =>
+          writeSetsOverlap(record, own.record),
+        );
         const kinds = others.filter(({ counts }) => counts).map(({ record }) => record.store);
         if (committed) expect("S4", !kinds.includes("commit"));
         if (committed) expect("S5", !kinds.includes("write"));

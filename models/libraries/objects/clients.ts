@@ -5,10 +5,10 @@
 
 import type { LogResult, RequestResult } from "../../boki/client/log-api.ts";
 import type { FunctionRequest, FunctionSteps as Steps } from "../../functions/requests.ts";
-import type { Seen } from "./checks.ts";
+import type { ObjectObservation } from "./checks.ts";
 import type { Change, Document } from "./documents.ts";
 import { openObjects, type Snapshot } from "./objects.ts";
-import type { Attached } from "./records.ts";
+import type { CachedState } from "./records.ts";
 import type { ObjectsOptions } from "./replay.ts";
 
 export const OBJECTS = ["a", "b", "c"] as const;
@@ -30,9 +30,9 @@ export type Action =
   | { readonly does: "add" | "keep" };
 
 /** State shared by the clients: the next unique write ID, and all observations so far. */
-export interface Witness {
+export interface ObservationLog {
   next: number;
-  readonly seen: Seen[];
+  readonly seen: ObjectObservation[];
 }
 
 /** Returns the changes that push an ID onto an object's `ids` array, creating the array if needed. */
@@ -41,11 +41,15 @@ const pushed = (value: number, limit?: number): readonly Change[] => [
   { change: "push", path: "ids", value, ...(limit === undefined ? {} : { limit }) },
 ];
 
-export function* act(actions: readonly Action[], options: ObjectsOptions, witness: Witness): Steps<void> {
+export function* act(
+  actions: readonly Action[],
+  options: ObjectsOptions,
+  witness: ObservationLog,
+): Steps<void> {
   for (const action of actions) yield* watched(actOnce(action, options, witness), witness);
 }
 
-function* actOnce(action: Action, options: ObjectsOptions, witness: Witness): Steps<void> {
+function* actOnce(action: Action, options: ObjectsOptions, witness: ObservationLog): Steps<void> {
   const { seen } = witness;
   const objects = openObjects(options);
   switch (action.does) {
@@ -95,10 +99,10 @@ function* readAll(objects: Snapshot, names: readonly string[]): Steps<Record<str
 }
 
 /** Runs `steps`, and records every write of aux data. */
-const watched = <Result>(steps: Steps<Result>, { seen }: Witness): Steps<Result> =>
+const watched = <Result>(steps: Steps<Result>, { seen }: ObservationLog): Steps<Result> =>
   passOn(steps, (request) => {
     if (request.op !== "setAuxData") return;
-    seen.push({ kind: "attached", seqnum: request.seqnum, attached: request.aux.value as Attached });
+    seen.push({ kind: "attached", seqnum: request.seqnum, attached: request.aux.value as CachedState });
   });
 
 function* passOn<Result>(
@@ -115,7 +119,7 @@ function* passOn<Result>(
 }
 
 /** Reads the bounded array in a transaction, so that the checker knows the log position of the read. */
-export function* look(options: ObjectsOptions, { seen }: Witness): Steps<void> {
+export function* look(options: ObjectsOptions, { seen }: ObservationLog): Steps<void> {
   const { result: transaction, seqnum: begun } = yield* appending(openObjects(options).begin());
   const document = yield* transaction.get("kept");
   seen.push({ kind: "kept", begun, object: "kept", document, limit: LIMIT });

@@ -45,17 +45,19 @@ const NEEDS: Readonly<Record<Change["change"], "value" | "by" | undefined>> = {
 /** Validates a change when it is written. Otherwise the error would surface later, in a reader. */
 export function expectChange(object: string, change: Change): void {
   const kind = change?.change;
-  const who = `the change to ${oneLine(object)}`;
+  const subject = `the change to ${oneLine(object)}`;
   if (!Object.hasOwn(NEEDS, kind ?? ""))
-    throw userCodeError(`${who} has the unknown kind ${oneLine(kind)}; expected one of ${Object.keys(NEEDS).join(", ")}`);
-  if (typeof change.path !== "string") throw userCodeError(`${who} needs a path, such as "followers.12"`);
+    throw userCodeError(
+      `${subject} has the unknown kind ${oneLine(kind)}; expected one of ${Object.keys(NEEDS).join(", ")}`,
+    );
+  if (typeof change.path !== "string") throw userCodeError(`${subject} needs a path, such as "followers.12"`);
   const need = NEEDS[kind];
   const given = need && (change as unknown as Record<string, unknown>)[need];
   if (need !== undefined && (given === undefined || (need === "by" && !Number.isFinite(given))))
     throw userCodeError(
-      `${who} needs ${need === "by" ? "a number" : "plain data"} as \`${need}\`, but got ${oneLine(given)}`,
+      `${subject} needs ${need === "by" ? "a number" : "plain data"} as \`${need}\`, but got ${oneLine(given)}`,
     );
-  expectStored(given, who, true);
+  expectStored(given, subject, true);
 }
 
 /**
@@ -95,26 +97,26 @@ export function applyChange(document: Document, change: Change, defects: Documen
   const found = valueAt(document, change.path);
   const to = (value: Value, result?: Value): Changed => {
     const changed = withValue(document, change.path.split("."), value);
-    return changed === undefined ? unfit(document) : { document: changed, result, fits: true };
+    return changed === undefined ? noEffect(document) : { document: changed, result, fits: true };
   };
   switch (change.change) {
     case "set":
       if (change.path !== "") return to(change.value);
-      return isObject(change.value) ? { document: change.value, fits: true } : unfit(document);
+      return isObject(change.value) ? { document: change.value, fits: true } : noEffect(document);
     case "makeObject":
-      return found === undefined ? to({}) : unfit(document);
+      return found === undefined ? to({}) : noEffect(document);
     case "makeArray":
-      return found === undefined ? to([]) : unfit(document);
+      return found === undefined ? to([]) : noEffect(document);
     case "delete":
       return found === undefined || defects.deleteMisses === true
-        ? unfit(document)
+        ? noEffect(document)
         : { document: without(document, change.path.split(".")), fits: true };
     case "add":
       return found === undefined || typeof found === "number"
         ? to((found ?? 0) + change.by, found ?? 0)
-        : unfit(document);
+        : noEffect(document);
     case "push": {
-      if (!Array.isArray(found)) return unfit(document);
+      if (!Array.isArray(found)) return noEffect(document);
       const { limit = Number.POSITIVE_INFINITY, value } = change;
       const isFull = found.length >= limit;
       if (isFull && defects.fullArrayLosesPush === true) return to(found.slice(1));
@@ -123,11 +125,11 @@ export function applyChange(document: Document, change: Change, defects: Documen
     case "pop":
       return Array.isArray(found) && found.length > 0
         ? to(found.slice(0, -1), found.at(-1) as Value)
-        : unfit(document);
+        : noEffect(document);
   }
 }
 
-const unfit = (document: Document): Changed => ({ document, fits: false });
+const noEffect = (document: Document): Changed => ({ document, fits: false });
 
 /** Returns a copy with `value` at `path`, or undefined if a parent field is missing or is not an object. */
 function withValue(document: Document, path: readonly string[], value: Value): Document | undefined {

@@ -22,17 +22,17 @@ import { userCodeError } from "../../system/user-code-error.ts";
 import { applyChange, type Change, type Document, expectChange, type Value, valueAt } from "./documents.ts";
 import {
   justAppended,
-  NOTHING_ATTACHED,
+  NOTHING_CACHED,
   type ObjectsRecord,
+  type ObjectWrite,
   objectsOf,
   packed,
   storedBytes,
   tagsOf,
   textBytes,
-  type Write,
   type WritingRecord,
 } from "./records.ts";
-import { attach, catchUp, decide, type ObjectsOptions, UNREAD, type View } from "./replay.ts";
+import { attach, catchUp, decide, type ObjectsOptions, type ObjectView, UNREAD } from "./replay.ts";
 
 /**
  * A read-only view of objects. Each object is read from the log once, and later reads return the same
@@ -77,7 +77,7 @@ export interface Transaction extends Snapshot {
  * Opens the LogBook's objects for the current call. Cached views last only as long as the returned handle.
  */
 export function openObjects(options: ObjectsOptions = {}): Objects {
-  const views = new Map<string, View>();
+  const views = new Map<string, ObjectView>();
 
   return {
     ...reader(views, SEQNUM_MAX, options),
@@ -127,13 +127,15 @@ export function openObjects(options: ObjectsOptions = {}): Objects {
 const UNREADABLE: Snapshot = {
   // biome-ignore lint/correctness/useYield: it throws before its first request.
   *get() {
-    throw new RequestError("a snapshot of an empty log cannot be read (defect REF-12 of the released library)");
+    throw new RequestError(
+      "a snapshot of an empty log cannot be read (defect REF-12 of the released library)",
+    );
   },
 };
 
 function beginAt(begun: Seqnum, options: ObjectsOptions): Transaction {
   const end = options.mutation === "readsNewest" ? SEQNUM_MAX : begun;
-  const writes: Write[] = [];
+  const writes: ObjectWrite[] = [];
   let isOver = false;
   const expectOpen = (): void => {
     if (isOver)
@@ -155,7 +157,7 @@ function beginAt(begun: Seqnum, options: ObjectsOptions): Transaction {
       if (writes.length === 0) return true;
       const record: WritingRecord = { store: "commit", begun, writes };
       const seqnum = yield* appendRecord(record);
-      return yield* decide(justAppended(seqnum, record, NOTHING_ATTACHED), begun, options);
+      return yield* decide(justAppended(seqnum, record, NOTHING_CACHED), begun, options);
     },
 
     *abort() {
@@ -166,14 +168,14 @@ function beginAt(begun: Seqnum, options: ObjectsOptions): Transaction {
   };
 }
 
-function writesOf(object: string, changes: readonly Change[]): readonly Write[] {
+function writesOf(object: string, changes: readonly Change[]): readonly ObjectWrite[] {
   expectKey(object, "an object write");
   for (const change of changes) expectChange(object, change);
   return changes.map((change) => ({ object, change }));
 }
 
 /** Returns a reader of the objects as of just before seqnum `end`. It reads each object once. */
-function reader(views: Map<string, View>, end: Seqnum, options: ObjectsOptions): Snapshot {
+function reader(views: Map<string, ObjectView>, end: Seqnum, options: ObjectsOptions): Snapshot {
   function get(object: string): Steps<Document>;
   function get(object: string, path: string): Steps<Value | undefined>;
   function* get(object: string, path?: string): Steps<Value | undefined> {
@@ -183,7 +185,12 @@ function reader(views: Map<string, View>, end: Seqnum, options: ObjectsOptions):
   return { get };
 }
 
-function* read(views: Map<string, View>, object: string, end: Seqnum, options: ObjectsOptions): Steps<View> {
+function* read(
+  views: Map<string, ObjectView>,
+  object: string,
+  end: Seqnum,
+  options: ObjectsOptions,
+): Steps<ObjectView> {
   expectKey(object, "an object read");
   const view = yield* catchUp(object, views.get(object) ?? UNREAD, end, options);
   views.set(object, view);

@@ -6,52 +6,52 @@ import type { AuxData } from "../../boki/protocol/messages.ts";
 import type { Change, Document } from "./documents.ts";
 
 /** One change to one object. */
-export interface Write {
+export interface ObjectWrite {
   readonly object: string;
   readonly change: Change;
 }
 
 /** A BokiStore log record. `begun` is the transaction ID, which is the seqnum of its begin record. */
 export type ObjectsRecord =
-  | { readonly store: "write"; readonly writes: readonly Write[] }
+  | { readonly store: "write"; readonly writes: readonly ObjectWrite[] }
   | { readonly store: "begin" }
-  | { readonly store: "commit"; readonly begun: Seqnum; readonly writes: readonly Write[] }
+  | { readonly store: "commit"; readonly begun: Seqnum; readonly writes: readonly ObjectWrite[] }
   | { readonly store: "abort"; readonly begun: Seqnum };
 export type WritingRecord = Extract<ObjectsRecord, { store: "write" | "commit" }>;
 
 /** Returns a record's write set: the distinct objects that it changes. */
 export function objectsOf({ writes }: WritingRecord): readonly string[] {
   const objects = writes.map(({ object }) => object);
-  if (objects.length > WRITES_FEW) return [...new Set(objects)];
+  if (objects.length > LINEAR_SEARCH_MAX) return [...new Set(objects)];
   return objects.filter((object, i) => objects.indexOf(object) === i);
 }
 
 /** Up to this many writes, a linear search is faster than building a Set. */
-const WRITES_FEW = 32;
+const LINEAR_SEARCH_MAX = 32;
 
 /**
  * The contents of a record's aux data: the commit outcome, and views of objects as of just after the record.
  */
-export interface Attached {
+export interface CachedState {
   readonly committed?: boolean | undefined;
   readonly views: Readonly<Record<string, Document>>;
 }
 
-export const NOTHING_ATTACHED: Attached = { views: {} };
+export const NOTHING_CACHED: CachedState = { views: {} };
 
 /** A decoded write or commit record, with its aux data. */
-export interface Read {
+export interface DecodedRecord {
   readonly seqnum: Seqnum;
   readonly record: WritingRecord;
   readonly recordBytes: number;
-  attached: Attached;
+  attached: CachedState;
 }
 
 /**
  * Decodes a log entry. Returns undefined if it is not a BokiStore write or commit, as happens when another
  * application uses the same tag.
  */
-export function readOf({ seqnum, record, aux }: LogEntry): Read | undefined {
+export function decodedOf({ seqnum, record, aux }: LogEntry): DecodedRecord | undefined {
   const written = record.value as ObjectsRecord | undefined;
   if (written?.store !== "write" && written?.store !== "commit") return undefined;
   const recordBytes = record.dataBytes + TAG_BYTES * record.tags.length;
@@ -59,19 +59,23 @@ export function readOf({ seqnum, record, aux }: LogEntry): Read | undefined {
     seqnum,
     record: written,
     recordBytes,
-    attached: (aux?.value as Attached | undefined) ?? NOTHING_ATTACHED,
+    attached: (aux?.value as CachedState | undefined) ?? NOTHING_CACHED,
   };
 }
 
 /** Builds the decoded form of a record that this client has just appended, without reading it back. */
-export const justAppended = (seqnum: Seqnum, record: WritingRecord, attached: Attached): Read => ({
+export const justAppended = (
+  seqnum: Seqnum,
+  record: WritingRecord,
+  attached: CachedState,
+): DecodedRecord => ({
   seqnum,
   record,
   recordBytes: storedBytes(record) + TAG_BYTES * tagsOf(record).length,
   attached,
 });
 
-// ---- Tags --------------------------------------------------------------------------------------------------------------
+// ---- Tags -------------------------------------------------------------------------------------------------
 
 /**
  * Every transaction record has this tag, and commits and aborts also have their transaction's tag. Only
@@ -110,7 +114,7 @@ function tagOf(kind: number, name: string): Tag {
   return ((high >>> 0) * 2 ** 17 + (low >>> 15)) * 8 + kind;
 }
 
-// ---- Sizes -------------------------------------------------------------------------------------------------------------
+// ---- Sizes ------------------------------------------------------------------------------------------------
 
 const TAG_BYTES = 8;
 /**
@@ -118,17 +122,17 @@ const TAG_BYTES = 8;
  * the rest. Compressed sizes measured on Retwis documents: 141 of 146 bytes for a post, 528 of 831 for a
  * user, 964 of 1,835 for a timeline, and 1,862 of 3,570 for five users.
  */
-const FIRST_WORDS = 160;
+const UNCOMPRESSED_BYTES = 160;
 const COMPRESSED = 0.5;
 /** The limit on a record's payload, tags and aux data together in one message. */
 const MESSAGE_BYTES_MAX = 2_496;
 
 /** Returns the uncompressed size of `storedBytes` of compressed JSON. */
 export const textBytes = (storedBytes: number): number =>
-  storedBytes + Math.round(Math.max(0, storedBytes - FIRST_WORDS) * (1 / COMPRESSED - 1));
+  storedBytes + Math.round(Math.max(0, storedBytes - UNCOMPRESSED_BYTES) * (1 / COMPRESSED - 1));
 
 const compressed = (length: number): number =>
-  Math.ceil(length - Math.max(0, length - FIRST_WORDS) * (1 - COMPRESSED));
+  Math.ceil(length - Math.max(0, length - UNCOMPRESSED_BYTES) * (1 - COMPRESSED));
 
 /**
  * Caches JSON lengths. Documents are immutable, and each is measured again whenever its record's aux data is
@@ -146,7 +150,7 @@ function lengthOf(document: Document): number {
 }
 
 /** Returns the length of `{ committed, ...views }` as JSON. */
-function attachedLength({ committed, views }: Attached): number {
+function attachedLength({ committed, views }: CachedState): number {
   const hasOutcome = committed !== undefined && !Object.hasOwn(views, "committed");
   // Each field is followed by a comma or the closing brace.
   let fields = hasOutcome ? `"committed":${committed},`.length : 0;
@@ -172,14 +176,14 @@ export function storedBytes(record: ObjectsRecord): number {
  * necessary. Returns undefined if it still does not fit. `unbounded` disables the size limit.
  */
 export function auxOf(
-  { record, recordBytes, attached }: Read,
+  { record, recordBytes, attached }: DecodedRecord,
   object: string | undefined,
   unbounded: boolean,
-): { readonly aux: AuxData; readonly attached: Attached } | undefined {
+): { readonly aux: AuxData; readonly attached: CachedState } | undefined {
   const { committed, views } = attached;
   const least = object === undefined ? {} : { [object]: views[object]! };
   for (const each of [views, least]) {
-    const kept: Attached = { committed, views: each };
+    const kept: CachedState = { committed, views: each };
     const sizeBytes = compressed(attachedLength(kept));
     if (!unbounded && recordBytes + sizeBytes > MESSAGE_BYTES_MAX) continue;
     const included = objectsOf(record).map((name) => Object.hasOwn(each, name));
@@ -196,10 +200,10 @@ export function auxOf(
  * data.
  */
 export function packed(documents: Readonly<Record<string, Document>>): readonly WritingRecord[] {
-  const groups: Write[][] = [];
+  const groups: ObjectWrite[][] = [];
   let room = 0;
   for (const [object, value] of Object.entries(documents)) {
-    const write: Write = { object, change: { change: "set", path: "", value } };
+    const write: ObjectWrite = { object, change: { change: "set", path: "", value } };
     const bytes = TAG_BYTES + 2 * storedBytes({ store: "write", writes: [write] });
     if (groups.length === 0 || bytes > room) {
       groups.push([]);

@@ -7,15 +7,15 @@ import { type LogEntry, readPrev, setAuxData, work } from "../../boki/client/log
 import { SEQNUM_MAX, type Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { FunctionSteps as Steps } from "../../functions/requests.ts";
 import { applyChange, type Document, type DocumentDefects, EMPTY } from "./documents.ts";
-import { auxOf, objectsOf, objectTag, type Read, readOf, textBytes } from "./records.ts";
+import { auxOf, type DecodedRecord, decodedOf, objectsOf, objectTag, textBytes } from "./records.ts";
 
 /** An object's document after all records below seqnum `next`. */
-export interface View {
+export interface ObjectView {
   readonly document: Document;
   readonly next: Seqnum;
 }
 
-export const UNREAD: View = { document: EMPTY, next: 0 };
+export const UNREAD: ObjectView = { document: EMPTY, next: 0 };
 
 /** Defects of the released library, which can be enabled individually (docs/guides/objects.md). */
 export interface ObjectsDefects extends DocumentDefects {
@@ -72,25 +72,30 @@ export interface ObjectsOptions {
  * consists of short values that become maps and structs, which cost Go 15 to 32 ns per byte. Returns
  * undefined for a record that changes no objects.
  */
-function* understand(entry: LogEntry): Steps<Read | undefined> {
+function* decodeEntry(entry: LogEntry): Steps<DecodedRecord | undefined> {
   yield* work("json", textBytes(entry.record.dataBytes + 2 * (entry.aux?.sizeBytes ?? 0)));
-  return readOf(entry);
+  return decodedOf(entry);
 }
 
 /**
  * Advances the view `known` to just before seqnum `end`. Scans backwards to a record with a cached view, then
  * replays forwards and caches each new view.
  */
-export function* catchUp(object: string, known: View, end: Seqnum, options: ObjectsOptions): Steps<View> {
+export function* catchUp(
+  object: string,
+  known: ObjectView,
+  end: Seqnum,
+  options: ObjectsOptions,
+): Steps<ObjectView> {
   const { defects = {}, mutation } = options;
-  const missing: Read[] = [];
+  const missing: DecodedRecord[] = [];
   let { document, next } = known;
   for (let at = end; at > known.next; ) {
     const entry = yield* readPrev(objectTag(object), at === SEQNUM_MAX ? at : at - 1);
     if (entry === undefined || entry.seqnum < known.next) break;
     at = entry.seqnum;
     next = Math.max(next, at + 1);
-    const read = yield* understand(entry);
+    const read = yield* decodeEntry(entry);
     if (read === undefined) continue;
     const objects = objectsOf(read.record);
     if (!objects.includes(object)) continue;
@@ -106,12 +111,12 @@ export function* catchUp(object: string, known: View, end: Seqnum, options: Obje
   for (const read of missing.reverse()) {
     for (const { object: changed, change } of read.record.writes)
       if (changed === object) ({ document } = applyChange(document, change, defects));
-    const behind = mutation === "viewOfNewest" ? newest! : read;
-    behind.attached = {
-      ...behind.attached,
-      views: { ...behind.attached.views, [object]: document },
+    const target = mutation === "viewOfNewest" ? newest! : read;
+    target.attached = {
+      ...target.attached,
+      views: { ...target.attached.views, [object]: document },
     };
-    yield* attach(behind, object, options);
+    yield* attach(target, object, options);
   }
   return { document, next: end === SEQNUM_MAX ? next : end };
 }
@@ -121,7 +126,7 @@ export function* catchUp(object: string, known: View, end: Seqnum, options: Obje
  * its write set lies between the transaction's begin record and the commit record (first committer wins). The
  * result depends only on earlier records, so all readers agree.
  */
-export function* hasCommitted(read: Read, options: ObjectsOptions): Steps<boolean> {
+export function* hasCommitted(read: DecodedRecord, options: ObjectsOptions): Steps<boolean> {
   const { record, attached } = read;
   if (record.store === "write") return true;
   if (attached.committed !== undefined) return attached.committed;
@@ -130,18 +135,22 @@ export function* hasCommitted(read: Read, options: ObjectsOptions): Steps<boolea
 }
 
 /** Computes and caches the outcome of a commit record that this client has just appended. */
-export function* decide(read: Read, begun: Seqnum, options: ObjectsOptions): Steps<boolean> {
+export function* decide(read: DecodedRecord, begun: Seqnum, options: ObjectsOptions): Steps<boolean> {
   const guesses = options.mutation === "outcomeGuessed";
   return yield* attachOutcome(read, guesses || !(yield* hasConflict(read, begun, options)), options);
 }
 
-function* attachOutcome(read: Read, committed: boolean, options: ObjectsOptions): Steps<boolean> {
+function* attachOutcome(read: DecodedRecord, committed: boolean, options: ObjectsOptions): Steps<boolean> {
   read.attached = { ...read.attached, committed };
   yield* attach(read, undefined, options);
   return committed;
 }
 
-function* hasConflict({ seqnum, record }: Read, begun: Seqnum, options: ObjectsOptions): Steps<boolean> {
+function* hasConflict(
+  { seqnum, record }: DecodedRecord,
+  begun: Seqnum,
+  options: ObjectsOptions,
+): Steps<boolean> {
   const { mutation } = options;
   const objects = objectsOf(record);
   const checked = mutation === "firstObjectOnly" ? objects.slice(0, 1) : objects;
@@ -150,7 +159,7 @@ function* hasConflict({ seqnum, record }: Read, begun: Seqnum, options: ObjectsO
       const entry = yield* readPrev(objectTag(object), at - 1);
       if (entry === undefined || entry.seqnum <= begun) break;
       at = entry.seqnum;
-      const other = yield* understand(entry);
+      const other = yield* decodeEntry(entry);
       if (other === undefined || !objectsOf(other.record).some((each) => checked.includes(each))) continue;
       if (mutation === "writesIgnored" && other.record.store === "write") continue;
       if (mutation === "abortedConflicts" || (yield* hasCommitted(other, options))) return true;
@@ -161,7 +170,7 @@ function* hasConflict({ seqnum, record }: Read, begun: Seqnum, options: ObjectsO
 
 /** Writes a record's aux data: its commit outcome and, if `object` is given, that object's view. */
 export function* attach(
-  read: Read,
+  read: DecodedRecord,
   object: string | undefined,
   { defects = {} }: ObjectsOptions,
 ): Steps<void> {

@@ -12,18 +12,23 @@ import { defineSystem } from "../../system/definition.ts";
 import { choose, failed, type OperationResult, ok, type Step, unknown } from "../../system/requests.ts";
 import { time } from "../../system/settings.ts";
 import { type Appended, FIRST, log, onLog } from "../queue/log.ts";
-import { OBJECT_PROMISES, type ObjectPromise, type Seen, violatedInvariants } from "./checks.ts";
+import {
+  OBJECT_INVARIANTS,
+  type ObjectInvariant,
+  type ObjectObservation,
+  violatedInvariants,
+} from "./checks.ts";
 import { type Action, act, look, OBJECTS } from "./clients.ts";
 import type { ObjectsMutation, ObjectsOptions } from "./replay.ts";
 
 interface Topology {
   readonly log: number;
-  readonly patienceNanos: number;
+  readonly requestTimeoutNanos: number;
   readonly options: ObjectsOptions;
 }
 
 /** The number of unique write IDs reserved for each operation. */
-const IDENTITIES = 10;
+const IDS_PER_OPERATION = 10;
 
 // biome-ignore format: one bug per line reads as a table.
 const MUTATIONS = {
@@ -37,7 +42,7 @@ const MUTATIONS = {
   secondUnchecked: { description: "a reader checks a transaction's outcome only if it is reading the transaction's first object", breaks: ["S8", "S3"] },
   staleResult: { description: "a write's result is computed from the writer's cached object", breaks: ["S9"] },
   snapshotPerObject: { description: "a new snapshot is taken for each object", breaks: ["S10", "S8"] },
-} as const satisfies Readonly<Record<ObjectsMutation, Bug<ObjectPromise>>>;
+} as const satisfies Readonly<Record<ObjectsMutation, Bug<ObjectInvariant>>>;
 
 export const bokiStore = defineSystem({
   name: "boki-store",
@@ -49,14 +54,14 @@ export const bokiStore = defineSystem({
   },
   build: ({ settings, mutation, add }): Topology => ({
     log: add("log", { machine: log, config: undefined }),
-    patienceNanos: settings.requestTimeout,
+    requestTimeoutNanos: settings.requestTimeout,
     options: mutation === undefined ? {} : { mutation: mutation as ObjectsMutation },
   }),
   operations: {
     change: {
       description: "Run a transaction that reads one or two objects and writes one or two.",
       run: ({ topology, id }) =>
-        doing(topology, id, function* () {
+        runAction(topology, id, function* () {
           const [reads, writes] = [yield* some(), yield* some()];
           return { does: "change", reads, writes, meanwhile: [] };
         }),
@@ -64,32 +69,34 @@ export const bokiStore = defineSystem({
     push: {
       description: "Write an object outside any transaction.",
       run: ({ topology, id }) =>
-        doing(topology, id, function* () {
+        runAction(topology, id, function* () {
           return { does: "push", object: OBJECTS[yield* choose(OBJECTS.length)]! };
         }),
     },
     look: {
       description: "Read two objects from a snapshot.",
-      run: ({ topology, id }) => doing(topology, id, always({ does: "look", reads: ["a", "b"] })),
+      run: ({ topology, id }) => runAction(topology, id, always({ does: "look", reads: ["a", "b"] })),
     },
     add: {
       description: "Increment a counter with fetch-and-add.",
-      run: ({ topology, id }) => doing(topology, id, always({ does: "add" })),
+      run: ({ topology, id }) => runAction(topology, id, always({ does: "add" })),
     },
     keep: {
       description: "Push to a bounded array, then read it.",
-      run: ({ topology, id }) => doing(topology, id, always({ does: "keep" })),
+      run: ({ topology, id }) => runAction(topology, id, always({ does: "keep" })),
     },
   },
-  invariants: OBJECT_PROMISES,
+  invariants: OBJECT_INVARIANTS,
   check({ reportViolation }) {
     const appended: Appended[] = [];
     return {
       observe: (_, observation) => void appended.push(observation as unknown as Appended),
       finish(history) {
-        const seen = history.flatMap(({ type, value }) => (type === "ok" ? (value as readonly Seen[]) : []));
-        for (const promise of violatedInvariants(appended, FIRST, seen))
-          reportViolation(promise, OBJECT_PROMISES[promise]);
+        const seen = history.flatMap(({ type, value }) =>
+          type === "ok" ? (value as readonly ObjectObservation[]) : [],
+        );
+        for (const invariant of violatedInvariants(appended, FIRST, seen))
+          reportViolation(invariant, OBJECT_INVARIANTS[invariant]);
       },
     };
   },
@@ -112,12 +119,12 @@ const always = (action: Action) =>
  * Runs one action as an operation whose output is its observations. The outcome is unknown after a log error,
  * and failed after any other request error.
  */
-function* doing(topology: Topology, id: number, actionOf: () => Step<Action>): Step<OperationResult> {
-  const witness = { next: id * IDENTITIES, seen: [] as Seen[] };
+function* runAction(topology: Topology, id: number, actionOf: () => Step<Action>): Step<OperationResult> {
+  const witness = { next: id * IDS_PER_OPERATION, seen: [] as ObjectObservation[] };
   try {
     const action = yield* actionOf();
-    yield* onLog(topology, ofLog(act([action], topology.options, witness)));
-    if (action.does === "keep") yield* onLog(topology, ofLog(look(topology.options, witness)));
+    yield* onLog(topology, logRequestsOf(act([action], topology.options, witness)));
+    if (action.does === "keep") yield* onLog(topology, logRequestsOf(look(topology.options, witness)));
     return ok(witness.seen);
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
@@ -126,7 +133,7 @@ function* doing(topology: Topology, id: number, actionOf: () => Step<Action>): S
 }
 
 /** Runs function code, skipping its CPU work and passing on only its log requests. */
-function* ofLog<Result>(steps: FunctionSteps<Result>): Generator<LogRequest, Result, RequestResult> {
+function* logRequestsOf<Result>(steps: FunctionSteps<Result>): Generator<LogRequest, Result, RequestResult> {
   let step = steps.next();
   while (step.done !== true) {
     const { value: request } = step;

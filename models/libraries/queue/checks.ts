@@ -17,17 +17,18 @@ import type { VacuumMutation } from "./vacuum.ts";
 export const TAG = 1;
 export const LEASED: QueueTags = shardTags(1_001, 0);
 
-export const QUEUE_PROMISES = {
+export const QUEUE_INVARIANTS = {
   once: "no message is popped by two consumers",
   byLog: "a consumer gets the oldest available message, according to the order of the log",
-  counted: "a confirmation succeeds if and only if its lease was not returned first, so at most one succeeds per message",
+  counted:
+    "a confirmation succeeds if and only if its lease was not returned first, so at most one succeeds per message",
 } as const;
 
 /**
  * The output of `pop`: the seqnums of its own record, if it appended one, and of the message that it
  * received.
  */
-export interface Popped {
+export interface PopOutput {
   readonly own: Seqnum | undefined;
   readonly push: Seqnum | undefined;
 }
@@ -36,23 +37,25 @@ export interface Popped {
  * The output of `work`: the lease, its message, and whether the confirmation succeeded. Undefined if the
  * queue was empty.
  */
-export type Worked = { readonly take: Seqnum; readonly push: Seqnum; readonly counts: boolean } | undefined;
+export type WorkOutput =
+  | { readonly take: Seqnum; readonly push: Seqnum; readonly counts: boolean }
+  | undefined;
 
-type Broken = (promise: keyof typeof QUEUE_PROMISES, message: string) => void;
+type ReportViolation = (invariant: keyof typeof QUEUE_INVARIANTS, message: string) => void;
 
 const what = (push?: Seqnum) => (push === undefined ? "nothing" : `the message at position ${push - FIRST}`);
 
-export function queueChecks(shards: number, reportViolation: Broken): Required<Checks> {
+export function queueChecks(shards: number, reportViolation: ReportViolation): Required<Checks> {
   const appended: Appended[] = [];
   return {
     observe: (_, observation) => void appended.push(observation as unknown as Appended),
     finish(history) {
-      const pops: Popped[] = [];
-      const works: NonNullable<Worked>[] = [];
+      const pops: PopOutput[] = [];
+      const works: NonNullable<WorkOutput>[] = [];
       for (const { type, name, value } of history) {
         if (type !== "ok") continue;
-        if (name === "pop") pops.push(value as Popped);
-        if (name === "work" && value !== undefined) works.push(value as NonNullable<Worked>);
+        if (name === "pop") pops.push(value as PopOutput);
+        if (name === "work" && value !== undefined) works.push(value as NonNullable<WorkOutput>);
       }
       checkPops(appended, shards, pops, reportViolation);
       checkWorks(appended, works, reportViolation);
@@ -63,8 +66,8 @@ export function queueChecks(shards: number, reportViolation: Broken): Required<C
 function checkPops(
   appended: readonly Appended[],
   shards: number,
-  pops: readonly Popped[],
-  reportViolation: Broken,
+  pops: readonly PopOutput[],
+  reportViolation: ReportViolation,
 ): void {
   const given = new Map(pops.map((each) => [each.own, each]));
   const taken = new Set<Seqnum>();
@@ -95,8 +98,8 @@ function checkPops(
 
 function checkWorks(
   appended: readonly Appended[],
-  works: readonly NonNullable<Worked>[],
-  reportViolation: Broken,
+  works: readonly NonNullable<WorkOutput>[],
+  reportViolation: ReportViolation,
 ): void {
   const waiting: Seqnum[] = [];
   const leased = new Map<Seqnum, Seqnum>();
@@ -125,7 +128,10 @@ function checkWorks(
   for (const { take, push, counts } of works) {
     const first = takenBy.get(take);
     if (push !== first)
-      reportViolation("byLog", `the take at position ${take - FIRST} got ${what(push)} instead of ${what(first)}`);
+      reportViolation(
+        "byLog",
+        `the take at position ${take - FIRST} got ${what(push)} instead of ${what(first)}`,
+      );
     if (counts !== counted.has(take))
       reportViolation(
         "counted",
@@ -154,4 +160,4 @@ export const QUEUE_MUTATIONS = {
   trustsConfirmation: { description: "a consumer assumes that its confirmation succeeded without replaying the log", breaks: ["counted"] },
   confirmsReturned: { description: "a confirmation succeeds although the message was already returned to the queue", breaks: ["counted"] },
   trimsLeased: { description: "a vacuum trims messages that are leased", breaks: ["byLog"] },
-} as const satisfies Readonly<Record<Mutation, Bug<keyof typeof QUEUE_PROMISES>>>;
+} as const satisfies Readonly<Record<Mutation, Bug<keyof typeof QUEUE_INVARIANTS>>>;

@@ -13,7 +13,7 @@ import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { append, type LogEntry, now, readNext } from "../../boki/client/log-api.ts";
 import { SEQNUM_MAX, type Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { AuxData } from "../../boki/protocol/messages.ts";
-import { expectUntrimmed, first, isEmpty } from "./queue.ts";
+import { expectUntrimmed, isEmpty, peek } from "./queue.ts";
 import {
   catchUp,
   type QueueRules,
@@ -82,9 +82,9 @@ export function* takeLeased(
 ): Steps<Taken> {
   let view = hasMessage(known) ? known : yield* catchUp(RULES, tags, known, SEQNUM_MAX);
   const atNanos = yield* now();
-  const over = view.leases.filter(({ sinceNanos }) => atNanos - sinceNanos > leaseNanos);
-  if (over.length > 0 && mutation !== "neverReturns") {
-    for (const { take } of over) yield* write(tags, { queue: "return", take });
+  const expired = view.leases.filter(({ sinceNanos }) => atNanos - sinceNanos > leaseNanos);
+  if (expired.length > 0 && mutation !== "neverReturns") {
+    for (const { take } of expired) yield* write(tags, { queue: "return", take });
     view = yield* catchUp(RULES, tags, view, SEQNUM_MAX);
   }
   if (!hasMessage(view)) return { view, taken: undefined };
@@ -134,7 +134,7 @@ const hasMessage = (state: LeasedState): boolean => state.returned.length > 0 ||
 /** Returns the seqnum of the message that the next take will get. */
 function* nextPush(tags: QueueTags, state: LeasedState): Steps<Seqnum | undefined> {
   const [returned] = state.returned;
-  return returned ?? (yield* first(tags, state))?.seqnum;
+  return returned ?? (yield* peek(tags, state))?.seqnum;
 }
 
 const RULES: QueueRules<LeasedState> = {

@@ -34,7 +34,8 @@ const NOTHING = { seqnum: 0, record: undefined, aux: undefined };
 export const log: Machine<undefined, LogState, Message> = {
   start: () => ({ records: [], tagged: new Map([[TAG_ALL, intList()]]), aux: new Map(), trimmed: new Map() }),
   receive(state, from, message, out) {
-    if (message.kind !== "operate") throw new Error(`the log received an unexpected message: ${message.kind}`);
+    if (message.kind !== "operate")
+      throw new Error(`the log received an unexpected message: ${message.kind}`);
     const { operation } = message;
     const result = operate(state, operation, () => out.choose(4) > 0);
     if (operation.op === "append")
@@ -51,12 +52,12 @@ export const log: Machine<undefined, LogState, Message> = {
 
 function operate(
   { records, tagged, aux, trimmed }: LogState,
-  asked: LogRequest,
-  keeps: () => boolean,
+  request: LogRequest,
+  keepsAux: () => boolean,
 ): LogResult {
-  switch (asked.op) {
+  switch (request.op) {
     case "append": {
-      const { tags, dataBytes, value } = asked;
+      const { tags, dataBytes, value } = request;
       for (const tag of new Set([TAG_ALL, ...tags])) {
         if (!tagged.has(tag)) tagged.set(tag, intList());
         add(tagged.get(tag)!, records.length);
@@ -65,15 +66,15 @@ function operate(
       return { ...NOTHING, outcome: "ok", seqnum: FIRST + records.length - 1 };
     }
     case "setAuxData":
-      aux.set(asked.seqnum, asked.aux);
+      aux.set(request.seqnum, request.aux);
       return { ...NOTHING, outcome: "ok" };
     case "trim":
-      trimmed.set(asked.tag, Math.max(trimmed.get(asked.tag) ?? 0, asked.seqnum));
+      trimmed.set(request.tag, Math.max(trimmed.get(request.tag) ?? 0, request.seqnum));
       return { ...NOTHING, outcome: "ok" };
     case "checkTail":
     case "readNext":
     case "readPrev": {
-      const { op, tag, seqnum } = asked;
+      const { op, tag, seqnum } = request;
       const positions = tagged.get(tag) ?? intList();
       const from = (trimmed.get(tag) ?? 0) - FIRST;
       const place =
@@ -82,11 +83,11 @@ function operate(
           : lowerBound(positions, seqnum - FIRST + 1) - 1;
       const at = place >= 0 && place < positions.length ? placeAt(positions, place) : -1;
       if (at < 0 || at < from) return { ...NOTHING, outcome: "empty" };
-      const attached = keeps() ? aux.get(FIRST + at) : undefined;
+      const attached = keepsAux() ? aux.get(FIRST + at) : undefined;
       return { outcome: "ok", seqnum: FIRST + at, record: records[at], aux: attached };
     }
     default:
-      throw new Error(`the log does not support the operation ${asked.op}`);
+      throw new Error(`the log does not support the operation ${request.op}`);
   }
 }
 
@@ -103,7 +104,7 @@ export interface Appended {
  * each append.
  */
 export function* onLog<Result>(
-  { log: to, patienceNanos }: { readonly log: Address; readonly patienceNanos: Nanos },
+  { log: to, requestTimeoutNanos }: { readonly log: Address; readonly requestTimeoutNanos: Nanos },
   steps: Steps<Result>,
   note: (seqnum: Seqnum) => void = () => {},
 ): Step<Result> {
@@ -115,7 +116,7 @@ export function* onLog<Result>(
     else if (operation.op === "work") result = 0;
     else {
       const message: AnyMessage = { kind: "operate", operation };
-      const reply = yield* ask<Message & { kind: "result" }>(to, message, patienceNanos);
+      const reply = yield* ask<Message & { kind: "result" }>(to, message, requestTimeoutNanos);
       if (reply === undefined) throw new LogError(operation.op, "timedOut");
       ({ result } = reply);
       if (operation.op === "append") note((result as LogResult).seqnum);

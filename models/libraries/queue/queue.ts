@@ -26,8 +26,8 @@ import { SEQNUM_MAX, type Seqnum, TAG_ALL } from "../../boki/protocol/identifier
 import type { AuxData } from "../../boki/protocol/messages.ts";
 import {
   catchUp,
+  checkpointIn,
   decode,
-  leftIn,
   type QueueRules,
   type QueueState,
   type QueueTags,
@@ -85,7 +85,7 @@ export function* pop(tags: QueueTags, known: QueueView, mutation?: QueueMutation
   const own = yield* append([tags.queue], POP_BYTES);
   const last = mutation === "seesItself" ? own : own - 1;
   const before = mutation === "answersFromCache" ? view : yield* catchUp(rules, tags, view, last);
-  const popped = yield* first(tags, before, mutation);
+  const popped = yield* peek(tags, before, mutation);
   if (tags.vacuums !== undefined && mutation !== "trustsTrimmed") yield* expectUntrimmed(tags, own);
   return { view: before, popped };
 }
@@ -120,7 +120,7 @@ export function* popWaiting(
  */
 export function* expectUntrimmed(tags: QueueTags, own: Seqnum): Steps<void> {
   const oldest = yield* readNext(tags.vacuums!, 0);
-  if (oldest !== undefined && leftIn(tags, oldest)!.next > own)
+  if (oldest !== undefined && checkpointIn(tags, oldest)!.next > own)
     throw new RequestError("a pop was so slow that a vacuum trimmed the records it needed");
 }
 
@@ -129,7 +129,7 @@ export function isEmpty({ consumed, tail }: QueueState): boolean {
 }
 
 /** Reads the oldest message that has not been consumed in `state`. */
-export function* first(
+export function* peek(
   { pushes }: QueueTags,
   state: QueueState,
   mutation?: QueueMutation,
@@ -157,7 +157,7 @@ function* apply(
   mutation?: QueueMutation,
 ): Steps<QueueState> {
   if (record.tags.includes(tags.pushes)) return { ...state, tail: seqnum + 1 };
-  const taken = yield* first(tags, state, mutation);
+  const taken = yield* peek(tags, state, mutation);
   if (taken === undefined) return { ...state, consumed: seqnum };
   return { ...state, consumed: taken.seqnum + (mutation === "takesTwo" ? 2 : 1) };
 }
@@ -171,11 +171,11 @@ const FAR = 2 ** 26 - 1;
 function auxOf({ consumed, tail }: QueueState, seqnum: Seqnum): AuxData | undefined {
   const far = [consumed, tail].some((place) => place > 0 && seqnum + 1 - place >= FAR);
   if (far) return undefined;
-  const behind = (place: Seqnum) => (place === 0 ? FAR : seqnum + 1 - place);
-  return { data: behind(consumed) * (FAR + 1) + behind(tail), sizeBytes: AUX_BYTES };
+  const distance = (place: Seqnum) => (place === 0 ? FAR : seqnum + 1 - place);
+  return { data: distance(consumed) * (FAR + 1) + distance(tail), sizeBytes: AUX_BYTES };
 }
 
 function stateOf({ data }: AuxData, seqnum: Seqnum): QueueState {
-  const place = (behind: number) => (behind === FAR ? 0 : seqnum + 1 - behind);
+  const place = (distance: number) => (distance === FAR ? 0 : seqnum + 1 - distance);
   return { consumed: place(Math.floor(data / (FAR + 1))), tail: place(data % (FAR + 1)) };
 }

@@ -72,11 +72,11 @@ export function* catchUp<State extends QueueState>(
       state = attached;
       break;
     }
-    const left = leftIn<State>(tags, entry);
-    if (left === undefined) missing.push(entry);
-    else if (left.next > from) {
-      state = left;
-      from = left.next;
+    const checkpoint = checkpointIn<State>(tags, entry);
+    if (checkpoint === undefined) missing.push(entry);
+    else if (checkpoint.next > from) {
+      state = checkpoint;
+      from = checkpoint.next;
     }
     at = entry.seqnum - 1;
   }
@@ -98,7 +98,7 @@ export function decode({ record, aux }: LogEntry): Steps<void> {
 }
 
 /** Returns the state in a vacuum's checkpoint record, or undefined for any other record. */
-export function leftIn<State extends QueueState>(
+export function checkpointIn<State extends QueueState>(
   { vacuums }: QueueTags,
   { record }: LogEntry,
 ): View<State> | undefined {

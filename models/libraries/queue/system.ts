@@ -22,12 +22,12 @@ import {
 import { count, time } from "../../system/settings.ts";
 import {
   LEASED,
-  type Popped,
+  type PopOutput,
+  QUEUE_INVARIANTS,
   QUEUE_MUTATIONS,
-  QUEUE_PROMISES,
   queueChecks,
   TAG,
-  type Worked,
+  type WorkOutput,
 } from "./checks.ts";
 import { confirm, type LeaseMutation, NOTHING_LEASED, takeLeased, vacuumLeased } from "./leases.ts";
 import { log, onLog } from "./log.ts";
@@ -38,7 +38,7 @@ import { type VacuumMutation, vacuum } from "./vacuum.ts";
 interface Topology {
   readonly log: number;
   readonly shards: number;
-  readonly patienceNanos: number;
+  readonly requestTimeoutNanos: number;
   readonly restNanos: number;
   readonly leaseNanos: Nanos;
   readonly mutation: QueueMutation | VacuumMutation | LeaseMutation | undefined;
@@ -52,9 +52,13 @@ export const bokiQueue = defineSystem({
     requestTimeout: time(100 * MILLISECOND, "How long a client waits for a reply from the log.", {
       formerName: "patience",
     }),
-    rest: time(100 * MILLISECOND, "Minimum interval between vacuums. A vacuum that comes sooner does nothing.", {
-      fuzzValues: [0, 2 * MILLISECOND, 20 * MILLISECOND],
-    }),
+    rest: time(
+      100 * MILLISECOND,
+      "Minimum interval between vacuums. A vacuum that comes sooner does nothing.",
+      {
+        fuzzValues: [0, 2 * MILLISECOND, 20 * MILLISECOND],
+      },
+    ),
     lease: time(30 * MILLISECOND, "Duration of a message's lease.", {
       fuzzValues: [2 * MILLISECOND, 10 * MILLISECOND],
     }),
@@ -62,7 +66,7 @@ export const bokiQueue = defineSystem({
   build: ({ settings, mutation, add }): Topology => ({
     log: add("log", { machine: log, config: undefined }),
     shards: settings.shards,
-    patienceNanos: settings.requestTimeout,
+    requestTimeoutNanos: settings.requestTimeout,
     restNanos: settings.rest,
     leaseNanos: settings.lease,
     mutation: mutation as Topology["mutation"],
@@ -71,14 +75,14 @@ export const bokiQueue = defineSystem({
     push: {
       description: "Push a message to a random shard.",
       run: ({ topology, id }) =>
-        whole(function* () {
+        asOperation(function* () {
           return yield* onLog(topology, push(shardTags(TAG, yield* choose(topology.shards)), 100, id));
         }),
     },
     pop: {
       description: "Pop the oldest message of a random shard.",
       run: ({ topology }) =>
-        whole(function* (): Step<Popped> {
+        asOperation(function* (): Step<PopOutput> {
           const shard = yield* choose(topology.shards);
           const known = (yield* recall<Views>())?.[shard] ?? UNSEEN;
           let own: Seqnum | undefined;
@@ -93,19 +97,20 @@ export const bokiQueue = defineSystem({
     vacuum: {
       description: "Trim the consumed records of a random shard.",
       run: ({ topology }) =>
-        whole(function* () {
+        asOperation(function* () {
           const tags = shardTags(TAG, yield* choose(topology.shards));
           return yield* onLog(topology, vacuum(tags, vacuumOf(topology)));
         }),
     },
     pushLeased: {
       description: "Push a message to a second queue, which uses leases.",
-      run: ({ topology, id }) => whole(() => onLog(topology, push(LEASED, 100, id))),
+      run: ({ topology, id }) => asOperation(() => onLog(topology, push(LEASED, 100, id))),
     },
     work: {
-      description: "Lease a message from the second queue, process it for up to two lease durations, and confirm it.",
+      description:
+        "Lease a message from the second queue, process it for up to two lease durations, and confirm it.",
       run: ({ topology }) =>
-        whole(function* (): Step<Worked> {
+        asOperation(function* (): Step<WorkOutput> {
           const mutation = topology.mutation as LeaseMutation | undefined;
           const take = takeLeased(LEASED, NOTHING_LEASED, topology.leaseNanos, mutation);
           const { view, taken } = yield* onLog(topology, take);
@@ -118,7 +123,7 @@ export const bokiQueue = defineSystem({
     vacuumLeased: {
       description: "Trim the confirmed records of the second queue.",
       run: ({ topology }) =>
-        whole(() =>
+        asOperation(() =>
           onLog(
             topology,
             vacuumLeased(LEASED, vacuumOf(topology), topology.mutation as LeaseMutation | undefined),
@@ -126,7 +131,7 @@ export const bokiQueue = defineSystem({
         ),
     },
   },
-  invariants: QUEUE_PROMISES,
+  invariants: QUEUE_INVARIANTS,
   check: ({ topology, reportViolation }) => queueChecks(topology.shards, reportViolation),
   mutations: QUEUE_MUTATIONS,
 });
@@ -140,7 +145,7 @@ const vacuumOf = ({ restNanos, mutation }: Topology) =>
  * Runs library code as an operation. The outcome is unknown after a log error, and failed if a vacuum
  * overtook it.
  */
-function* whole(steps: () => Step<unknown>): Step<OperationResult> {
+function* asOperation(steps: () => Step<unknown>): Step<OperationResult> {
   try {
     return ok(yield* steps());
   } catch (error) {

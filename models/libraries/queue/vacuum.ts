@@ -15,7 +15,14 @@ import { append, now, readPrev, trim } from "../../boki/client/log-api.ts";
 import { SEQNUM_MAX, type Seqnum, TAG_ALL } from "../../boki/protocol/identifiers.ts";
 import { userCodeError } from "../../system/user-code-error.ts";
 import { RULES, UNSEEN } from "./queue.ts";
-import { catchUp, leftIn, type QueueRules, type QueueState, type QueueTags, type Steps } from "./replay.ts";
+import {
+  catchUp,
+  checkpointIn,
+  type QueueRules,
+  type QueueState,
+  type QueueTags,
+  type Steps,
+} from "./replay.ts";
 
 /** Bugs that can be injected to test the checker (docs/guides/queues.md). */
 export type VacuumMutation =
@@ -57,28 +64,32 @@ export function* vacuumBy<State extends QueueState>(
 ): Steps<Seqnum> {
   const { queue, pushes, vacuums } = tags;
   if (vacuums === undefined)
-    throw userCodeError("this queue cannot be vacuumed, because it has no tag for checkpoints; add `vacuums` to its tags");
+    throw userCodeError(
+      "this queue cannot be vacuumed, because it has no tag for checkpoints; add `vacuums` to its tags",
+    );
   const at = yield* now();
   const last = yield* readPrev(vacuums, SEQNUM_MAX);
-  const left = last && (leftIn<State>(tags, last) as Left<State>);
-  if (left !== undefined && at - left.atNanos < restNanos) return 0;
+  const checkpoint = last && (checkpointIn<State>(tags, last) as Checkpoint<State>);
+  if (checkpoint !== undefined && at - checkpoint.atNanos < restNanos) return 0;
   // The first checkpoint holds the initial state, which tells consumers that nothing has been trimmed yet.
   const state =
-    left === undefined && mutation === undefined ? unseen : yield* catchUp(rules, tags, unseen, SEQNUM_MAX);
-  const written: Left<State> = { ...state, atNanos: at };
-  const trimTo = mutation === "trimsAtOnce" || mutation === "leavesNothing" ? written : left;
+    checkpoint === undefined && mutation === undefined
+      ? unseen
+      : yield* catchUp(rules, tags, unseen, SEQNUM_MAX);
+  const written: Checkpoint<State> = { ...state, atNanos: at };
+  const trimTo = mutation === "trimsAtOnce" || mutation === "leavesNothing" ? written : checkpoint;
   const bound = trimTo === undefined ? 0 : Math.min(neededFrom(trimTo), trimTo.next);
   if (trimTo !== undefined && bound > 0) {
     if (last !== undefined) yield* trim(vacuums, last.seqnum);
     yield* trim(queue, trimTo.next);
     yield* trim(pushes, mutation === "trimsToTail" ? trimTo.tail : neededFrom(trimTo));
   }
-  if (mutation !== "leavesNothing") yield* append([queue, vacuums], LEFT_BYTES, written);
+  if (mutation !== "leavesNothing") yield* append([queue, vacuums], CHECKPOINT_BYTES, written);
   return bound;
 }
 
-type Left<State> = State & { readonly next: Seqnum; readonly atNanos: Nanos };
-const LEFT_BYTES = 100;
+type Checkpoint<State> = State & { readonly next: Seqnum; readonly atNanos: Nanos };
+const CHECKPOINT_BYTES = 100;
 
 /** Trims the whole LogBook below `bound`. Use it only if the queue has the LogBook to itself. */
 export function* trimBook(bound: Seqnum): Steps<void> {

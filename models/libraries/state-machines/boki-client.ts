@@ -1,19 +1,19 @@
 /**
- * A server's client for Boki's log. The server is a function worker: it runs one endless call on its engine and
- * keeps all records in one LogBook. Positions are Boki's sequence numbers. Boki differs from the other logs in
- * three ways.
+ * A server's client for Boki's log. The server is a function worker: it runs one endless call on its engine
+ * and keeps all records in one LogBook. Positions are Boki's sequence numbers. Boki differs from the other
+ * logs in three ways.
  *
- * **Sequence numbers have gaps.** They jump at every view change, so a read is a `readNext`, and reports where it
- * found its record.
+ * **Sequence numbers have gaps.** They jump at every view change, so a read is a `readNext`, and reports
+ * where it found its record.
  *
- * **`readNext` skips trimmed records silently**, so a gap may hide records that the server still needs. A server
- * therefore appends a *trim marker* before it trims, and a read that meets a gap looks for a marker that covers
- * its position. The marker of the highest trim lies above that trim and survives it. Boki's reads are monotonic
- * within a call, so a read that was affected by a trim is sure to find a marker, provided that it looks in the
- * same call.
+ * **`readNext` skips trimmed records silently**, so a gap may hide records that the server still needs. A
+ * server therefore appends a *trim marker* before it trims, and a read that meets a gap looks for a marker
+ * that covers its position. The marker of the highest trim lies above that trim and survives it. Boki's reads
+ * are monotonic within a call, so a read that was affected by a trim is sure to find a marker, provided that
+ * it looks in the same call.
  *
- * **`checkTail` is not linearizable**: it may ask an index that lags. A linearizable tail appends an empty record
- * instead, which Boki orders after every acknowledged append.
+ * **`checkTail` is not linearizable**: it may ask an index that lags. A linearizable tail appends an empty
+ * record instead, which Boki orders after every acknowledged append.
  */
 
 import type { Address } from "../../../sim/machine.ts";
@@ -41,9 +41,9 @@ export interface BokiTopology {
   readonly engine: Address;
   readonly recordBytes: Bytes;
   /** The timeout of the first attempt. It doubles whenever an attempt times out. */
-  readonly patienceNanos: Nanos;
+  readonly requestTimeoutNanos: Nanos;
   readonly retryWaitNanos: Nanos;
-  readonly giveUpNanos: Nanos;
+  readonly operationTimeoutNanos: Nanos;
 }
 
 type Client = ClientArgs<BokiTopology>;
@@ -155,8 +155,8 @@ function* readNext(send: Send, position: Seqnum): Step<ReadResult | undefined> {
 }
 
 /**
- * Returns the highest bound among the trim markers at or after `from`, or 0. The scan goes forwards, so that a
- * concurrent trim, which may remove markers, leaves its own ahead of the scan.
+ * Returns the highest bound among the trim markers at or after `from`, or 0. The scan goes forwards, so that
+ * a concurrent trim, which may remove markers, leaves its own ahead of the scan.
  */
 function* trimmedBelow(send: Send, from: Seqnum): Step<Seqnum | undefined> {
   let highest = 0;
@@ -170,16 +170,16 @@ function* trimmedBelow(send: Send, from: Seqnum): Step<Seqnum | undefined> {
 }
 
 /**
- * Repeats `attempt` with exponential backoff until it returns a value or the operation times out. All operations
- * of one attempt belong to the same call.
+ * Repeats `attempt` with exponential backoff until it returns a value or the operation times out. All
+ * operations of one attempt belong to the same call.
  */
 function* retry<Value>(
   { topology, id }: Client,
   attempt: (send: Send) => Step<Value | undefined>,
 ): Step<Value | undefined> {
-  const { engine, patienceNanos, giveUpNanos } = topology;
-  const deadline = (yield* now()) + giveUpNanos;
-  let timeoutNanos = patienceNanos;
+  const { engine, requestTimeoutNanos, operationTimeoutNanos } = topology;
+  const deadline = (yield* now()) + operationTimeoutNanos;
+  let timeoutNanos = requestTimeoutNanos;
   let backoffNanos = topology.retryWaitNanos;
 
   function* sendIn(call: CallId, operation: LogOperation): ReturnType<Send> {
@@ -198,16 +198,17 @@ function* retry<Value>(
       typeof call === "number" ? yield* attempt((operation) => sendIn(call, operation)) : undefined;
     if (value !== undefined) return value;
     yield* sleep(backoffNanos);
-    backoffNanos = Math.min(2 * backoffNanos, patienceNanos);
+    backoffNanos = Math.min(2 * backoffNanos, requestTimeoutNanos);
   }
   return undefined;
 }
 
 /**
- * Starts the server's call. `workerStarted` makes the engine end an earlier call that still occupies the worker.
+ * Starts the server's call. `workerStarted` makes the engine end an earlier call that still occupies the
+ * worker.
  *
- * The server does not wait for the engine's `call` message. After several quick restarts, the engine may queue
- * the new call behind an abandoned one, but it accepts the operations of a queued call all the same.
+ * The server does not wait for the engine's `call` message. After several quick restarts, the engine may
+ * queue the new call behind an abandoned one, but it accepts the operations of a queued call all the same.
  */
 function* openCall({ engine, retryWaitNanos }: BokiTopology): Step<CallId> {
   yield* remember("opening" satisfies CallState);

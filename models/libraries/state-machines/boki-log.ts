@@ -94,9 +94,9 @@ export const bokiLog: Log<typeof settings, BokiTopology> = {
       const topology = {
         engine,
         recordBytes: values.recordSize,
-        patienceNanos: values.requestTimeout,
+        requestTimeoutNanos: values.requestTimeout,
         retryWaitNanos: values.retryWait,
-        giveUpNanos: values.operationTimeout,
+        operationTimeoutNanos: values.operationTimeout,
       };
       const server = add(topology, { colocateWith: engine, costs: SERVER_COSTS });
       workers.push(server);

@@ -13,14 +13,14 @@ import type { Address, Observed, OperationId } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import { cloneState, stateDigest, stateEquals } from "../../../sim/structures/clone.ts";
 import type { Checks } from "../../system/definition.ts";
-import { apply, type Command, type Copy, digestOf, emptyCopy, resultOf } from "./commands.ts";
+import { apply, type Command, digestOf, emptyReplica, type Replica, resultOf } from "./commands.ts";
 import type { INVARIANTS } from "./mutations.ts";
-import type { Given, Output } from "./operations.ts";
+import type { OperationInput, OperationOutput } from "./operations.ts";
 import type { AnyStateMachine } from "./state-machine.ts";
 
-type Broken = (promise: keyof typeof INVARIANTS, message: string) => void;
+type ReportViolation = (invariant: keyof typeof INVARIANTS, message: string) => void;
 
-type Seen =
+type Observation =
   | { readonly kind: "record"; readonly position: number; readonly commands: readonly Command[] }
   | {
       readonly kind: "command";
@@ -51,15 +51,19 @@ interface Effect {
 
 /** The reference replica. Its state has `digests[i]` from the position `from[i]` on. */
 interface Expected {
-  readonly copy: Copy;
+  readonly replica: Replica;
   readonly from: number[];
   readonly digests: number[];
 }
 
-export function machineChecks(machine: AnyStateMachine, machines: number, reportViolation: Broken): Checks {
+export function machineChecks(
+  machine: AnyStateMachine,
+  machines: number,
+  reportViolation: ReportViolation,
+): Checks {
   const expected = Array.from({ length: machines }, (): Expected => {
-    const copy = emptyCopy(machine);
-    return { copy, from: [0], digests: [digestOf(copy.state)] };
+    const replica = emptyReplica(machine);
+    return { replica, from: [0], digests: [digestOf(replica.state)] };
   });
   /** Where each command took effect, by its id. */
   const effects = new Map<number, Effect>();
@@ -68,16 +72,16 @@ export function machineChecks(machine: AnyStateMachine, machines: number, report
   const returned = new Set<Address>();
   /** Maps the first position of each gap in the log to its end. */
   const gaps = new Map<number, number>();
-  let played = 0;
+  let applied = 0;
 
   function record(position: number, commands: readonly Command[]): void {
-    if (position !== played) return;
-    played++;
+    if (position !== applied) return;
+    applied++;
     for (const command of commands) {
-      const { copy, from, digests } = expected[command.machine]!;
-      if (!apply(machine, copy, command)) continue;
-      const digest = digestOf(copy.state);
-      effects.set(command.id, { position, digest, command, result: resultOf(copy, command.id)!.result });
+      const { replica, from, digests } = expected[command.machine]!;
+      if (!apply(machine, replica, command)) continue;
+      const digest = digestOf(replica.state);
+      effects.set(command.id, { position, digest, command, result: resultOf(replica, command.id)!.result });
       from.push(position + 1);
       digests.push(digest);
     }
@@ -91,7 +95,7 @@ export function machineChecks(machine: AnyStateMachine, machines: number, report
 
   return {
     observe(at, observation: Observed) {
-      const seen = observation as unknown as Seen;
+      const seen = observation as unknown as Observation;
       switch (seen.kind) {
         case "start":
           returned.add(at);
@@ -101,10 +105,10 @@ export function machineChecks(machine: AnyStateMachine, machines: number, report
           return;
         case "gap": {
           const { position, end } = seen;
-          if (position === played) {
+          if (position === applied) {
             gaps.set(position, end);
-            played = end;
-          } else if (position < played && gaps.get(position) !== end) {
+            applied = end;
+          } else if (position < applied && gaps.get(position) !== end) {
             reportViolation(
               "agreed",
               `server ${at} skipped from position ${position} to ${end}, but other servers did not`,
@@ -119,16 +123,22 @@ export function machineChecks(machine: AnyStateMachine, machines: number, report
           if (isEffective && effect !== undefined && effect.position < position) {
             reportViolation("once", `${what} was applied a second time, after position ${effect.position}`);
           } else if (isEffective && effect?.digest !== digest) {
-            const promise = returned.has(at) ? "rebuilt" : "agreed";
-            reportViolation(promise, `after ${what}, the replica on server ${at} differed from a replay of the log`);
+            const invariant = returned.has(at) ? "rebuilt" : "agreed";
+            reportViolation(
+              invariant,
+              `after ${what}, the replica on server ${at} differed from a replay of the log`,
+            );
           }
           return;
         }
         case "kept": {
           const { machine: number, next, digest } = seen;
           kept[number] = Math.max(kept[number]!, next);
-          if (next <= played && digest !== digestAt(number, next))
-            reportViolation("snapshots", `the snapshot of state machine ${number} at position ${next} differs from a replay of the log`);
+          if (next <= applied && digest !== digestAt(number, next))
+            reportViolation(
+              "snapshots",
+              `the snapshot of state machine ${number} at position ${next} differs from a replay of the log`,
+            );
           return;
         }
         case "trims": {
@@ -151,7 +161,10 @@ export function machineChecks(machine: AnyStateMachine, machines: number, report
         visitedMax: VISITED_MAX,
       });
       if (verdict === "violated")
-        reportViolation("linearizable", "no linearization of the operations explains the results that clients received");
+        reportViolation(
+          "linearizable",
+          "no linearization of the operations explains the results that clients received",
+        );
     },
   };
 }
@@ -176,7 +189,7 @@ function operationsIn(
     const { type, name, operation, process, value, timeNanos } = event;
     if (!(name in commands || name in queries)) continue;
     if (type === "invoke") {
-      const key = String((value as Given).machine);
+      const key = String((value as OperationInput).machine);
       begun.set(operation, { index, process, name, key, input: value, invoked: timeNanos });
     } else {
       add(begun.get(operation)!, event);
@@ -192,29 +205,29 @@ function checkEffects(
   { commands }: AnyStateMachine,
   operations: readonly Operation[],
   effects: ReadonlyMap<number, Effect>,
-  reportViolation: Broken,
+  reportViolation: ReportViolation,
 ): void {
   for (const { name, input: given, outcome, output } of operations) {
-    const { id, input } = given as Given;
+    const { id, input } = given as OperationInput;
     const effect = effects.get(id);
     if (effect === undefined) {
       if (outcome === "ok" && name in commands)
-        reportViolation(
-          "decided",
-          `command ${name} ${id} returned a result, but it is not in the log`,
-        );
+        reportViolation("decided", `command ${name} ${id} returned a result, but it is not in the log`);
       continue;
     }
     const what = `command ${name} ${id} at position ${effect.position}`;
     if (!stateEquals(effect.command.input, input))
       reportViolation("whole", `${what} contains only part of the input that the client sent`);
-    else if (outcome === "ok" && !stateEquals((output as Output).result, effect.result))
-      reportViolation("decided", `the client of ${what} received a result that differs from the result at that position`);
+    else if (outcome === "ok" && !stateEquals((output as OperationOutput).result, effect.result))
+      reportViolation(
+        "decided",
+        `the client of ${what} received a result that differs from the result at that position`,
+      );
   }
 }
 
 /** Checks that a response reflects at least as much of the log as any response before its request. */
-function checkOrder(operations: readonly Operation[], reportViolation: Broken): void {
+function checkOrder(operations: readonly Operation[], reportViolation: ReportViolation): void {
   const moments = operations
     .filter(({ outcome }) => outcome === "ok")
     .flatMap((operation) => [
@@ -227,16 +240,19 @@ function checkOrder(operations: readonly Operation[], reportViolation: Broken): 
   const atLeast = new Map<Operation, number>();
   for (const { operation, isEnd } of moments) {
     const { key, name, output } = operation;
-    const told = highest.get(key) ?? 0;
+    const reflected = highest.get(key) ?? 0;
     if (!isEnd) {
-      atLeast.set(operation, told);
+      atLeast.set(operation, reflected);
       continue;
     }
-    const { next } = output as Output;
+    const { next } = output as OperationOutput;
     const before = atLeast.get(operation)!;
     if (next < before)
-      reportViolation("fresh", `${name} reflected the log only up to position ${next}, although an earlier response reflected it up to ${before}`);
-    highest.set(key, Math.max(told, next));
+      reportViolation(
+        "fresh",
+        `${name} reflected the log only up to position ${next}, although an earlier response reflected it up to ${before}`,
+      );
+    highest.set(key, Math.max(reflected, next));
   }
 }
 
@@ -247,12 +263,12 @@ const modelOf = ({ name, initial, commands, queries = {} }: AnyStateMachine): Mo
   initial: () => initial(),
   step(state, { name: operation, input: given, output, outcome }) {
     const after = cloneState(state);
-    const { input } = given as Given;
+    const { input } = given as OperationInput;
     const result =
       operation in commands
         ? commands[operation]!.apply(after, input)
         : queries[operation]!.evaluate(after, input);
-    return outcome !== "ok" || stateEquals(result, (output as Output).result) ? after : undefined;
+    return outcome !== "ok" || stateEquals(result, (output as OperationOutput).result) ? after : undefined;
   },
   isReadOnly: ({ name: operation }) => operation in queries,
   // 53 bits, because 32 would produce a collision among some ten thousand states.

@@ -6,7 +6,7 @@
 import { cloneState, stateDigest } from "../../../sim/structures/clone.ts";
 import { entries, type GrowMap, get, growMap, has, set } from "../../../sim/structures/grow-map.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { type AnyStateMachine, told } from "./state-machine.ts";
+import { type AnyStateMachine, cloneResult } from "./state-machine.ts";
 
 /** A command as it is stored in the log. */
 export interface Command {
@@ -18,7 +18,7 @@ export interface Command {
   readonly input: unknown;
 }
 
-export interface Copy {
+export interface Replica {
   state: unknown;
   /** The replica was restored from a snapshot of the log below this position. */
   readonly next: number;
@@ -51,7 +51,7 @@ export const isSnapshot = (item: Item): item is Snapshot => "next" in item;
 /** At least this many recent commands are deduplicated. A retry of an older command is applied again. */
 const RESULTS_MIN = 50_000;
 
-export const emptyCopy = (machine: AnyStateMachine): Copy => ({
+export const emptyReplica = (machine: AnyStateMachine): Replica => ({
   state: machine.initial(),
   next: 0,
   results: growMap(),
@@ -59,27 +59,27 @@ export const emptyCopy = (machine: AnyStateMachine): Copy => ({
 });
 
 /** Applies a command unless it is a duplicate. Returns whether it took effect. */
-export function apply(machine: AnyStateMachine, copy: Copy, { id, name, input }: Command): boolean {
-  if (has(copy.results, id) || has(copy.olderResults, id)) return false;
-  const result = told(machine.commands[name]!.apply(copy.state, input), name);
-  if (copy.results.size >= RESULTS_MIN) {
-    copy.olderResults = copy.results;
-    copy.results = growMap();
+export function apply(machine: AnyStateMachine, replica: Replica, { id, name, input }: Command): boolean {
+  if (has(replica.results, id) || has(replica.olderResults, id)) return false;
+  const result = cloneResult(machine.commands[name]!.apply(replica.state, input), name);
+  if (replica.results.size >= RESULTS_MIN) {
+    replica.olderResults = replica.results;
+    replica.results = growMap();
   }
-  set(copy.results, id, result);
+  set(replica.results, id, result);
   return true;
 }
 
 /** Returns a command's result, or undefined if the replica does not know the command. */
-export function resultOf(copy: Copy, id: number): { readonly result: unknown } | undefined {
-  const known = [copy.results, copy.olderResults].find((results) => has(results, id));
+export function resultOf(replica: Replica, id: number): { readonly result: unknown } | undefined {
+  const known = [replica.results, replica.olderResults].find((results) => has(results, id));
   return known && { result: get(known, id) };
 }
 
 /** Takes a snapshot of a replica that has applied all records below `next`. */
 export const snapshotOf = (
   machine: number,
-  { state, results, olderResults }: Copy,
+  { state, results, olderResults }: Replica,
   next: number,
 ): Snapshot => ({
   machine,
@@ -89,7 +89,7 @@ export const snapshotOf = (
   olderResults: [...entries(olderResults)],
 });
 
-export const copyOf = ({ state, next, results, olderResults }: Snapshot): Copy => ({
+export const replicaOf = ({ state, next, results, olderResults }: Snapshot): Replica => ({
   state: cloneState(state),
   next,
   results: growMap(results),

@@ -24,22 +24,22 @@ export const coveredBelow = ({ config, inLog: { saved } }: ServerState): number 
 /**
  * Notes where the trimmed log starts, extended by the records just before that the server has already read.
  */
-export function beginAt({ inLog, early }: ServerState, position: number): void {
+export function beginAt({ inLog, buffered }: ServerState, position: number): void {
   inLog.first = position;
-  while (early.has(inLog.first - 1)) inLog.first--;
+  while (buffered.has(inLog.first - 1)) inLog.first--;
 }
 
 /** Collects the snapshots in a record. Returns them once there is a usable one for each replica. */
 export function find(
-  { inLog, copies }: ServerState,
+  { inLog, replicas }: ServerState,
   items: readonly Item[],
 ): readonly Snapshot[] | undefined {
   const { found, first } = inLog;
   for (const item of items) {
-    if (!isSnapshot(item) || !copies.has(item.machine)) continue;
+    if (!isSnapshot(item) || !replicas.has(item.machine)) continue;
     if (item.next > (found.get(item.machine)?.next ?? 0)) found.set(item.machine, item);
   }
-  for (const machine of copies.keys()) if ((found.get(machine)?.next ?? -1) < first) return undefined;
+  for (const machine of replicas.keys()) if ((found.get(machine)?.next ?? -1) < first) return undefined;
   const snapshots = [...found.values()];
   found.clear();
   return snapshots;

@@ -32,8 +32,8 @@ export type AttachServer<Topology> = (
 ) => Address;
 
 /**
- * The operations that a server runs against the log. Positions grow with the order of the log, but need not be
- * consecutive.
+ * The operations that a server runs against the log. Positions grow with the order of the log, but need not
+ * be consecutive.
  */
 export interface LogClient<Topology> {
   /** Takes `{ value }` and returns `{ position }`. The record may end up in the log more than once. */
@@ -41,8 +41,8 @@ export interface LogClient<Topology> {
   /** Takes a position, or `"next"` to find the start of a trimmed log. Returns a `ReadResult`. */
   read(client: ClientArgs<Topology>): Step<OperationResult>;
   /**
-   * Takes a `TailInput` and returns `{ next }`, a position above every append that was acknowledged before the
-   * operation began.
+   * Takes a `TailInput` and returns `{ next }`, a position above every append that was acknowledged before
+   * the operation began.
    */
   tail(client: ClientArgs<Topology>): Step<OperationResult>;
   /** Takes a position and discards all records below it. */

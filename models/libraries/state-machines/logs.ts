@@ -14,7 +14,9 @@ import { SHARED_SETTINGS } from "./shared-settings.ts";
 // biome-ignore lint/suspicious/noExplicitAny: each log has its own settings and topology.
 type AnyLog = Log<any, any>;
 
-/** Adapts a log that is a defined system. Servers run on their own hosts and use the log's client operations. */
+/**
+ * Adapts a log that is a defined system. Servers run on their own hosts and use the log's client operations.
+ */
 function fromSystem<S extends Settings, Topology>(system: SystemDefinition<S, Topology>): Log<S, Topology> {
   // Erwin's `append` returns no position; its `place` does.
   const { append, place = append, read, tail, trim } = system.operations;
@@ -40,10 +42,12 @@ const LOGS: Readonly<Record<LogName, AnyLog>> = {
 };
 const NAMES = Object.keys(LOGS) as [LogName, ...LogName[]];
 
-/** The kinds of reply that a server gets from the logs, by the phase that `bokisim explain` shows for them. */
-export const LOG_ANSWERS = {
+/**
+ * The kinds of reply that a server gets from the logs, by the phase that `bokisim explain` shows for them.
+ */
+export const LOG_REPLIES = {
   "log: append": ["accepted", "written", "appended", "placed"],
-  "log: tail": ["tail", "end", "projection"],
+  "log: tail": ["tail", "projection"],
   "log: read": ["content"],
   "log: append or read": ["opResult"],
 } as const;
@@ -51,7 +55,9 @@ export const LOG_ANSWERS = {
 const prefixed = (log: LogName, name: string): string =>
   name in SHARED_SETTINGS ? name : `${log}${name[0]!.toUpperCase()}${name.slice(1)}`;
 
-/** The choice of log, and every log's settings with its name as a prefix: CORFU's `chains` is `corfuChains`. */
+/**
+ * The choice of log, and every log's settings with its name as a prefix: CORFU's `chains` is `corfuChains`.
+ */
 export const LOG_SETTINGS: Settings & typeof SHARED_SETTINGS & { readonly log: Setting<LogName> } = {
   log: oneOf(NAMES, "The shared log that orders the commands.", { fuzzValues: NAMES }),
   ...SHARED_SETTINGS,

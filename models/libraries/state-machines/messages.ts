@@ -20,7 +20,7 @@ export type ServerMessage =
 
 export type SnapshotMessage =
   /** Requests the position of each state machine's latest snapshot. */
-  | { readonly kind: "askSaved" }
+  | { readonly kind: "listSnapshots" }
   | { readonly kind: "saved"; readonly saved: readonly Saved[] }
   | { readonly kind: "save"; readonly snapshots: readonly Snapshot[]; readonly bytes: Bytes }
   /** Snapshots cover the log below the position `below`. */

@@ -17,7 +17,7 @@ export const INVARIANTS = {
   rebuilt: "a restarted server rebuilds the same state as the other replicas",
 } as const;
 
-type Promises = keyof typeof INVARIANTS;
+type InvariantName = keyof typeof INVARIANTS;
 
 // biome-ignore format: one bug per line reads as a table.
 export const MUTATIONS = {
@@ -28,13 +28,13 @@ export const MUTATIONS = {
   notesEarly: { description: "a snapshot's position is recorded before its state is copied, with commands in between", breaks: ["snapshots"] },
   trimsPlayed: { description: "a server trims the log up to its own position, regardless of snapshots", breaks: ["covered"] },
   startsEmpty: { description: "a restarted server continues at the log's tail with empty replicas", breaks: ["rebuilt", "once", "snapshots", "linearizable"] },
-} as const satisfies Readonly<Record<string, Bug<Promises>>>;
+} as const satisfies Readonly<Record<string, Bug<InvariantName>>>;
 
 // biome-ignore format: as above.
 /** Adds a bug that needs commands whose input is a list of changes. */
 export const MUTATIONS_OF_LISTS = {
   ...MUTATIONS,
   splitsCommands: { description: "a command with several changes is split into one record per change", breaks: ["whole", "decided", "linearizable"] },
-} as const satisfies Readonly<Record<string, Bug<Promises>>>;
+} as const satisfies Readonly<Record<string, Bug<InvariantName>>>;
 
 export type Mutation = keyof typeof MUTATIONS_OF_LISTS;

@@ -2,7 +2,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
-import { answering, type Silent, withSilent } from "../../logs/log-clients.ts";
+import { type Suspects, unsuspected, withSuspect } from "../../logs/log-clients.ts";
 import type { ClientArgs, InputContext, Operation } from "../../system/definition.ts";
 import {
   ask,
@@ -24,12 +24,12 @@ export interface Topology {
   readonly hosts: readonly (readonly Address[])[];
   readonly commandBytes: Bytes;
   /** The timeout of the first attempt. */
-  readonly patienceNanos: Nanos;
-  readonly giveUpNanos: Nanos;
+  readonly requestTimeoutNanos: Nanos;
+  readonly operationTimeoutNanos: Nanos;
 }
 
 /** The input of an operation. */
-export interface Given {
+export interface OperationInput {
   /** The id of the command in the log. */
   readonly id: number;
   readonly machine: number;
@@ -37,7 +37,7 @@ export interface Given {
 }
 
 /** The output of an operation. The result reflects the log below the position `next`. */
-export interface Output {
+export interface OperationOutput {
   readonly result: unknown;
   readonly next: number;
 }
@@ -48,7 +48,7 @@ export function operationsOf({
 }: AnyStateMachine): Readonly<Record<string, Operation<Topology>>> {
   const inputOf =
     (own: ((draw: InputContext) => unknown) | undefined) =>
-    (draw: InputContext & { readonly topology: Topology }): Given => {
+    (draw: InputContext & { readonly topology: Topology }): OperationInput => {
       const { id, topology } = draw;
       const machine = draw.choose(topology.hosts.length);
       return own === undefined ? { id, machine } : { id, machine, input: own(draw) };
@@ -93,22 +93,23 @@ export function operationsOf({
 function* askServer(
   { topology, input }: ClientArgs<Topology>,
   otherwise: OperationResult,
-  messageOf: (given: Given) => ServerMessage,
+  messageOf: (given: OperationInput) => ServerMessage,
 ): Step<OperationResult> {
-  const given = input as Given;
+  const given = input as OperationInput;
   const message = messageOf(given);
-  const until = (yield* now()) + topology.giveUpNanos;
-  let { patienceNanos } = topology;
+  const until = (yield* now()) + topology.operationTimeoutNanos;
+  let { requestTimeoutNanos } = topology;
   for (let nowNanos = yield* now(); nowNanos < until; nowNanos = yield* now()) {
-    const silent = (yield* recall<Silent>()) ?? [];
-    const servers = answering(topology.hosts[given.machine]!, silent, nowNanos);
+    const suspects = (yield* recall<Suspects>()) ?? [];
+    const servers = unsuspected(topology.hosts[given.machine]!, suspects, nowNanos);
     const to = servers[yield* choose(servers.length)]!;
-    const answer = yield* ask<Message<"answer">>(to, message, patienceNanos);
-    if (answer !== undefined) return ok({ result: answer.result, next: answer.next } satisfies Output);
-    const others = (yield* recall<Silent>()) ?? [];
-    yield* remember(withSilent(others, to, yield* now(), topology.patienceNanos));
+    const answer = yield* ask<Message<"answer">>(to, message, requestTimeoutNanos);
+    if (answer !== undefined)
+      return ok({ result: answer.result, next: answer.next } satisfies OperationOutput);
+    const others = (yield* recall<Suspects>()) ?? [];
+    yield* remember(withSuspect(others, to, yield* now(), topology.requestTimeoutNanos));
     // A fixed timeout could be too short for a slow network.
-    patienceNanos *= 2;
+    requestTimeoutNanos *= 2;
   }
   return otherwise;
 }

@@ -2,9 +2,9 @@
 
 import type { Address, Effects, Tagged } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
-import type { Asker } from "../../logs/requester.ts";
+import type { Requester } from "../../logs/requester.ts";
 import { type Coroutines, noCoroutines } from "../../system/coroutines.ts";
-import type { Command, Copy, Item, Saved, Snapshot } from "./commands.ts";
+import type { Command, Item, Replica, Saved, Snapshot } from "./commands.ts";
 import type { Message } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";
 
@@ -21,7 +21,7 @@ export interface ServerConfig {
   readonly snapshots: Address | "log" | undefined;
   readonly snapshotEveryNanos: Nanos;
   readonly snapshotBytes: Bytes;
-  readonly patienceNanos: Nanos;
+  readonly requestTimeoutNanos: Nanos;
   /** How often the server polls the log's tail. This bounds the age of stale reads. */
   readonly followEveryNanos: Nanos;
   /** The CPU time to apply one command. */
@@ -35,15 +35,15 @@ export interface ServerConfig {
   readonly mutation: Mutation | undefined;
 }
 
-export interface Asking {
-  readonly asker: Asker;
+export interface PendingQuery {
+  readonly requester: Requester;
   readonly query: Message<"query">;
 }
 
 /** A tail of the log, and the queries that can be answered once the server has replayed up to it. */
-export interface Check {
+export interface TailCheck {
   readonly end: number;
-  readonly queries: readonly Asking[];
+  readonly queries: readonly PendingQuery[];
 }
 
 /** The purpose of one of the server's coroutines. */
@@ -52,17 +52,17 @@ export type Task =
   /** Appends snapshots that need `partsLeft` more records. */
   | { readonly kind: "appendPart"; readonly partsLeft: number; readonly snapshots: readonly Snapshot[] }
   | { readonly kind: "read"; readonly position: number }
-  | ({ readonly kind: "tail" } & Omit<Check, "end">)
+  | ({ readonly kind: "tail" } & Omit<TailCheck, "end">)
   | { readonly kind: "restore" }
   /** Finds the start of the log, after a read has hit a trimmed position. */
   | { readonly kind: "seek" }
-  /** Asks the store which snapshots it has. `played` is the server's position when it asked. */
-  | { readonly kind: "look"; readonly played: number }
+  /** Asks the store which snapshots it has. `applied` is the server's position when it asked. */
+  | { readonly kind: "list"; readonly applied: number }
   | { readonly kind: "save" }
   | { readonly kind: "trim" };
 
 /** A server's knowledge of the snapshots that are stored in the log. */
-export interface InLog {
+export interface LogSnapshots {
   /** The latest snapshot of each state machine. */
   readonly saved: Map<number, Saved>;
   isSeeking: boolean;
@@ -75,8 +75,8 @@ export interface InLog {
 export interface ServerState extends Coroutines<Task> {
   readonly config: ServerConfig;
   /** The replicas, by the number of their state machine. */
-  readonly copies: Map<number, Copy>;
-  readonly inLog: InLog;
+  readonly replicas: Map<number, Replica>;
+  readonly inLog: LogSnapshots;
   /** Whether the server is saving snapshots or trimming the log below them. */
   isSaving: boolean;
   /** The server has trimmed the log below this position. */
@@ -86,7 +86,7 @@ export interface ServerState extends Coroutines<Task> {
   /** The position of the last restore from snapshots, or -1. */
   restoredAt: number;
   /** The replicas include every record below this position. */
-  played: number;
+  applied: number;
   /** The position after the last record that contained a command. */
   changed: number;
   /** Reads have been issued for all positions below this one. */
@@ -95,38 +95,42 @@ export interface ServerState extends Coroutines<Task> {
   end: number;
   reading: number;
   /** Records that have been read but not yet applied, by position. */
-  readonly early: Map<number, readonly Item[]>;
-  /** Gaps in the log at or after `played`: maps an unused position to that of the next record. */
+  readonly buffered: Map<number, readonly Item[]>;
+  /** Gaps in the log at or after `applied`: maps an unused position to that of the next record. */
   readonly gaps: Map<number, number>;
   /** Commands that wait for a record. */
   commands: Command[];
   appending: number;
   /** The client that waits for each command's result. */
-  readonly askers: Map<number, Asker>;
+  readonly requesters: Map<number, Requester>;
   /** Queries that arrived after the server last requested the tail. */
-  queries: Asking[];
+  queries: PendingQuery[];
   isChecking: boolean;
-  checks: Check[];
+  checks: TailCheck[];
   /** Whether this incarnation has replayed up to a linearizable tail. Stale queries wait for that. */
   hasCaughtUp: boolean;
   /** When the server restarted, until it has rebuilt its replicas. */
-  lackingNanos: Nanos | undefined;
+  restartedNanos: Nanos | undefined;
 }
 
 export type Timer = "follow" | "snapshot" | number;
 export type Out = Effects<Tagged, Timer>;
 
 /** Returns the state of a server that has just booted. */
-export const newState = (config: ServerConfig, copies: Map<number, Copy>, nowNanos: Nanos): ServerState => ({
+export const newState = (
+  config: ServerConfig,
+  replicas: Map<number, Replica>,
+  nowNanos: Nanos,
+): ServerState => ({
   ...noCoroutines(nowNanos),
   config,
-  copies,
-  played: 0,
+  replicas,
+  applied: 0,
   changed: 0,
   read: 0,
   end: 0,
   reading: 0,
-  early: new Map(),
+  buffered: new Map(),
   gaps: new Map(),
   isRestoring: false,
   restoredAt: -1,
@@ -135,10 +139,10 @@ export const newState = (config: ServerConfig, copies: Map<number, Copy>, nowNan
   inLog: { saved: new Map(), isSeeking: false, first: 0, found: new Map() },
   commands: [],
   appending: 0,
-  askers: new Map(),
+  requesters: new Map(),
   queries: [],
   isChecking: false,
   checks: [],
   hasCaughtUp: false,
-  lackingNanos: undefined,
+  restartedNanos: undefined,
 });

@@ -11,26 +11,24 @@
  */
 
 import type { Machine, Tagged } from "../../../sim/machine.ts";
-import { type Asker, askerOf } from "../../logs/requester.ts";
+import { type Requester, requesterOf } from "../../logs/requester.ts";
 import { BY_REQUEST_FIELD, coroutineDriver } from "../../system/coroutines.ts";
 import type { OperationResult } from "../../system/requests.ts";
 import {
   apply,
-  copyOf,
-  emptyCopy,
+  emptyReplica,
   type Item,
   isSnapshot,
+  replicaOf,
   resultOf,
   type Saved,
   type Snapshot,
   snapshotOf,
 } from "./commands.ts";
-import { beginAt, coveredBelow, find } from "./log-snapshots.ts";
-import { createKeeper } from "./snapshot-tasks.ts";
 import type { LogClient, ReadResult, TailInput } from "./log.ts";
+import { beginAt, coveredBelow, find } from "./log-snapshots.ts";
 import type { Message, ServerMessage } from "./messages.ts";
-import { answerQuery, beginWith, noteGap, play, tell } from "./replay.ts";
-import { look, restore, save } from "./snapshot-client.ts";
+import { answerQuery, noteGap, replay, restoreFrom, sendResult } from "./replay.ts";
 import {
   newState,
   type Out,
@@ -39,6 +37,8 @@ import {
   type Task,
   type Timer,
 } from "./server-state.ts";
+import { list, restore, save } from "./snapshot-client.ts";
+import { createSnapshotTasks } from "./snapshot-tasks.ts";
 import type { AnyStateMachine } from "./state-machine.ts";
 
 /** Record ids include the server's address modulo this number, which keeps them unique. */
@@ -48,25 +48,25 @@ export function createServer(
   machine: AnyStateMachine,
   { correlation = BY_REQUEST_FIELD, ...log }: LogClient<unknown>,
 ): Machine<ServerConfig, ServerState, Tagged, Timer> {
-  const programs = { ...log, seek: log.read, appendPart: log.append, restore, look, save };
+  const programs = { ...log, seek: log.read, appendPart: log.append, restore, list, save };
   const running = coroutineDriver<Task, ServerState, OperationResult>({
     programs,
     describe: () => "a server",
-    onReturn: ended,
+    onReturn: onTaskDone,
     correlation,
   });
 
-  const keeper = createKeeper(begin, appendRecord);
+  const snapshotTasks = createSnapshotTasks(begin, appendRecord);
 
   return {
     start(config, out) {
       const { machines, followEveryNanos, snapshotEveryNanos, snapshots, mutation } = config;
-      const copies = machines.map((each) => [each, emptyCopy(machine)] as const);
-      const state = newState(config, new Map(copies), out.now);
+      const replicas = machines.map((each) => [each, emptyReplica(machine)] as const);
+      const state = newState(config, new Map(replicas), out.now);
       // A server without replicas does not use the log.
       if (machines.length === 0) return state;
       if (out.now > 0) {
-        state.lackingNanos = out.now;
+        state.restartedNanos = out.now;
         out.observe?.({ kind: "start" });
       }
       const waitNanos = Math.max(0, config.readyNanos - out.now);
@@ -77,21 +77,21 @@ export function createServer(
           "snapshot",
           waitNanos + snapshotEveryNanos + (out.choose(STEPS) * snapshotEveryNanos) / STEPS,
         );
-      if (out.now > 0 && mutation !== "startsEmpty") keeper.restore(state, out);
-      if (!state.isRestoring && waitNanos === 0) check(state, out);
+      if (out.now > 0 && mutation !== "startsEmpty") snapshotTasks.restore(state, out);
+      if (!state.isRestoring && waitNanos === 0) requestTail(state, out);
       return state;
     },
 
     receive(state, from, message, out) {
-      const asked = message as ServerMessage;
-      if (asked.kind === "update") update(state, askerOf(from, message), asked, out);
-      else if (asked.kind === "query") {
-        const asking = { asker: askerOf(from, message), query: asked };
-        const isEnough = asked.mayBeStale ? state.hasCaughtUp : state.config.mutation === "skipsTail";
-        if (isEnough) answerQuery(machine, state, asking, out);
+      const request = message as ServerMessage;
+      if (request.kind === "update") update(state, requesterOf(from, message), request, out);
+      else if (request.kind === "query") {
+        const pending = { requester: requesterOf(from, message), query: request };
+        const isEnough = request.mayBeStale ? state.hasCaughtUp : state.config.mutation === "skipsTail";
+        if (isEnough) answerQuery(machine, state, pending, out);
         else {
-          state.queries.push(asking);
-          check(state, out);
+          state.queries.push(pending);
+          requestTail(state, out);
         }
       } else running.receive(state, message, out);
     },
@@ -100,10 +100,10 @@ export function createServer(
       const { config } = state;
       if (typeof timer === "number") running.timeout(state, timer, out);
       else if (timer === "follow") {
-        check(state, out);
+        requestTail(state, out);
         out.setTimer("follow", config.followEveryNanos);
       } else {
-        keeper.look(state, out);
+        snapshotTasks.saveIfDue(state, out);
         out.setTimer("snapshot", config.snapshotEveryNanos);
       }
     },
@@ -115,20 +115,20 @@ export function createServer(
     running.start(state, number, task.kind, { topology: state.config.log, id, input }, task, out);
   }
 
-  function update(state: ServerState, asker: Asker, { command }: Message<"update">, out: Out): void {
-    const { config, copies, askers, commands, played } = state;
-    const known = resultOf(copies.get(command.machine)!, command.id);
+  function update(state: ServerState, requester: Requester, { command }: Message<"update">, out: Out): void {
+    const { config, replicas, requesters, commands, applied } = state;
+    const known = resultOf(replicas.get(command.machine)!, command.id);
     if (known !== undefined) {
-      tell(state, asker, known.result, played, out);
+      sendResult(state, requester, known.result, applied, out);
       return;
     }
-    const isUnderWay = askers.has(command.id);
+    const isInFlight = requesters.has(command.id);
     if (config.mutation === "answersEarly") {
-      const copy = copyOf(snapshotOf(command.machine, copies.get(command.machine)!, played));
-      apply(machine, copy, command);
-      tell(state, asker, resultOf(copy, command.id)!.result, played, out);
-    } else askers.set(command.id, asker);
-    if (isUnderWay) return;
+      const replica = replicaOf(snapshotOf(command.machine, replicas.get(command.machine)!, applied));
+      apply(machine, replica, command);
+      sendResult(state, requester, resultOf(replica, command.id)!.result, applied, out);
+    } else requesters.set(command.id, requester);
+    if (isInFlight) return;
     if (config.mutation === "splitsCommands" && Array.isArray(command.input)) {
       for (const [i, part] of command.input.entries())
         appendRecord(state, [{ ...command, id: command.id + i / PARTS_MAX, input: [part] }], out);
@@ -139,7 +139,8 @@ export function createServer(
   }
 
   /**
-   * Batches commands: those that arrive while `maxAppendsInFlight` appends are in flight share the next record.
+   * Batches commands: those that arrive while `maxAppendsInFlight` appends are in flight share the next
+   * record.
    */
   function appendNext(state: ServerState, out: Out): void {
     const { commandsPerRecord, maxAppendsInFlight } = state.config;
@@ -156,7 +157,7 @@ export function createServer(
   }
 
   /** Requests the log's tail, once for all waiting queries. */
-  function check(state: ServerState, out: Out): void {
+  function requestTail(state: ServerState, out: Out): void {
     if (state.isChecking) return;
     const { queries } = state;
     state.isChecking = true;
@@ -166,22 +167,22 @@ export function createServer(
   }
 
   function readNext(state: ServerState, out: Out): void {
-    const { early, config } = state;
+    const { buffered, config } = state;
     while (state.read < state.end && state.reading < config.maxReadsInFlight && !state.isRestoring) {
       const position = state.read++;
-      if (early.has(position)) continue;
+      if (buffered.has(position)) continue;
       state.reading++;
       begin(state, { kind: "read", position }, position, out);
     }
   }
 
-  function goOn(state: ServerState, out: Out): void {
+  function advance(state: ServerState, out: Out): void {
     if (state.isRestoring) return;
-    play(machine, state, out);
+    replay(machine, state, out);
     readNext(state, out);
   }
 
-  function ended(
+  function onTaskDone(
     state: ServerState,
     task: Task,
     { outcome, output }: OperationResult,
@@ -195,17 +196,17 @@ export function createServer(
         appendNext(state, out);
         if (outcome === "ok") {
           const { position } = output as { readonly position: number };
-          if (position >= state.played) state.early.set(position, task.items);
+          if (position >= state.applied) state.buffered.set(position, task.items);
           state.end = Math.max(state.end, position + 1);
-        } else for (const item of task.items) if (!isSnapshot(item)) state.askers.delete(item.id);
-        goOn(state, out);
-        if (task.items.some(isSnapshot)) keeper.trim(state, coveredBelow(state), out);
+        } else for (const item of task.items) if (!isSnapshot(item)) state.requesters.delete(item.id);
+        advance(state, out);
+        if (task.items.some(isSnapshot)) snapshotTasks.trim(state, coveredBelow(state), out);
         return;
       }
       case "read":
         state.reading--;
-        takeRead(state, task.position, outcome === "ok" ? (output as ReadResult) : undefined, out);
-        goOn(state, out);
+        onRead(state, task.position, outcome === "ok" ? (output as ReadResult) : undefined, out);
+        advance(state, out);
         return;
       case "tail": {
         state.isChecking = false;
@@ -213,51 +214,51 @@ export function createServer(
           const { next: end } = output as { readonly next: number };
           if (
             state.config.mutation === "startsEmpty" &&
-            state.lackingNanos !== undefined &&
-            state.played === 0
+            state.restartedNanos !== undefined &&
+            state.applied === 0
           )
-            state.played = state.read = end;
+            state.applied = state.read = end;
           state.checks.push({ ...task, end });
           state.end = Math.max(state.end, end);
         }
-        if (state.queries.length > 0) check(state, out);
-        goOn(state, out);
+        if (state.queries.length > 0) requestTail(state, out);
+        advance(state, out);
         return;
       }
       case "restore":
-        beginWith(state, output as readonly Snapshot[]);
-        check(state, out);
-        goOn(state, out);
+        restoreFrom(state, output as readonly Snapshot[]);
+        requestTail(state, out);
+        advance(state, out);
         return;
       case "seek":
         state.inLog.isSeeking = false;
-        takeFirst(state, outcome === "ok" ? (output as ReadResult) : undefined, out);
-        goOn(state, out);
+        onSeek(state, outcome === "ok" ? (output as ReadResult) : undefined, out);
+        advance(state, out);
         return;
       case "appendPart":
-        keeper.append(state, task.partsLeft, task.snapshots, out);
+        snapshotTasks.append(state, task.partsLeft, task.snapshots, out);
         return;
-      case "look": {
+      case "list": {
         const saved = outcome === "ok" ? (output as readonly Saved[]) : undefined;
         if (saved === undefined) state.isSaving = false;
-        else keeper.save(state, task.played, (number) => saved[number], out);
+        else snapshotTasks.save(state, task.applied, (number) => saved[number], out);
         return;
       }
       case "save":
-        keeper.trim(state, outcome === "ok" ? (output as number) : 0, out);
+        snapshotTasks.trim(state, outcome === "ok" ? (output as number) : 0, out);
         return;
       case "trim":
         state.isSaving = false;
     }
   }
 
-  function takeRead(state: ServerState, position: number, found: ReadResult | undefined, out: Out): void {
-    if (position < state.played || state.early.has(position)) return;
+  function onRead(state: ServerState, position: number, found: ReadResult | undefined, out: Out): void {
+    if (position < state.applied || state.buffered.has(position)) return;
     if (found === undefined) {
       state.reading++;
       begin(state, { kind: "read", position }, position, out);
     } else if (found.content === "trimmed") {
-      keeper.restore(state, out);
+      snapshotTasks.restore(state, out);
     } else if (found.content === undefined) {
       // The log has lost an unacknowledged record that an earlier tail included. Queries that wait for that
       // tail need a new one.
@@ -266,26 +267,26 @@ export function createServer(
       const { checks } = state;
       state.checks = checks.filter(({ end }) => end <= position);
       state.queries.push(...checks.flatMap(({ end, queries }) => (end > position ? queries : [])));
-      if (state.queries.length > 0) check(state, out);
+      if (state.queries.length > 0) requestTail(state, out);
     } else {
       const { value = [] } = Object(found.content) as { readonly value?: readonly Item[] };
       const { foundAt = position } = found;
       if (foundAt > position) noteGap(state, position, foundAt);
-      state.early.set(foundAt, value);
-      if (state.played >= state.inLog.first) return;
+      state.buffered.set(foundAt, value);
+      if (state.applied >= state.inLog.first) return;
       const snapshots = find(state, value);
-      if (snapshots !== undefined) beginWith(state, snapshots);
+      if (snapshots !== undefined) restoreFrom(state, snapshots);
     }
   }
 
-  function takeFirst(state: ServerState, found: ReadResult | undefined, out: Out): void {
+  function onSeek(state: ServerState, found: ReadResult | undefined, out: Out): void {
     if (found === undefined || found.content === "trimmed") {
-      keeper.restore(state, out);
+      snapshotTasks.restore(state, out);
       return;
     }
     beginAt(state, found.position);
     state.read = Math.max(state.read, found.position);
-    takeRead(state, found.position, found, out);
+    onRead(state, found.position, found, out);
   }
 }
 

@@ -8,7 +8,9 @@ import type { Setting } from "../../system/settings.ts";
 
 type Name = "durable" | "recordSize" | "requestTimeout" | "retryWait" | "operationTimeout";
 
-/** Takes the default from Raft. The fuzzer tries only the values that it tries on each of these logs alone. */
+/**
+ * Takes the default from Raft. The fuzzer tries only the values that it tries on each of these logs alone.
+ */
 function shared<N extends Name>(name: N, description: string): (typeof raft.settings)[N] {
   const { fuzzValues: drawn = [], ...setting }: Setting = raft.settings[name];
   const others = [corfu, scalog, erwin].map((log): Setting => log.settings[name]);

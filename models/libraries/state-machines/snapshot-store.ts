@@ -8,8 +8,8 @@
 import { damageOf } from "../../../sim/faults/damage.ts";
 import type { Effects, Machine } from "../../../sim/machine.ts";
 import type { Bytes } from "../../../sim/units.ts";
-import { type Syncing, takeSynced, whenSynced } from "../../logs/group-commit.ts";
-import { type Asker, askerOf, reply } from "../../logs/requester.ts";
+import { type GroupCommit, onSynced, whenSynced } from "../../logs/group-commit.ts";
+import { type Requester, reply, requesterOf } from "../../logs/requester.ts";
 import { digestOf, type Saved, type Snapshot, UNSAVED } from "./commands.ts";
 import type { SnapshotMessage } from "./messages.ts";
 
@@ -20,12 +20,12 @@ export interface SnapshotsConfig {
 }
 
 /** A save that waits for the disk. */
-interface Due {
-  readonly asker: Asker;
+interface PendingSave {
+  readonly requester: Requester;
   readonly snapshots: readonly Snapshot[];
 }
 
-export interface SnapshotsState extends Syncing<Due> {
+export interface SnapshotsState extends GroupCommit<PendingSave> {
   readonly config: SnapshotsConfig;
   /** The latest durable snapshot of each state machine. */
   readonly kept: Saved[];
@@ -47,10 +47,10 @@ export const snapshots: Machine<SnapshotsConfig, SnapshotsState, SnapshotMessage
 
   receive(state, from, message, out) {
     const { config, kept } = state;
-    const asker = askerOf(from, message);
+    const requester = requesterOf(from, message);
     switch (message.kind) {
-      case "askSaved":
-        reply(asker, { kind: "saved", saved: [...kept] }, out);
+      case "listSnapshots":
+        reply(requester, { kind: "saved", saved: [...kept] }, out);
         return;
       case "save": {
         for (const snapshot of message.snapshots) {
@@ -60,25 +60,29 @@ export const snapshots: Machine<SnapshotsConfig, SnapshotsState, SnapshotMessage
           // If the write fails, the store does not respond.
           if (!out.put(SNAPSHOTS, machine, snapshot, config.snapshotBytes)) return;
         }
-        whenSynced(state, { asker, snapshots: message.snapshots }, out);
+        whenSynced(state, { requester, snapshots: message.snapshots }, out);
         return;
       }
       case "load": {
         const found = message.machines.flatMap((machine) => load(machine, out) ?? []);
-        reply(asker, { kind: "loaded", snapshots: found, bytes: found.length * config.snapshotBytes }, out);
+        reply(
+          requester,
+          { kind: "loaded", snapshots: found, bytes: found.length * config.snapshotBytes },
+          out,
+        );
       }
     }
   },
 
   timeout(state, _timer, out) {
     const { kept } = state;
-    takeSynced(state, out, ({ asker, snapshots: saved }) => {
+    onSynced(state, out, ({ requester, snapshots: saved }) => {
       for (const { machine, next, state: of } of saved) {
         if (next <= kept[machine]!.next) continue;
         kept[machine] = { next, atNanos: out.now };
         out.observe?.({ kind: "kept", machine, next, digest: digestOf(of) });
       }
-      reply(asker, { kind: "kept", below: Math.min(...kept.map(({ next }) => next)) }, out);
+      reply(requester, { kind: "kept", below: Math.min(...kept.map(({ next }) => next)) }, out);
     });
   },
 };

@@ -4,24 +4,24 @@
  */
 
 import { type Item, type Saved, type Snapshot, snapshotOf, UNSAVED } from "./commands.ts";
-import type { Restoring, Saving } from "./snapshot-client.ts";
 import type { Out, ServerState, Task } from "./server-state.ts";
+import type { RestoreInput, SaveInput } from "./snapshot-client.ts";
 
 /** `begin` starts a coroutine of the server, and `appendRecord` appends one record. */
-export function createKeeper(
+export function createSnapshotTasks(
   begin: (state: ServerState, task: Task, input: unknown, out: Out) => void,
   appendRecord: (state: ServerState, items: readonly Item[], out: Out) => void,
 ) {
-  return { look, save, append, trim, restore };
+  return { saveIfDue, save, append, trim, restore };
 
-  /** Checks whether a snapshot is due. */
-  function look(state: ServerState, out: Out): void {
-    const { config, played, inLog, isSaving } = state;
-    const { snapshots: store, patienceNanos } = config;
+  /** Saves snapshots if any are due. */
+  function saveIfDue(state: ServerState, out: Out): void {
+    const { config, applied, inLog, isSaving } = state;
+    const { snapshots: store, requestTimeoutNanos } = config;
     if (isSaving || store === undefined) return;
     state.isSaving = true;
-    if (store === "log") save(state, played, (machine) => inLog.saved.get(machine), out);
-    else begin(state, { kind: "look", played }, { store, patienceNanos }, out);
+    if (store === "log") save(state, applied, (machine) => inLog.saved.get(machine), out);
+    else begin(state, { kind: "list", applied }, { store, requestTimeoutNanos }, out);
   }
 
   /**
@@ -35,22 +35,28 @@ export function createKeeper(
     savedOf: (machine: number) => Saved | undefined,
     out: Out,
   ): void {
-    const { copies, config, played, changed, isRestoring, inLog } = state;
-    const { snapshots: store, snapshotEveryNanos, snapshotBytes, patienceNanos, mutation } = config;
+    const { replicas, config, applied, changed, isRestoring, inLog } = state;
+    const { snapshots: store, snapshotEveryNanos, snapshotBytes, requestTimeoutNanos, mutation } = config;
     const snapshots: Snapshot[] = [];
-    for (const [machine, copy] of copies) {
+    for (const [machine, replica] of replicas) {
       const saved = savedOf(machine) ?? UNSAVED;
       const isRecent = saved.atNanos >= 0 && out.now - saved.atNanos < snapshotEveryNanos / 2;
       if (isRecent || changed <= saved.next) continue;
-      const next = mutation === "notesEarly" ? noted : Math.max(played, copy.next);
-      const snapshot = snapshotOf(machine, copy, next);
+      const next = mutation === "notesEarly" ? noted : Math.max(applied, replica.next);
+      const snapshot = snapshotOf(machine, replica, next);
       snapshots.push(mutation === "forgetsIds" ? { ...snapshot, results: [], olderResults: [] } : snapshot);
     }
     const bytes = snapshots.length * snapshotBytes;
-    if (snapshots.length === 0 || isRestoring || played < inLog.first || store === undefined)
+    if (snapshots.length === 0 || isRestoring || applied < inLog.first || store === undefined)
       state.isSaving = false;
     else if (store === "log") append(state, Math.ceil(bytes / config.recordBytes), snapshots, out);
-    else begin(state, { kind: "save" }, { store, patienceNanos, snapshots, bytes } satisfies Saving, out);
+    else
+      begin(
+        state,
+        { kind: "save" },
+        { store, requestTimeoutNanos, snapshots, bytes } satisfies SaveInput,
+        out,
+      );
   }
 
   /**
@@ -64,7 +70,7 @@ export function createKeeper(
 
   /** Trims the log below the position that snapshots cover, which ends the save. */
   function trim(state: ServerState, covered: number, out: Out): void {
-    const below = state.config.mutation === "trimsPlayed" ? state.played : covered;
+    const below = state.config.mutation === "trimsPlayed" ? state.applied : covered;
     if (below <= state.trimmed) {
       state.isSaving = false;
       return;
@@ -76,8 +82,8 @@ export function createKeeper(
 
   /** Starts restoring from snapshots. Snapshots in the log are searched from the start of the log. */
   function restore(state: ServerState, out: Out): void {
-    const { config, inLog, isRestoring, restoredAt, played } = state;
-    const { snapshots: store, machines, patienceNanos } = config;
+    const { config, inLog, isRestoring, restoredAt, applied } = state;
+    const { snapshots: store, machines, requestTimeoutNanos } = config;
     if (store === undefined || isRestoring || inLog.isSeeking) return;
     if (store === "log") {
       inLog.isSeeking = true;
@@ -86,11 +92,11 @@ export function createKeeper(
     }
     state.isRestoring = true;
     // If the last snapshots did not help, wait for newer ones.
-    const afterNanos = restoredAt === played ? patienceNanos : 0;
+    const afterNanos = restoredAt === applied ? requestTimeoutNanos : 0;
     begin(
       state,
       { kind: "restore" },
-      { store, patienceNanos, machines, afterNanos } satisfies Restoring,
+      { store, requestTimeoutNanos, machines, afterNanos } satisfies RestoreInput,
       out,
     );
   }

@@ -21,19 +21,19 @@ export interface StateMachine<State> {
   readonly queries?: Readonly<Record<string, Query<State>>>;
 }
 
-interface Asked {
+interface OperationSpec {
   readonly description: string;
   /** Generates the input of an operation. */
   input?(draw: InputContext): unknown;
 }
 
-export interface Command<State> extends Asked {
+export interface Command<State> extends OperationSpec {
   /** Changes the state, and returns the result for the client. */
   // biome-ignore lint/suspicious/noExplicitAny: each operation has its own input type.
   apply(state: State, input: any): unknown;
 }
 
-export interface Query<State> extends Asked {
+export interface Query<State> extends OperationSpec {
   // biome-ignore lint/suspicious/noExplicitAny: each operation has its own input type.
   evaluate(state: State, input: any): unknown;
 }
@@ -42,7 +42,7 @@ export interface Query<State> extends Asked {
 export type AnyStateMachine = StateMachine<any>;
 
 /** Copies a result, so that later commands cannot change it. `by` names the command or query. */
-export function told<Value>(value: Value, by: string): Value {
+export function cloneResult<Value>(value: Value, by: string): Value {
   if (typeof value !== "object" || value === null) return value;
   try {
     return cloneState(value);
@@ -57,7 +57,9 @@ export function expectMachine({ name, initial, commands, queries = {} }: AnyStat
     throw userCodeError(`the state machine ${name} has no commands`);
   const both = Object.keys(queries).find((query) => query in commands || staleName(query) in commands);
   if (both !== undefined)
-    throw userCodeError(`the state machine ${name} has both a command and a query named ${both}; rename one of them`);
+    throw userCodeError(
+      `the state machine ${name} has both a command and a query named ${both}; rename one of them`,
+    );
   const state: unknown = initial();
   if (typeof state !== "object" || state === null)
     throw userCodeError(

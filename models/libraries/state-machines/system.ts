@@ -8,7 +8,7 @@ import { defineSystem } from "../../system/definition.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { cost, count, oneOf, size, time } from "../../system/settings.ts";
 import { machineChecks } from "./checks.ts";
-import { chosenLog, LOG_ANSWERS, LOG_SETTINGS } from "./logs.ts";
+import { chosenLog, LOG_REPLIES, LOG_SETTINGS } from "./logs.ts";
 import { INVARIANTS, MUTATIONS, type Mutation } from "./mutations.ts";
 import { operationsOf, type Topology } from "./operations.ts";
 import { createServer } from "./server.ts";
@@ -80,9 +80,9 @@ const settings = { log, ...OWN_SETTINGS, ...others };
 const phases: PhaseTable = {
   update: { way: "request to a server" },
   query: { way: "request to a server" },
-  answer: { way: "answer" },
+  answer: { way: "reply" },
   ...Object.fromEntries(
-    Object.entries(LOG_ANSWERS).flatMap(([way, kinds]) =>
+    Object.entries(LOG_REPLIES).flatMap(([way, kinds]) =>
       kinds.map((kind) => [kind, { way, takesUp: ["update", "query"], sends: ["answer"] }]),
     ),
   ),
@@ -144,7 +144,7 @@ export function defineStateMachine<State extends object>(
         snapshots: snapshotEvery === 0 ? undefined : values.snapshotsIn === "log" ? "log" : addStore(),
         snapshotEveryNanos: snapshotEvery,
         snapshotBytes: snapshotSize,
-        patienceNanos: values.requestTimeout,
+        requestTimeoutNanos: values.requestTimeout,
         followEveryNanos: values.followEvery,
         applyNanos: values.applyCost,
         recordBytes: recordSize,
@@ -172,8 +172,8 @@ export function defineStateMachine<State extends object>(
       return {
         hosts,
         commandBytes: commandSize,
-        patienceNanos: values.requestTimeout,
-        giveUpNanos: values.operationTimeout,
+        requestTimeoutNanos: values.requestTimeout,
+        operationTimeoutNanos: values.operationTimeout,
       };
 
       function addStore(): Address {
@@ -190,7 +190,8 @@ export function defineStateMachine<State extends object>(
     check: ({ topology, reportViolation }) => machineChecks(machine, topology.hosts.length, reportViolation),
     mutations,
     phases,
-    // A server can rebuild its state from the log and the snapshots, so only the log limits crashes of servers.
+    // A server can rebuild its state from the log and the snapshots, so only the log limits crashes of
+    // servers.
     mayCrash(values) {
       const inLog = chosenLog(values).mayCrash();
       return { ...inLog, server: inLog.server ?? values.servers, snapshots: 1 };

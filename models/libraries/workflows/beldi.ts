@@ -25,13 +25,13 @@ import {
   type ItemName,
   idOf,
   inEnvelope,
-  type Locked,
-  type Part,
-  type Returned,
+  type LockedItem,
   TransactionAborted,
+  type TransactionContext,
+  type WorkflowReply,
 } from "./invocation.ts";
-import { askerOf, changeOf, conditionsOf, ownTable, valuesIn } from "./items.ts";
-import type { Called, Deferred } from "./transactions.ts";
+import { changeOf, conditionsOf, dynamoClient, ownTable, valuesIn } from "./items.ts";
+import type { DeferredCallee, DeferredWrite } from "./transactions.ts";
 
 export const INTENT_TABLE = ownTable("intents");
 const LOG_TABLE = ownTable("log");
@@ -39,21 +39,21 @@ const TRANSACTION_TABLE = ownTable("transactions");
 
 export const runOnBeldi: Library = function* (body, invocation, context) {
   const { instance, caller, part, input } = invocation;
-  const ask = askerOf(context.store);
+  const ask = dynamoClient(context.store);
   const flow = beldi(invocation, context);
   yield* registerIntent(ask, context.method, invocation, causeOf(context));
   let value: unknown;
   let aborted = false;
   if (part === undefined || part.task === "run") {
-    if (part !== undefined) yield* flow.openPart(part.id);
+    if (part !== undefined) yield* flow.joinTransaction(part.id);
     try {
       value = yield* body(flow.workflow, input);
     } catch (error) {
       if (!(error instanceof TransactionAborted) || part === undefined) throw error;
       aborted = true;
     }
-  } else yield* flow.end(part);
-  const returned: Returned = { value, aborted, locked: flow.locked() };
+  } else yield* flow.finishTransaction(part);
+  const returned: WorkflowReply = { value, aborted, locked: flow.locked() };
   if (caller !== undefined) {
     const step = { table: LOG_TABLE, key: String(caller.instance), sort: String(caller.step) };
     const isFirst = { attribute: "RET", is: "absent" } as const;
@@ -65,7 +65,7 @@ export const runOnBeldi: Library = function* (body, invocation, context) {
 
 /** Records in the intent table that an instance has started. */
 function* registerIntent(
-  ask: ReturnType<typeof askerOf>,
+  ask: ReturnType<typeof dynamoClient>,
   method: string,
   invocation: Invocation,
   cause: Cause,
@@ -78,20 +78,20 @@ const isSameItem = (one: ItemName, other: ItemName): boolean =>
   one.table === other.table && one.key === other.key;
 
 /** Removes duplicate items, keeping the first of each. */
-const distinct = (items: readonly Locked[]): Locked[] =>
+const distinct = (items: readonly LockedItem[]): LockedItem[] =>
   items.filter((item, i) => items.findIndex((each) => isSameItem(each, item)) === i);
 
 function beldi({ instance, part }: Invocation, context: CallOf) {
   const { method, workflows, store } = context;
-  const ask = askerOf(store);
+  const ask = dynamoClient(store);
   let steps = 0;
   let current: Id | undefined = part?.task === "run" ? part.id : undefined;
   let transactions = 0;
   /** The items that this instance and its callees have locked for a transaction. */
-  const locked: Locked[] = [];
+  const locked: LockedItem[] = [];
 
   /** Logs a step's result and returns it. If an earlier execution logged one, returns that instead. */
-  function* log(step: number, result: Item): FunctionSteps<Item> {
+  function* logStep(step: number, result: Item): FunctionSteps<Item> {
     const place = { table: LOG_TABLE, key: String(instance), sort: String(step) };
     const isFirst = { attribute: "LOGGED", is: "absent" } as const;
     if (yield* ask("update", { ...place, set: { ...result, LOGGED: true }, when: [isFirst] })) return result;
@@ -105,7 +105,7 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
    * In a transaction, locks the item, and aborts if another transaction holds the lock. Otherwise does
    * nothing.
    */
-  function* claim(item: ItemName): FunctionSteps<void> {
+  function* acquireLock(item: ItemName): FunctionSteps<void> {
     if (current === undefined) return;
     const isFree = { attribute: "HOLDER", is: "absentOrEqual", value: current } as const;
     if (!(yield* write(item, { set: { HOLDER: current } }, [isFree]))) throw new TransactionAborted();
@@ -114,33 +114,33 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
 
   const isHeld = (transaction: Id) => ({ attribute: "HOLDER", is: "equal", value: transaction }) as const;
 
-  const placeOf = (transaction: Id, by: Id): ItemName => ({
+  const shadowItem = (transaction: Id, by: Id): ItemName => ({
     table: TRANSACTION_TABLE,
     key: String(idOf(transaction, by)),
   });
 
   /** Creates this instance's shadow item for a transaction. */
-  function* openPart(transaction: Id): FunctionSteps<void> {
-    yield* write(placeOf(transaction, instance), { set: { V: {} } });
+  function* joinTransaction(transaction: Id): FunctionSteps<void> {
+    yield* write(shadowItem(transaction, instance), { set: { V: {} } });
   }
 
   /**
    * Records a write or a callee in the shadow item, for the commit. Repeating a name has no further effect.
    */
-  function* defer(name: string, what: Deferred | Called): FunctionSteps<void> {
-    yield* write(placeOf(current!, instance), { setFields: { V: { [name]: what } } });
+  function* defer(name: string, what: DeferredWrite | DeferredCallee): FunctionSteps<void> {
+    yield* write(shadowItem(current!, instance), { setFields: { V: { [name]: what } } });
   }
 
-  function* writeOrDefer(item: Deferred): FunctionSteps<void> {
-    yield* claim(item);
+  function* writeOrDefer(item: DeferredWrite): FunctionSteps<void> {
+    yield* acquireLock(item);
     if (current !== undefined) yield* defer(`write ${steps}`, item);
     else yield* write(item, updateOf(item), conditionsOf(item.onlyIf));
   }
 
-  const updateOf = ({ value, change }: Deferred): Partial<Update> =>
+  const updateOf = ({ value, change }: DeferredWrite): Partial<Update> =>
     change === undefined ? { set: { V: value } } : changeOf(change);
 
-  function* proposeCall(callee: string, input: unknown, theirs?: Part, isAsync = false) {
+  function* proposeCall(callee: string, input: unknown, theirs?: TransactionContext, isAsync = false) {
     const number = steps++;
     const invocation: Invocation = {
       instance: idOf(instance, number),
@@ -149,62 +149,69 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
       part: theirs,
       input,
     };
-    const { RET } = yield* log(number, { CALLEE: invocation.instance });
+    const { RET } = yield* logStep(number, { CALLEE: invocation.instance });
     if (theirs?.task === "run") {
-      const called: Called = { method: callee, instance: invocation.instance };
+      const called: DeferredCallee = { method: callee, instance: invocation.instance };
       yield* defer(`call ${number}`, called);
     }
-    return { number, callee, invocation, returned: RET as Returned | undefined };
+    return { number, callee, invocation, returned: RET as WorkflowReply | undefined };
   }
 
-  type Proposed = ReturnType<typeof proposeCall> extends FunctionSteps<infer Value> ? Value : never;
+  type ProposedCall = ReturnType<typeof proposeCall> extends FunctionSteps<infer Value> ? Value : never;
 
-  function* makeCall({ callee, invocation, returned }: Proposed): FunctionSteps<Returned> {
-    return returned ?? ((yield* call(callee, inEnvelope(invocation))) as Returned);
+  function* makeCall({ callee, invocation, returned }: ProposedCall): FunctionSteps<WorkflowReply> {
+    return returned ?? ((yield* call(callee, inEnvelope(invocation))) as WorkflowReply);
   }
 
-  function resultOf({ value, aborted, locked: theirs }: Returned): unknown {
+  function resultOf({ value, aborted, locked: theirs }: WorkflowReply): unknown {
     locked.push(...theirs);
     if (aborted) throw new TransactionAborted();
     return value;
   }
 
-  const ownPart = (): Part | undefined => (current === undefined ? undefined : { id: current, task: "run" });
+  const currentContext = (): TransactionContext | undefined =>
+    current === undefined ? undefined : { id: current, task: "run" };
 
   /**
    * Commits or aborts one instance's part of a transaction: applies its writes on commit, releases the locks
    * that no other instance needs, and recurses into its callees. `all` lists the locks of the whole
    * transaction.
    */
-  function* end({ id, task, of = instance, locked: all = [] }: Part): FunctionSteps<void> {
-    const place = placeOf(id, of);
+  function* finishTransaction({
+    id,
+    task,
+    of = instance,
+    locked: all = [],
+  }: TransactionContext): FunctionSteps<void> {
+    const place = shadowItem(id, of);
     const row = yield* readRow(ask, place);
-    const { V = {} } = yield* log(steps++, { V: row?.V });
-    const deferred = Object.values(V as Readonly<Record<string, Deferred | Called>>);
-    const writes = deferred.filter((each): each is Deferred => "table" in each);
-    const isOwn = (item: ItemName) => all.every((each) => each.by === of || !isSameItem(each, item));
+    const { V = {} } = yield* logStep(steps++, { V: row?.V });
+    const deferred = Object.values(V as Readonly<Record<string, DeferredWrite | DeferredCallee>>);
+    const writes = deferred.filter((each): each is DeferredWrite => "table" in each);
+    const isExclusive = (item: ItemName) => all.every((each) => each.by === of || !isSameItem(each, item));
     const free: Partial<Update> = { remove: ["HOLDER"] };
     for (const [i, item] of writes.entries()) {
       const isLast = !writes.some((each, j) => j > i && isSameItem(each, item));
-      const given = isLast && isOwn(item) ? free : {};
+      const release = isLast && isExclusive(item) ? free : {};
       if (task === "commit") {
         // One update writes the value and releases the lock. If the user's condition fails, the lock must
         // still be released.
-        const held = yield* write(item, { ...updateOf(item), ...given }, conditionsOf(item.onlyIf));
-        if (!held) yield* write(item, given, [isHeld(id)]);
-      } else if (isLast && isOwn(item) && !workflows.abortsKeepLocks) yield* write(item, free, [isHeld(id)]);
+        const held = yield* write(item, { ...updateOf(item), ...release }, conditionsOf(item.onlyIf));
+        if (!held) yield* write(item, release, [isHeld(id)]);
+      } else if (isLast && isExclusive(item) && !workflows.abortsKeepLocks)
+        yield* write(item, free, [isHeld(id)]);
     }
     const isWritten = (item: ItemName) => writes.some((each) => isSameItem(each, item));
     if (!workflows.locksOutlive)
       for (const item of distinct(all))
-        if (item.by === of && isOwn(item) && !isWritten(item)) yield* write(item, free, [isHeld(id)]);
+        if (item.by === of && isExclusive(item) && !isWritten(item)) yield* write(item, free, [isHeld(id)]);
     yield* ask("delete", place);
-    for (const callee of deferred.filter((each): each is Called => "method" in each)) {
-      const theirs: Part = { id, task, of: callee.instance, locked: all };
+    for (const callee of deferred.filter((each): each is DeferredCallee => "method" in each)) {
+      const theirs: TransactionContext = { id, task, of: callee.instance, locked: all };
       resultOf(yield* makeCall(yield* proposeCall(callee.method, undefined, theirs)));
     }
     // The root releases the locks that several instances share, now that all of them have finished.
-    const isShared = (item: Locked) => all.some((each) => each.by !== item.by && isSameItem(each, item));
+    const isShared = (item: LockedItem) => all.some((each) => each.by !== item.by && isSameItem(each, item));
     if (of === instance)
       for (const item of distinct(all)) if (isShared(item)) yield* write(item, free, [isHeld(id)]);
   }
@@ -213,14 +220,14 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
     id: instance,
     *read(table, key) {
       const item = { table, key: String(key) };
-      yield* claim(item);
+      yield* acquireLock(item);
       const row = yield* readRow(ask, item);
-      return (yield* log(steps++, { V: row?.V })).V;
+      return (yield* logStep(steps++, { V: row?.V })).V;
     },
     *scan(table) {
       const rows = (yield* ask("scan", { table })) as readonly Item[];
       const values = valuesIn(rows.filter(({ NEXTROW, V }) => NEXTROW === undefined && V !== undefined));
-      return (yield* log(steps++, { V: values })).V as readonly unknown[];
+      return (yield* logStep(steps++, { V: values })).V as readonly unknown[];
     },
     write: (table, key, value, onlyIf) => writeOrDefer({ table, key: String(key), value, onlyIf }),
     change: (table, key, change) => writeOrDefer({ table, key: String(key), change }),
@@ -228,7 +235,7 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
       yield* ask("delete", { table, key: String(key) });
     },
     *call(callee, input) {
-      return resultOf(yield* makeCall(yield* proposeCall(callee, input, ownPart())));
+      return resultOf(yield* makeCall(yield* proposeCall(callee, input, currentContext())));
     },
     *callAsync(callee, input) {
       const { number, invocation, returned } = yield* proposeCall(callee, input, undefined, true);
@@ -240,8 +247,8 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
       yield* ask("update", { ...step, set: { RET: true }, when: [isFirst] });
     },
     *callAll(calls) {
-      const proposed: Proposed[] = [];
-      for (const [callee, input] of calls) proposed.push(yield* proposeCall(callee, input, ownPart()));
+      const proposed: ProposedCall[] = [];
+      for (const [callee, input] of calls) proposed.push(yield* proposeCall(callee, input, currentContext()));
       const returned = yield* all(proposed.map(makeCall));
       // Collect all callees' locks first, so that they are released even if one callee aborted.
       locked.push(...returned.flatMap((each) => each.locked));
@@ -251,20 +258,20 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
       // A nested transaction joins the enclosing one.
       if (current !== undefined) return yield* body();
       const id = idOf(instance, "transaction", transactions++);
-      yield* openPart(id);
+      yield* joinTransaction(id);
       current = id;
       try {
         const value = yield* body();
         current = undefined;
-        yield* end({ id, task: "commit", locked: [...locked] });
+        yield* finishTransaction({ id, task: "commit", locked: [...locked] });
         return value;
       } catch (error) {
         if (!(error instanceof TransactionAborted)) throw error;
         current = undefined;
-        yield* end({ id, task: "abort", locked: [...locked] });
+        yield* finishTransaction({ id, task: "abort", locked: [...locked] });
         return undefined;
       }
     },
   };
-  return { workflow, end, openPart, locked: () => locked };
+  return { workflow, finishTransaction, joinTransaction, locked: () => locked };
 }

@@ -26,28 +26,28 @@ import {
   type Invocation,
   idOf,
   inEnvelope,
-  type Part,
-  type Returned,
   TransactionAborted,
+  type TransactionContext,
+  type WorkflowReply,
 } from "./invocation.ts";
-import { askerOf, changeOf, conditionsOf, emptyTable, valueIn, valuesIn } from "./items.ts";
+import { changeOf, conditionsOf, dynamoClient, emptyTable, valueIn, valuesIn } from "./items.ts";
 import { type KnownLocks, lock, nameOf, unlock } from "./locks.ts";
 import {
   appendRecord,
-  type Begun,
   CALLED,
+  type ChosenStep,
   catchUp,
+  createStepLog,
   type Intent,
-  known,
+  type IntentStart,
   logResult,
-  newSteps,
+  nextLogged,
   propose,
   ROOTS,
-  type Step,
-  type Taken,
   tagOf,
+  type WorkflowStep,
 } from "./steps.ts";
-import { type Deferred, defer, readDeferred } from "./transactions.ts";
+import { type DeferredWrite, defer, readDeferred } from "./transactions.ts";
 
 export const runOnBokiFlow: Library = function* (body, invocation, context) {
   const { instance, caller, part, input, isAsync } = invocation;
@@ -61,7 +61,7 @@ export const runOnBokiFlow: Library = function* (body, invocation, context) {
     ? { instance, begun: yield* beginning(context.method, invocation), cause: causeOf(context) }
     : { instance };
   if (context.workflows.bug !== "beginsLate") yield* appendRecord([stream], { intent }, input);
-  let returned: Returned = { value: undefined, aborted: false, locked: [] };
+  let returned: WorkflowReply = { value: undefined, aborted: false, locked: [] };
   if (part === undefined || part.task === "run") {
     try {
       returned = { ...returned, value: yield* body(flow.workflow, input) };
@@ -69,7 +69,7 @@ export const runOnBokiFlow: Library = function* (body, invocation, context) {
       if (!(error instanceof TransactionAborted) || part === undefined) throw error;
       returned = { ...returned, aborted: true };
     }
-  } else yield* flow.end(part);
+  } else yield* flow.finishTransaction(part);
   if (caller !== undefined) yield* logResult(caller.instance, caller.step, returned);
   if (context.workflows.bug === "beginsLate") yield* appendRecord([stream], { intent }, input);
   const ended = flow.transactions().map((transaction) => tagOf("end", transaction));
@@ -77,12 +77,12 @@ export const runOnBokiFlow: Library = function* (body, invocation, context) {
   return caller === undefined ? returned.value : returned;
 };
 
-function* beginning(method: string, invocation: Invocation): FunctionSteps<Begun> {
+function* beginning(method: string, invocation: Invocation): FunctionSteps<IntentStart> {
   return { method, invocation, atNanos: yield* now() };
 }
 
 /** A call whose step record has been logged. */
-interface Proposed {
+interface ProposedCall {
   /** The call's step number. */
   readonly number: number;
   readonly callee: string;
@@ -92,8 +92,8 @@ interface Proposed {
 function bokiflow({ instance, part }: Invocation, context: CallOf) {
   const { method, workflows, store } = context;
   const { bug } = workflows;
-  const steps = newSteps(instance, bug);
-  const ask = askerOf(store);
+  const steps = createStepLog(instance, bug);
+  const ask = dynamoClient(store);
   const locks: KnownLocks = new Map();
   /**
    * The transaction that this instance is currently in. `begun` lists the transactions that it has started
@@ -116,7 +116,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
   function* claim(table: string, key: string, writes: boolean): FunctionSteps<void> {
     if (current === undefined) return;
     const claim = claims++;
-    const next = known(steps);
+    const next = nextLogged(steps);
     if (next?.did === "abort" && next.claim === claim) throw new TransactionAborted();
     // The next step is already logged, so an earlier execution got this lock.
     if (next !== undefined && !workflows.locksOutlive) return;
@@ -138,7 +138,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
    * Aborts the transaction, unless another execution of this instance has already logged a step that
    * continues it.
    */
-  function* abort(step: Step): FunctionSteps<void> {
+  function* abort(step: WorkflowStep): FunctionSteps<void> {
     const taken = yield* propose(steps, step);
     if (taken?.step.did === "abort") throw new TransactionAborted();
     if (taken !== undefined) steps.next--;
@@ -148,7 +148,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
    * Proposes a step and returns the winning record. Throws `TransactionAborted` if another execution has
    * logged an abort instead.
    */
-  function* take(proposed: Step, intent?: Intent): FunctionSteps<Taken> {
+  function* proposeOrAbort(proposed: WorkflowStep, intent?: Intent): FunctionSteps<ChosenStep> {
     const taken = yield* propose(steps, proposed, intent);
     if (taken === undefined) yield* propose(steps, { did: "abort", call: steps.abortedCall! });
     if (taken === undefined || taken.step.did === "abort") throw new TransactionAborted();
@@ -163,15 +163,15 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     /**
      * For a deferred write, the seqnum of its record in the transaction stream, which is used as its version.
      */
-    age?: Seqnum,
+    version?: Seqnum,
   ): FunctionSteps<void> {
-    const { seqnum, number, isOwn } = yield* take({ did: "write", table, key });
+    const { seqnum, number, isOwn } = yield* proposeOrAbort({ did: "write", table, key });
     if (!isOwn && steps.results.has(number) && bug !== "repeatsDone") return;
-    yield* ask("update", { table, key, ...change(age ?? seqnum) });
+    yield* ask("update", { table, key, ...change(version ?? seqnum) });
     yield* logResult(instance, number, true);
   }
 
-  const replaced =
+  const ifOlder =
     (change: Omit<Update, "table" | "key">, { when = [] }: Pick<Update, "when"> = change) =>
     (seqnum: Seqnum) => ({
       ...change,
@@ -186,31 +186,32 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
    * A version check would drop an increment that arrives after a later write. Instead, the item records the
    * seqnum of each change that it has applied.
    */
-  const added = (change: Omit<Update, "table" | "key">) => (seqnum: Seqnum) => ({
+  const ifNotApplied = (change: Omit<Update, "table" | "key">) => (seqnum: Seqnum) => ({
     ...change,
     when: [{ attribute: "CHANGES", field: String(seqnum), is: "absent" } as const],
     setFields: { ...change.setFields, CHANGES: { [seqnum]: true } },
   });
 
-  function* write(item: Deferred): FunctionSteps<void> {
+  function* write(item: DeferredWrite): FunctionSteps<void> {
     const { table, key, seqnum } = item;
     if (item.change === undefined)
+      yield* update(table, key, ifOlder({ set: { V: item.value }, when: conditionsOf(item.onlyIf) }), seqnum);
+    else
       yield* update(
         table,
         key,
-        replaced({ set: { V: item.value }, when: conditionsOf(item.onlyIf) }),
+        (workflows.lostUpdates ? ifOlder : ifNotApplied)(changeOf(item.change)),
         seqnum,
       );
-    else yield* update(table, key, (workflows.lostUpdates ? replaced : added)(changeOf(item.change)), seqnum);
   }
 
-  function* writeOrDefer(item: Deferred): FunctionSteps<void> {
+  function* writeOrDefer(item: DeferredWrite): FunctionSteps<void> {
     yield* claim(item.table, item.key, true);
     if (current === undefined) yield* write(item);
     else {
       const name = `write ${deferred++}`;
       // If the next step is already logged, an earlier execution has logged this write too.
-      if (known(steps) === undefined || workflows.repeatedCommits) {
+      if (nextLogged(steps) === undefined || workflows.repeatedCommits) {
         const write = { ...item, lock: locks.get(nameOf(item)) };
         yield* defer({ stream: idOf(current, instance), name, write });
       }
@@ -221,47 +222,49 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
   function* proposeCall(
     callee: string,
     input: unknown,
-    theirs?: Part,
+    calleeContext?: TransactionContext,
     isAsync = false,
-  ): FunctionSteps<Proposed> {
+  ): FunctionSteps<ProposedCall> {
     const number = steps.next;
     const invocation: Invocation = {
       instance: idOf(instance, number, ...(bug === "freshCallee" ? [yield* choose(1_000)] : [])),
       caller: { method, instance, step: number },
       isAsync,
-      part: theirs,
+      part: calleeContext,
       input,
     };
-    const begun = isAsync && known(steps) === undefined ? yield* beginning(callee, invocation) : undefined;
+    const begun =
+      isAsync && nextLogged(steps) === undefined ? yield* beginning(callee, invocation) : undefined;
     const intent = begun && { instance: invocation.instance, begun, cause: causeOf(context) };
-    yield* take({ did: "call", method: callee }, intent);
-    if (theirs?.task === "run" && !steps.results.has(number)) {
+    yield* proposeOrAbort({ did: "call", method: callee }, intent);
+    if (calleeContext?.task === "run" && !steps.results.has(number)) {
       const called = { method: callee, instance: invocation.instance };
-      yield* defer({ stream: idOf(theirs.id, instance), name: `call ${number}`, call: called });
+      yield* defer({ stream: idOf(calleeContext.id, instance), name: `call ${number}`, call: called });
     }
     return { number, callee, invocation };
   }
 
   /** Makes a logged call, or returns its result if that is already in the log. */
-  function* makeCall({ number, callee, invocation }: Proposed): FunctionSteps<Returned> {
-    return (steps.results.get(number) ?? (yield* call(callee, inEnvelope(invocation)))) as Returned;
+  function* makeCall({ number, callee, invocation }: ProposedCall): FunctionSteps<WorkflowReply> {
+    return (steps.results.get(number) ?? (yield* call(callee, inEnvelope(invocation)))) as WorkflowReply;
   }
 
   /** Returns a callee's value, or aborts the transaction if the callee aborted. */
-  function* resultOf({ number }: Proposed, returned: Returned): FunctionSteps<unknown> {
+  function* resultOf({ number }: ProposedCall, returned: WorkflowReply): FunctionSteps<unknown> {
     if (!returned.aborted) return returned.value;
     yield* abort({ did: "abort", call: number });
     // Another execution of the callee succeeded and logged its result first.
-    return (steps.results.get(number) as Returned).value;
+    return (steps.results.get(number) as WorkflowReply).value;
   }
 
-  const ownPart = (): Part | undefined => (current === undefined ? undefined : { id: current, task: "run" });
+  const currentContext = (): TransactionContext | undefined =>
+    current === undefined ? undefined : { id: current, task: "run" };
 
   /**
    * Commits or aborts one instance's part of a transaction: applies its deferred writes on commit, releases
    * their locks, and recurses into its callees.
    */
-  function* end({ id, task, of = instance }: Part): FunctionSteps<void> {
+  function* finishTransaction({ id, task, of = instance }: TransactionContext): FunctionSteps<void> {
     const { writes, calls } = yield* readDeferred(idOf(id, of), workflows.repeatedCommits);
     for (const { lock, ...item } of writes) if (lock !== undefined) locks.set(nameOf(item), lock);
     for (const [index, item] of writes.entries()) {
@@ -273,12 +276,12 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
       if (isLast) yield* unlock(locks, item, { transaction: id, instance: of }, bug);
     }
     for (const callee of calls) {
-      const theirs: Part = { id, task, of: callee.instance };
-      if (bug === "skipsCommit" && known(steps) !== undefined) {
+      const calleeContext: TransactionContext = { id, task, of: callee.instance };
+      if (bug === "skipsCommit" && nextLogged(steps) !== undefined) {
         steps.next++;
         continue;
       }
-      yield* makeCall(yield* proposeCall(callee.method, undefined, theirs));
+      yield* makeCall(yield* proposeCall(callee.method, undefined, calleeContext));
     }
   }
 
@@ -287,21 +290,23 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     *read(table, key) {
       const name = String(key);
       yield* claim(table, name, false);
-      const value = known(steps) === undefined ? valueIn(yield* ask("get", { table, key: name })) : undefined;
-      const { step } = yield* take({ did: "read", table, key: name, value });
+      const value =
+        nextLogged(steps) === undefined ? valueIn(yield* ask("get", { table, key: name })) : undefined;
+      const { step } = yield* proposeOrAbort({ did: "read", table, key: name, value });
       return (step as { readonly value?: unknown }).value;
     },
     *scan(table) {
       const scanned = workflows.emptyScans ? emptyTable(table) : table;
-      const value = known(steps) === undefined ? valuesIn(yield* ask("scan", { table: scanned })) : undefined;
-      const { step } = yield* take({ did: "scan", table, value });
+      const value =
+        nextLogged(steps) === undefined ? valuesIn(yield* ask("scan", { table: scanned })) : undefined;
+      const { step } = yield* proposeOrAbort({ did: "scan", table, value });
       return (step as { readonly value: readonly unknown[] }).value;
     },
     write: (table, key, value, onlyIf) => writeOrDefer({ table, key: String(key), value, onlyIf }),
     change: (table, key, change) => writeOrDefer({ table, key: String(key), change }),
     *discard() {},
     *call(callee, input) {
-      const proposed = yield* proposeCall(callee, input, ownPart());
+      const proposed = yield* proposeCall(callee, input, currentContext());
       return yield* resultOf(proposed, yield* makeCall(proposed));
     },
     *callAsync(callee, input) {
@@ -310,7 +315,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     },
     *callAll(calls) {
       const proposed = [];
-      for (const [callee, input] of calls) proposed.push(yield* proposeCall(callee, input, ownPart()));
+      for (const [callee, input] of calls) proposed.push(yield* proposeCall(callee, input, currentContext()));
       const returned = yield* all(proposed.map(makeCall));
       const results = [];
       for (const [i, each] of proposed.entries()) results.push(yield* resultOf(each, returned[i]!));
@@ -325,15 +330,15 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
       try {
         const value = yield* body();
         current = undefined;
-        yield* end({ id, task: "commit" });
+        yield* finishTransaction({ id, task: "commit" });
         return value;
       } catch (error) {
         if (!(error instanceof TransactionAborted)) throw error;
         current = undefined;
-        yield* end({ id, task: "abort" });
+        yield* finishTransaction({ id, task: "abort" });
         return undefined;
       }
     },
   };
-  return { steps, workflow, end, transactions: () => begun };
+  return { steps, workflow, finishTransaction, transactions: () => begun };
 }

@@ -11,7 +11,7 @@ import { choose } from "../../boki/client/log-api.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
 import type { Condition, Item, Update } from "../../stores/items.ts";
 import type { ItemName } from "./invocation.ts";
-import type { Ask } from "./items.ts";
+import type { DynamoClient } from "./items.ts";
 import type { WorkflowSettings } from "./settings.ts";
 
 /**
@@ -28,7 +28,7 @@ interface Row extends Item {
 
 const HEAD = "";
 
-export interface Write extends ItemName {
+export interface DaalWrite extends ItemName {
   /** Identifies the write. It must be the same on every re-execution. */
   readonly name: string;
   readonly change: Partial<Update>;
@@ -39,7 +39,7 @@ export interface Write extends ItemName {
 type RowSettings = Pick<WorkflowSettings, "rowCapacity" | "rowsLoseLocks" | "bug">;
 
 /** Follows the `NEXTROW` links in a query's result, and returns the sort key of the last row. */
-function lastOf(rows: readonly Row[]): string {
+function lastRowKey(rows: readonly Row[]): string {
   let last = HEAD;
   for (;;) {
     const next = rows.find(({ ROW = HEAD }) => ROW === last)?.NEXTROW;
@@ -48,13 +48,13 @@ function lastOf(rows: readonly Row[]): string {
   }
 }
 
-function* queryRows(ask: Ask, { table, key }: ItemName): FunctionSteps<readonly Row[]> {
+function* queryRows(ask: DynamoClient, { table, key }: ItemName): FunctionSteps<readonly Row[]> {
   return (yield* ask("query", { table, key })) as readonly Row[];
 }
 
 /** Reads an item's last row, which holds its current value. */
-export function* readRow(ask: Ask, item: ItemName): FunctionSteps<Row | undefined> {
-  let sort = lastOf(yield* queryRows(ask, item));
+export function* readRow(ask: DynamoClient, item: ItemName): FunctionSteps<Row | undefined> {
+  let sort = lastRowKey(yield* queryRows(ask, item));
   for (;;) {
     const row = (yield* ask("get", { ...item, sort })) as Row | undefined;
     // Another row may have been linked since the query.
@@ -64,17 +64,21 @@ export function* readRow(ask: Ask, item: ItemName): FunctionSteps<Row | undefine
 }
 
 /** Writes an item exactly once. Returns whether the conditions held on the first attempt. */
-export function* writeRow(ask: Ask, write: Write, settings: RowSettings): FunctionSteps<boolean> {
+export function* writeRow(
+  ask: DynamoClient,
+  write: DaalWrite,
+  settings: RowSettings,
+): FunctionSteps<boolean> {
   const { table, key, name, change, when } = write;
   const rows = yield* queryRows(ask, write);
-  const looked = settings.bug === "looksAtLastRow" ? rows.slice(-1) : rows;
-  const before = looked.find(({ LOGS }) => LOGS?.[name] !== undefined);
+  const searched = settings.bug === "looksAtLastRow" ? rows.slice(-1) : rows;
+  const before = searched.find(({ LOGS }) => LOGS?.[name] !== undefined);
   if (before !== undefined) return before.LOGS![name]!;
   const absent = { attribute: "MADE", is: "absent" } as const;
   if (rows.length === 0) yield* ask("update", { table, key, set: { MADE: true }, when: [absent] });
   const isNew = { attribute: "LOGS", field: name, is: "absent" } as const;
   const hasRoom = { attribute: "LOGSIZE", is: "below", value: settings.rowCapacity } as const;
-  for (let sort = lastOf(rows); ; ) {
+  for (let sort = lastRowKey(rows); ; ) {
     const row = { table, key, sort };
     const logged = (held: boolean) => ({ setFields: { ...change.setFields, LOGS: { [name]: held } } });
     const all = { ...change, ...logged(true), add: { LOGSIZE: 1 }, when: [isNew, hasRoom, ...when] };
@@ -99,13 +103,13 @@ export function* writeRow(ask: Ask, write: Write, settings: RowSettings): Functi
  * undefined if the item was deleted in the meantime.
  */
 function* addRow(
-  ask: Ask,
-  write: Write,
-  behind: string,
+  ask: DynamoClient,
+  write: DaalWrite,
+  fullRow: string,
   settings: RowSettings,
 ): FunctionSteps<string | undefined> {
   const { table, key, name } = write;
-  const { V, HOLDER } = ((yield* ask("get", { table, key, sort: behind })) ?? {}) as Row;
+  const { V, HOLDER } = ((yield* ask("get", { table, key, sort: fullRow })) ?? {}) as Row;
   const kept = settings.rowsLoseLocks || HOLDER === undefined ? { V } : { V, HOLDER };
   const own = { table, key, sort: `${name}.${yield* choose(2 ** 31)}` };
   const isEmpty = settings.bug === "linksEmptyRow";
@@ -114,12 +118,12 @@ function* addRow(
   const isLinked = yield* ask("update", {
     table,
     key,
-    sort: behind,
+    sort: fullRow,
     set: { NEXTROW: own.sort },
     when: [isLast],
   });
   if (isLinked && isEmpty) yield* ask("update", { ...own, set: kept });
   if (isLinked) return own.sort;
   yield* ask("delete", own);
-  return ((yield* ask("get", { table, key, sort: behind })) as Row | undefined)?.NEXTROW;
+  return ((yield* ask("get", { table, key, sort: fullRow })) as Row | undefined)?.NEXTROW;
 }

@@ -8,7 +8,7 @@ import type { MicroOperation, Transaction } from "../../../histories/transaction
 import type { Item, Tables, Update } from "../../stores/items.ts";
 import { ACCOUNTS, type Entries, type Moved, PARTS } from "./fuzz-workflows.ts";
 import type { Id } from "./invocation.ts";
-import type { WorkflowPromise } from "./mutations.ts";
+import type { WorkflowInvariant } from "./mutations.ts";
 
 /** One completed execution of a workflow instance. */
 export interface EndedRun {
@@ -18,10 +18,10 @@ export interface EndedRun {
 }
 
 /** Reports a violated invariant. */
-export type Broken = (promise: WorkflowPromise, message: string) => void;
+export type ReportViolation = (invariant: WorkflowInvariant, message: string) => void;
 
 /** Checks that all executions of an instance returned the same output. */
-export function checkSame(runs: readonly EndedRun[], reportViolation: Broken): void {
+export function checkSameOutputs(runs: readonly EndedRun[], reportViolation: ReportViolation): void {
   const returned = new Map<Id, string>();
   for (const { execution, method, output } of runs) {
     const text = JSON.stringify(output) ?? "nothing";
@@ -36,18 +36,25 @@ export function checkSame(runs: readonly EndedRun[], reportViolation: Broken): v
 }
 
 /** Checks that a BokiFlow update has a higher version than the item had `before`. */
-export function checkAge(
+export function checkVersion(
   { update: { table, set }, before }: { readonly update: Update; readonly before: Item | undefined },
-  reportViolation: Broken,
+  reportViolation: ReportViolation,
 ): void {
   const version = set?.VERSION as number | undefined;
   const had = (before?.VERSION as number | undefined) ?? -1;
   if (version !== undefined && version <= had)
-    reportViolation("inOrder", `an item of table ${table} was written with version ${version} after version ${had}`);
+    reportViolation(
+      "inOrder",
+      `an item of table ${table} was written with version ${version} after version ${had}`,
+    );
 }
 
 /** Checks the final contents of the tables. Call it only after all workflows have finished. */
-export function checkEffects(tables: Tables, runs: readonly EndedRun[], reportViolation: Broken): void {
+export function checkEffects(
+  tables: Tables,
+  runs: readonly EndedRun[],
+  reportViolation: ReportViolation,
+): void {
   /** Returns how many times each effect in a table was applied, by key. */
   const counted = (table: string) => {
     const times = new Map<string, number>();
@@ -63,9 +70,15 @@ export function checkEffects(tables: Tables, runs: readonly EndedRun[], reportVi
     if (times !== 1) reportViolation("once", `an effect of a workflow was applied ${times} times`);
   const { bought = 0 } = (latestRow(tables, "shop", "all")?.V ?? {}) as { readonly bought?: number };
   if (payments.size !== bought || mails.size !== bought)
-    reportViolation("ended", `${bought} purchases resulted in ${payments.size} payments and ${mails.size} mails`);
+    reportViolation(
+      "ended",
+      `${bought} purchases resulted in ${payments.size} payments and ${mails.size} mails`,
+    );
   if (parts.size !== PARTS.length * trips.size)
-    reportViolation("ended", `${trips.size} trips have ${parts.size} parts in total, instead of ${PARTS.length} each`);
+    reportViolation(
+      "ended",
+      `${trips.size} trips have ${parts.size} parts in total, instead of ${PARTS.length} each`,
+    );
   for (const { method, execution } of runs)
     if (method === "Shop.Buy" && !payments.has(String(execution)))
       reportViolation("ended", "a purchase finished without its payment");
@@ -78,8 +91,7 @@ export function checkEffects(tables: Tables, runs: readonly EndedRun[], reportVi
   const entries = ACCOUNTS.map((account) => (latestRow(tables, "accounts", account)?.V ?? []) as Entries);
   for (const move of new Set([...entries.flat(), ...moves.keys()])) {
     const times = entries.map((each) => each.filter((id) => id === move).length);
-    if (times.some((each) => each > 1))
-      reportViolation("once", "a transaction wrote the same account twice");
+    if (times.some((each) => each > 1)) reportViolation("once", "a transaction wrote the same account twice");
     const written = times.filter((each) => each > 0).length;
     if (written === 1) reportViolation("whole", "a transaction wrote only one of its two accounts");
     const isCommitted = moves.has(move) ? moves.get(move) !== undefined : written > 0;
@@ -93,14 +105,14 @@ export function checkEffects(tables: Tables, runs: readonly EndedRun[], reportVi
         `the step after a transaction ${isCommitted ? "is missing, although it committed" : "ran, although it aborted"}`,
       );
   }
-  checkSerial(entries, moves, reportViolation);
+  checkSerializable(entries, moves, reportViolation);
 }
 
 /** Checks that the transactions are serializable, using the list-append checker. */
-function checkSerial(
+function checkSerializable(
   entries: readonly Entries[],
   moves: ReadonlyMap<Id, Moved>,
-  reportViolation: Broken,
+  reportViolation: ReportViolation,
 ): void {
   const transactions: Transaction[] = [];
   const add = (outcome: Transaction["outcome"], operations: readonly MicroOperation[]) =>

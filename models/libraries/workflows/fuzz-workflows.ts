@@ -55,7 +55,7 @@ function* entriesOf(flow: Workflow, account: Account): FunctionSteps<Entries> {
 /** The parts of a trip. A separate workflow books each one. */
 export const PARTS = ["flight", "hotel", "car"] as const;
 
-export const ATTACKED = {
+export const FUZZ_WORKFLOWS = {
   *"Shop.Buy"(flow) {
     const last = yield* flow.read("shop", "last");
     yield* flow.write("shop", "last", flow.id);

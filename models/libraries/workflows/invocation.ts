@@ -15,12 +15,12 @@ export type Id = number;
  * The transaction context of a call. `run` executes the function in the transaction. `commit` and `abort`
  * finish the work that instance `of` did in it.
  */
-export interface Part {
+export interface TransactionContext {
   readonly id: Id;
   readonly task: "run" | "commit" | "abort";
   readonly of?: Id;
   /** Beldi only: all items that the transaction has locked. */
-  readonly locked?: readonly Locked[];
+  readonly locked?: readonly LockedItem[];
 }
 
 export interface ItemName {
@@ -29,7 +29,7 @@ export interface ItemName {
 }
 
 /** An item that the instance `by` has locked. */
-export interface Locked extends ItemName {
+export interface LockedItem extends ItemName {
   readonly by: Id;
 }
 
@@ -45,17 +45,17 @@ export interface Invocation {
   readonly instance: Id;
   readonly caller: Caller | undefined;
   readonly isAsync: boolean;
-  readonly part: Part | undefined;
+  readonly part: TransactionContext | undefined;
   readonly input: unknown;
 }
 
 /** The reply of a workflow to the workflow that called it. */
-export interface Returned {
+export interface WorkflowReply {
   readonly value: unknown;
   /** The callee aborted the enclosing transaction. */
   readonly aborted: boolean;
   /** Beldi only: the items that the callee and its own callees have locked. */
-  readonly locked: readonly Locked[];
+  readonly locked: readonly LockedItem[];
 }
 
 /**

@@ -9,13 +9,13 @@ import { userCodeError } from "../../system/user-code-error.ts";
 import type { ItemChange, OnlyIf } from "./api.ts";
 
 /** Executes one command on the application's DynamoDB store. */
-export type Ask = <Command extends keyof Questions>(
+export type DynamoClient = <Command extends keyof Questions>(
   command: Command,
   question: Questions[Command],
 ) => FunctionSteps<unknown>;
 
 /** Returns a client for the store named `store`. If that is undefined, every command throws. */
-export const askerOf = (store: string | undefined): Ask =>
+export const dynamoClient = (store: string | undefined): DynamoClient =>
   function* (command, question) {
     if (store === undefined)
       throw userCodeError(

@@ -21,7 +21,7 @@ import { appendRecord, tagOf } from "./steps.ts";
  * The transaction and instance that hold a lock. `instance` is `SHARED` if several instances of the
  * transaction write the item.
  */
-export interface Holder {
+export interface LockHolder {
   readonly transaction: Id;
   readonly instance: Id;
 }
@@ -34,7 +34,7 @@ export interface LockRecord {
   readonly item: string;
   readonly number: number;
   /** Undefined for an unlock. */
-  readonly holder: Holder | undefined;
+  readonly holder: LockHolder | undefined;
   /** The seqnum of the preceding effective record, or -1 if there is none. */
   readonly after: Seqnum;
 }
@@ -43,14 +43,14 @@ export interface LockRecord {
 export interface Lock {
   readonly seqnum: Seqnum;
   readonly number: number;
-  readonly holder: Holder | undefined;
+  readonly holder: LockHolder | undefined;
   /** The state includes all records below this seqnum. */
   readonly next: Seqnum;
 }
 
 const FREE: Lock = { seqnum: -1, number: 0, holder: undefined, next: 0 };
 
-const isSame = (one: Holder | undefined, other: Holder): boolean =>
+const isSame = (one: LockHolder | undefined, other: LockHolder): boolean =>
   one?.transaction === other.transaction && one.instance === other.instance;
 
 /** Returns the name of an item's lock. */
@@ -67,7 +67,7 @@ export type KnownLocks = Map<string, Lock>;
 export function* lock(
   locks: KnownLocks,
   item: ItemName,
-  holder: Holder,
+  holder: LockHolder,
   writes: boolean,
   isOver: (transaction: Id) => FunctionSteps<boolean>,
   bug?: WorkflowBug,
@@ -88,7 +88,7 @@ export function* lock(
 export function* unlock(
   locks: KnownLocks,
   item: ItemName,
-  holder: Holder,
+  holder: LockHolder,
   bug?: WorkflowBug,
 ): FunctionSteps<void> {
   const before = yield* readLock(locks, item);
@@ -98,7 +98,7 @@ export function* unlock(
 function* appendLock(
   item: ItemName,
   { seqnum, number }: Lock,
-  holder: Holder | undefined,
+  holder: LockHolder | undefined,
 ): FunctionSteps<void> {
   const name = nameOf(item);
   const record: LockRecord = { item: name, number: number + 1, holder, after: seqnum };
@@ -112,7 +112,7 @@ function* readLock(locks: KnownLocks, item: ItemName): FunctionSteps<Lock> {
   let lock = locks.get(name) ?? FREE;
   let { next } = lock;
   /** The seqnum of the latest record that is known to be effective. */
-  let sure = lock.seqnum;
+  let lastEffective = lock.seqnum;
   const missing: LogEntry[] = [];
   for (let at = SEQNUM_MAX; ; ) {
     const entry = yield* readPrev(tag, at);
@@ -122,11 +122,11 @@ function* readLock(locks: KnownLocks, item: ItemName): FunctionSteps<Lock> {
     at = seqnum - 1;
     const { item, number, holder, after } = record.value as LockRecord;
     if (item !== name) continue;
-    if (seqnum === sure) {
+    if (seqnum === lastEffective) {
       lock = { seqnum, number, holder, next };
       break;
     }
-    sure = Math.max(sure, after);
+    lastEffective = Math.max(lastEffective, after);
     missing.push(entry);
   }
   for (const { seqnum, record } of missing.reverse()) {

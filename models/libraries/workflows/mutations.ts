@@ -2,7 +2,7 @@
 
 import type { Bug } from "../../system/bugs.ts";
 
-export const WORKFLOW_PROMISES = {
+export const WORKFLOW_INVARIANTS = {
   once: "no effect of a workflow is applied twice",
   ended: "every workflow that starts eventually finishes, with all its effects applied",
   whole: "transactions are atomic",
@@ -12,9 +12,9 @@ export const WORKFLOW_PROMISES = {
   inOrder: "writes to an item are applied in log order, and at most once",
   skipped: "re-executing a finished instance repeats no write or call",
 } as const;
-export type WorkflowPromise = keyof typeof WORKFLOW_PROMISES;
+export type WorkflowInvariant = keyof typeof WORKFLOW_INVARIANTS;
 
-type Bugs = Readonly<Record<string, Bug<WorkflowPromise | "exception" | "stuck">>>;
+type Bugs = Readonly<Record<string, Bug<WorkflowInvariant | "exception" | "stuck">>>;
 
 // biome-ignore format: one bug per line reads as a table.
 export const BOKIFLOW_BUGS = {

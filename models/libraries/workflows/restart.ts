@@ -11,16 +11,16 @@ import type { FunctionProgram } from "../../functions/functions.ts";
 import { callAgain, type FunctionSteps } from "../../functions/requests.ts";
 import { INTENT_TABLE } from "./beldi.ts";
 import { type Id, inEnvelope } from "./invocation.ts";
-import { askerOf } from "./items.ts";
-import { type Begun, type Intent, ROOTS } from "./steps.ts";
+import { dynamoClient } from "./items.ts";
+import { type Intent, type IntentStart, ROOTS } from "./steps.ts";
 
-type Lost = Begun & Required<Pick<Intent, "cause">>;
+type Unfinished = IntentStart & Required<Pick<Intent, "cause">>;
 
 export const restart: FunctionProgram = {
   description: "Re-executes workflows that have started but not finished.",
   *run(_, { workflows, store }) {
     const { library, restartAfterNanos } = workflows;
-    const open = library === "bokiflow" ? yield* openInLog() : yield* openInTable(store);
+    const open = library === "bokiflow" ? yield* unfinishedInLog() : yield* unfinishedInTable(store);
     const before = (yield* now()) - restartAfterNanos;
     const lost = open.filter(({ atNanos }) => atNanos <= before);
     for (const { method, invocation, cause } of lost) yield* callAgain(method, inEnvelope(invocation), cause);
@@ -29,8 +29,8 @@ export const restart: FunctionProgram = {
 };
 
 /** Returns the unfinished intents in the log, and trims the stream up to the oldest of them. */
-function* openInLog(): FunctionSteps<readonly Lost[]> {
-  const open = new Map<Id, Lost & { readonly seqnum: number }>();
+function* unfinishedInLog(): FunctionSteps<readonly Unfinished[]> {
+  const open = new Map<Id, Unfinished & { readonly seqnum: number }>();
   const ended = new Set<Id>();
   let next = 0;
   for (;;) {
@@ -50,6 +50,6 @@ function* openInLog(): FunctionSteps<readonly Lost[]> {
   return [...open.values()];
 }
 
-function* openInTable(store: string | undefined): FunctionSteps<readonly Lost[]> {
-  return (yield* askerOf(store)("scan", { table: INTENT_TABLE })) as readonly Lost[];
+function* unfinishedInTable(store: string | undefined): FunctionSteps<readonly Unfinished[]> {
+  return (yield* dynamoClient(store)("scan", { table: INTENT_TABLE })) as readonly Unfinished[];
 }

@@ -36,11 +36,11 @@ export const WORKFLOW_SETTINGS = {
     false,
     "BokiFlow commits a callee once per logged call record, including the duplicates from re-executions.",
   ),
-  abortsKeepLocks: onOff(
+  abortsKeepLocks: onOff(false, "An aborted Beldi transaction keeps its write locks."),
+  rowsLoseLocks: onOff(
     false,
-    "An aborted Beldi transaction keeps its write locks.",
+    "A new row of a Beldi item copies the value of the previous row, but not its lock.",
   ),
-  rowsLoseLocks: onOff(false, "A new row of a Beldi item copies the value of the previous row, but not its lock."),
 };
 
 export interface WorkflowSettings extends ValuesOf<typeof WORKFLOW_SETTINGS> {

@@ -11,7 +11,7 @@ import { append, LogError, readNext } from "../../boki/client/log-api.ts";
 import type { Seqnum, Tag } from "../../boki/protocol/identifiers.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
 import { userCodeError } from "../../system/user-code-error.ts";
-import { expectSame, type Id, type Invocation, type Returned } from "./invocation.ts";
+import { expectSame, type Id, type Invocation, type WorkflowReply } from "./invocation.ts";
 import type { WorkflowBug } from "./mutations.ts";
 
 /** The kinds of log stream. The kind is the low 3 bits of a tag. */
@@ -26,7 +26,7 @@ export const CALLED = tagOf("intents", 0);
 export const ROOTS = tagOf("intents", 1);
 
 /** The content of a step record. */
-export type Step =
+export type WorkflowStep =
   | { readonly did: "read" | "scan"; readonly table: string; readonly key?: string; readonly value: unknown }
   | { readonly did: "write"; readonly table: string; readonly key: string }
   | { readonly did: "call"; readonly method: string }
@@ -35,7 +35,7 @@ export type Step =
    */
   | { readonly did: "abort"; readonly claim?: number; readonly call?: number };
 
-export interface Begun {
+export interface IntentStart {
   readonly method: string;
   readonly invocation: Invocation;
   readonly atNanos: number;
@@ -45,7 +45,7 @@ export interface Begun {
 export interface Intent {
   readonly instance: Id;
   /** How to re-execute the instance. Set only for external and asynchronous calls. */
-  readonly begun?: Begun | undefined;
+  readonly begun?: IntentStart | undefined;
   /** The request that the instance serves, from which its arguments are derived. */
   readonly cause?: Cause;
   readonly hasEnded?: boolean;
@@ -56,7 +56,7 @@ type StepRecord =
       readonly kind: "step";
       readonly instance: Id;
       readonly step: number;
-      readonly proposed: Step;
+      readonly proposed: WorkflowStep;
       /** For an asynchronous call, the callee's intent. */
       readonly intent?: Intent;
     }
@@ -64,25 +64,25 @@ type StepRecord =
   | { readonly kind: "result"; readonly instance: Id; readonly step: number; readonly result: unknown };
 
 /** The winning record of a step, with its seqnum. */
-export interface Logged {
-  readonly step: Step;
+export interface LoggedStep {
+  readonly step: WorkflowStep;
   readonly seqnum: Seqnum;
 }
 
-export interface Steps {
+export interface StepLog {
   readonly instance: Id;
   /** The number of the next step. */
   next: number;
   /** The seqnum of the last record that was read. */
   tail: Seqnum;
-  readonly logged: Logged[];
+  readonly logged: LoggedStep[];
   readonly results: Map<number, unknown>;
   /** The step of a call whose callee aborted, until the abort itself is logged as a step. */
   abortedCall: number | undefined;
   readonly bug: WorkflowBug | undefined;
 }
 
-export const newSteps = (instance: Id, bug: WorkflowBug | undefined): Steps => ({
+export const createStepLog = (instance: Id, bug: WorkflowBug | undefined): StepLog => ({
   instance,
   next: 0,
   tail: -1,
@@ -116,7 +116,7 @@ export function* appendRecord(
 }
 
 /** Reads and applies the instance's new records. */
-export function* catchUp(steps: Steps): FunctionSteps<void> {
+export function* catchUp(steps: StepLog): FunctionSteps<void> {
   const tag = tagOf("steps", steps.instance);
   for (;;) {
     const entry = yield* readNext(tag, steps.tail + 1);
@@ -128,7 +128,7 @@ export function* catchUp(steps: Steps): FunctionSteps<void> {
     if (record.kind === "step") {
       // The first record for a step wins. An execution proposes a step only after it has read all earlier
       // ones.
-      if (step !== steps.logged.length || !isPossible(steps, record.proposed)) continue;
+      if (step !== steps.logged.length || !isConsistent(steps, record.proposed)) continue;
       steps.logged.push({ step: record.proposed, seqnum: entry.seqnum });
       steps.abortedCall = undefined;
     } else if (!steps.results.has(step) || steps.bug === "lastResult") {
@@ -138,22 +138,23 @@ export function* catchUp(steps: Steps): FunctionSteps<void> {
   }
 }
 
-const isAborted = (result: unknown): boolean => (result as Partial<Returned> | undefined)?.aborted === true;
+const isAborted = (result: unknown): boolean =>
+  (result as Partial<WorkflowReply> | undefined)?.aborted === true;
 
 /**
  * Returns whether a step is consistent with the logged results of calls. Of two concurrent executions of a
  * callee, one may get a lock while the other aborts. The first result in the log wins, and a step proposed by
  * a caller that received the other result is ignored.
  */
-function isPossible({ results, abortedCall }: Steps, proposed: Step): boolean {
+function isConsistent({ results, abortedCall }: StepLog, proposed: WorkflowStep): boolean {
   if (proposed.did !== "abort") return abortedCall === undefined;
   return proposed.call === undefined || isAborted(results.get(proposed.call));
 }
 
 /** Returns the next step if some execution has already logged it. */
-export const known = (steps: Steps): Step | undefined => steps.logged[steps.next]?.step;
+export const nextLogged = (steps: StepLog): WorkflowStep | undefined => steps.logged[steps.next]?.step;
 
-export interface Taken extends Logged {
+export interface ChosenStep extends LoggedStep {
   readonly number: number;
   /** This execution appended the winning record. */
   readonly isOwn: boolean;
@@ -163,7 +164,11 @@ export interface Taken extends Logged {
  * Proposes the next step and returns the winning record, which may be another execution's. Returns undefined
  * if the proposal contradicts the logged result of a call.
  */
-export function* propose(steps: Steps, proposed: Step, intent?: Intent): FunctionSteps<Taken | undefined> {
+export function* propose(
+  steps: StepLog,
+  proposed: WorkflowStep,
+  intent?: Intent,
+): FunctionSteps<ChosenStep | undefined> {
   const number = steps.next++;
   let own: Seqnum | undefined;
   if (steps.logged[number] === undefined) {

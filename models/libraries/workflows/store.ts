@@ -21,7 +21,8 @@ export interface StoreState {
 export const store: Machine<undefined, StoreState, WorkerMessage> = {
   start: () => ({ tables: new Map() }),
   receive({ tables }, from, message, out) {
-    if (message.kind !== "command") throw new Error(`the store received an unexpected message: ${message.kind}`);
+    if (message.kind !== "command")
+      throw new Error(`the store received an unexpected message: ${message.kind}`);
     const { command, question } = message;
     const update = question as Update;
     const before = command === "update" ? (answerOfTables(tables, "get", update) as Item) : undefined;

@@ -8,16 +8,16 @@ import type { LogRecord } from "../../boki/protocol/messages.ts";
 import type { Tables } from "../../stores/items.ts";
 import type { Checks } from "../../system/definition.ts";
 import type { Appended } from "../queue/log.ts";
+import { INTENT_TABLE } from "./beldi.ts";
 import {
-  type Broken,
-  checkAge,
   checkEffects,
-  checkSame,
+  checkSameOutputs,
+  checkVersion,
   type EndedRun,
   latestRow,
+  type ReportViolation,
 } from "./effect-checks.ts";
-import { INTENT_TABLE } from "./beldi.ts";
-import { type Id, type Invocation, invocationIn, type Returned } from "./invocation.ts";
+import { type Id, type Invocation, invocationIn, type WorkflowReply } from "./invocation.ts";
 import type { LockRecord } from "./locks.ts";
 import type { WorkflowSettings } from "./settings.ts";
 import { type Intent, tagOf } from "./steps.ts";
@@ -25,7 +25,7 @@ import type { Updated } from "./store.ts";
 import type { WorkerObserved } from "./worker.ts";
 
 /** The checker's access to the state of a running simulation. */
-export interface Seen {
+export interface SimulationView {
   readonly workflows: WorkflowSettings;
   records(): readonly LogRecord[];
   tables(): Tables;
@@ -36,7 +36,7 @@ export interface Seen {
 /**
  * Returns whether the system is quiescent: nothing is running, and every workflow that started has finished.
  */
-export function isOver({ workflows, records, tables, isBusy }: Seen): boolean {
+export function isQuiescent({ workflows, records, tables, isBusy }: SimulationView): boolean {
   if (isBusy()) return false;
   if (workflows.library === "beldi")
     return [...(tables().get(INTENT_TABLE)?.values() ?? [])].every(({ size }) => size === 0);
@@ -56,7 +56,7 @@ interface Run extends Pick<Invocation, "instance" | "part" | "caller"> {
   readonly isRepeated: boolean;
 }
 
-export function workflowChecks(seen: Seen, reportViolation: Broken): Checks {
+export function workflowChecks(seen: SimulationView, reportViolation: ReportViolation): Checks {
   const { workflows, records, tables } = seen;
   const { library } = workflows;
   const running = new Map<string, Run>();
@@ -95,7 +95,7 @@ export function workflowChecks(seen: Seen, reportViolation: Broken): Checks {
     // Executions inside a transaction may legitimately differ, because one may get a lock that the other does
     // not.
     if (run.part !== undefined) return;
-    const output = run.caller === undefined ? observed.output : (observed.output as Returned).value;
+    const output = run.caller === undefined ? observed.output : (observed.output as WorkflowReply).value;
     ended.push({ execution: run.instance, method: run.method, output });
   }
 
@@ -103,16 +103,17 @@ export function workflowChecks(seen: Seen, reportViolation: Broken): Checks {
     observe(at, observation) {
       const observed = observation as unknown as Appended | Updated | WorkerObserved;
       if (observed.kind === "appended") return;
-      if (observed.kind === "updated") checkAge(observed, reportViolation);
+      if (observed.kind === "updated") checkVersion(observed, reportViolation);
       else observeWorker(at, observed);
     },
     finish() {
-      checkSame(ended, reportViolation);
+      checkSameOutputs(ended, reportViolation);
       // Unfinished workflows have partial effects, which would look like violations.
-      if (!isOver(seen)) return;
+      if (!isQuiescent(seen)) return;
       checkEffects(tables(), ended, reportViolation);
       const [locked] = library === "beldi" ? lockedItems(tables()) : heldLocks(records(), workflows);
-      if (locked !== undefined) reportViolation("unlocked", `${locked} is still locked after all workflows have finished`);
+      if (locked !== undefined)
+        reportViolation("unlocked", `${locked} is still locked after all workflows have finished`);
     },
   };
 }

@@ -12,19 +12,19 @@ import { defineSystem } from "../../system/definition.ts";
 import { ask, choose, type OperationResult, ok, type Step, sleep, unknown } from "../../system/requests.ts";
 import { count, time, type ValuesOf } from "../../system/settings.ts";
 import { type LogState, log } from "../queue/log.ts";
-import { ACCOUNTS, ATTACKED, type Move } from "./fuzz-workflows.ts";
+import { ACCOUNTS, FUZZ_WORKFLOWS, type Move } from "./fuzz-workflows.ts";
 import { type Id, idOf, inEnvelope } from "./invocation.ts";
 import {
   BELDI_BUGS,
   BOKIFLOW_BUGS,
-  WORKFLOW_PROMISES,
+  WORKFLOW_INVARIANTS,
   type WorkflowBug,
-  type WorkflowPromise,
+  type WorkflowInvariant,
 } from "./mutations.ts";
 import { restart } from "./restart.ts";
 import { WORKFLOW_DEFAULTS, type WorkflowSettings } from "./settings.ts";
 import { type StoreState, store } from "./store.ts";
-import { isOver, type Seen, workflowChecks } from "./system-checks.ts";
+import { isQuiescent, type SimulationView, workflowChecks } from "./system-checks.ts";
 import { createWorker, type WorkerMessage, type WorkerState } from "./worker.ts";
 import { workflow } from "./workflow.ts";
 
@@ -32,7 +32,7 @@ interface Topology {
   readonly log: number;
   readonly store: number;
   readonly workers: readonly number[];
-  readonly patienceNanos: Nanos;
+  readonly requestTimeoutNanos: Nanos;
   readonly retryAfterNanos: Nanos;
   readonly workflows: WorkflowSettings;
 }
@@ -44,12 +44,12 @@ const DEFECTS = {
   abortsKeepLocks: { description: "as released: an aborted transaction keeps its write locks", breaks: ["unlocked"] },
   rowsLoseLocks: { description: "as released: a new row of an item copies the value of the previous row, but not its lock", breaks: ["serial", "whole", "unlocked"] },
   locksOutlive: { description: "as released: a finished transaction keeps some of its locks", breaks: ["unlocked"] },
-} as const satisfies Readonly<Record<string, Bug<WorkflowPromise | "exception">>>;
+} as const satisfies Readonly<Record<string, Bug<WorkflowInvariant | "exception">>>;
 
 const UNSAFE = {
   description: "no library: functions use the store directly, so a crash leaves partial effects",
   breaks: ["once", "ended", "whole", "serial", "same"],
-} as const satisfies Bug<WorkflowPromise>;
+} as const satisfies Bug<WorkflowInvariant>;
 
 const SETTINGS = {
   workers: count(2, "Number of workers that run functions.", { min: 1, max: 64, fuzzValues: [1, 2, 3] }),
@@ -57,11 +57,10 @@ const SETTINGS = {
   retryAfter: time(SECOND, "How long a client waits for a reply before it retries.", {
     fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND, SECOND],
   }),
-  restartEvery: time(
-    SECOND,
-    "How often the restarter looks for unfinished workflows to re-execute.",
-    { min: MILLISECOND, fuzzValues: [300 * MILLISECOND, SECOND] },
-  ),
+  restartEvery: time(SECOND, "How often the restarter looks for unfinished workflows to re-execute.", {
+    min: MILLISECOND,
+    fuzzValues: [300 * MILLISECOND, SECOND],
+  }),
   restartAfter: time(500 * MILLISECOND, "An unfinished workflow is re-executed once it is this old.", {
     fuzzValues: [100 * MILLISECOND, 2 * SECOND],
   }),
@@ -96,7 +95,7 @@ function workflowsOn(
     ...about,
     settings: library === "beldi" ? { ...SETTINGS, ...BELDI_SETTINGS } : SETTINGS,
     build({ settings, mutation, add }): Topology {
-      const { requestTimeout: patienceNanos, retryAfter: retryAfterNanos, restartAfter } = settings;
+      const { requestTimeout: requestTimeoutNanos, retryAfter: retryAfterNanos, restartAfter } = settings;
       const { rowCapacity = WORKFLOW_DEFAULTS.rowCapacity } = settings as Partial<
         ValuesOf<typeof BELDI_SETTINGS>
       >;
@@ -113,13 +112,13 @@ function workflowsOn(
         log: add("log", { machine: log, config: undefined }),
         store: add("store", { machine: store, config: undefined }),
         workers,
-        patienceNanos,
+        requestTimeoutNanos,
         retryAfterNanos,
         workflows,
       };
       for (let i = 0; i < settings.workers; i++) workers.push(add("worker", { machine, config: topology }));
       const restarter = { topology, everyNanos: settings.restartEvery };
-      add("restarter", { machine: sequentialRole(lookForLost), config: restarter });
+      add("restarter", { machine: sequentialRole(restartUnfinished), config: restarter });
       return topology;
     },
     operations: {
@@ -151,18 +150,18 @@ function workflowsOn(
         run: ({ topology, id }) => call(topology, "Trip.Book", idOf("client", id)),
       },
     },
-    invariants: WORKFLOW_PROMISES,
+    invariants: WORKFLOW_INVARIANTS,
     check: ({ topology, stateOf, reportViolation }) =>
-      workflowChecks(seenOf(topology, stateOf), reportViolation),
-    hasSettled: ({ topology, stateOf }) => isOver(seenOf(topology, stateOf)),
+      workflowChecks(viewOf(topology, stateOf), reportViolation),
+    hasSettled: ({ topology, stateOf }) => isQuiescent(viewOf(topology, stateOf)),
     mayCrash: ({ workers }) => ({ worker: workers, restarter: 1 }),
   });
 }
 
-const seenOf = (
+const viewOf = (
   { log, store, workers, workflows }: Topology,
   stateOf: (address: number) => unknown,
-): Seen => ({
+): SimulationView => ({
   workflows,
   records: () => (stateOf(log) as LogState).records,
   tables: () => (stateOf(store) as StoreState).tables,
@@ -182,7 +181,7 @@ const RESTART = "Restarter.Run";
 /** Returns the program of each method. */
 function methodsOn(workflows: WorkflowSettings) {
   const functions = Object.fromEntries(
-    Object.entries(ATTACKED).map(([method, body]) => [
+    Object.entries(FUZZ_WORKFLOWS).map(([method, body]) => [
       method,
       workflow({ description: "", run: (flow, _, input) => body(flow, input) }),
     ]),
@@ -216,7 +215,7 @@ interface RestarterConfig {
   readonly everyNanos: Nanos;
 }
 
-function* lookForLost({ topology, everyNanos }: RestarterConfig): Step<void> {
+function* restartUnfinished({ topology, everyNanos }: RestarterConfig): Step<void> {
   yield* sleep(everyNanos);
   // The timeout is long, because the restarter reads all intents sequentially.
   yield* askWorker(topology, SECOND, RESTART);

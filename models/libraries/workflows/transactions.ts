@@ -13,7 +13,7 @@ import type { Lock } from "./locks.ts";
 import { appendRecord, tagOf } from "./steps.ts";
 
 /** A write that is deferred until the commit. */
-export interface Deferred extends ItemName {
+export interface DeferredWrite extends ItemName {
   readonly value?: unknown;
   readonly onlyIf?: OnlyIf | undefined;
   readonly change?: ItemChange;
@@ -23,7 +23,7 @@ export interface Deferred extends ItemName {
   readonly seqnum?: Seqnum;
 }
 
-export interface Called {
+export interface DeferredCallee {
   readonly method: string;
   readonly instance: Id;
 }
@@ -32,8 +32,8 @@ interface DeferredRecord {
   readonly stream: Id;
   /** Deduplicates the record if a re-execution logs it again. */
   readonly name: string;
-  readonly write?: Deferred;
-  readonly call?: Called;
+  readonly write?: DeferredWrite;
+  readonly call?: DeferredCallee;
 }
 
 export function* defer(record: DeferredRecord): FunctionSteps<void> {
@@ -44,7 +44,7 @@ export function* defer(record: DeferredRecord): FunctionSteps<void> {
 export function* readDeferred(
   stream: Id,
   areRepeated: boolean,
-): FunctionSteps<{ readonly writes: readonly Deferred[]; readonly calls: readonly Called[] }> {
+): FunctionSteps<{ readonly writes: readonly DeferredWrite[]; readonly calls: readonly DeferredCallee[] }> {
   const found = new Map<string, DeferredRecord>();
   for (let next = 0; ; ) {
     const entry = yield* readNext(tagOf("transaction", stream), next);

@@ -5,24 +5,24 @@
 
 import { all, call, callAsync, type FunctionSteps } from "../../functions/requests.ts";
 import type { Library, Workflow } from "./api.ts";
-import { idOf, inEnvelope, type Returned, TransactionAborted } from "./invocation.ts";
-import { askerOf, changeOf, conditionsOf, valueIn, valuesIn } from "./items.ts";
+import { idOf, inEnvelope, TransactionAborted, type WorkflowReply } from "./invocation.ts";
+import { changeOf, conditionsOf, dynamoClient, valueIn, valuesIn } from "./items.ts";
 
 export const runUnsafe: Library = function* (body, { instance, input, part }, { store }) {
-  const ask = askerOf(store);
+  const ask = dynamoClient(store);
   let calls = 0;
   /** Here a transaction only propagates aborts. It takes no locks and rolls nothing back. */
   let isInTransaction = part !== undefined;
 
   const envelope = (given: unknown, isPart = false) => {
     const id = idOf(instance, calls++);
-    const theirs = isPart ? ({ id, task: "run" } as const) : undefined;
-    return inEnvelope({ instance: id, caller: undefined, isAsync: false, part: theirs, input: given });
+    const calleeContext = isPart ? ({ id, task: "run" } as const) : undefined;
+    return inEnvelope({ instance: id, caller: undefined, isAsync: false, part: calleeContext, input: given });
   };
 
   function* callOne(method: string, given: unknown): FunctionSteps<unknown> {
     if (!isInTransaction) return yield* call(method, envelope(given));
-    const { value, aborted } = (yield* call(method, envelope(given, true))) as Returned;
+    const { value, aborted } = (yield* call(method, envelope(given, true))) as WorkflowReply;
     if (aborted) throw new TransactionAborted();
     return value;
   }
@@ -62,9 +62,9 @@ export const runUnsafe: Library = function* (body, { instance, input, part }, { 
   };
   if (part === undefined) return yield* body(workflow, input);
   try {
-    return { value: yield* body(workflow, input), aborted: false, locked: [] } satisfies Returned;
+    return { value: yield* body(workflow, input), aborted: false, locked: [] } satisfies WorkflowReply;
   } catch (error) {
     if (!(error instanceof TransactionAborted)) throw error;
-    return { value: undefined, aborted: true, locked: [] } satisfies Returned;
+    return { value: undefined, aborted: true, locked: [] } satisfies WorkflowReply;
   }
 };

@@ -6,7 +6,7 @@ import { expectSteps, oneLine, userCodeError } from "../../system/user-code-erro
 import type { ItemChange, Key, Workflow } from "./api.ts";
 
 /** Wraps a `Workflow` so that invalid arguments throw a user code error. */
-export function careful(flow: Workflow): Workflow {
+export function withValidation(flow: Workflow): Workflow {
   return {
     ...flow,
     read(table, key) {
@@ -14,13 +14,13 @@ export function careful(flow: Workflow): Workflow {
       return flow.read(table, key);
     },
     write(table, key, value, onlyIf) {
-      const who = expectItem("write", table, key);
-      expectStored(value, who);
+      const callSite = expectItem("write", table, key);
+      expectStored(value, callSite);
       return flow.write(table, key, value, onlyIf);
     },
     change(table, key, change) {
-      const who = expectItem("change", table, key);
-      expectFields(change, who);
+      const callSite = expectItem("change", table, key);
+      expectFields(change, callSite);
       return flow.change(table, key, change);
     },
     discard(table, key) {
@@ -47,17 +47,17 @@ export function careful(flow: Workflow): Workflow {
 function expectItem(what: string, table: string, key: Key): string {
   if (typeof table !== "string" || table === "")
     throw userCodeError(`flow.${what}(...) needs a table name, but got ${oneLine(table)}`);
-  const who = `flow.${what}("${table}", ...)`;
-  expectKey(key, who);
-  return who;
+  const callSite = `flow.${what}("${table}", ...)`;
+  expectKey(key, callSite);
+  return callSite;
 }
 
-function expectFields(change: ItemChange, who: string): void {
-  const odd = Object.keys(change ?? {}).find((each) => each !== "set" && each !== "add");
-  if (typeof change !== "object" || change === null || odd !== undefined)
-    throw userCodeError(`${who} takes { set, add }, but got ${odd ?? wordOf(change)}`);
+function expectFields(change: ItemChange, callSite: string): void {
+  const unknownKey = Object.keys(change ?? {}).find((each) => each !== "set" && each !== "add");
+  if (typeof change !== "object" || change === null || unknownKey !== undefined)
+    throw userCodeError(`${callSite} takes { set, add }, but got ${unknownKey ?? wordOf(change)}`);
   for (const [field, value] of Object.entries(change.add ?? {}))
     if (!Number.isFinite(value))
-      throw userCodeError(`${who} cannot add ${wordOf(value)} to ${field}; expected a number`);
-  expectStored(change.set, who);
+      throw userCodeError(`${callSite} cannot add ${wordOf(value)} to ${field}; expected a number`);
+  expectStored(change.set, callSite);
 }

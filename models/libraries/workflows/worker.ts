@@ -28,7 +28,7 @@ export interface WorkerConfig {
   /** All workers, including this one. */
   readonly workers: readonly Address[];
   /** A request fails if it has no reply within this time. */
-  readonly patienceNanos: Nanos;
+  readonly requestTimeoutNanos: Nanos;
 }
 
 /** The messages between clients, workers, the log and the store. `request` matches a reply to its request. */
@@ -64,10 +64,10 @@ interface Call {
  * A request in flight: the call that waits for it, its index among that call's requests, and the result to
  * use on a timeout.
  */
-interface Asked {
+interface PendingRequest {
   readonly call: number;
-  readonly place: number;
-  readonly otherwise: RequestResult;
+  readonly index: number;
+  readonly onTimeout: RequestResult;
 }
 
 export interface WorkerState {
@@ -75,12 +75,12 @@ export interface WorkerState {
   /** The next ID for a call or request. Each incarnation starts from a different number. */
   next: number;
   readonly open: InFlight<Call>;
-  readonly asked: InFlight<Asked>;
+  readonly asked: InFlight<PendingRequest>;
 }
 
 type Out = Effects<WorkerMessage, number>;
 type Code = (args: RunArguments) => Generator<FunctionRequest, unknown, RequestResult>;
-type Went = Progress<FunctionRequest, unknown>;
+type RunProgress = Progress<FunctionRequest, unknown>;
 
 const DONE: Reply = { output: undefined };
 const FAILED: Reply = { output: undefined, failed: true };
@@ -114,47 +114,47 @@ export function createWorker(
           };
           add(state.open, number, { run, from, message, results: [], missing: 0, isList: false });
           out.observe?.({ kind: "began", run: number, method, value });
-          follow(state, number, () => startProgram(methods[method]!, run, out.programs), out);
+          advance(state, number, () => startProgram(methods[method]!, run, out.programs), out);
           return;
         }
         case "result":
-          take(state, message.request!, message.result, out);
+          onReply(state, message.request!, message.result, out);
           return;
         case "returned":
-          take(state, message.request!, { output: message.output, failed: message.failed === true }, out);
+          onReply(state, message.request!, { output: message.output, failed: message.failed === true }, out);
           return;
         default:
           throw new Error(`the worker received an unexpected message: ${message.kind}`);
       }
     },
 
-    timeout: (state, request, out) => take(state, request, undefined, out),
+    timeout: (state, request, out) => onReply(state, request, undefined, out),
   };
 
   /**
    * Handles a reply, or a timeout if `result` is undefined. A reply that arrives after its timeout is
    * ignored.
    */
-  function take(state: WorkerState, request: number, result: RequestResult | undefined, out: Out): void {
+  function onReply(state: WorkerState, request: number, result: RequestResult | undefined, out: Out): void {
     const asked = remove(state.asked, request);
     if (asked === undefined) return;
     if (result !== undefined) out.cancelTimer(request);
     const call = find(state.open, asked.call)!;
-    call.results[asked.place] = result ?? asked.otherwise;
-    if (--call.missing === 0) follow(state, asked.call, () => resume(call, resultsOf(call), out), out);
+    call.results[asked.index] = result ?? asked.onTimeout;
+    if (--call.missing === 0) advance(state, asked.call, () => resume(call, resultsOf(call), out), out);
   }
 
-  function resume({ run, message }: Call, result: RequestResult, out: Out): Went {
+  function resume({ run, message }: Call, result: RequestResult, out: Out): RunProgress {
     return resumeProgram(methods[message.method]!, run, result, out.programs);
   }
 
   /** Runs a function and issues its requests, until it has to wait or has finished. */
-  function follow(state: WorkerState, number: number, first: () => Went, out: Out): void {
+  function advance(state: WorkerState, number: number, first: () => RunProgress, out: Out): void {
     const call = find(state.open, number)!;
-    for (let go = first; ; ) {
-      let went: Went;
+    for (let nextStep = first; ; ) {
+      let progress: RunProgress;
       try {
-        went = go();
+        progress = nextStep();
       } catch (error) {
         // An uncaught request failure fails the call. Any other error is a bug.
         if (!(error instanceof RequestError)) throw error;
@@ -162,19 +162,19 @@ export function createWorker(
         end(state, number, FAILED, out);
         return;
       }
-      if (went.done) {
-        end(state, number, { output: went.answer }, out);
+      if (progress.done) {
+        end(state, number, { output: progress.answer }, out);
         return;
       }
-      const { request } = went;
+      const { request } = progress;
       call.isList = request.op === "all";
       const requests = request.op === "all" ? request.requests : [request];
       call.results = requests.map((each) => answerAtOnce(each as LogRequest, out.self, out));
       call.missing = 0;
-      for (const [place, each] of requests.entries())
-        if (call.results[place] === undefined) send(state, { call: number, place }, each, out);
+      for (const [index, each] of requests.entries())
+        if (call.results[index] === undefined) send(state, { call: number, index }, each, out);
       if (call.missing > 0) return;
-      go = () => resume(call, resultsOf(call), out);
+      nextStep = () => resume(call, resultsOf(call), out);
     }
   }
 }
@@ -189,18 +189,23 @@ function end(state: WorkerState, number: number, reply: Reply, out: Out): void {
 }
 
 /** Sends a function's request to the log, the store or a random worker, and starts its timeout. */
-function send(state: WorkerState, of: Pick<Asked, "call" | "place">, asked: FunctionRequest, out: Out): void {
-  const { log, store, workers, patienceNanos } = state.config;
+function send(
+  state: WorkerState,
+  of: Pick<PendingRequest, "call" | "index">,
+  asked: FunctionRequest,
+  out: Out,
+): void {
+  const { log, store, workers, requestTimeoutNanos } = state.config;
   const request = state.next++;
   find(state.open, of.call)!.missing++;
   if (asked.op === "sleep") {
-    add(state.asked, request, { ...of, otherwise: DONE });
+    add(state.asked, request, { ...of, onTimeout: DONE });
     out.setTimer(request, asked.nanos);
     return;
   }
-  const isOfLog = asked.op !== "store" && asked.op !== "invoke";
-  add(state.asked, request, { ...of, otherwise: isOfLog ? TIMED_OUT : FAILED });
-  out.setTimer(request, patienceNanos);
+  const isLogRequest = asked.op !== "store" && asked.op !== "invoke";
+  add(state.asked, request, { ...of, onTimeout: isLogRequest ? TIMED_OUT : FAILED });
+  out.setTimer(request, requestTimeoutNanos);
   if (asked.op === "store") {
     const { command, question } = asked;
     if (command === "update") out.observe?.({ kind: "asked", run: of.call, command });

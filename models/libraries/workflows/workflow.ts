@@ -14,9 +14,9 @@ import { expectSteps, userCodeError } from "../../system/user-code-error.ts";
 import type { Body, Library, Workflow } from "./api.ts";
 import { runOnBeldi } from "./beldi.ts";
 import { runOnBokiFlow } from "./bokiflow.ts";
-import { careful } from "./validate-arguments.ts";
 import { openEnvelope, TransactionAborted } from "./invocation.ts";
 import { runUnsafe } from "./unsafe.ts";
+import { withValidation } from "./validate-arguments.ts";
 
 const LIBRARIES: Readonly<Record<CallOf["workflows"]["library"], Library>> = {
   bokiflow: runOnBokiFlow,
@@ -48,7 +48,7 @@ export function workflow<const Given extends Arguments>({
       const library = LIBRARIES[call.workflows.library];
       try {
         const body: Body = (flow, input) =>
-          expectSteps(run(starred(careful(flow), "flow."), given, input), call.method);
+          expectSteps(run(starred(withValidation(flow), "flow."), given, input), call.method);
         return yield* library(body, invocation, call);
       } catch (error) {
         if (!(error instanceof TransactionAborted)) throw error;

@@ -10,16 +10,16 @@
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import { ask, askAll, type Step } from "../../system/requests.ts";
-import { questions } from "../retry.ts";
-import type { Content, Reply, StorageMessage } from "./messages.ts";
-import type { Mutation } from "./mutations.ts";
+import { requestsTo } from "../retry.ts";
+import type { Content, CorfuReply, UnitMessage } from "./messages.ts";
+import type { CorfuMutation } from "./mutations.ts";
 import { type Chain, chainOf, type Projection } from "./projection.ts";
 
 export interface WriterConfig {
   /** Timeout of one request to a storage unit. */
-  readonly patienceNanos: Nanos;
+  readonly requestTimeoutNanos: Nanos;
   readonly recordBytes: Bytes;
-  readonly mutation: Mutation | undefined;
+  readonly mutation: CorfuMutation | undefined;
 }
 
 /**
@@ -29,7 +29,7 @@ export interface WriterConfig {
  * - `trimmed`: the position is trimmed on the whole chain.
  * - `timedOut`: a unit did not reply, so the write may have reached any prefix of the chain.
  */
-export type Written = "written" | "overwritten" | "trimmed" | "badEpoch" | "silent";
+export type WriteOutcome = "written" | "overwritten" | "trimmed" | "badEpoch" | "timedOut";
 
 /**
  * Writes `content` to each unit of `chain` in order. To complete a partial write, pass the chain without its
@@ -41,24 +41,24 @@ export function* writeChain(
   chain: Chain,
   position: number,
   content: Content,
-): Step<Written> {
-  const { patienceNanos, recordBytes, mutation } = config;
+): Step<WriteOutcome> {
+  const { requestTimeoutNanos, recordBytes, mutation } = config;
   const bytes = content === "junk" ? 0 : recordBytes;
-  const message = { kind: "write", epoch, position, content, bytes } satisfies StorageMessage;
+  const message = { kind: "write", epoch, position, content, bytes } satisfies UnitMessage;
   if (mutation === "writesInParallel") {
     const replies = yield* askAll(
       chain.map((to) => ({ to, message })),
-      patienceNanos,
+      requestTimeoutNanos,
     );
-    return replies.includes(undefined) ? "silent" : (replies[0]!.kind as Written);
+    return replies.includes(undefined) ? "timedOut" : (replies[0]!.kind as WriteOutcome);
   }
   for (const [index, unit] of chain.entries()) {
-    const reply = yield* ask<Reply<"written" | "overwritten" | "trimmed" | "badEpoch">>(
+    const reply = yield* ask<CorfuReply<"written" | "overwritten" | "trimmed" | "badEpoch">>(
       unit,
       message,
-      patienceNanos,
+      requestTimeoutNanos,
     );
-    if (reply === undefined) return "silent";
+    if (reply === undefined) return "timedOut";
     if (reply.kind === "badEpoch") return "badEpoch";
     if (index === 0 && reply.kind === "trimmed") return yield* trimUnits(config, epoch, chain, reply.below);
     if (index === 0 && reply.kind === "overwritten") return "overwritten";
@@ -69,14 +69,17 @@ export function* writeChain(
 
 /** Trims all positions below `below` on the given units. */
 export function* trimUnits(
-  { patienceNanos }: Pick<WriterConfig, "patienceNanos">,
+  { requestTimeoutNanos }: Pick<WriterConfig, "requestTimeoutNanos">,
   epoch: number,
   units: readonly Address[],
   below: number,
-): Step<"trimmed" | "badEpoch" | "silent"> {
-  const message = { kind: "trim", epoch, below } satisfies StorageMessage;
-  const replies = yield* askAll<Reply<"trimmed" | "badEpoch">>(questions(units, message), patienceNanos);
-  if (replies.includes(undefined)) return "silent";
+): Step<"trimmed" | "badEpoch" | "timedOut"> {
+  const message = { kind: "trim", epoch, below } satisfies UnitMessage;
+  const replies = yield* askAll<CorfuReply<"trimmed" | "badEpoch">>(
+    requestsTo(units, message),
+    requestTimeoutNanos,
+  );
+  if (replies.includes(undefined)) return "timedOut";
   return replies.some((reply) => reply!.kind === "badEpoch") ? "badEpoch" : "trimmed";
 }
 
@@ -84,19 +87,19 @@ export function* trimUnits(
  * Fills a hole: completes a partial write, or writes junk if the head is unwritten. Returns `overwritten` if
  * another client wrote the head in the meantime.
  */
-export function* fill(config: WriterConfig, projection: Projection, position: number): Step<Written> {
+export function* fill(config: WriterConfig, projection: Projection, position: number): Step<WriteOutcome> {
   const chain = chainOf(projection, position);
   const { epoch } = projection;
   if (config.mutation === "fillsOnlyJunk") {
     yield* writeChain(config, projection, chain, position, "junk");
     return "written";
   }
-  const first = yield* ask<Reply<"content" | "unwritten" | "trimmed" | "badEpoch">>(
+  const first = yield* ask<CorfuReply<"content" | "unwritten" | "trimmed" | "badEpoch">>(
     chain[0]!,
-    { kind: "read", epoch, position } satisfies StorageMessage,
-    config.patienceNanos,
+    { kind: "read", epoch, position } satisfies UnitMessage,
+    config.requestTimeoutNanos,
   );
-  if (first === undefined) return "silent";
+  if (first === undefined) return "timedOut";
   if (first.kind === "badEpoch") return "badEpoch";
   if (first.kind === "trimmed") return yield* trimUnits(config, epoch, chain, first.below);
   if (first.kind === "unwritten") {

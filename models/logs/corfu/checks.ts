@@ -7,12 +7,12 @@ import type { Address, Observed } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { Checks } from "../../system/definition.ts";
-import { checkLog, contentsTold, LOG_PROMISES } from "../log-invariants.ts";
+import { checkLog, contentsSeen, LOG_INVARIANTS } from "../log-invariants.ts";
 import type { Content } from "./messages.ts";
 import { chainOf, type Projection } from "./projection.ts";
 
-export const CORFU_PROMISES = {
-  ...LOG_PROMISES,
+export const CORFU_INVARIANTS = {
+  ...LOG_INVARIANTS,
   once: "within one epoch, a record is written to at most one position",
   writtenOnce: "a storage unit never changes the content of a written position",
   inOrder: "a replica is written only after all earlier replicas in its chain hold the same content",
@@ -26,7 +26,7 @@ export const CORFU_PROMISES = {
   decided: "a position is never unwritten after a successful fill",
 } as const;
 
-type InvariantName = keyof typeof CORFU_PROMISES;
+type InvariantName = keyof typeof CORFU_INVARIANTS;
 
 interface Stored {
   readonly content: Content;
@@ -35,7 +35,7 @@ interface Stored {
 
 export function corfuChecks(
   first: Projection,
-  reportViolation: (promise: InvariantName, message: string) => void,
+  reportViolation: (invariant: InvariantName, message: string) => void,
 ): Required<Checks> {
   const projections: { readonly projection: Projection; readonly atNanos: Nanos }[] = [
     { projection: first, atNanos: 0 },
@@ -92,7 +92,10 @@ export function corfuChecks(
     }
     const sealedEpoch = sealedEpochs.get(unit) ?? -1;
     if (epoch <= sealedEpoch) {
-      reportViolation("sealed", `storage unit ${unit} wrote ${what}, although it was sealed at epoch ${sealedEpoch}`);
+      reportViolation(
+        "sealed",
+        `storage unit ${unit} wrote ${what}, although it was sealed at epoch ${sealedEpoch}`,
+      );
     }
     on.set(unit, { content, atNanos });
 
@@ -104,12 +107,18 @@ export function corfuChecks(
       .slice(0, Math.max(0, place))
       .find((each) => on.get(each)?.content !== content && !hasTrimmed(each, position));
     if (lacking !== undefined) {
-      reportViolation("inOrder", `storage unit ${unit} wrote ${what} before its predecessor ${lacking} had it`);
+      reportViolation(
+        "inOrder",
+        `storage unit ${unit} wrote ${what} before its predecessor ${lacking} had it`,
+      );
     }
     if (kind === "shown" || place !== 0 || content === "junk") return;
     const earlier = begun.get(content);
     if (earlier?.epoch === epoch && earlier.position !== position) {
-      reportViolation("once", `storage unit ${unit} wrote ${what}, although that record is already at position ${earlier.position}`);
+      reportViolation(
+        "once",
+        `storage unit ${unit} wrote ${what}, although that record is already at position ${earlier.position}`,
+      );
     }
     begun.set(content, { epoch, position });
   }
@@ -124,10 +133,16 @@ export function corfuChecks(
         if (content === undefined) continue;
         // During a trim, some units may have discarded the position while others still hold it.
         if (content !== "trimmed" && ![content, "trimmed"].includes(completeIn(projection, position)!)) {
-          reportViolation("kept", `the chain of epoch ${epoch} is missing ${content} at position ${position}`);
+          reportViolation(
+            "kept",
+            `the chain of epoch ${epoch} is missing ${content} at position ${position}`,
+          );
         }
         if (position >= next)
-          reportViolation("above", `epoch ${epoch} starts at position ${next}, but position ${position} already holds ${content}`);
+          reportViolation(
+            "above",
+            `epoch ${epoch} starts at position ${next}, but position ${position} already holds ${content}`,
+          );
       }
     }
     projections.push({ projection, atNanos });
@@ -159,7 +174,7 @@ export function corfuChecks(
           );
         }
       }
-      for (const { isRead, position, content, timeNanos } of contentsTold(history)) {
+      for (const { isRead, position, content, timeNanos } of contentsSeen(history)) {
         if (content === "trimmed" || wasComplete(position, content as Content, timeNanos)) continue;
         reportViolation(
           isRead ? "readWhole" : "acknowledgedWhole",

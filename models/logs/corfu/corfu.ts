@@ -21,10 +21,10 @@ import { fitted } from "../../system/provenance.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
 import { latestInput, readInput, trimInput } from "../log-clients.ts";
-import { CORFU_PROMISES, corfuChecks } from "./checks.ts";
+import { CORFU_INVARIANTS, corfuChecks } from "./checks.ts";
 import { manage } from "./manager.ts";
-import type { SequencerMessage, StorageMessage } from "./messages.ts";
-import { MUTATIONS, type Mutation } from "./mutations.ts";
+import type { SequencerMessage, UnitMessage } from "./messages.ts";
+import { type CorfuMutation, MUTATIONS } from "./mutations.ts";
 import { append, type CorfuTopology, read, tail, trim } from "./operations.ts";
 import type { Projection } from "./projection.ts";
 import { sequencer } from "./sequencer.ts";
@@ -37,17 +37,27 @@ const settings = {
     min: 1,
     fuzzValues: [1, 2, 3],
   }),
-  replicas: count(3, "Storage units per chain, which is the number of replicas of each record.", { min: 1, fuzzValues: [2, 3] }),
+  replicas: count(3, "Storage units per chain, which is the number of replicas of each record.", {
+    min: 1,
+    fuzzValues: [2, 3],
+  }),
   spares: count(2, "Spare storage units that replace failed ones.", { fuzzValues: [0, 1, 2] }),
   sequencers: count(2, "Number of sequencers. One is active and the others are standbys.", {
     min: 1,
     fuzzValues: [1, 2],
   }),
-  managers: count(1, "Number of managers. Each one detects failures and reconfigures the log.", { min: 1, fuzzValues: [1, 2] }),
-  durable: onOff(true, "Storage units acknowledge a write once it is on disk. If off, once it is in memory.", {
-    source: `${PAPER}: records are on flash when they are acknowledged`,
-    fuzzValues: [true, false],
+  managers: count(1, "Number of managers. Each one detects failures and reconfigures the log.", {
+    min: 1,
+    fuzzValues: [1, 2],
   }),
+  durable: onOff(
+    true,
+    "Storage units acknowledge a write once it is on disk. If off, once it is in memory.",
+    {
+      source: `${PAPER}: records are on flash when they are acknowledged`,
+      fuzzValues: [true, false],
+    },
+  ),
   recordSize: size(4_096, "Size of a record in messages and on disk.", {
     source: `${PAPER}: an entry is one flash page, into which clients pack small records`,
   }),
@@ -61,7 +71,9 @@ const settings = {
     fuzzValues: [MILLISECOND, 20 * MILLISECOND, 100 * MILLISECOND],
   }),
   retryWait: time(MILLISECOND, "Initial backoff before a client retries.", { min: 1_000 }),
-  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", { formerName: "giveUp" }),
+  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", {
+    formerName: "giveUp",
+  }),
   probeEvery: time(100 * MILLISECOND, "How often a manager probes the sequencer and the storage units.", {
     fuzzValues: [5 * MILLISECOND, 50 * MILLISECOND],
   }),
@@ -83,17 +95,19 @@ const settings = {
  */
 const sequencerCosts = (tokenNanos: number): Partial<CostModel<SequencerMessage>> => ({
   receiveNanos: (message) =>
-    message.kind === "token" || message.kind === "askTail" ? tokenNanos : MESSAGE_COSTS.receiveNanos(message),
+    message.kind === "token" || message.kind === "checkTail"
+      ? tokenNanos
+      : MESSAGE_COSTS.receiveNanos(message),
   sendNanos: (message) =>
     message.kind === "position" || message.kind === "tail" ? 0 : MESSAGE_COSTS.sendNanos(message),
 });
 
 /** Uses the costs of a Boki storage node, so that a comparison with Boki reflects only the protocols. */
-const storageCosts: Partial<CostModel<StorageMessage>> = {
+const storageCosts: Partial<CostModel<UnitMessage>> = {
   receiveNanos(message) {
-    const taken = MESSAGE_COSTS.receiveNanos(message);
-    if (message.kind === "write") return taken + LOG_WORK_COSTS.storeRecord;
-    return message.kind === "read" ? taken + LOG_WORK_COSTS.readRecord : taken;
+    const baseNanos = MESSAGE_COSTS.receiveNanos(message);
+    if (message.kind === "write") return baseNanos + LOG_WORK_COSTS.storeRecord;
+    return message.kind === "read" ? baseNanos + LOG_WORK_COSTS.readRecord : baseNanos;
   },
 };
 
@@ -105,7 +119,7 @@ const CHANGE = "fetch a new projection";
 const phases: PhaseTable = {
   token: { way: TOKEN },
   position: { way: TOKEN },
-  askTail: { way: "tail" },
+  checkTail: { way: "tail" },
   tail: { way: "tail" },
   write: { way: WRITE },
   written: { way: WRITE },
@@ -138,7 +152,7 @@ export const corfu = defineSystem({
   },
 
   build({ settings, mutation: named, add }): CorfuTopology {
-    const mutation = named as Mutation | undefined;
+    const mutation = named as CorfuMutation | undefined;
     const { chains, replicas, spares, durable, recordSize: recordBytes } = settings;
     const several = (length: number, one: (index: number) => Address) =>
       Array.from({ length }, (_, index) => one(index));
@@ -170,7 +184,7 @@ export const corfu = defineSystem({
       next: 0,
       spares: units.slice(chains * replicas),
     };
-    const writer = { patienceNanos: settings.requestTimeout, recordBytes, mutation };
+    const writer = { requestTimeoutNanos: settings.requestTimeout, recordBytes, mutation };
     const register = add("auxiliary", {
       machine: auxiliaryOf<Projection>(),
       config: { first, replaces: mutation === "projectionReplaced" },
@@ -195,14 +209,15 @@ export const corfu = defineSystem({
       first,
       fillWaitNanos: settings.fillWait,
       retryWaitNanos: settings.retryWait,
-      giveUpNanos: settings.operationTimeout,
+      operationTimeoutNanos: settings.operationTimeout,
     };
   },
 
   operations: {
     append: { description: "Append a record.", run: append },
     read: {
-      description: "Read the client's next unread position or a random known one, and fill it if it is a hole.",
+      description:
+        "Read the client's next unread position or a random known one, and fill it if it is a hole.",
       input: readInput,
       run: read,
     },
@@ -219,7 +234,7 @@ export const corfu = defineSystem({
     },
   },
 
-  invariants: CORFU_PROMISES,
+  invariants: CORFU_INVARIANTS,
   check: ({ topology, reportViolation }) => corfuChecks(topology.first, reportViolation),
   mutations: MUTATIONS,
   phases,

@@ -14,14 +14,14 @@ import type { Address, Tagged } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import { ask, askAll, type RpcRequest, recall, remember, type Step, sleep } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
-import { ATTEMPTS, insist, questions } from "../retry.ts";
+import { ATTEMPTS, askWithRetries, requestsTo } from "../retry.ts";
 import { fill, type WriterConfig } from "./chain.ts";
-import type { Reply, SequencerMessage, StorageMessage } from "./messages.ts";
+import type { CorfuReply, SequencerMessage, UnitMessage } from "./messages.ts";
 import {
   chainOf,
   isCovered,
-  type Newcomer,
-  newcomerOf,
+  type JoiningUnit,
+  nextJoiningUnit,
   type Projection,
   successor,
   unitsOf,
@@ -39,7 +39,7 @@ export interface ManagerConfig extends WriterConfig {
 }
 
 /** Positions copied to a new unit per round. */
-const COPIED_AT_ONCE = 64;
+const COPY_BATCH = 64;
 const PROBE = { kind: "probe" } satisfies SequencerMessage;
 
 /**
@@ -47,25 +47,25 @@ const PROBE = { kind: "probe" } satisfies SequencerMessage;
  */
 export function* manage(config: ManagerConfig): Step<void> {
   const { auxiliary, detectionNanos, probeEveryNanos, mutation } = config;
-  const newest = yield* ask<Reply<"projection">>(auxiliary, { kind: "getProjection" }, detectionNanos);
+  const newest = yield* ask<CorfuReply<"projection">>(auxiliary, { kind: "getProjection" }, detectionNanos);
   if (newest === undefined) return;
   const { projection } = newest;
   const members = [projection.sequencer, ...unitsOf(projection)];
-  const answers = yield* insist<Reply<"alive">>(questions(members, PROBE), detectionNanos);
-  const [leading, ...storing] = answers;
+  const answers = yield* askWithRetries<CorfuReply<"alive">>(requestsTo(members, PROBE), detectionNanos);
+  const [sequencerReply, ...unitReplies] = answers;
   // An unfinished reconfiguration leaves sealed units, or a sequencer that is not serving the current epoch.
-  const isWhole =
-    leading?.epoch === projection.epoch &&
-    storing.every((unit) => unit !== undefined && unit.epoch < projection.epoch);
-  const newcomer = newcomerOf(projection);
-  if (isWhole && newcomer !== undefined) {
-    if (mutation !== "joinsEarly" && !(yield* copy(config, projection, newcomer))) return;
-    yield* change(config, projection, members, newcomer);
-  } else if (!isWhole) {
+  const isHealthy =
+    sequencerReply?.epoch === projection.epoch &&
+    unitReplies.every((unit) => unit !== undefined && unit.epoch < projection.epoch);
+  const joining = nextJoiningUnit(projection);
+  if (isHealthy && joining !== undefined) {
+    if (mutation !== "joinsEarly" && !(yield* copy(config, projection, joining))) return;
+    yield* reconfigure(config, projection, members, joining);
+  } else if (!isHealthy) {
     const up = members.filter((_, i) => answers[i] !== undefined);
     // If a whole chain is down, reconfiguring cannot help. The other chains stay unsealed so that they can
     // still serve reads.
-    if (isCovered(projection, new Set(up))) yield* change(config, projection, up, undefined);
+    if (isCovered(projection, new Set(up))) yield* reconfigure(config, projection, up, undefined);
   }
   yield* sleep(probeEveryNanos);
 }
@@ -73,11 +73,11 @@ export function* manage(config: ManagerConfig): Step<void> {
 /**
  * Seals the current epoch and installs the next projection. `up` lists the members that replied to the probe.
  */
-function* change(
+function* reconfigure(
   config: ManagerConfig,
   current: Projection,
   up: readonly Address[],
-  joining: Newcomer | undefined,
+  joining: JoiningUnit | undefined,
 ): Step<void> {
   const { auxiliary, replicas, detectionNanos, agreementNanos, mutation } = config;
   const { epoch } = current;
@@ -86,12 +86,12 @@ function* change(
   if (replacements === undefined) return;
   const { sequencer } = replacements;
   const units = unitsOf(current).filter((unit) => up.includes(unit));
-  const seals = yield* insist<Reply<"sealed" | "badEpoch">>(
-    questions(units, { kind: "seal", epoch } satisfies StorageMessage),
+  const seals = yield* askWithRetries<CorfuReply<"sealed" | "badEpoch">>(
+    requestsTo(units, { kind: "seal", epoch } satisfies UnitMessage),
     detectionNanos,
   );
-  const standing = new Set(units.filter((_, i) => seals[i]?.kind === "sealed"));
-  if (seals.some((reply) => reply?.kind === "badEpoch") || !isCovered(current, standing)) return;
+  const survivors = new Set(units.filter((_, i) => seals[i]?.kind === "sealed"));
+  if (seals.some((reply) => reply?.kind === "badEpoch") || !isCovered(current, survivors)) return;
   let next = current.next;
   for (const [i, reply] of seals.entries()) {
     if (reply?.kind !== "sealed") continue;
@@ -99,9 +99,9 @@ function* change(
     next = Math.max(next, reply.highest + 1);
   }
 
-  const projection = successor(current, { ...replacements, standing, next, replicas, joining });
+  const projection = successor(current, { ...replacements, survivors, next, replicas, joining });
   yield* sleep(agreementNanos);
-  const put = yield* ask<Reply<"put" | "exists">>(
+  const put = yield* ask<CorfuReply<"put" | "exists">>(
     auxiliary,
     { kind: "putProjection", projection } satisfies AuxiliaryMessage<Projection>,
     detectionNanos,
@@ -109,7 +109,7 @@ function* change(
   if (put?.kind !== "put") return;
   yield* ask(
     sequencer,
-    { kind: "lead", epoch: projection.epoch, next } satisfies SequencerMessage,
+    { kind: "startEpoch", epoch: projection.epoch, next } satisfies SequencerMessage,
     detectionNanos,
   );
 }
@@ -120,17 +120,17 @@ function* findReplacements(
   current: Projection,
   up: readonly Address[],
 ): Step<{ readonly sequencer: Address; readonly spares: readonly Address[] } | undefined> {
-  const isLeaderUp = up.includes(current.sequencer);
-  const others = isLeaderUp ? [] : sequencers.filter((each) => each !== current.sequencer);
-  const asked = [...others, ...current.spares];
-  const answers = yield* askAll(questions(asked, PROBE), detectionNanos / ATTEMPTS);
-  const isReady = (address: Address) => answers[asked.indexOf(address)] !== undefined;
-  const sequencer = isLeaderUp ? current.sequencer : others.find(isReady);
+  const isSequencerUp = up.includes(current.sequencer);
+  const others = isSequencerUp ? [] : sequencers.filter((each) => each !== current.sequencer);
+  const probed = [...others, ...current.spares];
+  const answers = yield* askAll(requestsTo(probed, PROBE), detectionNanos / ATTEMPTS);
+  const isReady = (address: Address) => answers[probed.indexOf(address)] !== undefined;
+  const sequencer = isSequencerUp ? current.sequencer : others.find(isReady);
   return sequencer === undefined ? undefined : { sequencer, spares: current.spares.filter(isReady) };
 }
 
 /** A position that was trimmed during the copy no longer needs to be copied. */
-const isThere = (reply: Tagged | undefined): boolean =>
+const isCopied = (reply: Tagged | undefined): boolean =>
   reply?.kind === "written" || reply?.kind === "trimmed";
 
 /**
@@ -149,22 +149,22 @@ interface Copied {
 function* copy(
   config: ManagerConfig,
   projection: Projection,
-  { unit, chain, below }: Newcomer,
+  { unit, chain, below }: JoiningUnit,
 ): Step<boolean> {
   const { epoch, ranges } = projection;
-  const { patienceNanos, recordBytes } = config;
+  const { requestTimeoutNanos, recordBytes } = config;
   const copied = yield* recall<Copied>();
   let next = copied?.unit === unit ? copied.below : chain;
   const positions: number[] = [];
-  for (; next < below && positions.length < COPIED_AT_ONCE; next += ranges[0]!.chains.length) {
+  for (; next < below && positions.length < COPY_BATCH; next += ranges[0]!.chains.length) {
     positions.push(next);
   }
-  const found = yield* askAll<Reply<"content" | "unwritten" | "trimmed" | "badEpoch">>(
+  const found = yield* askAll<CorfuReply<"content" | "unwritten" | "trimmed" | "badEpoch">>(
     positions.map((position) => ({
       to: chainOf(projection, position).at(-1)!,
-      message: { kind: "read", epoch, position } satisfies StorageMessage,
+      message: { kind: "read", epoch, position } satisfies UnitMessage,
     })),
-    patienceNanos,
+    requestTimeoutNanos,
   );
   const writes: RpcRequest[] = [];
   for (const [i, reply] of found.entries()) {
@@ -174,16 +174,16 @@ function* copy(
       const bytes = content === "junk" ? 0 : recordBytes;
       writes.push({
         to: unit,
-        message: { kind: "write", epoch, position, content, bytes } satisfies StorageMessage,
+        message: { kind: "write", epoch, position, content, bytes } satisfies UnitMessage,
       });
     } else if (reply?.kind === "trimmed") {
       const { below } = reply;
-      writes.push({ to: unit, message: { kind: "trim", epoch, below } satisfies StorageMessage });
+      writes.push({ to: unit, message: { kind: "trim", epoch, below } satisfies UnitMessage });
     } else if (reply?.kind === "unwritten") yield* fill(config, projection, position);
   }
-  const written = yield* askAll(writes, patienceNanos);
+  const written = yield* askAll(writes, requestTimeoutNanos);
   // Holes filled in this round are copied in the next one.
-  if (writes.length < positions.length || !written.every(isThere)) return false;
+  if (writes.length < positions.length || !written.every(isCopied)) return false;
   yield* remember({ unit, below: next } satisfies Copied);
   return next >= below;
 }

@@ -14,41 +14,41 @@ export type Content = LogRecord | "junk";
 /** Returns the record's ID, or `junk`. Use it to compare contents. */
 export const nameOf = (content: Content): number | "junk" => (content === "junk" ? content : idOf(content));
 
-interface OfEpoch {
+interface WithEpoch {
   readonly epoch: number;
 }
 
 export type SequencerMessage =
-  | ({ readonly kind: "token" } & OfEpoch)
+  | ({ readonly kind: "token" } & WithEpoch)
   | { readonly kind: "position"; readonly position: number }
-  | ({ readonly kind: "askTail" } & OfEpoch)
+  | ({ readonly kind: "checkTail" } & WithEpoch)
   | { readonly kind: "tail"; readonly next: number }
   /**
    * Starts a new epoch at this sequencer. The manager never resends it, because a sequencer that restarted in
    * between would issue the same positions again.
    */
-  | ({ readonly kind: "lead"; readonly next: number } & OfEpoch)
-  | { readonly kind: "leading" }
+  | ({ readonly kind: "startEpoch"; readonly next: number } & WithEpoch)
+  | { readonly kind: "epochStarted" }
   | Common;
 
-export type StorageMessage =
+export type UnitMessage =
   | ({
       readonly kind: "write";
       readonly position: number;
       readonly content: Content;
       readonly bytes: Bytes;
-    } & OfEpoch)
+    } & WithEpoch)
   | { readonly kind: "written" }
   | { readonly kind: "overwritten" }
-  | ({ readonly kind: "read"; readonly position: number } & OfEpoch)
+  | ({ readonly kind: "read"; readonly position: number } & WithEpoch)
   | { readonly kind: "content"; readonly content: Content; readonly bytes: Bytes }
   | { readonly kind: "unwritten" }
   /** Discards all positions below `below`. */
-  | ({ readonly kind: "trim"; readonly below: number } & OfEpoch)
+  | ({ readonly kind: "trim"; readonly below: number } & WithEpoch)
   /** Acknowledges a trim, or reports that the position to read or write has been trimmed. */
   | { readonly kind: "trimmed"; readonly below: number }
   /** Makes the unit reject all further requests of this epoch and earlier ones. */
-  | ({ readonly kind: "seal" } & OfEpoch)
+  | ({ readonly kind: "seal" } & WithEpoch)
   | { readonly kind: "sealed"; readonly highest: number }
   | Common;
 
@@ -56,7 +56,7 @@ type Common =
   | { readonly kind: "badEpoch" }
   | { readonly kind: "probe" }
   /** Reply to a probe. A sequencer reports the epoch that it serves, and a storage unit its sealed epoch. */
-  | ({ readonly kind: "alive" } & OfEpoch);
+  | ({ readonly kind: "alive" } & WithEpoch);
 
-export type Reply<Kind extends (SequencerMessage | StorageMessage | AuxiliaryMessage<Projection>)["kind"]> =
-  Extract<SequencerMessage | StorageMessage | AuxiliaryMessage<Projection>, { readonly kind: Kind }>;
+export type CorfuReply<Kind extends (SequencerMessage | UnitMessage | AuxiliaryMessage<Projection>)["kind"]> =
+  Extract<SequencerMessage | UnitMessage | AuxiliaryMessage<Projection>, { readonly kind: Kind }>;

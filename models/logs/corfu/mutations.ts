@@ -4,7 +4,7 @@
  */
 
 import type { Bug } from "../../system/bugs.ts";
-import type { CORFU_PROMISES } from "./checks.ts";
+import type { CORFU_INVARIANTS } from "./checks.ts";
 
 // biome-ignore format: one bug per line reads as a table.
 export const MUTATIONS = {
@@ -23,6 +23,6 @@ export const MUTATIONS = {
   tailOfOneChain: { description: "a new epoch starts above the highest position of the first chain, ignoring the other chains", breaks: ["above"] },
   joinsEarly: { description: "a new storage unit joins the chain of old positions before it has copied them", breaks: ["kept"] },
   projectionReplaced: { description: "the auxiliary lets a later write overwrite an epoch's projection", breaks: ["oneProjection"] },
-} as const satisfies Readonly<Record<string, Bug<keyof typeof CORFU_PROMISES>>>;
+} as const satisfies Readonly<Record<string, Bug<keyof typeof CORFU_INVARIANTS>>>;
 
-export type Mutation = keyof typeof MUTATIONS;
+export type CorfuMutation = keyof typeof MUTATIONS;

@@ -20,10 +20,10 @@ import {
   sleep,
   unknown,
 } from "../../system/requests.ts";
-import { positionOf, type Reading } from "../log-clients.ts";
+import { positionOf, type ReadProgress } from "../log-clients.ts";
 import { recordOf } from "../records.ts";
 import { fill, trimUnits, type WriterConfig, writeChain } from "./chain.ts";
-import type { Reply, SequencerMessage, StorageMessage } from "./messages.ts";
+import type { CorfuReply, SequencerMessage, UnitMessage } from "./messages.ts";
 import { chainOf, type Projection, unitsOf } from "./projection.ts";
 
 export interface CorfuTopology extends WriterConfig {
@@ -31,31 +31,35 @@ export interface CorfuTopology extends WriterConfig {
   readonly first: Projection;
   readonly fillWaitNanos: Nanos;
   readonly retryWaitNanos: Nanos;
-  readonly giveUpNanos: Nanos;
+  readonly operationTimeoutNanos: Nanos;
 }
 
 /**
  * A client's cached view of the log. Every field only increases. A position that the client has read is on
  * its whole chain, unless it was trimmed.
  */
-interface Known extends Reading {
+interface ClientState extends ReadProgress {
   readonly projection: Projection;
   /** Positions below this one are trimmed, and may have been only partly written. */
   readonly trimmedBelow: number;
 }
 
 export function* append({ topology, id, input }: ClientArgs<CorfuTopology>): Step<OperationResult> {
-  const giveUpAt = (yield* now()) + topology.giveUpNanos;
+  const deadline = (yield* now()) + topology.operationTimeoutNanos;
   const record = recordOf(id, input);
   let token: { readonly epoch: number; readonly position: number; isTried: boolean } | undefined;
-  while ((yield* now()) < giveUpAt) {
-    const { projection } = yield* known(topology);
+  while ((yield* now()) < deadline) {
+    const { projection } = yield* clientState(topology);
     const { epoch, sequencer } = projection;
     // A token from an older epoch may be far above this epoch's tail. Using it would order later appends
     // before this one.
     if (token === undefined || (token.epoch !== epoch && topology.mutation !== "keepsToken")) {
       const message = { kind: "token", epoch } satisfies SequencerMessage;
-      const reply = yield* ask<Reply<"position" | "badEpoch">>(sequencer, message, topology.patienceNanos);
+      const reply = yield* ask<CorfuReply<"position" | "badEpoch">>(
+        sequencer,
+        message,
+        topology.requestTimeoutNanos,
+      );
       if (reply?.kind !== "position") {
         yield* refresh(topology, projection);
         continue;
@@ -86,34 +90,34 @@ export function* append({ topology, id, input }: ClientArgs<CorfuTopology>): Ste
  * Returns the record or junk at a position. The result has no `content` if the position is beyond the tail.
  */
 export function* read({ topology, input }: ClientArgs<CorfuTopology>): Step<OperationResult> {
-  const giveUpAt = (yield* now()) + topology.giveUpNanos;
-  const wanted = yield* positionOf(input, yield* known(topology), () => findTail(topology, giveUpAt));
+  const deadline = (yield* now()) + topology.operationTimeoutNanos;
+  const wanted = yield* positionOf(input, yield* clientState(topology), () => findTail(topology, deadline));
   if (wanted === undefined) return failed();
-  const { position, isThere } = wanted;
-  return isThere ? yield* readAt(topology, position, giveUpAt) : ok({ position });
+  const { position, exists } = wanted;
+  return exists ? yield* readAt(topology, position, deadline) : ok({ position });
 }
 
 /**
  * Reads a position below the tail. If it is unwritten, waits `fillWaitNanos` for the writer and then fills
  * the hole.
  */
-function* readAt(topology: CorfuTopology, position: number, giveUpAt: Nanos): Step<OperationResult> {
+function* readAt(topology: CorfuTopology, position: number, deadline: Nanos): Step<OperationResult> {
   const fillAt = (yield* now()) + topology.fillWaitNanos;
   let waitNanos = topology.retryWaitNanos;
   let isFilled = false;
-  for (let nowNanos = yield* now(); nowNanos < giveUpAt; nowNanos = yield* now()) {
-    const { projection, readBelow, trimmedBelow } = yield* known(topology);
+  for (let nowNanos = yield* now(); nowNanos < deadline; nowNanos = yield* now()) {
+    const { projection, readBelow, trimmedBelow } = yield* clientState(topology);
     const chain = chainOf(projection, position);
     // Read the last replica unless the position is known to be complete. A value on an earlier replica could
     // still be lost in a single failure.
-    const isWhole = position < readBelow && position >= trimmedBelow;
-    let replica = isWhole ? yield* choose(chain.length) : chain.length - 1;
+    const isComplete = position < readBelow && position >= trimmedBelow;
+    let replica = isComplete ? yield* choose(chain.length) : chain.length - 1;
     if (topology.mutation === "readsFirst") replica = 0;
-    const message = { kind: "read", epoch: projection.epoch, position } satisfies StorageMessage;
-    const reply = yield* ask<Reply<"content" | "unwritten" | "trimmed" | "badEpoch">>(
+    const message = { kind: "read", epoch: projection.epoch, position } satisfies UnitMessage;
+    const reply = yield* ask<CorfuReply<"content" | "unwritten" | "trimmed" | "badEpoch">>(
       chain[replica]!,
       message,
-      topology.patienceNanos,
+      topology.requestTimeoutNanos,
     );
     if (reply?.kind === "content") {
       if (position === readBelow) yield* learn(topology, { readBelow: position + 1 });
@@ -131,29 +135,29 @@ function* readAt(topology: CorfuTopology, position: number, giveUpAt: Nanos): St
     } else {
       const filled = yield* fill(topology, projection, position);
       isFilled = filled === "written";
-      if (filled === "badEpoch" || filled === "silent") yield* refresh(topology, projection);
+      if (filled === "badEpoch" || filled === "timedOut") yield* refresh(topology, projection);
     }
   }
   return failed({ position });
 }
 
 export function* tail({ topology }: ClientArgs<CorfuTopology>): Step<OperationResult> {
-  const next = yield* findTail(topology, (yield* now()) + topology.giveUpNanos);
+  const next = yield* findTail(topology, (yield* now()) + topology.operationTimeoutNanos);
   return next === undefined ? failed() : ok({ next });
 }
 
 /** Trims the log up to a position that the client knows of. */
 export function* trim({ topology, input }: ClientArgs<CorfuTopology>): Step<OperationResult> {
-  const giveUpAt = (yield* now()) + topology.giveUpNanos;
-  const { end } = yield* known(topology);
+  const deadline = (yield* now()) + topology.operationTimeoutNanos;
+  const { end } = yield* clientState(topology);
   const below = (input as number) % (end + 1);
   // A trim waits for every unit, and one of them is often slow, so the timeout doubles with each retry.
-  let { patienceNanos } = topology;
-  while ((yield* now()) < giveUpAt) {
-    const { projection } = yield* known(topology);
-    const trimmed = yield* trimUnits({ patienceNanos }, projection.epoch, unitsOf(projection), below);
+  let { requestTimeoutNanos } = topology;
+  while ((yield* now()) < deadline) {
+    const { projection } = yield* clientState(topology);
+    const trimmed = yield* trimUnits({ requestTimeoutNanos }, projection.epoch, unitsOf(projection), below);
     if (trimmed === "trimmed") return ok({ below });
-    if (trimmed === "silent") patienceNanos *= 2;
+    if (trimmed === "timedOut") requestTimeoutNanos *= 2;
     yield* refresh(topology, projection);
   }
   return unknown({ below });
@@ -163,17 +167,17 @@ export function* trim({ topology, input }: ClientArgs<CorfuTopology>): Step<Oper
  * Gets the tail from the sequencer. A replaced sequencer could return a stale tail, so the client checks with
  * the auxiliary, in parallel, that its epoch is still the newest.
  */
-function* findTail(topology: CorfuTopology, giveUpAt: Nanos): Step<number | undefined> {
-  while ((yield* now()) < giveUpAt) {
-    const { projection } = yield* known(topology);
+function* findTail(topology: CorfuTopology, deadline: Nanos): Step<number | undefined> {
+  while ((yield* now()) < deadline) {
+    const { projection } = yield* clientState(topology);
     const { epoch, sequencer } = projection;
     const [found, newest] = (yield* askAll(
       [
-        { to: sequencer, message: { kind: "askTail", epoch } satisfies SequencerMessage },
+        { to: sequencer, message: { kind: "checkTail", epoch } satisfies SequencerMessage },
         { to: topology.auxiliary, message: { kind: "getProjection" } },
       ],
-      topology.patienceNanos,
-    )) as [Reply<"tail" | "badEpoch"> | undefined, Reply<"projection"> | undefined];
+      topology.requestTimeoutNanos,
+    )) as [CorfuReply<"tail" | "badEpoch"> | undefined, CorfuReply<"projection"> | undefined];
     const isConfirmed = newest?.projection.epoch === epoch || topology.mutation === "tailUnconfirmed";
     if (found?.kind === "tail" && isConfirmed) {
       yield* learn(topology, { end: found.next });
@@ -190,17 +194,21 @@ function* findTail(topology: CorfuTopology, giveUpAt: Nanos): Step<number | unde
  */
 function* refresh(topology: CorfuTopology, { epoch }: Projection): Step<void> {
   const message = { kind: "getProjection" };
-  const newest = yield* ask<Reply<"projection">>(topology.auxiliary, message, topology.patienceNanos);
+  const newest = yield* ask<CorfuReply<"projection">>(
+    topology.auxiliary,
+    message,
+    topology.requestTimeoutNanos,
+  );
   if (newest !== undefined && newest.projection.epoch > epoch) yield* learn(topology, newest);
   else yield* sleep(topology.retryWaitNanos);
 }
 
-function* known({ first }: CorfuTopology): Step<Known> {
-  return (yield* recall<Known>()) ?? { projection: first, readBelow: 0, trimmedBelow: 0, end: 0 };
+function* clientState({ first }: CorfuTopology): Step<ClientState> {
+  return (yield* recall<ClientState>()) ?? { projection: first, readBelow: 0, trimmedBelow: 0, end: 0 };
 }
 
-function* learn(topology: CorfuTopology, news: Partial<Known>): Step<void> {
-  const { projection, readBelow, trimmedBelow, end } = yield* known(topology);
+function* learn(topology: CorfuTopology, news: Partial<ClientState>): Step<void> {
+  const { projection, readBelow, trimmedBelow, end } = yield* clientState(topology);
   const isNewer = news.projection !== undefined && news.projection.epoch > projection.epoch;
   yield* remember({
     projection: isNewer ? news.projection : projection,

@@ -33,7 +33,7 @@ export interface Projection {
 }
 
 /** A unit that is in a chain of the last range, but has yet to join that chain in the older ranges. */
-export interface Newcomer {
+export interface JoiningUnit {
   readonly unit: Address;
   readonly chain: number;
   /** The unit must copy all of its chain's positions below this one before it joins. */
@@ -57,7 +57,7 @@ export const isCovered = ({ ranges }: Projection, units: ReadonlySet<Address>): 
   ranges.every(({ chains }) => chains.every((chain) => chain.some((unit) => units.has(unit))));
 
 /** Returns the next unit that must catch up, or undefined if every chain is the same in all ranges. */
-export function newcomerOf({ ranges }: Projection): Newcomer | undefined {
+export function nextJoiningUnit({ ranges }: Projection): JoiningUnit | undefined {
   const { from, chains } = ranges.at(-1)!;
   for (const [chain, units] of chains.entries()) {
     const unit = units.find((each) => ranges.some((range) => !range.chains[chain]!.includes(each)));
@@ -66,28 +66,28 @@ export function newcomerOf({ ranges }: Projection): Newcomer | undefined {
   return undefined;
 }
 
-export interface Change {
-  readonly standing: ReadonlySet<Address>;
+export interface Reconfiguration {
+  readonly survivors: ReadonlySet<Address>;
   readonly sequencer: Address;
   readonly next: number;
   /** Spare units that are up. */
   readonly spares: readonly Address[];
   readonly replicas: number;
   /** A unit that has caught up and now joins its chain in the older ranges. */
-  readonly joining: Newcomer | undefined;
+  readonly joining: JoiningUnit | undefined;
 }
 
 /**
  * Returns the next epoch's projection. It drops failed units, and refills the chains with spares from
  * position `next` on.
  */
-export function successor(current: Projection, change: Change): Projection {
-  const { standing, sequencer, next, joining, replicas } = change;
+export function successor(current: Projection, change: Reconfiguration): Projection {
+  const { survivors, sequencer, next, joining, replicas } = change;
   const ranges = current.ranges.map(({ from, chains }) => ({
     from,
     chains: chains.map((chain, index) => {
-      const left = chain.filter((unit) => standing.has(unit));
-      const joins = joining?.chain === index && standing.has(joining.unit) && !left.includes(joining.unit);
+      const left = chain.filter((unit) => survivors.has(unit));
+      const joins = joining?.chain === index && survivors.has(joining.unit) && !left.includes(joining.unit);
       return joins ? [...left, joining.unit] : left;
     }),
   }));
@@ -96,7 +96,7 @@ export function successor(current: Projection, change: Change): Projection {
   const taken = new Set(chains.flat());
   return {
     epoch: current.epoch + 1,
-    ranges: joined([...ranges, { from: next, chains }]),
+    ranges: merged([...ranges, { from: next, chains }]),
     sequencer,
     next,
     spares: current.spares.filter((unit) => !taken.has(unit)),
@@ -104,7 +104,7 @@ export function successor(current: Projection, change: Change): Projection {
 }
 
 /** Drops empty ranges and merges adjacent ranges that have the same chains. */
-function joined(ranges: readonly Range[]): Range[] {
+function merged(ranges: readonly Range[]): Range[] {
   const result: Range[] = [];
   for (const [i, range] of ranges.entries()) {
     const isEmpty = range.from === ranges[i + 1]?.from;

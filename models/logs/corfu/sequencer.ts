@@ -27,17 +27,17 @@ export const sequencer: Machine<{ readonly isFirst: boolean }, SequencerState, S
         if (message.epoch !== state.epoch) reply({ kind: "badEpoch" });
         else reply({ kind: "position", position: state.next++ });
         return;
-      case "askTail":
+      case "checkTail":
         if (message.epoch !== state.epoch) reply({ kind: "badEpoch" });
         else reply({ kind: "tail", next: state.next });
         return;
-      case "lead":
+      case "startEpoch":
         // Messages from two managers may arrive out of order.
         if (message.epoch > state.epoch) {
           state.epoch = message.epoch;
           state.next = message.next;
         }
-        reply({ kind: "leading" });
+        reply({ kind: "epochStarted" });
         return;
       case "probe":
         reply({ kind: "alive", epoch: state.epoch });

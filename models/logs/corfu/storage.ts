@@ -12,20 +12,20 @@ import { damageOf } from "../../../sim/faults/damage.ts";
 import type { Address, Effects, Machine, Observed } from "../../../sim/machine.ts";
 import type { Bytes } from "../../../sim/units.ts";
 import { replyTo } from "../../system/requests.ts";
-import { type Syncing, takeSynced, whenSynced } from "../group-commit.ts";
-import { type Content, nameOf, type StorageMessage } from "./messages.ts";
-import type { Mutation } from "./mutations.ts";
+import { type GroupCommit, onSynced, whenSynced } from "../group-commit.ts";
+import { type Content, nameOf, type UnitMessage } from "./messages.ts";
+import type { CorfuMutation } from "./mutations.ts";
 
-export interface StorageConfig {
+export interface UnitConfig {
   readonly durable: boolean;
   readonly recordBytes: Bytes;
-  readonly mutation: Mutation | undefined;
+  readonly mutation: CorfuMutation | undefined;
 }
 
 /** A reply that waits for a sync. */
-interface Due {
+interface PendingReply {
   readonly to: Address;
-  readonly reply: StorageMessage;
+  readonly reply: UnitMessage;
   /** The position whose write the reply acknowledges. */
   readonly position?: number;
   /** The trim point that takes effect when the reply is sent. */
@@ -33,14 +33,14 @@ interface Due {
   readonly observed?: Observed | undefined;
 }
 
-export interface StorageState extends Syncing<Due> {
-  readonly config: StorageConfig;
+export interface UnitState extends GroupCommit<PendingReply> {
+  readonly config: UnitConfig;
   /**
    * `recovering`: the unit has restarted and is syncing the writes that survived in the page cache.
    * `dataLost`: the unit has lost acknowledged writes, so it never replies again and the manager treats it as
    * failed.
    */
-  status: "recovering" | "serving" | "forgotten";
+  status: "recovering" | "serving" | "dataLost";
   sealedEpoch: number;
   /** The highest written position, or -1 if there is none. */
   highest: number;
@@ -50,7 +50,7 @@ export interface StorageState extends Syncing<Due> {
   trimming: number;
 }
 
-type Out = Effects<StorageMessage, "synced">;
+type Out = Effects<UnitMessage, "synced">;
 
 const LOG = "log";
 /** The disk table for the unit's metadata. Its keys follow. */
@@ -63,7 +63,7 @@ export const ON_DISK = [
   [UNIT, HIGHEST, -1],
 ] as const;
 
-export const storage: Machine<StorageConfig, StorageState, StorageMessage, "synced"> = {
+export const storage: Machine<UnitConfig, UnitState, UnitMessage, "synced"> = {
   start(config, out) {
     const isNew = out.now === 0;
     const [sealedEpoch, highest] = isNew ? [-1, -1] : [out.get(UNIT, SEALED_EPOCH), out.get(UNIT, HIGHEST)];
@@ -73,19 +73,19 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
     const common = { config, syncing: [], waiting: [] };
     out.sync("synced");
     const found = { sealedEpoch, highest, trimmedBelow, trimming: trimmedBelow } as Pick<
-      StorageState,
+      UnitState,
       "sealedEpoch" | "highest" | "trimmedBelow" | "trimming"
     >;
     return isIntact && (isNew || config.durable)
       ? { ...common, status: isNew ? "serving" : "recovering", ...found }
-      : { ...common, status: "forgotten", sealedEpoch: -1, highest: -1, trimmedBelow: 0, trimming: 0 };
+      : { ...common, status: "dataLost", sealedEpoch: -1, highest: -1, trimmedBelow: 0, trimming: 0 };
   },
 
   receive(state, from, message, out) {
     if (state.status !== "serving") return;
     const { recordBytes, mutation } = state.config;
     const { trimmedBelow } = state;
-    const reply = (given: StorageMessage) => out.send(from, replyTo(message, given));
+    const reply = (given: UnitMessage) => out.send(from, replyTo(message, given));
     switch (message.kind) {
       case "write": {
         const { epoch, position, content } = message;
@@ -104,9 +104,9 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
           const given = replyTo(message, {
             kind: nameOf(there) === nameOf(content) ? "written" : "overwritten",
           } as const);
-          const due = { to: from, reply: given, observed: out.observe && holds("shown", message, there) };
-          if (isDurable(state, position)) deliver(state, due, out);
-          else state.waiting.push(due);
+          const pending = { to: from, reply: given, observed: out.observe && holds("shown", message, there) };
+          if (isDurable(state, position)) deliver(state, pending, out);
+          else state.waiting.push(pending);
           return;
         }
         // If the disk rejects a write, the unit does not reply. `highest` is written first, because
@@ -116,7 +116,11 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
         if (!isNoted || !out.put(LOG, position, content, content === "junk" ? NUMBER_BYTES : recordBytes))
           return;
         const observed = out.observe && holds("stored", message, content);
-        settle(state, { to: from, reply: replyTo(message, { kind: "written" }), position, observed }, out);
+        replyWhenDurable(
+          state,
+          { to: from, reply: replyTo(message, { kind: "written" }), position, observed },
+          out,
+        );
         return;
       }
       case "read": {
@@ -151,7 +155,7 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
         state.trimming = trimsBelow;
         const trimmed = replyTo(message, { kind: "trimmed" as const, below: trimsBelow });
         const observed = out.observe && { kind: "trimmed", below: trimsBelow };
-        settle(state, { to: from, reply: trimmed, trimsBelow, observed }, out);
+        replyWhenDurable(state, { to: from, reply: trimmed, trimsBelow, observed }, out);
         return;
       }
       case "seal": {
@@ -166,7 +170,7 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
         // The next epoch must start at or above the trim point, because trimmed positions cannot be written.
         const highest = Math.max(state.highest, state.trimming - 1);
         const sealed = replyTo(message, { kind: "sealed" as const, highest });
-        settle(state, { to: from, reply: sealed, observed }, out);
+        replyWhenDurable(state, { to: from, reply: sealed, observed }, out);
         return;
       }
       case "probe":
@@ -176,18 +180,18 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, "sync
 
   timeout(state, _timer, out) {
     if (state.status === "recovering") state.status = "serving";
-    takeSynced(state, out, (due) => deliver(state, due, out));
+    onSynced(state, out, (pending) => deliver(state, pending, out));
   },
 };
 
 /** Sends a reply once the preceding write is durable, or immediately if `durable` is off. */
-function settle(state: StorageState, due: Due, out: Out): void {
+function replyWhenDurable(state: UnitState, pending: PendingReply, out: Out): void {
   const { durable, mutation } = state.config;
-  if (!durable || mutation === "answersBeforeSync") deliver(state, due, out);
-  else whenSynced(state, due, out);
+  if (!durable || mutation === "answersBeforeSync") deliver(state, pending, out);
+  else whenSynced(state, pending, out);
 }
 
-function deliver(state: StorageState, { to, reply, observed, trimsBelow = 0 }: Due, out: Out): void {
+function deliver(state: UnitState, { to, reply, observed, trimsBelow = 0 }: PendingReply, out: Out): void {
   state.trimmedBelow = Math.max(state.trimmedBelow, trimsBelow);
   if (observed !== undefined) out.observe?.(observed);
   out.send(to, reply);
@@ -203,7 +207,7 @@ const holds = (
   content: Content,
 ): Observed => ({ kind, epoch, position, content: nameOf(content) });
 
-function isDurable({ syncing, waiting }: StorageState, position: number): boolean {
-  const writes = (due: Due) => due.position === position;
+function isDurable({ syncing, waiting }: UnitState, position: number): boolean {
+  const writes = (pending: PendingReply) => pending.position === position;
   return !(syncing?.some(writes) || waiting.some(writes));
 }

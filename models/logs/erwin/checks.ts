@@ -6,15 +6,23 @@
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { Checks } from "../../system/definition.ts";
-import { checkLog, checkOnce, contentsTold, idsAcknowledged, LOG_PROMISES, ONCE } from "../log-invariants.ts";
-import type { Placed, View } from "./messages.ts";
+import {
+  checkLog,
+  checkOnce,
+  contentsSeen,
+  idsAcknowledged,
+  LOG_INVARIANTS,
+  ONCE,
+} from "../log-invariants.ts";
+import type { ErwinView, Placed } from "./messages.ts";
 
-export const ERWIN_PROMISES = {
-  ...LOG_PROMISES,
+export const ERWIN_INVARIANTS = {
+  ...LOG_INVARIANTS,
   ...ONCE,
   onReplicas: "an append is acknowledged only after all sequencing replicas of one view have the record",
   kept: "every acknowledged record is on a storage server or still on a sequencing replica",
-  collected: "a position becomes stable only after all replicas of the view have garbage-collected its record",
+  collected:
+    "a position becomes stable only after all replicas of the view have garbage-collected its record",
   onCopies: "the record at a stable position is on all servers of its shard",
   unchanged: "the record at a stable position never changes",
   fenced: "storage servers reject writes from an old view",
@@ -22,10 +30,10 @@ export const ERWIN_PROMISES = {
   toldStable: "clients see only stable positions",
 } as const;
 
-type InvariantName = keyof typeof ERWIN_PROMISES;
+type InvariantName = keyof typeof ERWIN_INVARIANTS;
 
 type Observation =
-  | { readonly kind: "projection"; readonly projection: View }
+  | { readonly kind: "projection"; readonly projection: ErwinView }
   | { readonly kind: "added"; readonly id: number; readonly epoch: number }
   /** The position of the next record that a replica will order or garbage-collect. */
   | { readonly kind: "next"; readonly next: number }
@@ -36,16 +44,22 @@ type Observation =
   | { readonly kind: "trimmed"; readonly below: number }
   | { readonly kind: "shown"; readonly position: number };
 
-export interface Watched {
-  readonly first: View;
+export interface ErwinCheckContext {
+  readonly first: ErwinView;
   readonly shards: readonly (readonly Address[])[];
   readonly replicas: readonly Address[];
   /** Returns whether a replica still holds the record in its unordered log. */
   has(replica: Address, id: number): boolean;
-  reportViolation(promise: InvariantName, message: string): void;
+  reportViolation(invariant: InvariantName, message: string): void;
 }
 
-export function erwinChecks({ first, shards, replicas, has, reportViolation }: Watched): Required<Checks> {
+export function erwinChecks({
+  first,
+  shards,
+  replicas,
+  has,
+  reportViolation,
+}: ErwinCheckContext): Required<Checks> {
   const views = new Map([[first.epoch, first]]);
   /** For each record, the replicas that accepted it, with the epoch and time. */
   const added = new Map<
@@ -74,7 +88,10 @@ export function erwinChecks({ first, shards, replicas, has, reportViolation }: W
       const id = there?.get(servers[0]!);
       const other = servers.find((server) => id === undefined || there?.get(server) !== id);
       if (other !== undefined)
-        reportViolation("onCopies", `record ${id} at position ${position} became stable, but server ${other} does not have it`);
+        reportViolation(
+          "onCopies",
+          `record ${id} at position ${position} became stable, but server ${other} does not have it`,
+        );
       stable.push({ id, atNanos });
     }
   }
@@ -100,7 +117,10 @@ export function erwinChecks({ first, shards, replicas, has, reportViolation }: W
         case "order": {
           const { epoch, newest } = observation;
           if (epoch < newest)
-            reportViolation("fenced", `server ${at} accepted a batch from epoch ${epoch} after it had seen epoch ${newest}`);
+            reportViolation(
+              "fenced",
+              `server ${at} accepted a batch from epoch ${epoch} after it had seen epoch ${newest}`,
+            );
           return;
         }
         case "stored":
@@ -130,7 +150,7 @@ export function erwinChecks({ first, shards, replicas, has, reportViolation }: W
     finish(history) {
       checkLog(history, reportViolation);
       checkOnce(history, reportViolation);
-      for (const { position, content, timeNanos } of contentsTold(history)) {
+      for (const { position, content, timeNanos } of contentsSeen(history)) {
         if (content === "trimmed") continue;
         const there = stable[position];
         if (there?.id === content && there!.atNanos <= timeNanos) continue;
@@ -141,11 +161,17 @@ export function erwinChecks({ first, shards, replicas, has, reportViolation }: W
       }
       const there = new Set(stored.flatMap((servers) => [...servers.values()]));
       for (const { id, timeNanos } of idsAcknowledged(history)) {
-        const takers = (added.get(id) ?? []).filter(({ atNanos }) => atNanos <= timeNanos);
-        const isWhole = [...views.values()].some(({ epoch, members }) =>
-          members.every((member) => takers.some((taker) => taker.at === member && taker.epoch === epoch)),
+        const acceptors = (added.get(id) ?? []).filter(({ atNanos }) => atNanos <= timeNanos);
+        const isOnAll = [...views.values()].some(({ epoch, members }) =>
+          members.every((member) =>
+            acceptors.some((acceptor) => acceptor.at === member && acceptor.epoch === epoch),
+          ),
         );
-        if (!isWhole) reportViolation("onReplicas", `record ${id} was acknowledged before all replicas of one view had it (accepted ${takers.length} times)`);
+        if (!isOnAll)
+          reportViolation(
+            "onReplicas",
+            `record ${id} was acknowledged before all replicas of one view had it (accepted ${acceptors.length} times)`,
+          );
         if (!there.has(id) && !replicas.some((replica) => has(replica, id))) {
           reportViolation("kept", `record ${id} was acknowledged, but no replica or storage server has it`);
         }

@@ -15,8 +15,8 @@ import type { Address } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import { ask, askAll, recall, remember, type Step, sleep } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
-import { ATTEMPTS, insist, questions } from "../retry.ts";
-import type { ErwinMessage, Message, View } from "./messages.ts";
+import { ATTEMPTS, askWithRetries, requestsTo } from "../retry.ts";
+import type { ErwinMessage, ErwinView, Message } from "./messages.ts";
 
 export interface ControllerConfig {
   readonly auxiliary: Address;
@@ -36,28 +36,31 @@ const MEMBERS_MIN = 2;
 
 export function* manage(config: ControllerConfig): Step<void> {
   const { auxiliary, detectionNanos, probeEveryNanos, replicas } = config;
-  const newest = yield* ask<Extract<AuxiliaryMessage<View>, { kind: "projection" }>>(
+  const newest = yield* ask<Extract<AuxiliaryMessage<ErwinView>, { kind: "projection" }>>(
     auxiliary,
     { kind: "getProjection" },
     detectionNanos,
   );
   if (newest === undefined) return;
   const view = newest.projection;
-  const answers = yield* insist<Message<"alive">>(questions(view.members, { kind: "probe" }), detectionNanos);
-  const isWhole = answers.every((answer) => answer?.epoch === view.epoch && answer.isServing);
-  if (!isWhole) {
+  const answers = yield* askWithRetries<Message<"alive">>(
+    requestsTo(view.members, { kind: "probe" }),
+    detectionNanos,
+  );
+  const isHealthy = answers.every((answer) => answer?.epoch === view.epoch && answer.isServing);
+  if (!isHealthy) {
     const others = replicas.filter((each) => !view.members.includes(each));
-    const spares = yield* askAll(questions(others, { kind: "probe" }), detectionNanos / ATTEMPTS);
+    const spares = yield* askAll(requestsTo(others, { kind: "probe" }), detectionNanos / ATTEMPTS);
     const up = [
       ...view.members.filter((_, i) => answers[i] !== undefined),
       ...others.filter((_, i) => spares[i] !== undefined),
     ];
-    yield* change(config, view, up);
+    yield* changeView(config, view, up);
   }
   yield* sleep(probeEveryNanos);
 }
 
-function* change(config: ControllerConfig, current: View, up: readonly Address[]): Step<void> {
+function* changeView(config: ControllerConfig, current: ErwinView, up: readonly Address[]): Step<void> {
   const { auxiliary, shards, members, detectionNanos, agreementNanos } = config;
   if (up.length < MEMBERS_MIN) return;
   // Each attempt uses a new epoch, because the recovery replica of an earlier attempt may still be flushing
@@ -65,10 +68,10 @@ function* change(config: ControllerConfig, current: View, up: readonly Address[]
   const epoch = Math.max(current.epoch, (yield* recall<number>()) ?? 0) + 1;
   yield* remember(epoch);
   const seal = { kind: "seal", epoch } satisfies ErwinMessage;
-  const seals = yield* insist<Message<"sealed">>(questions(up, seal), detectionNanos);
+  const seals = yield* askWithRetries<Message<"sealed">>(requestsTo(up, seal), detectionNanos);
   // The recovery replica is the most advanced member of the old view. Other members may be missing positions
   // that it has ordered.
-  const [source] = up
+  const [recovery] = up
     .flatMap((replica, i) => {
       const sealed = seals[i];
       return sealed !== undefined && sealed.epoch >= 0 && current.members.includes(replica)
@@ -76,28 +79,31 @@ function* change(config: ControllerConfig, current: View, up: readonly Address[]
         : [];
     })
     .sort((a, b) => b.sealed.epoch - a.sealed.epoch || b.sealed.next - a.sealed.next);
-  if (source === undefined) return;
+  if (recovery === undefined) return;
   const sealShard = { kind: "sealShard", epoch } satisfies ErwinMessage;
-  const sealedShards = yield* insist<Message<"shardSealed">>(
-    questions(shards.flat(), sealShard),
+  const sealedShards = yield* askWithRetries<Message<"shardSealed">>(
+    requestsTo(shards.flat(), sealShard),
     detectionNanos,
   );
   yield* remember(Math.max(epoch, ...sealedShards.map((sealed) => sealed?.epoch ?? 0)));
   if (!sealedShards.every((sealed) => sealed?.isNew)) return;
   const flush = { kind: "flush", epoch } satisfies ErwinMessage;
-  const flushed = yield* ask<Message<"flushed">>(source.replica, flush, detectionNanos);
+  const flushed = yield* ask<Message<"flushed">>(recovery.replica, flush, detectionNanos);
   if (flushed === undefined) return;
 
-  const standing = up.filter((replica, i) => seals[i] !== undefined && replica !== source.replica);
-  const view: View = { epoch, members: [source.replica, ...standing].slice(0, members) };
+  const survivors = up.filter((replica, i) => seals[i] !== undefined && replica !== recovery.replica);
+  const view: ErwinView = { epoch, members: [recovery.replica, ...survivors].slice(0, members) };
   if (view.members.length < MEMBERS_MIN) return;
   yield* sleep(agreementNanos);
-  const projection = { kind: "putProjection", projection: view } satisfies AuxiliaryMessage<View>;
+  const projection = { kind: "putProjection", projection: view } satisfies AuxiliaryMessage<ErwinView>;
   const put = yield* ask(auxiliary, projection, detectionNanos);
   if (put?.kind !== "put") return;
   const { next, stable, placed, bytes } = flushed;
   const start = { kind: "startView", view, next, stable, placed, bytes } satisfies ErwinMessage;
-  const started = yield* insist(questions(view.members, start), detectionNanos);
+  const started = yield* askWithRetries(requestsTo(view.members, start), detectionNanos);
   if (started.includes(undefined)) return;
-  yield* insist(questions([source.replica], { kind: "lead", epoch } satisfies ErwinMessage), detectionNanos);
+  yield* askWithRetries(
+    requestsTo([recovery.replica], { kind: "lead", epoch } satisfies ErwinMessage),
+    detectionNanos,
+  );
 }

@@ -21,10 +21,10 @@ import { fitted } from "../../system/provenance.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
 import { latestInput, readInput, trimInput } from "../log-clients.ts";
-import { ERWIN_PROMISES, erwinChecks } from "./checks.ts";
+import { ERWIN_INVARIANTS, erwinChecks } from "./checks.ts";
 import { manage } from "./controller.ts";
-import type { ErwinMessage, View } from "./messages.ts";
-import { MUTATIONS, type Mutation } from "./mutations.ts";
+import type { ErwinMessage, ErwinView } from "./messages.ts";
+import { type ErwinMutation, MUTATIONS } from "./mutations.ts";
 import { append, type ErwinTopology, place, read, tail, trim } from "./operations.ts";
 import { type ReplicaState, replica } from "./replica.ts";
 import { ON_DISK, shard } from "./shard.ts";
@@ -32,11 +32,15 @@ import { ON_DISK, shard } from "./shard.ts";
 const PAPER = "LazyLog, SOSP'24";
 
 const settings = {
-  replicas: count(3, "Number of sequencing replicas. An append is acknowledged once all of them have the record.", {
-    min: 2,
-    source: PAPER,
-    fuzzValues: [2, 3],
-  }),
+  replicas: count(
+    3,
+    "Number of sequencing replicas. An append is acknowledged once all of them have the record.",
+    {
+      min: 2,
+      source: PAPER,
+      fuzzValues: [2, 3],
+    },
+  ),
   spares: count(1, "Spare sequencing replicas that replace failed ones.", { fuzzValues: [0, 1] }),
   shards: count(2, "Number of storage shards. Positions are assigned to shards round-robin.", {
     min: 1,
@@ -48,19 +52,31 @@ const settings = {
     fuzzValues: [1, 2, 3],
     formerName: "copies",
   }),
-  durable: onOff(true, "Storage servers acknowledge records once they are on disk. If off, once they are in memory.", {
-    fuzzValues: [true, false],
-  }),
+  durable: onOff(
+    true,
+    "Storage servers acknowledge records once they are on disk. If off, once they are in memory.",
+    {
+      fuzzValues: [true, false],
+    },
+  ),
   recordSize: size(4_096, "Size of a record in messages and on disk.", { source: PAPER }),
-  memory: size(512 << 20, "Memory for unordered records on each sequencing replica. Appends wait while it is full.", {
-    min: 1,
-    source: PAPER,
-    fuzzValues: [512 << 20, 16_384],
-  }),
-  resendEvery: time(100 * MILLISECOND, "How often the leader resends its unacknowledged batch and the stable position.", {
-    min: 1_000,
-    fuzzValues: [5 * MILLISECOND],
-  }),
+  memory: size(
+    512 << 20,
+    "Memory for unordered records on each sequencing replica. Appends wait while it is full.",
+    {
+      min: 1,
+      source: PAPER,
+      fuzzValues: [512 << 20, 16_384],
+    },
+  ),
+  resendEvery: time(
+    100 * MILLISECOND,
+    "How often the leader resends its unacknowledged batch and the stable position.",
+    {
+      min: 1_000,
+      fuzzValues: [5 * MILLISECOND],
+    },
+  ),
   requestTimeout: time(
     100 * MILLISECOND,
     "How long a client waits for a reply before it checks for a newer view and retries.",
@@ -72,7 +88,9 @@ const settings = {
   retryWait: time(MILLISECOND, "Initial backoff before a client retries when there is no newer view yet.", {
     min: 1_000,
   }),
-  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", { formerName: "giveUp" }),
+  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", {
+    formerName: "giveUp",
+  }),
   probeEvery: time(100 * MILLISECOND, "How often the controller probes the sequencing replicas.", {
     fuzzValues: [5 * MILLISECOND, 50 * MILLISECOND],
   }),
@@ -103,15 +121,15 @@ const replicaCosts = (appendNanos: number): Partial<CostModel<ErwinMessage>> => 
 /** Uses the costs of a Boki storage node, so that a comparison with Boki reflects only the protocols. */
 const storageCosts: Partial<CostModel<ErwinMessage>> = {
   receiveNanos(message) {
-    const taken = MESSAGE_COSTS.receiveNanos(message);
+    const baseNanos = MESSAGE_COSTS.receiveNanos(message);
     if (message.kind === "store" || message.kind === "copy")
-      return taken + LOG_WORK_COSTS.storeRecord * message.records.length;
-    return message.kind === "read" ? taken + LOG_WORK_COSTS.readRecord : taken;
+      return baseNanos + LOG_WORK_COSTS.storeRecord * message.records.length;
+    return message.kind === "read" ? baseNanos + LOG_WORK_COSTS.readRecord : baseNanos;
   },
 };
 
 const SHARD = "ordering: write to the shards";
-const COPIES = "ordering: replication within the shard";
+const REPLICATION = "ordering: replication within the shard";
 const DROP = "ordering: garbage collection on the replicas";
 
 const phases: PhaseTable = {
@@ -119,18 +137,23 @@ const phases: PhaseTable = {
   added: { way: "replicas" },
   store: { way: SHARD },
   stored: { way: SHARD },
-  copy: { way: COPIES },
-  copied: { way: COPIES },
-  synced: { way: COPIES, waiting: "disk write", takesUp: ["store", "copy"] },
+  copy: { way: REPLICATION },
+  copied: { way: REPLICATION },
+  synced: { way: REPLICATION, waiting: "disk write", takesUp: ["store", "copy"] },
   collect: { way: DROP },
   collected: { way: DROP, waiting: "wait for the previous batch", takesUp: ["append"], sends: ["store"] },
-  where: { way: "position" },
+  getPosition: { way: "position" },
   placed: { way: "position" },
   trim: { way: "trim" },
   trimmed: { way: "trim" },
-  stable: { way: DROP, waiting: "wait for the position to become stable", takesUp: ["read"], sends: ["content"] },
-  askEnd: { way: "tail" },
-  end: { way: "tail" },
+  stable: {
+    way: DROP,
+    waiting: "wait for the position to become stable",
+    takesUp: ["read"],
+    sends: ["content"],
+  },
+  checkTail: { way: "tail" },
+  tail: { way: "tail" },
   read: { way: "read from a server" },
   content: { way: "read from a server" },
   badEpoch: { way: "fetch a new view" },
@@ -141,11 +164,12 @@ const phases: PhaseTable = {
 
 export const erwin = defineSystem({
   name: "erwin",
-  summary: "Erwin (LazyLog): appends are acknowledged once replicated, and ordered lazily before they are read",
+  summary:
+    "Erwin (LazyLog): appends are acknowledged once replicated, and ordered lazily before they are read",
   settings,
 
   build({ settings, mutation: named, add }): ErwinTopology {
-    const mutation = named as Mutation | undefined;
+    const mutation = named as ErwinMutation | undefined;
     const { durable, recordSize: recordBytes } = settings;
     const several = (length: number, one: (index: number) => Address) =>
       Array.from({ length }, (_, index) => one(index));
@@ -167,7 +191,7 @@ export const erwin = defineSystem({
       return members;
     });
     const members: Address[] = [];
-    const first: View = { epoch: 0, members };
+    const first: ErwinView = { epoch: 0, members };
     const replicas = several(settings.replicas + settings.spares, () =>
       add("replica", {
         machine: replica,
@@ -183,7 +207,10 @@ export const erwin = defineSystem({
       }),
     );
     members.push(...replicas.slice(0, settings.replicas));
-    const auxiliary = add("auxiliary", { machine: auxiliaryOf<View>(), config: { first, replaces: false } });
+    const auxiliary = add("auxiliary", {
+      machine: auxiliaryOf<ErwinView>(),
+      config: { first, replaces: false },
+    });
     add("controller", {
       machine: sequentialRole(manage),
       config: {
@@ -203,9 +230,9 @@ export const erwin = defineSystem({
       shards,
       recordBytes,
       mutation,
-      patienceNanos: settings.requestTimeout,
+      requestTimeoutNanos: settings.requestTimeout,
       retryWaitNanos: settings.retryWait,
-      giveUpNanos: settings.operationTimeout,
+      operationTimeoutNanos: settings.operationTimeout,
     };
   },
 
@@ -230,7 +257,7 @@ export const erwin = defineSystem({
     },
   },
 
-  invariants: ERWIN_PROMISES,
+  invariants: ERWIN_INVARIANTS,
   check: ({ topology, stateOf, reportViolation }) =>
     erwinChecks({
       ...topology,

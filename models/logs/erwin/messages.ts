@@ -8,7 +8,7 @@ import type { Bytes } from "../../../sim/units.ts";
 import type { LogRecord } from "../records.ts";
 
 /** The sequencing replicas of one epoch. The first member is the leader. */
-export interface View {
+export interface ErwinView {
   readonly epoch: number;
   readonly members: readonly Address[];
 }
@@ -16,7 +16,7 @@ export interface View {
 /** IDs of ordered records, with their positions. */
 export type Placed = readonly (readonly [id: number, position: number])[];
 
-interface OfEpoch {
+interface WithEpoch {
   readonly epoch: number;
 }
 
@@ -26,14 +26,14 @@ export type ReplicaMessage =
       readonly id: number;
       readonly value?: unknown;
       readonly bytes: Bytes;
-    } & OfEpoch)
+    } & WithEpoch)
   | { readonly kind: "added" }
   | { readonly kind: "badEpoch" }
   /** Requests a record's position. The leader replies once the position is final. */
-  | ({ readonly kind: "where"; readonly id: number } & OfEpoch)
+  | ({ readonly kind: "getPosition"; readonly id: number } & WithEpoch)
   | { readonly kind: "placed"; readonly position: number }
-  | ({ readonly kind: "askEnd" } & OfEpoch)
-  | { readonly kind: "end"; readonly end: number }
+  | ({ readonly kind: "checkTail" } & WithEpoch)
+  | { readonly kind: "tail"; readonly end: number }
   /**
    * Garbage collection: tells a follower to drop these records, which the shards now store from position
    * `first` on.
@@ -43,18 +43,18 @@ export type ReplicaMessage =
       readonly first: number;
       readonly ids: readonly number[];
       readonly bytes: Bytes;
-    } & OfEpoch)
-  | ({ readonly kind: "collected"; readonly first: number } & OfEpoch)
+    } & WithEpoch)
+  | ({ readonly kind: "collected"; readonly first: number } & WithEpoch)
   | { readonly kind: "probe" }
-  | ({ readonly kind: "alive"; readonly isServing: boolean } & OfEpoch)
+  | ({ readonly kind: "alive"; readonly isServing: boolean } & WithEpoch)
   /**
    * Stops a replica from accepting appends, in preparation for this epoch. The reply carries the replica's
    * current epoch.
    */
-  | ({ readonly kind: "seal" } & OfEpoch)
-  | ({ readonly kind: "sealed"; readonly next: number } & OfEpoch)
+  | ({ readonly kind: "seal" } & WithEpoch)
+  | ({ readonly kind: "sealed"; readonly next: number } & WithEpoch)
   /** Tells the recovery replica to write all its remaining records to the shards, under the new epoch. */
-  | ({ readonly kind: "flush" } & OfEpoch)
+  | ({ readonly kind: "flush" } & WithEpoch)
   | {
       readonly kind: "flushed";
       readonly next: number;
@@ -64,18 +64,18 @@ export type ReplicaMessage =
     }
   | {
       readonly kind: "startView";
-      readonly view: View;
+      readonly view: ErwinView;
       readonly next: number;
       readonly stable: number;
       readonly placed: Placed;
       readonly bytes: Bytes;
     }
   /** Tells the first member to start leading, once all members have started the view. */
-  | ({ readonly kind: "lead" } & OfEpoch)
+  | ({ readonly kind: "lead" } & WithEpoch)
   | { readonly kind: "started" };
 
 /** One shard's part of a batch. `first` is the batch's first position, and identifies the batch. */
-interface Records extends OfEpoch {
+interface Records extends WithEpoch {
   readonly first: number;
   readonly records: readonly (readonly [record: LogRecord, position: number])[];
   readonly bytes: Bytes;
@@ -85,14 +85,14 @@ export type ShardMessage =
   /** Sent to a shard's primary, which forwards the records to its backups as `copy`. */
   | ({ readonly kind: "store" } & Records)
   | ({ readonly kind: "copy" } & Records)
-  | ({ readonly kind: "stored"; readonly first: number } & OfEpoch)
-  | ({ readonly kind: "copied"; readonly first: number } & OfEpoch)
+  | ({ readonly kind: "stored"; readonly first: number } & WithEpoch)
+  | ({ readonly kind: "copied"; readonly first: number } & WithEpoch)
   /**
    * Makes a server reject writes from earlier epochs. The reply has `isNew: false` if the server had already
    * seen this epoch, in which case writes from it may be in flight.
    */
-  | ({ readonly kind: "sealShard" } & OfEpoch)
-  | ({ readonly kind: "shardSealed"; readonly isNew: boolean } & OfEpoch)
+  | ({ readonly kind: "sealShard" } & WithEpoch)
+  | ({ readonly kind: "shardSealed"; readonly isNew: boolean } & WithEpoch)
   /** Announces the stable position: the records below `below` are final and may be read. */
   | { readonly kind: "stable"; readonly below: number }
   | { readonly kind: "read"; readonly position: number }

@@ -4,7 +4,7 @@
  */
 
 import type { Bug } from "../../system/bugs.ts";
-import type { ERWIN_PROMISES } from "./checks.ts";
+import type { ERWIN_INVARIANTS } from "./checks.ts";
 
 // biome-ignore format: one bug per line reads as a table.
 export const MUTATIONS = {
@@ -19,6 +19,6 @@ export const MUTATIONS = {
   addsAgain: { description: "a replica accepts a record again after it has been ordered", breaks: ["once"] },
   forgetsPlaced: { description: "a new view starts without the IDs of the records that were already ordered", breaks: ["once"] },
   tailOfOrdered: { description: "the tail excludes records that are not yet ordered", breaks: ["tail"] },
-} as const satisfies Readonly<Record<string, Bug<keyof typeof ERWIN_PROMISES>>>;
+} as const satisfies Readonly<Record<string, Bug<keyof typeof ERWIN_INVARIANTS>>>;
 
-export type Mutation = keyof typeof MUTATIONS;
+export type ErwinMutation = keyof typeof MUTATIONS;

@@ -21,51 +21,51 @@ import {
   unknown,
 } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
-import { questions } from "../retry.ts";
-import { positionOf, type Reading } from "../log-clients.ts";
-import { contentsOf } from "../records.ts";
-import type { ErwinMessage, Message, View } from "./messages.ts";
-import type { Mutation } from "./mutations.ts";
+import { positionOf, type ReadProgress } from "../log-clients.ts";
+import { payloadOf } from "../records.ts";
+import { requestsTo } from "../retry.ts";
+import type { ErwinMessage, ErwinView, Message } from "./messages.ts";
+import type { ErwinMutation } from "./mutations.ts";
 
 export interface ErwinTopology {
   readonly auxiliary: Address;
-  readonly first: View;
+  readonly first: ErwinView;
   readonly replicas: readonly Address[];
   readonly shards: readonly (readonly Address[])[];
   readonly recordBytes: Bytes;
   /** Timeout of the first attempt. Later attempts back off exponentially. */
-  readonly patienceNanos: Nanos;
+  readonly requestTimeoutNanos: Nanos;
   readonly retryWaitNanos: Nanos;
-  readonly giveUpNanos: Nanos;
-  readonly mutation: Mutation | undefined;
+  readonly operationTimeoutNanos: Nanos;
+  readonly mutation: ErwinMutation | undefined;
 }
 
-interface Known extends Reading {
-  readonly view: View;
+interface ClientState extends ReadProgress {
+  readonly view: ErwinView;
   /** All positions below this one are stable. */
   readonly orderedBelow: number;
 }
 
 /** Returns once the record is on all sequencing replicas. The record has no position yet. */
 export function* append(client: ClientArgs<ErwinTopology>): Step<OperationResult> {
-  return (yield* addToAll(client, yield* giveUpAt(client.topology))) ? ok({}) : unknown();
+  return (yield* addToAll(client, yield* deadlineOf(client.topology))) ? ok({}) : unknown();
 }
 
 export function* place(client: ClientArgs<ErwinTopology>): Step<OperationResult> {
   const { topology, id } = client;
-  const until = yield* giveUpAt(topology);
-  let { patienceNanos } = topology;
+  const deadline = yield* deadlineOf(topology);
+  let { requestTimeoutNanos } = topology;
   // A replica may fail before the record is ordered. Appending again is safe, because the next view
   // deduplicates by ID.
-  for (let attempt = 0; yield* addToAll(client, until); attempt++) {
-    const { view } = yield* known(topology);
-    const message = { kind: "where", epoch: view.epoch, id } satisfies ErwinMessage;
-    const placed = yield* ask<Message<"placed" | "badEpoch">>(view.members[0]!, message, patienceNanos);
+  for (let attempt = 0; yield* addToAll(client, deadline); attempt++) {
+    const { view } = yield* clientState(topology);
+    const message = { kind: "getPosition", epoch: view.epoch, id } satisfies ErwinMessage;
+    const placed = yield* ask<Message<"placed" | "badEpoch">>(view.members[0]!, message, requestTimeoutNanos);
     if (placed?.kind === "placed") {
       yield* learn(topology, { end: placed.position + 1, orderedBelow: placed.position + 1 });
       return ok({ position: placed.position });
     }
-    if (placed === undefined) patienceNanos = longer(topology, patienceNanos);
+    if (placed === undefined) requestTimeoutNanos = doubledTimeout(topology, requestTimeoutNanos);
     yield* refresh(topology, view, attempt);
   }
   return unknown();
@@ -75,30 +75,31 @@ export function* place(client: ClientArgs<ErwinTopology>): Step<OperationResult>
  * Sends the record to all sequencing replicas. Returns whether all members of one view accepted it before the
  * deadline.
  */
-function* addToAll({ topology, id, input }: ClientArgs<ErwinTopology>, until: Nanos): Step<boolean> {
+function* addToAll({ topology, id, input }: ClientArgs<ErwinTopology>, deadline: Nanos): Step<boolean> {
   const { recordBytes, mutation } = topology;
-  const takers = new Set<Address>();
-  let { patienceNanos } = topology;
-  for (let attempt = 0; (yield* now()) < until; attempt++) {
-    const { view } = yield* known(topology);
+  const acceptors = new Set<Address>();
+  let { requestTimeoutNanos } = topology;
+  for (let attempt = 0; (yield* now()) < deadline; attempt++) {
+    const { view } = yield* clientState(topology);
     const message = {
       kind: "append",
       epoch: view.epoch,
       id,
-      ...contentsOf(input),
+      ...payloadOf(input),
       bytes: recordBytes,
     } satisfies ErwinMessage;
     const enough =
       mutation === "acknowledgesMost" ? Math.ceil((view.members.length + 1) / 2) : view.members.length;
     const answers = yield* askAll<Message<"added" | "badEpoch">>(
-      questions(view.members, message),
-      patienceNanos,
+      requestsTo(view.members, message),
+      requestTimeoutNanos,
       enough,
     );
-    if (answers.includes(undefined)) patienceNanos = longer(topology, patienceNanos);
-    if (mutation !== "countsEpochs") takers.clear();
-    for (const [i, answer] of answers.entries()) if (answer?.kind === "added") takers.add(view.members[i]!);
-    if (view.members.filter((member) => takers.has(member)).length >= enough) return true;
+    if (answers.includes(undefined)) requestTimeoutNanos = doubledTimeout(topology, requestTimeoutNanos);
+    if (mutation !== "countsEpochs") acceptors.clear();
+    for (const [i, answer] of answers.entries())
+      if (answer?.kind === "added") acceptors.add(view.members[i]!);
+    if (view.members.filter((member) => acceptors.has(member)).length >= enough) return true;
     yield* refresh(topology, view, attempt);
   }
   return false;
@@ -106,19 +107,19 @@ function* addToAll({ topology, id, input }: ClientArgs<ErwinTopology>, until: Na
 
 /** Returns the record at a position. The result has no `content` if the position is beyond the tail. */
 export function* read({ topology, input }: ClientArgs<ErwinTopology>): Step<OperationResult> {
-  const until = yield* giveUpAt(topology);
-  const wanted = yield* positionOf(input, yield* known(topology), () => findTail(topology, until));
+  const deadline = yield* deadlineOf(topology);
+  const wanted = yield* positionOf(input, yield* clientState(topology), () => findTail(topology, deadline));
   if (wanted === undefined) return failed();
-  const { position, isThere } = wanted;
-  if (!isThere) return ok({ position });
+  const { position, exists } = wanted;
+  if (!exists) return ok({ position });
   const servers = topology.shards[position % topology.shards.length]!;
   const message = { kind: "read", position } satisfies ErwinMessage;
-  let { patienceNanos } = topology;
-  while ((yield* now()) < until) {
+  let { requestTimeoutNanos } = topology;
+  while ((yield* now()) < deadline) {
     const reply = yield* ask<Message<"content" | "trimmed">>(
       servers[yield* choose(servers.length)]!,
       message,
-      patienceNanos,
+      requestTimeoutNanos,
     );
     if (reply?.kind === "trimmed") {
       yield* learn(topology, { readBelow: reply.below });
@@ -126,13 +127,13 @@ export function* read({ topology, input }: ClientArgs<ErwinTopology>): Step<Oper
     }
     if (reply !== undefined) {
       yield* learn(topology, { orderedBelow: position + 1 });
-      if (position === (yield* known(topology)).readBelow)
+      if (position === (yield* clientState(topology)).readBelow)
         yield* learn(topology, { readBelow: position + 1 });
       return ok({ position, content: reply.content });
     }
-    patienceNanos = longer(topology, patienceNanos);
+    requestTimeoutNanos = doubledTimeout(topology, requestTimeoutNanos);
     // The tail can shrink: it may have counted an unacknowledged record that a view change has since dropped.
-    const end = yield* findTail(topology, until);
+    const end = yield* findTail(topology, deadline);
     if (end !== undefined && end <= position) return ok({ position });
   }
   return failed({ position });
@@ -143,21 +144,21 @@ export function* read({ topology, input }: ClientArgs<ErwinTopology>): Step<Oper
  * different record.
  */
 export function* trim({ topology, input }: ClientArgs<ErwinTopology>): Step<OperationResult> {
-  const until = yield* giveUpAt(topology);
-  const { orderedBelow } = yield* known(topology);
+  const deadline = yield* deadlineOf(topology);
+  const { orderedBelow } = yield* clientState(topology);
   const below = (input as number) % (orderedBelow + 1);
   const message = { kind: "trim", below } satisfies ErwinMessage;
-  let { patienceNanos } = topology;
-  while ((yield* now()) < until) {
-    const replies = yield* askAll(questions(topology.shards.flat(), message), patienceNanos);
+  let { requestTimeoutNanos } = topology;
+  while ((yield* now()) < deadline) {
+    const replies = yield* askAll(requestsTo(topology.shards.flat(), message), requestTimeoutNanos);
     if (!replies.includes(undefined)) return ok({ below });
-    patienceNanos = longer(topology, patienceNanos);
+    requestTimeoutNanos = doubledTimeout(topology, requestTimeoutNanos);
   }
   return unknown({ below });
 }
 
 export function* tail({ topology }: ClientArgs<ErwinTopology>): Step<OperationResult> {
-  const next = yield* findTail(topology, yield* giveUpAt(topology));
+  const next = yield* findTail(topology, yield* deadlineOf(topology));
   return next === undefined ? failed() : ok({ next });
 }
 
@@ -166,17 +167,17 @@ export function* tail({ topology }: ClientArgs<ErwinTopology>): Step<OperationRe
  * records. Whichever replica orders the remaining records, every record acknowledged so far ends up below
  * that tail. The result cannot be stale, because a newer view would have sealed one of the replicas.
  */
-function* findTail(topology: ErwinTopology, until: Nanos): Step<number | undefined> {
-  let { patienceNanos } = topology;
-  for (let attempt = 0; (yield* now()) < until; attempt++) {
-    const { view } = yield* known(topology);
-    const message = { kind: "askEnd", epoch: view.epoch } satisfies ErwinMessage;
-    const answers = yield* askAll<Message<"end" | "badEpoch">>(
-      questions(view.members, message),
-      patienceNanos,
+function* findTail(topology: ErwinTopology, deadline: Nanos): Step<number | undefined> {
+  let { requestTimeoutNanos } = topology;
+  for (let attempt = 0; (yield* now()) < deadline; attempt++) {
+    const { view } = yield* clientState(topology);
+    const message = { kind: "checkTail", epoch: view.epoch } satisfies ErwinMessage;
+    const answers = yield* askAll<Message<"tail" | "badEpoch">>(
+      requestsTo(view.members, message),
+      requestTimeoutNanos,
     );
-    if (answers.includes(undefined)) patienceNanos = longer(topology, patienceNanos);
-    const ends = answers.flatMap((answer) => (answer?.kind === "end" ? [answer.end] : []));
+    if (answers.includes(undefined)) requestTimeoutNanos = doubledTimeout(topology, requestTimeoutNanos);
+    const ends = answers.flatMap((answer) => (answer?.kind === "tail" ? [answer.end] : []));
     if (ends.length === view.members.length) {
       const end = Math.max(...ends);
       yield* learn(topology, { end });
@@ -191,33 +192,33 @@ function* findTail(topology: ErwinTopology, until: Nanos): Step<number | undefin
  * Fetches the newest view after a failed request. If there is no newer one yet, backs off, because a view
  * change may be in progress.
  */
-function* refresh(topology: ErwinTopology, { epoch }: View, attempt: number): Step<void> {
-  const newest = yield* ask<Extract<AuxiliaryMessage<View>, { kind: "projection" }>>(
+function* refresh(topology: ErwinTopology, { epoch }: ErwinView, attempt: number): Step<void> {
+  const newest = yield* ask<Extract<AuxiliaryMessage<ErwinView>, { kind: "projection" }>>(
     topology.auxiliary,
     { kind: "getProjection" },
-    Math.min(topology.patienceNanos * 2 ** attempt, topology.giveUpNanos / 25),
+    Math.min(topology.requestTimeoutNanos * 2 ** attempt, topology.operationTimeoutNanos / 25),
   );
   if (newest !== undefined && newest.projection.epoch > epoch)
     yield* learn(topology, { view: newest.projection });
-  else yield* sleep(Math.min(topology.retryWaitNanos * 2 ** attempt, topology.patienceNanos));
+  else yield* sleep(Math.min(topology.retryWaitNanos * 2 ** attempt, topology.requestTimeoutNanos));
 }
 
 /**
  * Doubles a timeout, up to a cap. With a fixed timeout, no reply would ever arrive in time on a slow network.
  */
-const longer = ({ giveUpNanos }: ErwinTopology, patienceNanos: Nanos): Nanos =>
-  Math.min(2 * patienceNanos, giveUpNanos / 25);
+const doubledTimeout = ({ operationTimeoutNanos }: ErwinTopology, requestTimeoutNanos: Nanos): Nanos =>
+  Math.min(2 * requestTimeoutNanos, operationTimeoutNanos / 25);
 
-function* giveUpAt({ giveUpNanos }: ErwinTopology): Step<Nanos> {
-  return (yield* now()) + giveUpNanos;
+function* deadlineOf({ operationTimeoutNanos }: ErwinTopology): Step<Nanos> {
+  return (yield* now()) + operationTimeoutNanos;
 }
 
-function* known({ first }: ErwinTopology): Step<Known> {
-  return (yield* recall<Known>()) ?? { view: first, readBelow: 0, end: 0, orderedBelow: 0 };
+function* clientState({ first }: ErwinTopology): Step<ClientState> {
+  return (yield* recall<ClientState>()) ?? { view: first, readBelow: 0, end: 0, orderedBelow: 0 };
 }
 
-function* learn(topology: ErwinTopology, news: Partial<Known>): Step<void> {
-  const { view, readBelow, end, orderedBelow } = yield* known(topology);
+function* learn(topology: ErwinTopology, news: Partial<ClientState>): Step<void> {
+  const { view, readBelow, end, orderedBelow } = yield* clientState(topology);
   yield* remember({
     view: news.view !== undefined && news.view.epoch > view.epoch ? news.view : view,
     readBelow: Math.max(readBelow, news.readBelow ?? 0),

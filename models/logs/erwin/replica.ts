@@ -11,25 +11,25 @@ import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import { type GrowMap, get, growMap, set } from "../../../sim/structures/grow-map.ts";
 import { append, type List, list, slice } from "../../../sim/structures/list.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
-import { type Asker, askerOf, reply } from "../requester.ts";
 import { recordOf } from "../records.ts";
-import type { ErwinMessage, Message, Placed, ReplicaMessage, View } from "./messages.ts";
-import type { Mutation } from "./mutations.ts";
+import { type Requester, reply, requesterOf } from "../requester.ts";
+import type { ErwinMessage, ErwinView, Message, Placed, ReplicaMessage } from "./messages.ts";
+import type { ErwinMutation } from "./mutations.ts";
 
 export interface ReplicaConfig {
   /** The view of epoch 0. */
-  readonly first: View;
+  readonly first: ErwinView;
   /** The storage servers of each shard, primary first. */
   readonly shards: readonly (readonly Address[])[];
   readonly resendNanos: Nanos;
   readonly recordBytes: Bytes;
   /** Capacity for unordered records. */
   readonly memoryBytes: Bytes;
-  readonly mutation: Mutation | undefined;
+  readonly mutation: ErwinMutation | undefined;
 }
 
 interface Waiting {
-  readonly asker: Asker;
+  readonly requester: Requester;
   readonly message: Message<"append">;
 }
 
@@ -42,13 +42,13 @@ interface Batch {
   /** The nodes that have not yet acknowledged the current phase. */
   missing: readonly Address[];
   /** Set if the batch is the flush of a view change: the controller that waits for it. */
-  readonly asker: Asker | undefined;
+  readonly requester: Requester | undefined;
 }
 
 export interface ReplicaState {
   readonly config: ReplicaConfig;
   /** Has epoch -1 on a spare or restarted replica that has not joined a view. */
-  view: View;
+  view: ErwinView;
   isSealed: boolean;
   /** The new epoch named by the latest seal. */
   sealedFor: number;
@@ -72,7 +72,7 @@ export interface ReplicaState {
   order: List<readonly [number, number]>;
   batch: Batch | undefined;
   /** For each record ID, the clients that wait for its position. */
-  readonly wanted: Map<number, readonly Asker[]>;
+  readonly positionRequests: Map<number, readonly Requester[]>;
 }
 
 type Out = Effects<ErwinMessage, "resend">;
@@ -102,53 +102,57 @@ export const replica: Machine<ReplicaConfig, ReplicaState, ReplicaMessage | Mess
       placed: growMap(),
       order: list(),
       batch: undefined,
-      wanted: new Map(),
+      positionRequests: new Map(),
     };
   },
 
   receive(state, from, message, out) {
     const { view, log, placed, config } = state;
-    const asker = askerOf(from, message);
-    const isOfView = "epoch" in message && message.epoch === view.epoch && !state.isSealed;
+    const requester = requesterOf(from, message);
+    const isInView = "epoch" in message && message.epoch === view.epoch && !state.isSealed;
     switch (message.kind) {
       case "append": {
-        if (!isOfView) {
-          reply(asker, { kind: "badEpoch" }, out);
+        if (!isInView) {
+          reply(requester, { kind: "badEpoch" }, out);
           return;
         }
-        state.held.push({ asker, message });
-        takeHeld(state, out);
+        state.held.push({ requester, message });
+        acceptHeld(state, out);
         orderNext(state, out);
         return;
       }
-      case "where": {
+      case "getPosition": {
         const position = get(placed, message.id);
-        if (!isOfView || !state.isLeading) reply(asker, { kind: "badEpoch" }, out);
-        else if (position !== undefined) reply(asker, { kind: "placed", position }, out);
-        else state.wanted.set(message.id, [...(state.wanted.get(message.id) ?? []), asker]);
+        if (!isInView || !state.isLeading) reply(requester, { kind: "badEpoch" }, out);
+        else if (position !== undefined) reply(requester, { kind: "placed", position }, out);
+        else
+          state.positionRequests.set(message.id, [
+            ...(state.positionRequests.get(message.id) ?? []),
+            requester,
+          ]);
         return;
       }
-      case "askEnd":
-        if (isOfView) {
+      case "checkTail":
+        if (isInView) {
           const waiting = config.mutation === "tailOfOrdered" ? 0 : log.size;
-          reply(asker, { kind: "end", end: state.next + waiting }, out);
-        } else reply(asker, { kind: "badEpoch" }, out);
+          reply(requester, { kind: "tail", end: state.next + waiting }, out);
+        } else reply(requester, { kind: "badEpoch" }, out);
         return;
       case "stored":
       case "collected":
-        hear(state, from, message, out);
+        onBatchAck(state, from, message, out);
         return;
       case "collect": {
         const { epoch, first, ids } = message;
-        if (!isOfView || first > state.next) return;
+        if (!isInView || first > state.next) return;
         state.stable = Math.max(state.stable, first);
-        if (first === state.next) place(state, ids, out);
-        takeHeld(state, out);
+        if (first === state.next) markOrdered(state, ids, out);
+        acceptHeld(state, out);
         out.send(from, { kind: "collected", epoch, first });
         return;
       }
       case "probe":
-        reply(asker, { kind: "alive", epoch: view.epoch, isServing: isServing(state, out.self) }, out);
+        reply(requester, { kind: "alive", epoch: view.epoch, isServing: isServing(state, out.self) }, out);
         return;
       case "seal":
         // Ignore a late seal, whose view has already started or whose view change was abandoned.
@@ -157,24 +161,24 @@ export const replica: Machine<ReplicaConfig, ReplicaState, ReplicaMessage | Mess
         state.sealedFor = message.epoch;
         state.isSealed = true;
         state.isLeading = false;
-        state.wanted.clear();
-        for (const held of state.held.splice(0)) reply(held.asker, { kind: "badEpoch" }, out);
-        reply(asker, { kind: "sealed", epoch: view.epoch, next: state.next }, out);
+        state.positionRequests.clear();
+        for (const held of state.held.splice(0)) reply(held.requester, { kind: "badEpoch" }, out);
+        reply(requester, { kind: "sealed", epoch: view.epoch, next: state.next }, out);
         return;
       case "flush":
-        if (state.isSealed && message.epoch === state.sealedFor) flush(state, message.epoch, asker, out);
+        if (state.isSealed && message.epoch === state.sealedFor) flush(state, message.epoch, requester, out);
         return;
       case "startView":
         // A view that was recorded but then abandoned must not unseal its members.
         if (message.view.epoch < state.sealedFor) return;
         if (message.view.epoch > view.epoch) startView(state, message, out);
-        reply(asker, { kind: "started" }, out);
+        reply(requester, { kind: "started" }, out);
         return;
       case "lead":
-        if (!isOfView) return;
+        if (!isInView) return;
         state.isLeading = true;
-        tellStable(state, out);
-        reply(asker, { kind: "started" }, out);
+        announceStable(state, out);
+        reply(requester, { kind: "started" }, out);
         orderNext(state, out);
     }
   },
@@ -182,16 +186,16 @@ export const replica: Machine<ReplicaConfig, ReplicaState, ReplicaMessage | Mess
   timeout(state, _timer, out) {
     // Messages may have been lost, and storage servers may have restarted.
     if (state.batch !== undefined) sendBatch(state, state.batch, out);
-    if (state.isLeading) tellStable(state, out);
+    if (state.isLeading) announceStable(state, out);
     out.setTimer("resend", state.config.resendNanos);
   },
 };
 
 /** Accepts queued appends until memory is full. */
-function takeHeld(state: ReplicaState, out: Out): void {
+function acceptHeld(state: ReplicaState, out: Out): void {
   const { log, placed, view, config } = state;
   let taken = 0;
-  for (const { asker, message } of state.held) {
+  for (const { requester, message } of state.held) {
     const { id } = message;
     // A delayed or retried append may arrive after its record was ordered.
     const isNew = get(placed, id) === undefined || config.mutation === "addsAgain";
@@ -199,7 +203,7 @@ function takeHeld(state: ReplicaState, out: Out): void {
     if (isNew) log.add(id);
     if (message.value !== undefined) keepValue(state, message);
     out.observe?.({ kind: "added", id, epoch: view.epoch });
-    reply(asker, { kind: "added" }, out);
+    reply(requester, { kind: "added" }, out);
     taken++;
   }
   state.held.splice(0, taken);
@@ -223,16 +227,16 @@ const isServing = ({ view, isSealed, isLeading }: ReplicaState, self: Address): 
 function orderNext(state: ReplicaState, out: Out): void {
   const { isLeading, batch, log, config, next, view } = state;
   if (!isLeading || batch !== undefined || log.size === 0) return;
-  const most = Math.max(1, Math.floor(BATCH_BYTES_MAX / config.recordBytes));
+  const recordsMax = Math.max(1, Math.floor(BATCH_BYTES_MAX / config.recordBytes));
   const ids: number[] = [];
   for (const id of log) {
-    if (ids.push(id) === most) break;
+    if (ids.push(id) === recordsMax) break;
   }
   if (config.mutation === "sortsById") ids.sort((a, b) => a - b);
-  begin(state, { epoch: view.epoch, first: next, ids, asker: undefined }, out);
+  startBatch(state, { epoch: view.epoch, first: next, ids, requester: undefined }, out);
 }
 
-function begin(state: ReplicaState, what: Omit<Batch, "phase" | "missing">, out: Out): void {
+function startBatch(state: ReplicaState, what: Omit<Batch, "phase" | "missing">, out: Out): void {
   const { shards } = state.config;
   const missing = shards
     .filter((_, shard) => recordsOf(what, shard, shards.length).length > 0)
@@ -262,7 +266,12 @@ function sendBatch({ config, values }: ReplicaState, batch: Batch, out: Out): vo
   }
 }
 
-function hear(state: ReplicaState, from: Address, message: Message<"stored" | "collected">, out: Out): void {
+function onBatchAck(
+  state: ReplicaState,
+  from: Address,
+  message: Message<"stored" | "collected">,
+  out: Out,
+): void {
   const { batch, view, config } = state;
   const phase = message.kind === "collected" ? "collecting" : "storing";
   if (
@@ -275,54 +284,55 @@ function hear(state: ReplicaState, from: Address, message: Message<"stored" | "c
   batch.missing = batch.missing.filter((each) => each !== from);
   if (batch.missing.length > 0) return;
   const others = view.members.filter((each) => each !== out.self);
-  if (phase === "storing" && batch.asker === undefined && others.length > 0) {
+  if (phase === "storing" && batch.requester === undefined && others.length > 0) {
     batch.phase = "collecting";
     batch.missing = others;
     sendBatch(state, batch, out);
-    if (config.mutation === "stableEarly") tellStable(state, out, batch.first + batch.ids.length);
+    if (config.mutation === "stableEarly") announceStable(state, out, batch.first + batch.ids.length);
     return;
   }
   state.batch = undefined;
-  place(state, batch.ids.slice(state.next - batch.first), out);
-  if (batch.asker !== undefined) {
-    answerFlush(state, batch.asker, out);
+  markOrdered(state, batch.ids.slice(state.next - batch.first), out);
+  if (batch.requester !== undefined) {
+    answerFlush(state, batch.requester, out);
     return;
   }
-  tellStable(state, out);
-  takeHeld(state, out);
+  announceStable(state, out);
+  acceptHeld(state, out);
   orderNext(state, out);
 }
 
 /** Records the positions of newly ordered records and drops them from the unordered log. */
-function place(state: ReplicaState, ids: readonly number[], out: Out): void {
+function markOrdered(state: ReplicaState, ids: readonly number[], out: Out): void {
   for (const id of ids) {
     const position = state.next++;
     state.log.delete(id);
     set(state.placed, id, position);
     append(state.order, [id, position] as const);
-    for (const asker of state.wanted.get(id) ?? []) reply(asker, { kind: "placed", position }, out);
-    state.wanted.delete(id);
+    for (const requester of state.positionRequests.get(id) ?? [])
+      reply(requester, { kind: "placed", position }, out);
+    state.positionRequests.delete(id);
   }
   out.observe?.({ kind: "next", next: state.next });
 }
 
-function tellStable(state: ReplicaState, out: Out, below = state.next): void {
+function announceStable(state: ReplicaState, out: Out, below = state.next): void {
   const { config, view } = state;
   state.stable = Math.max(state.stable, below);
   out.observe?.({ kind: "stable", below, members: view.members });
   for (const to of config.shards.flat()) out.send(to, { kind: "stable", below });
 }
 
-function flush(state: ReplicaState, epoch: number, asker: Asker, out: Out): void {
+function flush(state: ReplicaState, epoch: number, requester: Requester, out: Out): void {
   const { log, next, stable, order } = state;
   const ids = [...slice(order, order.length - (next - stable)).map(([id]) => id), ...log];
-  if (ids.length === 0) answerFlush(state, asker, out);
-  else begin(state, { epoch, first: stable, ids, asker }, out);
+  if (ids.length === 0) answerFlush(state, requester, out);
+  else startBatch(state, { epoch, first: stable, ids, requester }, out);
 }
 
-function answerFlush({ next, stable, order }: ReplicaState, asker: Asker, out: Out): void {
+function answerFlush({ next, stable, order }: ReplicaState, requester: Requester, out: Out): void {
   const placed = slice(order, order.length - PLACED_MAX);
-  reply(asker, { kind: "flushed", next, stable, placed, bytes: 16 * placed.length }, out);
+  reply(requester, { kind: "flushed", next, stable, placed, bytes: 16 * placed.length }, out);
 }
 
 function startView(
@@ -342,6 +352,6 @@ function startView(
   state.placed = growMap(known);
   state.order = list(known);
   state.batch = undefined;
-  state.wanted.clear();
+  state.positionRequests.clear();
   out.observe?.({ kind: "next", next });
 }

@@ -9,23 +9,23 @@
 import { damageOf } from "../../../sim/faults/damage.ts";
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import type { Bytes } from "../../../sim/units.ts";
-import { type Syncing, takeSynced, whenSynced } from "../group-commit.ts";
-import { type Asker, askerOf, reply } from "../requester.ts";
+import { type GroupCommit, onSynced, whenSynced } from "../group-commit.ts";
 import { idOf, type LogRecord } from "../records.ts";
+import { type Requester, reply, requesterOf } from "../requester.ts";
 import type { ErwinMessage, Message, Placed, ShardMessage } from "./messages.ts";
-import type { Mutation } from "./mutations.ts";
+import type { ErwinMutation } from "./mutations.ts";
 
 export interface ShardConfig {
   /** The servers of the shard, primary first. */
   readonly members: readonly Address[];
   readonly durable: boolean;
   readonly recordBytes: Bytes;
-  readonly mutation: Mutation | undefined;
+  readonly mutation: ErwinMutation | undefined;
 }
 
 /** A reply that waits for a sync. */
-interface Due {
-  readonly asker: Asker;
+interface PendingReply {
+  readonly requester: Requester;
   readonly message: ErwinMessage;
   readonly records: Placed;
   /** The trim point that takes effect when the reply is sent. */
@@ -40,13 +40,13 @@ interface Copying {
   readonly missing: readonly Address[];
 }
 
-export interface ShardState extends Syncing<Due> {
+export interface ShardState extends GroupCommit<PendingReply> {
   readonly config: ShardConfig;
   /**
    * `recovering`: the server has restarted and is syncing the writes that survived in the page cache.
    * `dataLost`: the server has lost acknowledged writes and never replies again.
    */
-  status: "recovering" | "serving" | "forgotten";
+  status: "recovering" | "serving" | "dataLost";
   /** The highest epoch seen. Writes from earlier epochs are rejected. */
   epoch: number;
   stable: number;
@@ -55,7 +55,7 @@ export interface ShardState extends Syncing<Due> {
   trimming: number;
   copying: Copying | undefined;
   /** For each position, the readers that wait for it to become stable. */
-  readonly readers: Map<number, readonly Asker[]>;
+  readonly readers: Map<number, readonly Requester[]>;
 }
 
 type Out = Effects<ErwinMessage, "synced">;
@@ -80,7 +80,7 @@ export const shard: Machine<ShardConfig, ShardState, ShardMessage, "synced"> = {
     out.sync("synced");
     return {
       config,
-      status: !isIntact ? "forgotten" : isNew ? "serving" : "recovering",
+      status: !isIntact ? "dataLost" : isNew ? "serving" : "recovering",
       ...(isIntact
         ? { epoch, trimmedBelow, trimming: trimmedBelow }
         : { epoch: -1, trimmedBelow: 0, trimming: 0 }),
@@ -94,38 +94,38 @@ export const shard: Machine<ShardConfig, ShardState, ShardMessage, "synced"> = {
 
   receive(state, from, message, out) {
     if (state.status !== "serving") return;
-    const asker = askerOf(from, message);
+    const requester = requesterOf(from, message);
     switch (message.kind) {
       case "store":
       case "copy":
-        store(state, asker, message, out);
+        store(state, requester, message, out);
         return;
       case "copied":
-        hearCopy(state, from, message, out);
+        onCopied(state, from, message, out);
         return;
       case "sealShard": {
         const isNew = message.epoch > state.epoch;
-        if (isNew && !raise(state, message.epoch, out)) return;
-        settle(
+        if (isNew && !acceptEpoch(state, message.epoch, out)) return;
+        replyWhenDurable(
           state,
-          { asker, message: { kind: "shardSealed", epoch: state.epoch, isNew }, records: [] },
+          { requester, message: { kind: "shardSealed", epoch: state.epoch, isNew }, records: [] },
           out,
         );
         return;
       }
       case "stable":
         state.stable = Math.max(state.stable, message.below);
-        for (const [position, askers] of state.readers) {
+        for (const [position, requesters] of state.readers) {
           if (position >= state.stable) continue;
           state.readers.delete(position);
-          for (const each of askers) show(state, each, position, out);
+          for (const each of requesters) serveRead(state, each, position, out);
         }
         return;
       case "read": {
         const { position } = message;
         const isFinal = position < Math.max(state.stable, state.trimmedBelow);
-        if (isFinal || state.config.mutation === "readsUnstable") show(state, asker, position, out);
-        else state.readers.set(position, [...(state.readers.get(position) ?? []), asker]);
+        if (isFinal || state.config.mutation === "readsUnstable") serveRead(state, requester, position, out);
+        else state.readers.set(position, [...(state.readers.get(position) ?? []), requester]);
         return;
       }
       case "trim": {
@@ -133,31 +133,31 @@ export const shard: Machine<ShardConfig, ShardState, ShardMessage, "synced"> = {
         if (!out.put(SERVER, TRIMMED_BELOW, trimsBelow, NUMBER_BYTES)) return;
         state.trimming = trimsBelow;
         const trimmed = { kind: "trimmed", below: trimsBelow } as const;
-        settle(state, { asker, message: trimmed, records: [], trimsBelow }, out);
+        replyWhenDurable(state, { requester, message: trimmed, records: [], trimsBelow }, out);
       }
     }
   },
 
   timeout(state, _timer, out) {
     if (state.status === "recovering") state.status = "serving";
-    takeSynced(state, out, (due) => deliver(state, due, out));
+    onSynced(state, out, (pending) => deliver(state, pending, out));
   },
 };
 
 /**
  * Fencing: returns whether a write from `epoch` is accepted, and if so rejects earlier epochs from now on.
  */
-function raise(state: ShardState, epoch: number, out: Out): boolean {
+function acceptEpoch(state: ShardState, epoch: number, out: Out): boolean {
   if (epoch < state.epoch) return state.config.mutation === "takesOldOrders";
   if (epoch === state.epoch) return true;
   state.epoch = epoch;
   return out.put(SERVER, EPOCH, epoch, NUMBER_BYTES);
 }
 
-function store(state: ShardState, asker: Asker, message: Message<"store" | "copy">, out: Out): void {
+function store(state: ShardState, requester: Requester, message: Message<"store" | "copy">, out: Out): void {
   const { members, recordBytes, mutation } = state.config;
   const { epoch, first, records, bytes } = message;
-  if (!raise(state, epoch, out)) return;
+  if (!acceptEpoch(state, epoch, out)) return;
   out.observe?.({ kind: "order", epoch, newest: state.epoch });
   for (const [record, position] of records) {
     // A recovery replica may resend only the record's ID. Keep the payload that is already stored.
@@ -166,18 +166,18 @@ function store(state: ShardState, asker: Asker, message: Message<"store" | "copy
   }
   const placed = records.map(([record, position]) => [idOf(record), position] as const);
   if (message.kind === "copy") {
-    settle(state, { asker, message: { kind: "copied", epoch, first }, records: placed }, out);
+    replyWhenDurable(state, { requester, message: { kind: "copied", epoch, first }, records: placed }, out);
     return;
   }
   const others = members.slice(1);
-  if (mutation === "answersForCopies") out.send(asker.to, { kind: "stored", epoch, first });
-  state.copying = { epoch, first, leader: asker.to, missing: members };
+  if (mutation === "answersForCopies") out.send(requester.to, { kind: "stored", epoch, first });
+  state.copying = { epoch, first, leader: requester.to, missing: members };
   for (const to of others) out.send(to, { kind: "copy", epoch, first, records, bytes });
   // The primary acknowledges to itself, so that its own write is counted like a backup's.
-  settle(
+  replyWhenDurable(
     state,
     {
-      asker: { to: out.self, request: undefined },
+      requester: { to: out.self, request: undefined },
       records: placed,
       message: { kind: "copied", epoch, first },
     },
@@ -189,7 +189,7 @@ function store(state: ShardState, asker: Asker, message: Message<"store" | "copy
 const hasContents = (there: unknown, id: number): boolean =>
   typeof there === "object" && idOf(there as LogRecord) === id;
 
-function hearCopy(state: ShardState, from: Address, { epoch, first }: Message<"copied">, out: Out): void {
+function onCopied(state: ShardState, from: Address, { epoch, first }: Message<"copied">, out: Out): void {
   const { copying } = state;
   if (copying?.epoch !== epoch || copying.first !== first) return;
   const missing = copying.missing.filter((each) => each !== from);
@@ -197,27 +197,36 @@ function hearCopy(state: ShardState, from: Address, { epoch, first }: Message<"c
   if (missing.length === 0) out.send(copying.leader, { kind: "stored", epoch, first });
 }
 
-function settle(state: ShardState, due: Due, out: Out): void {
-  if (state.config.durable) whenSynced(state, due, out);
-  else deliver(state, due, out);
+function replyWhenDurable(state: ShardState, pending: PendingReply, out: Out): void {
+  if (state.config.durable) whenSynced(state, pending, out);
+  else deliver(state, pending, out);
 }
 
-function deliver(state: ShardState, { asker, message, records, trimsBelow }: Due, out: Out): void {
+function deliver(
+  state: ShardState,
+  { requester, message, records, trimsBelow }: PendingReply,
+  out: Out,
+): void {
   if (trimsBelow !== undefined) {
     state.trimmedBelow = Math.max(state.trimmedBelow, trimsBelow);
     out.observe?.({ kind: "trimmed", below: trimsBelow });
   }
   if (records.length > 0) out.observe?.({ kind: "stored", records });
-  reply(asker, message, out);
+  reply(requester, message, out);
 }
 
-function show({ config, trimmedBelow }: ShardState, asker: Asker, position: number, out: Out): void {
+function serveRead(
+  { config, trimmedBelow }: ShardState,
+  requester: Requester,
+  position: number,
+  out: Out,
+): void {
   if (position < trimmedBelow) {
-    reply(asker, { kind: "trimmed", below: trimmedBelow }, out);
+    reply(requester, { kind: "trimmed", below: trimmedBelow }, out);
     return;
   }
   const content = out.get(RECORDS, position);
   if (content === undefined || damageOf(content) !== undefined) return;
   out.observe?.({ kind: "shown", position });
-  reply(asker, { kind: "content", content: content as LogRecord, bytes: config.recordBytes }, out);
+  reply(requester, { kind: "content", content: content as LogRecord, bytes: config.recordBytes }, out);
 }

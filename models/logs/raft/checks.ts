@@ -8,14 +8,15 @@ import type { Address, Observed } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { Checks } from "../../system/definition.ts";
-import { checkLog, checkOnce, contentsTold, LOG_PROMISES, ONCE } from "../log-invariants.ts";
-import type { Entry } from "./messages.ts";
+import { checkLog, checkOnce, contentsSeen, LOG_INVARIANTS, ONCE } from "../log-invariants.ts";
+import type { RaftEntry } from "./messages.ts";
 
-export const RAFT_PROMISES = {
-  ...LOG_PROMISES,
+export const RAFT_INVARIANTS = {
+  ...LOG_INVARIANTS,
   ...ONCE,
   oneLeader: "each term has at most one leader (Election Safety)",
-  samePrefix: "two logs with an entry of the same index and term are identical up to that index (Log Matching)",
+  samePrefix:
+    "two logs with an entry of the same index and term are identical up to that index (Log Matching)",
   complete: "a new leader has every entry committed in earlier terms (Leader Completeness)",
   committedAlike: "all nodes commit the same entry at each index (State Machine Safety)",
   flushed: "a committed entry is durable on a majority of the nodes",
@@ -24,14 +25,14 @@ export const RAFT_PROMISES = {
   toldCommitted: "an append is acknowledged, and a record is read, only after it is committed",
 } as const;
 
-type InvariantName = keyof typeof RAFT_PROMISES;
+type InvariantName = keyof typeof RAFT_INVARIANTS;
 
 /** The observations that nodes emit, by kind. */
 interface Observations {
   readonly leads: { readonly term: number; readonly below: number; readonly terms: readonly number[] };
-  readonly added: { readonly index: number; readonly entry: Entry; readonly previousTerm: number };
+  readonly added: { readonly index: number; readonly entry: RaftEntry; readonly prevLogTerm: number };
   /** `by` is the leader's term, and is absent when a follower learns of the commit. */
-  readonly committed: { readonly index: number; readonly entry: Entry; readonly by?: number };
+  readonly committed: { readonly index: number; readonly entry: RaftEntry; readonly by?: number };
   /** A leader found the entry at `index` on a majority, which also commits all earlier entries. */
   readonly counted: { readonly index: number; readonly term: number; readonly by: number };
   readonly durable: { readonly through: number };
@@ -40,13 +41,13 @@ interface Observations {
 
 export function raftChecks(
   nodes: readonly Address[],
-  reportViolation: (promise: InvariantName, message: string) => void,
+  reportViolation: (invariant: InvariantName, message: string) => void,
 ): Required<Checks> {
   const leaders = new Map<number, Address>();
   /** Describes the entry at each index and term, together with the term of the preceding entry. */
   const added = new Map<string, string>();
   /** The committed entry at each index, with the term of the leader that committed it. */
-  const committed: { readonly entry: Entry; readonly by: number; readonly atNanos: Nanos }[] = [];
+  const committed: { readonly entry: RaftEntry; readonly by: number; readonly atNanos: Nanos }[] = [];
   const durable = new Map(nodes.map((node) => [node, -1]));
 
   const seen: {
@@ -74,9 +75,9 @@ export function raftChecks(
         );
       }
     },
-    added(at, { index, entry, previousTerm }) {
+    added(at, { index, entry, prevLogTerm }) {
       const place = `index ${index} in term ${entry.term}`;
-      const what = `${wordOf(entry)} after an entry of term ${previousTerm}`;
+      const what = `${describeEntry(entry)} after an entry of term ${prevLogTerm}`;
       const before = added.get(place);
       if (before !== undefined && before !== what) {
         reportViolation("samePrefix", `at ${place}, node ${at} has ${what}, but another node has ${before}`);
@@ -89,15 +90,15 @@ export function raftChecks(
       else if (before.term !== entry.term || before.id !== entry.id) {
         reportViolation(
           "committedAlike",
-          `at index ${index}, node ${at} committed ${wordOf(entry)}, but another node committed ${wordOf(before)}`,
+          `at index ${index}, node ${at} committed ${describeEntry(entry)}, but another node committed ${describeEntry(before)}`,
         );
       }
       if (by === 0 || before !== undefined) return;
-      const copies = nodes.filter((node) => durable.get(node)! >= index).length;
-      if (2 * copies <= nodes.length) {
+      const replicas = nodes.filter((node) => durable.get(node)! >= index).length;
+      if (2 * replicas <= nodes.length) {
         reportViolation(
           "flushed",
-          `${wordOf(entry)} at index ${index} was committed while durable on only ${copies} of ${nodes.length} nodes`,
+          `${describeEntry(entry)} at index ${index} was committed while durable on only ${replicas} of ${nodes.length} nodes`,
         );
       }
     },
@@ -114,7 +115,10 @@ export function raftChecks(
     dropped(at, { index, isLeader }) {
       durable.set(at, Math.min(durable.get(at)!, index - 1));
       if (isLeader)
-        reportViolation("addsOnly", `node ${at} truncated its log from index ${index} while it was the leader`);
+        reportViolation(
+          "addsOnly",
+          `node ${at} truncated its log from index ${index} while it was the leader`,
+        );
     },
   };
 
@@ -129,7 +133,7 @@ export function raftChecks(
     finish(history: readonly HistoryEvent[]) {
       checkLog(history, reportViolation);
       checkOnce(history, reportViolation);
-      for (const { position, content, timeNanos } of contentsTold(history)) {
+      for (const { position, content, timeNanos } of contentsSeen(history)) {
         if (typeof content !== "number") continue;
         const there = committed[position];
         if (there?.entry.id !== content || there.atNanos > timeNanos) {
@@ -143,7 +147,7 @@ export function raftChecks(
   };
 }
 
-const wordOf = ({ term, id, trimBelow }: Entry): string =>
+const describeEntry = ({ term, id, trimBelow }: RaftEntry): string =>
   id === undefined
     ? `the no-op entry of term ${term}`
     : trimBelow === undefined

@@ -12,37 +12,42 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import { whenSynced } from "../group-commit.ts";
-import { takeLead } from "./leader.ts";
-import { lastOf, termAt, writeBallot } from "./log.ts";
+import { becomeLeader } from "./leader.ts";
+import { lastIndex, termAt, writeHardState } from "./log.ts";
 import type { Message } from "./messages.ts";
-import { diskOf, type NodeState, type Out, sendDurably, waitForLeader } from "./state.ts";
+import { diskOf, type NodeState, type Out, resetElectionTimer, sendDurably } from "./state.ts";
 
 /**
  * Starts a PreVote round. Called when the election timeout expires, on a follower or after a failed election.
  */
-export function poll(state: NodeState, out: Out): void {
+export function startPreVote(state: NodeState, out: Out): void {
   state.role = "candidate";
   state.leader = undefined;
-  waitForLeader(state, out);
-  collectVotes(state, true, out);
+  resetElectionTimer(state, out);
+  broadcastRequestVote(state, true, out);
 }
 
 /**
  * Sends RequestVote to all other nodes. The candidate's new term and its vote for itself must already be
  * durable.
  */
-export function askForVotes(state: NodeState, out: Out): void {
-  collectVotes(state, false, out);
+export function requestVotes(state: NodeState, out: Out): void {
+  broadcastRequestVote(state, false, out);
 }
 
-function collectVotes(state: NodeState, isPoll: boolean, out: Out): void {
+function broadcastRequestVote(state: NodeState, isPreVote: boolean, out: Out): void {
   const { config, log, term } = state;
-  state.isPolling = isPoll;
+  state.isPreVoting = isPreVote;
   state.votes = [];
-  const last = lastOf(log);
-  const asked = { isPoll, term: isPoll ? term + 1 : term, last, lastTerm: termAt(log, last) };
+  const lastLogIndex = lastIndex(log);
+  const request = {
+    isPreVote,
+    term: isPreVote ? term + 1 : term,
+    lastLogIndex,
+    lastLogTerm: termAt(log, lastLogIndex),
+  };
   for (const node of config.nodes) {
-    if (node !== out.self) out.send(node, { kind: "requestVote", ...asked });
+    if (node !== out.self) out.send(node, { kind: "requestVote", ...request });
   }
   countVote(state, out.self, out);
 }
@@ -50,51 +55,56 @@ function collectVotes(state: NodeState, isPoll: boolean, out: Out): void {
 function countVote(state: NodeState, from: Address, out: Out): void {
   if (!state.votes.includes(from)) state.votes.push(from);
   if (2 * state.votes.length <= state.config.nodes.length) return;
-  if (state.isPolling) stand(state, out);
-  else takeLead(state, out);
+  if (state.isPreVoting) startElection(state, out);
+  else becomeLeader(state, out);
 }
 
-function stand(state: NodeState, out: Out): void {
-  state.isPolling = false;
+function startElection(state: NodeState, out: Out): void {
+  state.isPreVoting = false;
   state.votes = [];
   state.term++;
   state.votedFor = out.self;
-  writeBallot({ term: state.term, votedFor: out.self }, diskOf(state, out));
-  waitForLeader(state, out);
-  if (state.config.durable) whenSynced(state, { kind: "stand", term: state.term }, out);
-  else askForVotes(state, out);
+  writeHardState({ term: state.term, votedFor: out.self }, diskOf(state, out));
+  resetElectionTimer(state, out);
+  if (state.config.durable) whenSynced(state, { kind: "requestVotes", term: state.term }, out);
+  else requestVotes(state, out);
 }
 
-export function takeRequest(
+export function onRequestVote(
   state: NodeState,
   from: Address,
   message: Message<"requestVote">,
   out: Out,
 ): void {
   const { log, term, votedFor, config, heardNanos, leader } = state;
-  const { isPoll, last, lastTerm } = message;
-  const own = termAt(log, lastOf(log));
-  const goesAsFar = lastTerm > own || (lastTerm === own && last >= lastOf(log));
-  const isFit = goesAsFar || config.mutation === "votesForAnybody";
-  if (isPoll) {
-    const isLed = leader !== undefined && out.now - heardNanos < config.electionTimeoutNanos;
-    const isGranted = isFit && message.term > term && !(isLed || state.role === "leader");
-    out.send(from, { kind: "vote", isPoll, isGranted, term: isGranted ? message.term : term });
+  const { isPreVote, lastLogIndex, lastLogTerm } = message;
+  const ownLastTerm = termAt(log, lastIndex(log));
+  const isUpToDate =
+    lastLogTerm > ownLastTerm || (lastLogTerm === ownLastTerm && lastLogIndex >= lastIndex(log));
+  const isEligible = isUpToDate || config.mutation === "votesForAnybody";
+  if (isPreVote) {
+    const hasLiveLeader = leader !== undefined && out.now - heardNanos < config.electionTimeoutNanos;
+    const voteGranted = isEligible && message.term > term && !(hasLiveLeader || state.role === "leader");
+    out.send(from, { kind: "voteReply", isPreVote, voteGranted, term: voteGranted ? message.term : term });
     return;
   }
-  const isFree = votedFor === undefined || votedFor === from || config.mutation === "votesAgain";
-  const isGranted = isFit && message.term === term && isFree;
-  if (isGranted) {
+  const canVote = votedFor === undefined || votedFor === from || config.mutation === "votesAgain";
+  const voteGranted = isEligible && message.term === term && canVote;
+  if (voteGranted) {
     state.votedFor = from;
-    writeBallot({ term, votedFor: from }, diskOf(state, out));
-    waitForLeader(state, out);
+    writeHardState({ term, votedFor: from }, diskOf(state, out));
+    resetElectionTimer(state, out);
   }
-  sendDurably(state, { kind: "send", to: from, message: { kind: "vote", isPoll, isGranted, term } }, out);
+  sendDurably(
+    state,
+    { kind: "send", to: from, message: { kind: "voteReply", isPreVote, voteGranted, term } },
+    out,
+  );
 }
 
-export function takeVote(state: NodeState, from: Address, message: Message<"vote">, out: Out): void {
-  const { role, isPolling, term } = state;
-  const isAwaited = role === "candidate" && message.isPoll === isPolling;
-  const isOfTerm = message.term === (isPolling ? term + 1 : term);
-  if (isAwaited && isOfTerm && message.isGranted) countVote(state, from, out);
+export function onVoteReply(state: NodeState, from: Address, message: Message<"voteReply">, out: Out): void {
+  const { role, isPreVoting, term } = state;
+  const isAwaited = role === "candidate" && message.isPreVote === isPreVoting;
+  const isForThisTerm = message.term === (isPreVoting ? term + 1 : term);
+  if (isAwaited && isForThisTerm && message.voteGranted) countVote(state, from, out);
 }

@@ -7,61 +7,72 @@
  */
 
 import type { Address } from "../../../sim/machine.ts";
-import { dropFrom, lastOf, replace, termAt } from "./log.ts";
+import { lastIndex, replace, termAt, truncateFrom } from "./log.ts";
 import type { Message } from "./messages.ts";
 import { addEntries, commitThrough, diskOf, type NodeState, type Out, sendDurably } from "./state.ts";
 
-export function takeEntries(state: NodeState, from: Address, message: Message<"entries">, out: Out): void {
+export function onAppendEntries(
+  state: NodeState,
+  from: Address,
+  message: Message<"appendEntries">,
+  out: Out,
+): void {
   const { log, term, config } = state;
-  const { previous, previousTerm, entries, commit, round } = message;
-  const last = lastOf(log);
-  const isThere =
-    previous <= last && (previous < log.base.below - 1 || termAt(log, previous) === previousTerm);
-  if (!isThere && !(config.mutation === "skipsPrevious" && previous <= last)) {
+  const { prevLogIndex, prevLogTerm, entries, leaderCommit, round } = message;
+  const last = lastIndex(log);
+  const isConsistent =
+    prevLogIndex <= last &&
+    (prevLogIndex < log.snapshot.below - 1 || termAt(log, prevLogIndex) === prevLogTerm);
+  if (!isConsistent && !(config.mutation === "skipsPrevious" && prevLogIndex <= last)) {
     // Give the leader a hint for backtracking: entries with a term above `prevLogTerm` cannot match its log.
-    let maybe = Math.min(last, previous - 1);
-    while (maybe > state.commit && termAt(log, maybe) > previousTerm) maybe--;
-    out.send(from, { kind: "missing", term, round, previous, last: maybe });
+    let hint = Math.min(last, prevLogIndex - 1);
+    while (hint > state.commitIndex && termAt(log, hint) > prevLogTerm) hint--;
+    out.send(from, { kind: "appendReject", term, round, prevLogIndex, last: hint });
     return;
   }
-  const first = previous + 1;
+  const first = prevLogIndex + 1;
   // The message may be delayed or duplicated, so truncate only on a real conflict.
-  let had = Math.max(0, log.base.below - first);
-  while (first + had <= last && had < entries.length) {
-    if (termAt(log, first + had) !== entries[had]!.term) {
-      drop(state, first + had, out);
+  let present = Math.max(0, log.snapshot.below - first);
+  while (first + present <= last && present < entries.length) {
+    if (termAt(log, first + present) !== entries[present]!.term) {
+      drop(state, first + present, out);
       break;
     }
-    had++;
+    present++;
   }
-  if (had < entries.length) addEntries(state, entries.slice(had), out);
-  const through = previous + entries.length;
+  if (present < entries.length) addEntries(state, entries.slice(present), out);
+  const through = prevLogIndex + entries.length;
   // Entries after those in this message may still conflict with the leader's, so they must not be committed.
-  const known = config.mutation === "commitsUnmatched" ? lastOf(log) : through;
-  commitThrough(state, Math.min(commit, known), out);
-  const matched = { kind: "matched", term, round, previous } as const;
+  const known = config.mutation === "commitsUnmatched" ? lastIndex(log) : through;
+  commitThrough(state, Math.min(leaderCommit, known), out);
+  const ack = { kind: "appendAck", term, round, prevLogIndex } as const;
   if (entries.length > 0) {
-    sendDurably(state, { kind: "send", to: from, message: { ...matched, through }, through }, out);
+    sendDurably(state, { kind: "send", to: from, message: { ...ack, through }, through }, out);
   } else {
     // Heartbeats also confirm ReadIndex rounds, so the reply does not wait for the disk.
     const isSettled = state.syncing === undefined;
-    out.send(from, isSettled ? { ...matched, through } : matched);
+    out.send(from, isSettled ? { ...ack, through } : ack);
   }
 }
 
-export function takeSnapshot(state: NodeState, from: Address, message: Message<"snapshot">, out: Out): void {
-  const { base, round } = message;
-  const previous = base.below - 1;
-  if (previous > state.commit) {
-    out.observe?.({ kind: "replaced", below: base.below });
-    replace(state.log, base, diskOf(state, out));
-    state.commit = previous;
+export function onInstallSnapshot(
+  state: NodeState,
+  from: Address,
+  message: Message<"installSnapshot">,
+  out: Out,
+): void {
+  const { snapshot, round } = message;
+  const prevLogIndex = snapshot.below - 1;
+  if (prevLogIndex > state.commitIndex) {
+    out.observe?.({ kind: "replaced", below: snapshot.below });
+    replace(state.log, snapshot, diskOf(state, out));
+    state.commitIndex = prevLogIndex;
   }
-  const matched = { kind: "matched", term: state.term, round, previous, through: previous } as const;
-  sendDurably(state, { kind: "send", to: from, message: matched, through: previous }, out);
+  const ack = { kind: "appendAck", term: state.term, round, prevLogIndex, through: prevLogIndex } as const;
+  sendDurably(state, { kind: "send", to: from, message: ack, through: prevLogIndex }, out);
 }
 
 function drop(state: NodeState, index: number, out: Out): void {
   out.observe?.({ kind: "dropped", index, isLeader: false });
-  dropFrom(state.log, index, diskOf(state, out));
+  truncateFrom(state.log, index, diskOf(state, out));
 }

@@ -12,222 +12,243 @@ import { type GrowMap, get, growMap, set } from "../../../sim/structures/grow-ma
 import { add, createInFlight, find, remove } from "../../../sim/structures/in-flight.ts";
 import type { Bytes } from "../../../sim/units.ts";
 import { whenSynced } from "../group-commit.ts";
-import { type Asker, askerOf, reply } from "../requester.ts";
-import { contentsOf } from "../records.ts";
-import { dropFrom, entriesOf, type Log, lastOf, snapshotBytes, termAt } from "./log.ts";
-import type { Entry, Message } from "./messages.ts";
+import { payloadOf } from "../records.ts";
+import { type Requester, reply, requesterOf } from "../requester.ts";
+import { entriesOf, lastIndex, type RaftLog, snapshotBytes, termAt, truncateFrom } from "./log.ts";
+import type { Message, RaftEntry } from "./messages.ts";
 import {
   addEntries,
-  byMost,
   bytesOf,
   commitThrough,
   diskOf,
-  type Follower,
-  type Leading,
+  type FollowerProgress,
+  type LeaderState,
   type NodeState,
   type Out,
-  stepBack,
+  quorumValue,
+  stepDown,
 } from "./state.ts";
 
 /**
  * Limit on unacknowledged bytes per follower. A lagging follower catches up in pieces, so that it does not
  * delay the others.
  */
-const UNDER_WAY_BYTES_MAX: Bytes = 1 << 20;
+const IN_FLIGHT_BYTES_MAX: Bytes = 1 << 20;
 /** After this many unanswered heartbeats, the leader probes a follower's log before it sends more entries. */
-const BEATS_MISSED = 3;
+const MISSED_HEARTBEATS_MAX = 3;
 
-export function takeLead(state: NodeState, out: Out): void {
+export function becomeLeader(state: NodeState, out: Out): void {
   const { config, log, term } = state;
-  if (config.mutation === "dropsUncommitted" && state.commit < lastOf(log)) {
-    out.observe?.({ kind: "dropped", index: state.commit + 1, isLeader: true });
-    dropFrom(log, state.commit + 1, diskOf(state, out));
+  if (config.mutation === "dropsUncommitted" && state.commitIndex < lastIndex(log)) {
+    out.observe?.({ kind: "dropped", index: state.commitIndex + 1, isLeader: true });
+    truncateFrom(log, state.commitIndex + 1, diskOf(state, out));
   }
-  const last = lastOf(log);
-  out.observe?.({ kind: "leads", term, below: log.base.below, terms: termsOf(log) });
-  const follower = (): Follower => ({
-    next: last + 1,
-    match: -1,
+  const last = lastIndex(log);
+  out.observe?.({ kind: "leads", term, below: log.snapshot.below, terms: termsOf(log) });
+  const follower = (): FollowerProgress => ({
+    nextIndex: last + 1,
+    matchIndex: -1,
     isProbing: false,
     round: 0,
-    commit: -1,
+    commitIndex: -1,
     heardNanos: out.now,
   });
   const others = config.nodes.filter((each) => each !== out.self);
   state.role = "leader";
   state.leader = out.self;
-  state.lead = {
+  state.leaderState = {
     followers: new Map(others.map((each) => [each, follower()])),
-    first: last + 1,
+    noOpIndex: last + 1,
     sent: last,
-    own: -1,
-    isReadyDue: false,
-    taken: config.mutation === "forgetsIds" ? growMap() : takenIn(log),
+    durableIndex: -1,
+    isBatchScheduled: false,
+    indexById: config.mutation === "forgetsIds" ? growMap() : indexIds(log),
     proposals: createInFlight(),
-    countedNanos: out.now,
+    quorumCheckedNanos: out.now,
     round: 0,
     isConfirming: false,
-    tails: [],
+    pendingReads: [],
   };
-  out.cancelTimer("silence");
-  out.setTimer("beat", config.heartbeatNanos);
+  out.cancelTimer("electionTimeout");
+  out.setTimer("heartbeat", config.heartbeatNanos);
   // The no-op entry commits the entries of earlier terms without waiting for a client to append.
   addEntries(state, [{ term }], out);
-  sendNext(state, out);
+  sendBatch(state, out);
 }
 
-const termsOf = (log: Log): number[] =>
-  entriesOf(log, log.base.below, lastOf(log) + 1).map((entry) => entry.term);
+const termsOf = (log: RaftLog): number[] =>
+  entriesOf(log, log.snapshot.below, lastIndex(log) + 1).map((entry) => entry.term);
 
-function takenIn(log: Log): GrowMap<number, number> {
-  const taken = growMap(log.base.taken);
-  for (const [i, { id }] of entriesOf(log, log.base.below, lastOf(log) + 1).entries()) {
-    if (id !== undefined) set(taken, id, log.base.below + i);
+function indexIds(log: RaftLog): GrowMap<number, number> {
+  const indexById = growMap(log.snapshot.recentIds);
+  for (const [i, { id }] of entriesOf(log, log.snapshot.below, lastIndex(log) + 1).entries()) {
+    if (id !== undefined) set(indexById, id, log.snapshot.below + i);
   }
-  return taken;
+  return indexById;
 }
 
 export function propose(state: NodeState, from: Address, message: Message<"propose">, out: Out): void {
-  const { lead, log, term, commit, config } = state;
+  const { leaderState, log, term, commitIndex, config } = state;
   const { id, trimBelow } = message;
-  const asker = askerOf(from, message);
-  if (lead === undefined) {
-    reply(asker, { kind: "refused", leader: state.leader }, out);
+  const requester = requesterOf(from, message);
+  if (leaderState === undefined) {
+    reply(requester, { kind: "notLeader", leader: state.leader }, out);
     return;
   }
-  const taken = get(lead.taken, id);
-  const known = config.mutation === "trimsIds" && taken! < log.base.below ? undefined : taken;
-  if (known !== undefined && known <= commit) {
-    reply(asker, { kind: "accepted", position: known }, out);
+  const logged = get(leaderState.indexById, id);
+  const known = config.mutation === "trimsIds" && logged! < log.snapshot.below ? undefined : logged;
+  if (known !== undefined && known <= commitIndex) {
+    reply(requester, { kind: "accepted", position: known }, out);
     return;
   }
   if (known === undefined) {
     const entry = trimBelow === undefined ? { term, id } : { term, id, trimBelow };
-    put(state, lead, { ...entry, ...contentsOf(message) }, out);
-    set(lead.taken, id, lastOf(log));
+    appendAsLeader(state, leaderState, { ...entry, ...payloadOf(message) }, out);
+    set(leaderState.indexById, id, lastIndex(log));
   }
-  const position = known ?? lastOf(log);
-  if (config.mutation === "acknowledgesOwn") reply(asker, { kind: "accepted", position }, out);
-  add(lead.proposals, position, [...(find(lead.proposals, position) ?? []), asker]);
+  const position = known ?? lastIndex(log);
+  if (config.mutation === "acknowledgesOwn") reply(requester, { kind: "accepted", position }, out);
+  add(leaderState.proposals, position, [...(find(leaderState.proposals, position) ?? []), requester]);
 }
 
-export function put(state: NodeState, lead: Leading, entry: Entry, out: Out): void {
+export function appendAsLeader(state: NodeState, leaderState: LeaderState, entry: RaftEntry, out: Out): void {
   addEntries(state, [entry], out);
-  readySoon(lead, out);
+  scheduleBatch(leaderState, out);
 }
 
 /** Sends the next batch after a zero delay, so that proposals that have already arrived join it. */
-function readySoon(lead: Leading, out: Out): void {
-  if (lead.isReadyDue) return;
-  lead.isReadyDue = true;
-  out.setTimer("ready", 0);
+function scheduleBatch(leaderState: LeaderState, out: Out): void {
+  if (leaderState.isBatchScheduled) return;
+  leaderState.isBatchScheduled = true;
+  out.setTimer("batch", 0);
 }
 
 /**
  * Sends new entries to the followers and syncs them locally, in parallel. Does nothing while a sync is in
  * progress.
  */
-export function sendNext(state: NodeState, out: Out): void {
-  const { lead, log, config, term } = state;
-  if (lead === undefined) return;
-  lead.isReadyDue = false;
+export function sendBatch(state: NodeState, out: Out): void {
+  const { leaderState, log, config, term } = state;
+  if (leaderState === undefined) return;
+  leaderState.isBatchScheduled = false;
   if (state.syncing !== undefined) return;
-  const last = lastOf(log);
-  const isNew = last > lead.sent;
-  lead.sent = last;
-  for (const [to, follower] of lead.followers) {
-    const isBehind = follower.next <= last || follower.commit < state.commit;
-    if (isBehind && !follower.isProbing) sendTo(state, to, follower, out);
+  const last = lastIndex(log);
+  const isNew = last > leaderState.sent;
+  leaderState.sent = last;
+  for (const [to, follower] of leaderState.followers) {
+    const isBehind = follower.nextIndex <= last || follower.commitIndex < state.commitIndex;
+    if (isBehind && !follower.isProbing) sendAppendEntries(state, to, follower, out);
   }
   if (!isNew) return;
-  if (config.durable) whenSynced(state, { kind: "own", term, through: last }, out);
-  else ownIsDurable(state, last, out);
+  if (config.durable) whenSynced(state, { kind: "leaderDurable", term, through: last }, out);
+  else onOwnLogDurable(state, last, out);
 }
 
 /**
  * Records that the leader's own log is durable up to `through`. The leader counts toward the quorum like a
  * follower.
  */
-export function ownIsDurable(state: NodeState, through: number, out: Out): void {
+export function onOwnLogDurable(state: NodeState, through: number, out: Out): void {
   out.observe?.({ kind: "durable", through });
-  state.lead!.own = through;
-  commitWhatMostHave(state, out);
+  state.leaderState!.durableIndex = through;
+  advanceCommitIndex(state, out);
 }
 
-function sendTo(state: NodeState, to: Address, follower: Follower, out: Out): void {
-  const { log, term, commit, config } = state;
-  const { round } = state.lead!;
-  follower.commit = commit;
-  if (follower.next < log.base.below) {
-    const { base } = log;
-    out.send(to, { kind: "snapshot", term, round, commit, base, bytes: snapshotBytes(base) });
-    follower.next = base.below;
+function sendAppendEntries(state: NodeState, to: Address, follower: FollowerProgress, out: Out): void {
+  const { log, term, commitIndex, config } = state;
+  const { round } = state.leaderState!;
+  follower.commitIndex = commitIndex;
+  if (follower.nextIndex < log.snapshot.below) {
+    const { snapshot } = log;
+    out.send(to, {
+      kind: "installSnapshot",
+      term,
+      round,
+      leaderCommit: commitIndex,
+      snapshot,
+      bytes: snapshotBytes(snapshot),
+    });
+    follower.nextIndex = snapshot.below;
     follower.isProbing = true;
     return;
   }
-  const previous = follower.next - 1;
+  const prevLogIndex = follower.nextIndex - 1;
   const end = endOfBatch(state, follower);
-  const entries = entriesOf(log, follower.next, end);
+  const entries = entriesOf(log, follower.nextIndex, end);
   let bytes = 0;
   for (const entry of entries) bytes += bytesOf(entry, config.recordBytes);
-  const common = { term, round, commit, previous, previousTerm: termAt(log, previous), bytes };
-  out.send(to, { kind: "entries", ...common, entries });
-  follower.next = end;
+  const common = {
+    term,
+    round,
+    leaderCommit: commitIndex,
+    prevLogIndex,
+    prevLogTerm: termAt(log, prevLogIndex),
+    bytes,
+  };
+  out.send(to, { kind: "appendEntries", ...common, entries });
+  follower.nextIndex = end;
 }
 
 /** Returns the index after the last entry that may be sent to this follower now. */
-function endOfBatch({ lead, config }: NodeState, { next, match, isProbing }: Follower): number {
-  if (isProbing) return next;
-  const answered = match < 0 ? next : match + 1;
-  const most = Math.max(1, Math.floor(UNDER_WAY_BYTES_MAX / config.recordBytes));
-  return Math.max(next, Math.min(lead!.sent + 1, answered + most));
+function endOfBatch(
+  { leaderState, config }: NodeState,
+  { nextIndex, matchIndex, isProbing }: FollowerProgress,
+): number {
+  if (isProbing) return nextIndex;
+  const answered = matchIndex < 0 ? nextIndex : matchIndex + 1;
+  const entriesMax = Math.max(1, Math.floor(IN_FLIGHT_BYTES_MAX / config.recordBytes));
+  return Math.max(nextIndex, Math.min(leaderState!.sent + 1, answered + entriesMax));
 }
 
-export function hearFollower(
+export function onAppendReply(
   state: NodeState,
   from: Address,
-  message: Message<"matched"> | Message<"missing">,
+  message: Message<"appendAck"> | Message<"appendReject">,
   out: Out,
 ): void {
-  const { lead } = state;
-  if (lead === undefined || message.term !== state.term) return;
-  const follower = lead.followers.get(from)!;
+  const { leaderState } = state;
+  if (leaderState === undefined || message.term !== state.term) return;
+  const follower = leaderState.followers.get(from)!;
   follower.heardNanos = out.now;
   if (message.round > follower.round) {
     follower.round = message.round;
-    answerTails(state, lead, out);
+    completeReads(state, leaderState, out);
   }
-  const { previous } = message;
-  const isOfProbe = follower.isProbing && previous === follower.next - 1;
-  if (message.kind === "matched") {
-    if (isOfProbe) follower.isProbing = false;
-    if (message.through !== undefined && message.through > follower.match) {
-      follower.match = message.through;
-      follower.next = Math.max(follower.next, follower.match + 1);
-      commitWhatMostHave(state, out);
+  const { prevLogIndex } = message;
+  const answersProbe = follower.isProbing && prevLogIndex === follower.nextIndex - 1;
+  if (message.kind === "appendAck") {
+    if (answersProbe) follower.isProbing = false;
+    if (message.through !== undefined && message.through > follower.matchIndex) {
+      follower.matchIndex = message.through;
+      follower.nextIndex = Math.max(follower.nextIndex, follower.matchIndex + 1);
+      advanceCommitIndex(state, out);
     }
     // Keep sending to a follower that is catching up. New entries wait for the next batch.
-    if (endOfBatch(state, follower) > follower.next) sendTo(state, from, follower, out);
-  } else if (isOfProbe || (!follower.isProbing && previous > follower.match)) {
-    follower.next = Math.max(follower.match, message.last) + 1;
+    if (endOfBatch(state, follower) > follower.nextIndex) sendAppendEntries(state, from, follower, out);
+  } else if (answersProbe || (!follower.isProbing && prevLogIndex > follower.matchIndex)) {
+    follower.nextIndex = Math.max(follower.matchIndex, message.last) + 1;
     follower.isProbing = true;
-    sendTo(state, from, follower, out);
+    sendAppendEntries(state, from, follower, out);
   }
 }
 
-function commitWhatMostHave(state: NodeState, out: Out): void {
-  const { lead, log, term, config, commit } = state;
-  const most = byMost([lead!.own, ...[...lead!.followers.values()].map(({ match }) => match)]);
-  const isCounted = most > commit && (termAt(log, most) === term || config.mutation === "countsOldTerms");
+function advanceCommitIndex(state: NodeState, out: Out): void {
+  const { leaderState, log, term, config, commitIndex } = state;
+  const quorumIndex = quorumValue([
+    leaderState!.durableIndex,
+    ...[...leaderState!.followers.values()].map(({ matchIndex }) => matchIndex),
+  ]);
+  const isCounted =
+    quorumIndex > commitIndex && (termAt(log, quorumIndex) === term || config.mutation === "countsOldTerms");
   if (!isCounted) return;
-  out.observe?.({ kind: "counted", index: most, term: termAt(log, most), by: term });
-  commitThrough(state, most, out);
-  for (let position = commit + 1; position <= most; position++) {
-    for (const asker of remove(lead!.proposals, position) ?? []) {
-      reply(asker, { kind: "accepted", position }, out);
+  out.observe?.({ kind: "counted", index: quorumIndex, term: termAt(log, quorumIndex), by: term });
+  commitThrough(state, quorumIndex, out);
+  for (let position = commitIndex + 1; position <= quorumIndex; position++) {
+    for (const requester of remove(leaderState!.proposals, position) ?? []) {
+      reply(requester, { kind: "accepted", position }, out);
     }
   }
-  readySoon(lead!, out);
+  scheduleBatch(leaderState!, out);
 }
 
 /**
@@ -235,58 +256,61 @@ function commitWhatMostHave(state: NodeState, out: Out): void {
  * until a majority has acknowledged a heartbeat round that started after the request arrived. One round
  * serves all requests that are waiting when it starts. `next` is the tail as this node knows it.
  */
-export function askTail(state: NodeState, asker: Asker, next: number, out: Out): void {
-  const { lead, commit, config } = state;
+export function readIndex(state: NodeState, requester: Requester, next: number, out: Out): void {
+  const { leaderState, commitIndex, config } = state;
   if (config.mutation === "tailUnconfirmed") {
-    reply(asker, { kind: "tail", next }, out);
-  } else if (lead === undefined || commit < lead.first) {
+    reply(requester, { kind: "tail", next }, out);
+  } else if (leaderState === undefined || commitIndex < leaderState.noOpIndex) {
     // A new leader does not know the true commit index until its no-op entry is committed.
-    reply(asker, { kind: "refused", leader: state.leader }, out);
+    reply(requester, { kind: "notLeader", leader: state.leader }, out);
   } else {
-    lead.tails.push({ asker, next, round: lead.round + 1 });
-    if (!lead.isConfirming) confirm(state, lead, out);
+    leaderState.pendingReads.push({ requester, next, round: leaderState.round + 1 });
+    if (!leaderState.isConfirming) confirmLeadership(state, leaderState, out);
   }
 }
 
-function confirm(state: NodeState, lead: Leading, out: Out): void {
-  lead.isConfirming = true;
-  lead.round++;
-  for (const [to, follower] of lead.followers) sendTo(state, to, follower, out);
-  answerTails(state, lead, out);
+function confirmLeadership(state: NodeState, leaderState: LeaderState, out: Out): void {
+  leaderState.isConfirming = true;
+  leaderState.round++;
+  for (const [to, follower] of leaderState.followers) sendAppendEntries(state, to, follower, out);
+  completeReads(state, leaderState, out);
 }
 
-function answerTails(state: NodeState, lead: Leading, out: Out): void {
-  const { round, followers } = lead;
-  const confirmed = byMost([round, ...[...followers.values()].map((follower) => follower.round)]);
-  if (!lead.isConfirming || confirmed < round) return;
-  const later = lead.tails.filter((each) => each.round > round);
-  for (const { asker, next, round: asked } of lead.tails) {
-    if (asked <= round) reply(asker, { kind: "tail", next }, out);
+function completeReads(state: NodeState, leaderState: LeaderState, out: Out): void {
+  const { round, followers } = leaderState;
+  const confirmed = quorumValue([round, ...[...followers.values()].map((follower) => follower.round)]);
+  if (!leaderState.isConfirming || confirmed < round) return;
+  const later = leaderState.pendingReads.filter((each) => each.round > round);
+  for (const { requester, next, round: needed } of leaderState.pendingReads) {
+    if (needed <= round) reply(requester, { kind: "tail", next }, out);
   }
-  lead.tails = later;
-  lead.isConfirming = false;
-  if (later.length > 0) confirm(state, lead, out);
+  leaderState.pendingReads = later;
+  leaderState.isConfirming = false;
+  if (later.length > 0) confirmLeadership(state, leaderState, out);
 }
 
 /**
  * Sends heartbeats. Once per election timeout it also runs CheckQuorum: the leader steps down unless a
  * majority has replied since the last check.
  */
-export function beat(state: NodeState, out: Out): void {
-  const { lead, config, term } = state;
+export function sendHeartbeats(state: NodeState, out: Out): void {
+  const { leaderState, config, term } = state;
   const { heartbeatNanos, electionTimeoutNanos } = config;
-  if (lead === undefined) return;
-  if (out.now - lead.countedNanos >= electionTimeoutNanos) {
-    const heard = byMost([out.now, ...[...lead.followers.values()].map(({ heardNanos }) => heardNanos)]);
-    if (heard < lead.countedNanos) {
-      stepBack(state, term, out);
+  if (leaderState === undefined) return;
+  if (out.now - leaderState.quorumCheckedNanos >= electionTimeoutNanos) {
+    const heard = quorumValue([
+      out.now,
+      ...[...leaderState.followers.values()].map(({ heardNanos }) => heardNanos),
+    ]);
+    if (heard < leaderState.quorumCheckedNanos) {
+      stepDown(state, term, out);
       return;
     }
-    lead.countedNanos = out.now;
+    leaderState.quorumCheckedNanos = out.now;
   }
-  for (const [to, follower] of lead.followers) {
-    if (out.now - follower.heardNanos > BEATS_MISSED * heartbeatNanos) follower.isProbing = true;
-    sendTo(state, to, follower, out);
+  for (const [to, follower] of leaderState.followers) {
+    if (out.now - follower.heardNanos > MISSED_HEARTBEATS_MAX * heartbeatNanos) follower.isProbing = true;
+    sendAppendEntries(state, to, follower, out);
   }
-  out.setTimer("beat", heartbeatNanos);
+  out.setTimer("heartbeat", heartbeatNanos);
 }

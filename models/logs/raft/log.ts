@@ -7,20 +7,20 @@ import { damageOf } from "../../../sim/faults/damage.ts";
 import type { Effects } from "../../../sim/machine.ts";
 import { append, at, type List, list, shorten, slice } from "../../../sim/structures/list.ts";
 import { type Bytes, SECOND } from "../../../sim/units.ts";
-import type { Base, Entry } from "./messages.ts";
+import type { RaftEntry, RaftSnapshot } from "./messages.ts";
 
-export interface Log {
-  base: Base;
+export interface RaftLog {
+  snapshot: RaftSnapshot;
   /** The index of `entries[0]`. Entries that are trimmed later stay in the list but are never read. */
   from: number;
-  entries: List<Entry>;
+  entries: List<RaftEntry>;
 }
 
 /**
  * The paper's `currentTerm` and `votedFor`, which must survive a restart so that a node votes only once per
  * term.
  */
-export interface Ballot {
+export interface HardState {
   readonly term: number;
   readonly votedFor: number | undefined;
 }
@@ -34,93 +34,109 @@ const ENTRIES = "entries";
  * apart.
  */
 const NODE = "node";
-const [BALLOT, EXTENT] = [0, 1];
+const [HARD_STATE, EXTENT] = [0, 1];
 const NUMBER_BYTES: Bytes = 8;
 /**
  * The number of trimmed record IDs that a snapshot keeps for deduplication. A retry of an older append gets a
  * second position.
  */
-const TAKEN_MAX = 1_000;
+const RECENT_IDS_MAX = 1_000;
 /** A node crashes if a disk write fails, as real implementations do, and restarts after this delay. */
 const RESTART_NANOS = SECOND;
 
 interface Extent {
-  readonly base: Base;
+  readonly snapshot: RaftSnapshot;
   readonly last: number;
 }
 
-export const emptyLog = (): Log => ({ base: { below: 0, term: 0, taken: [] }, from: 0, entries: list() });
+export const emptyLog = (): RaftLog => ({
+  snapshot: { below: 0, term: 0, recentIds: [] },
+  from: 0,
+  entries: list(),
+});
 
 /** Initial contents of a node's disk. If they are missing at boot, the disk was lost. */
 export const ON_DISK = [
-  [NODE, BALLOT, { term: 0, votedFor: undefined } satisfies Ballot],
-  [NODE, EXTENT, { base: emptyLog().base, last: -1 } satisfies Extent],
+  [NODE, HARD_STATE, { term: 0, votedFor: undefined } satisfies HardState],
+  [NODE, EXTENT, { snapshot: emptyLog().snapshot, last: -1 } satisfies Extent],
 ] as const;
 
-export const lastOf = ({ from, entries }: Log): number => from + entries.length - 1;
+export const lastIndex = ({ from, entries }: RaftLog): number => from + entries.length - 1;
 
-export function termAt({ base, from, entries }: Log, index: number): number {
-  return index < base.below ? base.term : at(entries, index - from).term;
+export function termAt({ snapshot, from, entries }: RaftLog, index: number): number {
+  return index < snapshot.below ? snapshot.term : at(entries, index - from).term;
 }
 
-export const entryAt = ({ from, entries }: Log, index: number): Entry => at(entries, index - from);
+export const entryAt = ({ from, entries }: RaftLog, index: number): RaftEntry => at(entries, index - from);
 
-export const entriesOf = ({ from, entries }: Log, first: number, end: number): Entry[] =>
+export const entriesOf = ({ from, entries }: RaftLog, first: number, end: number): RaftEntry[] =>
   slice(entries, first - from, end - from);
 
-export function add(log: Log, added: readonly Entry[], entryBytes: (entry: Entry) => Bytes, disk: LogDisk) {
+export function add(
+  log: RaftLog,
+  added: readonly RaftEntry[],
+  entryBytes: (entry: RaftEntry) => Bytes,
+  disk: LogDisk,
+) {
   for (const entry of added) {
     append(log.entries, entry);
-    write(disk, ENTRIES, lastOf(log), entry, entryBytes(entry));
+    write(disk, ENTRIES, lastIndex(log), entry, entryBytes(entry));
   }
   writeExtent(log, disk);
 }
 
 /** Deletes the entry at `index` and all later ones. */
-export function dropFrom(log: Log, index: number, disk: LogDisk): void {
+export function truncateFrom(log: RaftLog, index: number, disk: LogDisk): void {
   shorten(log.entries, index - log.from);
   writeExtent(log, disk);
 }
 
 /** Log compaction: replaces the entries below `below` with a snapshot that keeps their most recent IDs. */
-export function trim(log: Log, below: number, disk: LogDisk): void {
-  const { base } = log;
-  if (below <= base.below) return;
-  const first = Math.max(base.below, below - TAKEN_MAX);
-  const taken = entriesOf(log, first, below).flatMap(({ id }, i) =>
+export function trim(log: RaftLog, below: number, disk: LogDisk): void {
+  const { snapshot } = log;
+  if (below <= snapshot.below) return;
+  const first = Math.max(snapshot.below, below - RECENT_IDS_MAX);
+  const trimmedIds = entriesOf(log, first, below).flatMap(({ id }, i) =>
     id === undefined ? [] : [[id, first + i] as const],
   );
-  log.base = { below, term: termAt(log, below - 1), taken: [...base.taken, ...taken].slice(-TAKEN_MAX) };
-  writeExtent(log, disk, snapshotBytes(log.base));
+  log.snapshot = {
+    below,
+    term: termAt(log, below - 1),
+    recentIds: [...snapshot.recentIds, ...trimmedIds].slice(-RECENT_IDS_MAX),
+  };
+  writeExtent(log, disk, snapshotBytes(log.snapshot));
 }
 
 /** Discards the whole log and restarts it from a snapshot. */
-export function replace(log: Log, base: Base, disk: LogDisk): void {
-  log.base = base;
-  log.from = base.below;
+export function replace(log: RaftLog, snapshot: RaftSnapshot, disk: LogDisk): void {
+  log.snapshot = snapshot;
+  log.from = snapshot.below;
   log.entries = list();
-  writeExtent(log, disk, snapshotBytes(base));
+  writeExtent(log, disk, snapshotBytes(snapshot));
 }
 
-export function writeBallot(ballot: Ballot, disk: LogDisk): void {
-  write(disk, NODE, BALLOT, ballot, 2 * NUMBER_BYTES);
+export function writeHardState(hardState: HardState, disk: LogDisk): void {
+  write(disk, NODE, HARD_STATE, hardState, 2 * NUMBER_BYTES);
 }
 
 /** Reads the log and the hard state after a restart. Returns undefined if any of it is lost or damaged. */
-export function load(disk: Pick<Effects, "get">): { readonly log: Log; readonly ballot: Ballot } | undefined {
-  const [ballot, extent] = [disk.get(NODE, BALLOT), disk.get(NODE, EXTENT)];
-  if (isLost(ballot) || isLost(extent)) return undefined;
-  const { base, last } = extent as Extent;
-  const entries = list<Entry>();
-  for (let index = base.below; index <= last; index++) {
+export function load(
+  disk: Pick<Effects, "get">,
+): { readonly log: RaftLog; readonly hardState: HardState } | undefined {
+  const [hardState, extent] = [disk.get(NODE, HARD_STATE), disk.get(NODE, EXTENT)];
+  if (isLost(hardState) || isLost(extent)) return undefined;
+  const { snapshot, last } = extent as Extent;
+  const entries = list<RaftEntry>();
+  for (let index = snapshot.below; index <= last; index++) {
     const entry = disk.get(ENTRIES, index);
     if (isLost(entry)) return undefined;
-    append(entries, entry as Entry);
+    append(entries, entry as RaftEntry);
   }
-  return { log: { base, from: base.below, entries }, ballot: ballot as Ballot };
+  return { log: { snapshot, from: snapshot.below, entries }, hardState: hardState as HardState };
 }
 
-export const snapshotBytes = ({ taken }: Base): Bytes => NUMBER_BYTES * (2 + 2 * taken.length);
+export const snapshotBytes = ({ recentIds }: RaftSnapshot): Bytes =>
+  NUMBER_BYTES * (2 + 2 * recentIds.length);
 
 const isLost = (value: unknown): boolean => value === undefined || damageOf(value) !== undefined;
 
@@ -128,8 +144,8 @@ const isLost = (value: unknown): boolean => value === undefined || damageOf(valu
  * Persists the log's bounds. Call it after writing new entries, or a restart could find entries missing.
  * After a truncation, call it before overwriting the deleted entries.
  */
-function writeExtent(log: Log, disk: LogDisk, bytes = NUMBER_BYTES): void {
-  write(disk, NODE, EXTENT, { base: log.base, last: lastOf(log) } satisfies Extent, bytes);
+function writeExtent(log: RaftLog, disk: LogDisk, bytes = NUMBER_BYTES): void {
+  write(disk, NODE, EXTENT, { snapshot: log.snapshot, last: lastIndex(log) } satisfies Extent, bytes);
 }
 
 function write(disk: LogDisk, table: string, key: number, value: unknown, bytes: Bytes): void {

@@ -4,7 +4,7 @@
  */
 
 import type { Bug } from "../../system/bugs.ts";
-import type { RAFT_PROMISES } from "./checks.ts";
+import type { RAFT_INVARIANTS } from "./checks.ts";
 
 // biome-ignore format: one bug per line reads as a table.
 export const MUTATIONS = {
@@ -19,6 +19,6 @@ export const MUTATIONS = {
   trimsIds: { description: "trimming discards the record IDs that deduplicate retries", breaks: ["once"] },
   dropsUncommitted: { description: "a new leader truncates its log to its commit index", breaks: ["addsOnly", "complete"] },
   acknowledgesOwn: { description: "a leader acknowledges an append as soon as it is in its own log", breaks: ["toldCommitted"] },
-} as const satisfies Readonly<Record<string, Bug<keyof typeof RAFT_PROMISES>>>;
+} as const satisfies Readonly<Record<string, Bug<keyof typeof RAFT_INVARIANTS>>>;
 
-export type Mutation = keyof typeof MUTATIONS;
+export type RaftMutation = keyof typeof MUTATIONS;

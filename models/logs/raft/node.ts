@@ -6,24 +6,24 @@
  */
 
 import type { Address, Machine } from "../../../sim/machine.ts";
-import { takeSynced } from "../group-commit.ts";
-import { askerOf, reply } from "../requester.ts";
-import { askForVotes, poll, takeRequest, takeVote } from "./elections.ts";
-import { takeEntries, takeSnapshot } from "./follower.ts";
-import { askTail, beat, hearFollower, ownIsDurable, propose, sendNext } from "./leader.ts";
-import { emptyLog, entryAt, lastOf, load } from "./log.ts";
+import { onSynced } from "../group-commit.ts";
+import { reply, requesterOf } from "../requester.ts";
+import { onRequestVote, onVoteReply, requestVotes, startPreVote } from "./elections.ts";
+import { onAppendEntries, onInstallSnapshot } from "./follower.ts";
+import { onAppendReply, onOwnLogDurable, propose, readIndex, sendBatch, sendHeartbeats } from "./leader.ts";
+import { emptyLog, entryAt, lastIndex, load } from "./log.ts";
 import type { Message, RaftMessage } from "./messages.ts";
 import {
   bytesOf,
   contentOf,
-  type Due,
   type NodeConfig,
   type NodeState,
   type Out,
+  type PendingAction,
+  resetElectionTimer,
   sendNow,
-  stepBack,
+  stepDown,
   type Timer,
-  waitForLeader,
 } from "./state.ts";
 
 export const node: Machine<NodeConfig, NodeState, RaftMessage, Timer> = {
@@ -32,56 +32,57 @@ export const node: Machine<NodeConfig, NodeState, RaftMessage, Timer> = {
     const found = config.durable ? load(out) : undefined;
     const state: NodeState = {
       config,
-      status: isNew ? "serving" : found === undefined ? "forgotten" : "recovering",
+      status: isNew ? "serving" : found === undefined ? "dataLost" : "recovering",
       log: found?.log ?? emptyLog(),
-      term: found?.ballot.term ?? 0,
-      votedFor: found?.ballot.votedFor,
+      term: found?.hardState.term ?? 0,
+      votedFor: found?.hardState.votedFor,
       role: "follower",
       leader: undefined,
       heardNanos: 0,
-      isPolling: false,
+      isPreVoting: false,
       votes: [],
-      lead: undefined,
-      commit: (found?.log.base.below ?? 0) - 1,
+      leaderState: undefined,
+      commitIndex: (found?.log.snapshot.below ?? 0) - 1,
       syncing: undefined,
       waiting: [],
     };
-    if (state.status === "forgotten") return state;
+    if (state.status === "dataLost") return state;
     if (config.durable) {
       state.syncing = [];
       out.sync("synced");
     }
-    if (isNew && config.isFirst) out.setTimer("silence", 0);
-    else waitForLeader(state, out);
+    if (isNew && config.isFirst) out.setTimer("electionTimeout", 0);
+    else resetElectionTimer(state, out);
     return state;
   },
 
   receive(state, from, message, out) {
     if (state.status !== "serving") return;
     // PreVote messages carry a term that has not started, so they must not make the node step down.
-    const isPoll =
-      (message.kind === "requestVote" && message.isPoll) || (message.kind === "vote" && message.isGranted);
-    if ("term" in message && message.term > state.term && !isPoll) stepBack(state, message.term, out);
+    const isPreVote =
+      (message.kind === "requestVote" && message.isPreVote) ||
+      (message.kind === "voteReply" && message.voteGranted);
+    if ("term" in message && message.term > state.term && !isPreVote) stepDown(state, message.term, out);
     switch (message.kind) {
       case "requestVote":
-        takeRequest(state, from, message, out);
+        onRequestVote(state, from, message, out);
         return;
-      case "vote":
-        takeVote(state, from, message, out);
+      case "voteReply":
+        onVoteReply(state, from, message, out);
         return;
-      case "entries":
-      case "snapshot":
-        hearLeader(state, from, message, out);
+      case "appendEntries":
+      case "installSnapshot":
+        onLeaderMessage(state, from, message, out);
         return;
-      case "matched":
-      case "missing":
-        hearFollower(state, from, message, out);
+      case "appendAck":
+      case "appendReject":
+        onAppendReply(state, from, message, out);
         return;
       case "propose":
         propose(state, from, message, out);
         return;
-      case "askTail":
-        askTail(state, askerOf(from, message), state.commit + 1, out);
+      case "checkTail":
+        readIndex(state, requesterOf(from, message), state.commitIndex + 1, out);
         return;
       case "read":
         read(state, from, message, out);
@@ -91,64 +92,64 @@ export const node: Machine<NodeConfig, NodeState, RaftMessage, Timer> = {
   timeout(state, timer, out) {
     switch (timer) {
       case "synced":
-        takeSynced(state, out, (due) => deliver(state, due, out));
+        onSynced(state, out, (action) => deliver(state, action, out));
         if (state.status === "recovering") {
           state.status = "serving";
-          out.observe?.({ kind: "durable", through: lastOf(state.log) });
+          out.observe?.({ kind: "durable", through: lastIndex(state.log) });
         }
-        sendNext(state, out);
+        sendBatch(state, out);
         return;
-      case "ready":
-        sendNext(state, out);
+      case "batch":
+        sendBatch(state, out);
         return;
-      case "beat":
-        beat(state, out);
+      case "heartbeat":
+        sendHeartbeats(state, out);
         return;
-      case "silence":
-        poll(state, out);
+      case "electionTimeout":
+        startPreVote(state, out);
     }
   },
 };
 
-function hearLeader(
+function onLeaderMessage(
   state: NodeState,
   from: Address,
-  message: Message<"entries"> | Message<"snapshot">,
+  message: Message<"appendEntries"> | Message<"installSnapshot">,
   out: Out,
 ): void {
   const { term } = state;
   if (message.term < term) {
     // The rejection carries the current term, which makes the stale leader step down.
-    out.send(from, { kind: "missing", term, round: 0, previous: -1, last: -1 });
+    out.send(from, { kind: "appendReject", term, round: 0, prevLogIndex: -1, last: -1 });
     return;
   }
-  if (state.role !== "follower") stepBack(state, term, out);
+  if (state.role !== "follower") stepDown(state, term, out);
   state.leader = from;
   state.heardNanos = out.now;
-  waitForLeader(state, out);
-  if (message.kind === "entries") takeEntries(state, from, message, out);
-  else takeSnapshot(state, from, message, out);
+  resetElectionTimer(state, out);
+  if (message.kind === "appendEntries") onAppendEntries(state, from, message, out);
+  else onInstallSnapshot(state, from, message, out);
 }
 
-function deliver(state: NodeState, due: Due, out: Out): void {
-  if (due.kind === "send") sendNow(due, out);
-  else if (due.term !== state.term) return;
-  else if (due.kind === "own") {
-    if (state.lead !== undefined) ownIsDurable(state, due.through, out);
-  } else if (state.role === "candidate") askForVotes(state, out);
+function deliver(state: NodeState, action: PendingAction, out: Out): void {
+  if (action.kind === "send") sendNow(action, out);
+  else if (action.term !== state.term) return;
+  else if (action.kind === "leaderDurable") {
+    if (state.leaderState !== undefined) onOwnLogDurable(state, action.through, out);
+  } else if (state.role === "candidate") requestVotes(state, out);
 }
 
 /** Serves a read of one position. Any node can do so, because committed entries never change. */
 function read(state: NodeState, from: Address, message: Message<"read">, out: Out): void {
-  const { log, commit, config } = state;
+  const { log, commitIndex, config } = state;
   const { position } = message;
-  const { below } = log.base;
-  const asker = askerOf(from, message);
-  if (position < below) reply(asker, { kind: "trimmed", below }, out);
-  else if (position > commit) reply(asker, { kind: "behind" }, out);
+  const { below } = log.snapshot;
+  const requester = requesterOf(from, message);
+  if (position < below) reply(requester, { kind: "trimmed", below }, out);
+  else if (position > commitIndex) reply(requester, { kind: "lagging" }, out);
   else {
     const entry = entryAt(log, position);
     const bytes = bytesOf(entry, config.recordBytes);
-    reply(asker, { kind: "content", content: contentOf(entry), bytes }, out);
+    reply(requester, { kind: "content", content: contentOf(entry), bytes }, out);
   }
 }

@@ -17,8 +17,8 @@ import {
   sleep,
   unknown,
 } from "../../system/requests.ts";
-import { answering, positionOf, type Reading, type Silent, withSilent } from "../log-clients.ts";
-import { contentsOf } from "../records.ts";
+import { positionOf, type ReadProgress, type Suspects, unsuspected, withSuspect } from "../log-clients.ts";
+import { payloadOf } from "../records.ts";
 import type { Message, RaftMessage } from "./messages.ts";
 
 export interface RaftTopology {
@@ -28,20 +28,20 @@ export interface RaftTopology {
    * Timeout of the first attempt. It doubles after each timeout, so that requests also succeed on a slow
    * network.
    */
-  readonly patienceNanos: Nanos;
+  readonly requestTimeoutNanos: Nanos;
   readonly retryWaitNanos: Nanos;
-  readonly giveUpNanos: Nanos;
+  readonly operationTimeoutNanos: Nanos;
 }
 
-export interface Known extends Reading {
+export interface ClientState extends ReadProgress {
   /** The presumed leader, which the client tries first. */
   readonly leader: Address;
-  readonly silent: Silent;
+  readonly suspects: Suspects;
 }
 
 export function* append({ topology, id, input }: ClientArgs<RaftTopology>): Step<OperationResult> {
-  const message = { kind: "propose", id, ...contentsOf(input), bytes: topology.recordBytes } as const;
-  const accepted = yield* askLeader<Message<"accepted">>(topology, message, yield* giveUpAt(topology));
+  const message = { kind: "propose", id, ...payloadOf(input), bytes: topology.recordBytes } as const;
+  const accepted = yield* askLeader<Message<"accepted">>(topology, message, yield* deadlineOf(topology));
   if (accepted === undefined) return unknown();
   yield* learn(topology, { end: accepted.position + 1 });
   return ok({ position: accepted.position });
@@ -49,15 +49,15 @@ export function* append({ topology, id, input }: ClientArgs<RaftTopology>): Step
 
 /** Trims the log up to a position that the client knows of. */
 export function* trim({ topology, id, input }: ClientArgs<RaftTopology>): Step<OperationResult> {
-  const { end } = yield* known(topology);
+  const { end } = yield* clientState(topology);
   const trimBelow = (input as number) % (end + 1);
   const message = { kind: "propose", id, trimBelow, bytes: 0 } as const;
-  const accepted = yield* askLeader<Message<"accepted">>(topology, message, yield* giveUpAt(topology));
+  const accepted = yield* askLeader<Message<"accepted">>(topology, message, yield* deadlineOf(topology));
   return accepted === undefined ? unknown({ below: trimBelow }) : ok({ below: trimBelow });
 }
 
 export function* tail({ topology }: ClientArgs<RaftTopology>): Step<OperationResult> {
-  const next = yield* findTail(topology, yield* giveUpAt(topology));
+  const next = yield* findTail(topology, yield* deadlineOf(topology));
   return next === undefined ? failed() : ok({ next });
 }
 
@@ -66,25 +66,25 @@ export function* tail({ topology }: ClientArgs<RaftTopology>): Step<OperationRes
  * has no `content` if the position is beyond the tail.
  */
 export function* read({ topology, input }: ClientArgs<RaftTopology>): Step<OperationResult> {
-  const until = yield* giveUpAt(topology);
-  const wanted = yield* positionOf(input, yield* known(topology), () => findTail(topology, until));
+  const deadline = yield* deadlineOf(topology);
+  const wanted = yield* positionOf(input, yield* clientState(topology), () => findTail(topology, deadline));
   if (wanted === undefined) return failed();
-  const { position, isThere } = wanted;
-  if (!isThere) return ok({ position });
+  const { position, exists } = wanted;
+  if (!exists) return ok({ position });
   const { nodes, retryWaitNanos } = topology;
-  let { patienceNanos } = topology;
-  for (let attempt = 1; (yield* now()) < until; attempt++) {
+  let { requestTimeoutNanos } = topology;
+  for (let attempt = 1; (yield* now()) < deadline; attempt++) {
     const others = yield* candidates(topology);
     const to = others[yield* choose(others.length)]!;
     const message = { kind: "read", position } satisfies RaftMessage;
-    const reply = yield* askNode<Message<"content" | "trimmed" | "behind">>(
+    const reply = yield* askNode<Message<"content" | "trimmed" | "lagging">>(
       topology,
       to,
       message,
-      patienceNanos,
+      requestTimeoutNanos,
     );
     if (reply?.kind === "content") {
-      if (position === (yield* known(topology)).readBelow)
+      if (position === (yield* clientState(topology)).readBelow)
         yield* learn(topology, { readBelow: position + 1 });
       return ok({ position, content: reply.content });
     }
@@ -92,15 +92,15 @@ export function* read({ topology, input }: ClientArgs<RaftTopology>): Step<Opera
       yield* learn(topology, { readBelow: reply.below });
       return ok({ position, content: "trimmed" });
     }
-    if (reply === undefined) patienceNanos *= 2;
+    if (reply === undefined) requestTimeoutNanos *= 2;
     // The entry is committed, so the nodes tried so far are down or lagging. Back off before the next round.
     if (attempt % nodes.length === 0) yield* sleep(retryWaitNanos);
   }
   return failed({ position });
 }
 
-export function* findTail(topology: RaftTopology, until: Nanos): Step<number | undefined> {
-  const tail = yield* askLeader<Message<"tail">>(topology, { kind: "askTail" }, until);
+export function* findTail(topology: RaftTopology, deadline: Nanos): Step<number | undefined> {
+  const tail = yield* askLeader<Message<"tail">>(topology, { kind: "checkTail" }, deadline);
   if (tail === undefined) return undefined;
   yield* learn(topology, { end: tail.next });
   return tail.next;
@@ -113,25 +113,30 @@ export function* findTail(topology: RaftTopology, until: Nanos): Step<number | u
 export function* askLeader<Reply extends Tagged>(
   topology: RaftTopology,
   message: AnyMessage,
-  until: Nanos,
+  deadline: Nanos,
 ): Step<Reply | undefined> {
-  let { patienceNanos, retryWaitNanos } = topology;
-  while ((yield* now()) < until) {
-    const { leader } = yield* known(topology);
-    const reply = yield* askNode<Reply | Message<"refused">>(topology, leader, message, patienceNanos);
-    if (reply !== undefined && reply.kind !== "refused") return reply as Reply;
-    if (reply === undefined) patienceNanos *= 2;
+  let { requestTimeoutNanos, retryWaitNanos } = topology;
+  while ((yield* now()) < deadline) {
+    const { leader } = yield* clientState(topology);
+    const reply = yield* askNode<Reply | Message<"notLeader">>(
+      topology,
+      leader,
+      message,
+      requestTimeoutNanos,
+    );
+    if (reply !== undefined && reply.kind !== "notLeader") return reply as Reply;
+    if (reply === undefined) requestTimeoutNanos *= 2;
     // A concurrent operation of this client may have found the leader in the meantime.
-    if ((yield* known(topology)).leader !== leader) continue;
+    if ((yield* clientState(topology)).leader !== leader) continue;
     const others = yield* candidates(topology);
-    const named = (reply as Message<"refused"> | undefined)?.leader;
+    const named = (reply as Message<"notLeader"> | undefined)?.leader;
     if (named !== undefined && named !== leader && others.includes(named)) {
       yield* learn(topology, { leader: named });
     } else {
       yield* learn(topology, { leader: others[(others.indexOf(leader) + 1) % others.length]! });
       if (reply === undefined) continue;
       yield* sleep(retryWaitNanos);
-      retryWaitNanos = Math.min(2 * retryWaitNanos, topology.patienceNanos);
+      retryWaitNanos = Math.min(2 * retryWaitNanos, topology.requestTimeoutNanos);
     }
   }
   return undefined;
@@ -145,19 +150,20 @@ export function* askNode<Reply extends Tagged>(
   topology: RaftTopology,
   to: Address,
   message: AnyMessage,
-  patienceNanos: Nanos,
+  requestTimeoutNanos: Nanos,
 ): Step<Reply | undefined> {
-  const { silent } = yield* known(topology);
-  const wasSilent = silent.some(({ node }) => node === to);
-  if (wasSilent) yield* learn(topology, { silent: withSilent(silent, to, yield* now(), patienceNanos) });
-  const reply = yield* ask<Reply>(to, message, patienceNanos);
-  if (reply !== undefined && !wasSilent) return reply;
+  const { suspects } = yield* clientState(topology);
+  const wasSuspected = suspects.some(({ node }) => node === to);
+  if (wasSuspected)
+    yield* learn(topology, { suspects: withSuspect(suspects, to, yield* now(), requestTimeoutNanos) });
+  const reply = yield* ask<Reply>(to, message, requestTimeoutNanos);
+  if (reply !== undefined && !wasSuspected) return reply;
   const nowNanos = yield* now();
-  const { silent: others } = yield* known(topology);
+  const { suspects: others } = yield* clientState(topology);
   yield* learn(topology, {
-    silent:
+    suspects:
       reply === undefined
-        ? withSilent(others, to, nowNanos, patienceNanos)
+        ? withSuspect(others, to, nowNanos, requestTimeoutNanos)
         : others.filter(({ node }) => node !== to),
   });
   return reply;
@@ -165,20 +171,20 @@ export function* askNode<Reply extends Tagged>(
 
 /** Returns the nodes that the client does not currently suspect, or all of them if it suspects every one. */
 export function* candidates(topology: RaftTopology, nodes = topology.nodes): Step<readonly Address[]> {
-  const { silent } = yield* known(topology);
-  return answering(nodes, silent, yield* now());
+  const { suspects } = yield* clientState(topology);
+  return unsuspected(nodes, suspects, yield* now());
 }
 
-export function* giveUpAt({ giveUpNanos }: RaftTopology): Step<Nanos> {
-  return (yield* now()) + giveUpNanos;
+export function* deadlineOf({ operationTimeoutNanos }: RaftTopology): Step<Nanos> {
+  return (yield* now()) + operationTimeoutNanos;
 }
 
-export function* known({ nodes }: RaftTopology): Step<Known> {
-  return (yield* recall<Known>()) ?? { leader: nodes[0]!, silent: [], readBelow: 0, end: 0 };
+export function* clientState({ nodes }: RaftTopology): Step<ClientState> {
+  return (yield* recall<ClientState>()) ?? { leader: nodes[0]!, suspects: [], readBelow: 0, end: 0 };
 }
 
-export function* learn<More extends Known>(topology: RaftTopology, news: Partial<More>): Step<void> {
-  const before = yield* known(topology);
+export function* learn<More extends ClientState>(topology: RaftTopology, news: Partial<More>): Step<void> {
+  const before = yield* clientState(topology);
   yield* remember({
     ...before,
     ...news,

@@ -17,20 +17,24 @@ import { LOG_WORK_COSTS } from "../../system/hardware.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { latestInput, readInput, trimInput } from "../log-clients.ts";
-import { RAFT_PROMISES, raftChecks } from "./checks.ts";
+import { RAFT_INVARIANTS, raftChecks } from "./checks.ts";
 import { ON_DISK } from "./log.ts";
 import type { RaftMessage } from "./messages.ts";
-import { MUTATIONS, type Mutation } from "./mutations.ts";
+import { MUTATIONS, type RaftMutation } from "./mutations.ts";
 import { node } from "./node.ts";
 import { append, type RaftTopology, read, tail, trim } from "./operations.ts";
 
 const ETCD = "etcd";
 
 const settings = {
-  nodes: count(3, "Number of nodes, each with a replica of the log. The log is available while a majority is up.", {
-    min: 1,
-    fuzzValues: [1, 3, 5],
-  }),
+  nodes: count(
+    3,
+    "Number of nodes, each with a replica of the log. The log is available while a majority is up.",
+    {
+      min: 1,
+      fuzzValues: [1, 3, 5],
+    },
+  ),
   durable: onOff(true, "Nodes acknowledge entries once they are on disk. If off, once they are in memory.", {
     source: ETCD,
     fuzzValues: [true, false],
@@ -61,43 +65,46 @@ const settings = {
     "Initial backoff of a client while there is no leader. It doubles up to `requestTimeout`.",
     { min: 1_000 },
   ),
-  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", { formerName: "giveUp" }),
+  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", {
+    formerName: "giveUp",
+  }),
 };
 
 /** Uses the costs of a Boki storage node, so that a comparison with Boki reflects only the protocols. */
 const nodeCosts: Partial<CostModel<RaftMessage>> = {
   receiveNanos(message) {
-    const taken = MESSAGE_COSTS.receiveNanos(message);
-    if (message.kind === "propose") return taken + LOG_WORK_COSTS.storeRecord;
-    if (message.kind === "entries") return taken + LOG_WORK_COSTS.storeRecord * message.entries.length;
-    return message.kind === "read" ? taken + LOG_WORK_COSTS.readRecord : taken;
+    const baseNanos = MESSAGE_COSTS.receiveNanos(message);
+    if (message.kind === "propose") return baseNanos + LOG_WORK_COSTS.storeRecord;
+    if (message.kind === "appendEntries")
+      return baseNanos + LOG_WORK_COSTS.storeRecord * message.entries.length;
+    return message.kind === "read" ? baseNanos + LOG_WORK_COSTS.readRecord : baseNanos;
   },
 };
 
-const COPIES = "replication to the followers";
+const REPLICATION = "replication to the followers";
 const LEADER = "request to the leader";
 
 const phases: PhaseTable = {
   propose: { way: LEADER },
-  accepted: { way: "answer" },
-  ready: { way: "batch", waiting: "wait for the next batch", takesUp: ["propose"], sends: ["entries"] },
-  entries: { way: COPIES },
-  matched: { way: COPIES },
-  missing: { way: "log repair" },
-  snapshot: { way: "log repair" },
+  accepted: { way: "reply" },
+  batch: { way: "batch", waiting: "wait for the next batch", takesUp: ["propose"], sends: ["appendEntries"] },
+  appendEntries: { way: REPLICATION },
+  appendAck: { way: REPLICATION },
+  appendReject: { way: "log repair" },
+  installSnapshot: { way: "log repair" },
   synced: {
-    way: COPIES,
+    way: REPLICATION,
     waiting: "disk write",
-    takesUp: ["entries", "propose", "matched"],
-    sends: ["matched", "entries", "accepted"],
+    takesUp: ["appendEntries", "propose", "appendAck"],
+    sends: ["appendAck", "appendEntries", "accepted"],
   },
-  refused: { way: "redirect to the leader" },
-  askTail: { way: "tail" },
+  notLeader: { way: "redirect to the leader" },
+  checkTail: { way: "tail" },
   tail: { way: "tail" },
   read: { way: "read from a node" },
   content: { way: "read from a node" },
   trimmed: { way: "read from a node" },
-  behind: { way: "read from a lagging node" },
+  lagging: { way: "read from a lagging node" },
   "#client": { way: "client", waiting: "wait for a leader" },
 };
 
@@ -143,7 +150,7 @@ export const raft = defineSystem({
             recordBytes,
             heartbeatNanos: settings.heartbeat,
             electionTimeoutNanos: settings.electionTimeout,
-            mutation: mutation as Mutation | undefined,
+            mutation: mutation as RaftMutation | undefined,
           },
           hasDisk: true,
           onDisk: ON_DISK,
@@ -155,9 +162,9 @@ export const raft = defineSystem({
     return {
       nodes,
       recordBytes,
-      patienceNanos: settings.requestTimeout,
+      requestTimeoutNanos: settings.requestTimeout,
       retryWaitNanos: settings.retryWait,
-      giveUpNanos: settings.operationTimeout,
+      operationTimeoutNanos: settings.operationTimeout,
     };
   },
 
@@ -181,7 +188,7 @@ export const raft = defineSystem({
     },
   },
 
-  invariants: RAFT_PROMISES,
+  invariants: RAFT_INVARIANTS,
   check: ({ topology, reportViolation }) => raftChecks(topology.nodes, reportViolation),
   mutations: MUTATIONS,
   phases,

@@ -6,11 +6,11 @@
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { Checks } from "../../system/definition.ts";
-import { checkLog, checkOnce, contentsTold, LOG_PROMISES, ONCE } from "../log-invariants.ts";
-import { type Cut, firstPosition, orderedIn, trimmedIn } from "./cuts.ts";
+import { checkLog, checkOnce, contentsSeen, LOG_INVARIANTS, ONCE } from "../log-invariants.ts";
+import { type Cut, orderedIn, positionOffset, trimmedIn } from "./cuts.ts";
 
-export const SCALOG_PROMISES = {
-  ...LOG_PROMISES,
+export const SCALOG_INVARIANTS = {
+  ...LOG_INVARIANTS,
   ...ONCE,
   forward: "a segment's record count never decreases from one cut to the next",
   noGap: "each cut starts at the position where the previous cut ended",
@@ -19,20 +19,21 @@ export const SCALOG_PROMISES = {
   sameCuts: "servers apply only committed cuts, in order",
   closed: "no record of a finalized shard is ordered after that shard's final cut",
   gone: "the trim point never decreases from one cut to the next",
-  toldOrdered: "an append is acknowledged, and a record is read, only at the position that a committed cut assigns to it",
+  toldOrdered:
+    "an append is acknowledged, and a record is read, only at the position that a committed cut assigns to it",
 } as const;
 
-type InvariantName = keyof typeof SCALOG_PROMISES;
+type InvariantName = keyof typeof SCALOG_INVARIANTS;
 
 /** The observations that servers and the ordering group emit. */
 type Observation =
   | { readonly kind: "has"; readonly segment: number; readonly index: number; readonly id: number }
-  | { readonly kind: "kept"; readonly segment: number; readonly count: number }
+  | { readonly kind: "segmentDurable"; readonly segment: number; readonly count: number }
   | { readonly kind: "cut" | "applied"; readonly cut: Cut };
 
 export function scalogChecks(
   shards: readonly (readonly Address[])[],
-  reportViolation: (promise: InvariantName, message: string) => void,
+  reportViolation: (invariant: InvariantName, message: string) => void,
 ): Required<Checks> {
   const servers = shards.flat();
   /**
@@ -50,7 +51,8 @@ export function scalogChecks(
   function observeCut(cut: Cut, atNanos: Nanos): void {
     const before = cuts.at(-1);
     if (cut.number < cuts.length) {
-      if (!isSame(cuts[cut.number], cut)) reportViolation("sameCuts", `two different cuts were committed as cut ${cut.number}`);
+      if (!isSame(cuts[cut.number], cut))
+        reportViolation("sameCuts", `two different cuts were committed as cut ${cut.number}`);
       return;
     }
     cuts.push(cut);
@@ -74,19 +76,22 @@ export function scalogChecks(
       const from = orderedIn(before, segment);
       if (count < from) reportViolation("forward", `${what}, but the previous cut ordered ${from}`);
       if (count <= from) continue;
-      if (before?.closed.includes(shard))
+      if (before?.finalized.includes(shard))
         reportViolation("closed", `${what}, although its shard was already finalized`);
       for (const server of shards[shard]!) {
         const there = durable[segment]!.get(server) ?? 0;
         if (there < count) reportViolation("onAll", `${what}, but server ${server} has only ${there}`);
       }
-      const first = firstPosition(cut, before, segment);
+      const first = positionOffset(cut, before, segment);
       const own = ids[segment]!.get(servers[segment]!)!;
       for (let index = from; index < count; index++) {
         ordered[first + index] = { id: own[index], atNanos };
         const other = shards[shard]!.find((server) => ids[segment]!.get(server)![index] !== own[index]);
         if (other === undefined) continue;
-        reportViolation("sameSegment", `${what}, but server ${other} has a different record at index ${index}`);
+        reportViolation(
+          "sameSegment",
+          `${what}, but server ${other} has a different record at index ${index}`,
+        );
       }
     }
   }
@@ -98,7 +103,7 @@ export function scalogChecks(
         case "has":
           ids[observation.segment]!.get(at)![observation.index] = observation.id;
           return;
-        case "kept":
+        case "segmentDurable":
           durable[observation.segment]!.set(at, observation.count);
           return;
         case "cut":
@@ -107,7 +112,10 @@ export function scalogChecks(
         case "applied": {
           const { cut } = observation;
           if (isSame(cuts[cut.number], cut)) return;
-          reportViolation("sameCuts", `server ${at} applied a version of cut ${cut.number} that was not committed`);
+          reportViolation(
+            "sameCuts",
+            `server ${at} applied a version of cut ${cut.number} that was not committed`,
+          );
         }
       }
     },
@@ -115,7 +123,7 @@ export function scalogChecks(
     finish(history) {
       checkLog(history, reportViolation);
       checkOnce(history, reportViolation);
-      for (const { position, content, timeNanos } of contentsTold(history)) {
+      for (const { position, content, timeNanos } of contentsSeen(history)) {
         const there = ordered[position];
         if (content === "trimmed") {
           const isTrimmed = trims.some(({ below, atNanos }) => below > position && atNanos <= timeNanos);

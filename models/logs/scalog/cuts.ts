@@ -18,14 +18,14 @@ export interface Cut {
   /** For each segment, the total number of records ordered so far. */
   readonly counts: readonly number[];
   /** The shards that this cut or an earlier one has finalized. */
-  readonly closed: readonly number[];
+  readonly finalized: readonly number[];
   /** Positions below this one are trimmed. */
   readonly trimmedBelow: number;
   readonly bytes: Bytes;
 }
 
 /** A record's segment and its index in that segment. */
-export interface Place {
+export interface RecordLocation {
   readonly segment: number;
   readonly index: number;
 }
@@ -35,14 +35,14 @@ const SEGMENT_BYTES: Bytes = 12;
 export function cutAfter(
   before: Cut | undefined,
   counts: readonly number[],
-  closed: readonly number[],
+  finalized: readonly number[],
   trimmedBelow = trimmedIn(before),
 ): Cut {
   const start = before?.end ?? 0;
   const added = counts.reduce((sum, count, segment) => sum + count - (before?.counts[segment] ?? 0), 0);
   const number = (before?.number ?? -1) + 1;
   const bytes = SEGMENT_BYTES * counts.length;
-  return { number, start, end: start + added, counts, closed, trimmedBelow, bytes };
+  return { number, start, end: start + added, counts, finalized, trimmedBelow, bytes };
 }
 
 export const orderedIn = (cut: Cut | undefined, segment: number): number => cut?.counts[segment] ?? 0;
@@ -50,9 +50,9 @@ export const orderedIn = (cut: Cut | undefined, segment: number): number => cut?
 export const trimmedIn = (cut: Cut | undefined): number => cut?.trimmedBelow ?? 0;
 
 /** Returns the location of the record at `position`, or undefined if no cut covers that position yet. */
-export function placeOf(cuts: List<Cut>, position: number): Place | undefined {
+export function locationOf(cuts: List<Cut>, position: number): RecordLocation | undefined {
   if (position >= (last(cuts)?.end ?? 0)) return undefined;
-  const number = firstWhere(cuts, (cut) => cut.end > position);
+  const number = findFirstCut(cuts, (cut) => cut.end > position);
   const cut = at(cuts, number);
   const before = number === 0 ? undefined : at(cuts, number - 1);
   let left = position - cut.start;
@@ -65,14 +65,14 @@ export function placeOf(cuts: List<Cut>, position: number): Place | undefined {
 }
 
 /** Returns a record's position, or undefined if no cut has ordered it yet. */
-export function positionAt(cuts: List<Cut>, { segment, index }: Place): number | undefined {
+export function positionAt(cuts: List<Cut>, { segment, index }: RecordLocation): number | undefined {
   if (index >= orderedIn(last(cuts), segment)) return undefined;
-  const number = firstWhere(cuts, ({ counts }) => counts[segment]! > index);
-  return firstPosition(at(cuts, number), number === 0 ? undefined : at(cuts, number - 1), segment) + index;
+  const number = findFirstCut(cuts, ({ counts }) => counts[segment]! > index);
+  return positionOffset(at(cuts, number), number === 0 ? undefined : at(cuts, number - 1), segment) + index;
 }
 
 /** Returns the offset that turns an index in `segment` into a position, for the records that `cut` orders. */
-export function firstPosition(cut: Cut, before: Cut | undefined, segment: number): number {
+export function positionOffset(cut: Cut, before: Cut | undefined, segment: number): number {
   let position = cut.start - orderedIn(before, segment);
   for (let other = 0; other < segment; other++) position += cut.counts[other]! - orderedIn(before, other);
   return position;
@@ -82,7 +82,7 @@ export function firstPosition(cut: Cut, before: Cut | undefined, segment: number
  * Binary search: returns the index of the first cut for which `has` is true. `has` must be false for all
  * earlier cuts and true for all later ones.
  */
-function firstWhere(cuts: List<Cut>, has: (cut: Cut) => boolean): number {
+function findFirstCut(cuts: List<Cut>, has: (cut: Cut) => boolean): number {
   let [from, to] = [0, cuts.length - 1];
   while (from < to) {
     const middle = (from + to) >>> 1;

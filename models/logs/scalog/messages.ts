@@ -8,13 +8,13 @@ import type { RaftMessage } from "../raft/messages.ts";
 import type { LogRecord } from "../records.ts";
 import type { Cut } from "./cuts.ts";
 
-export type StorageMessage =
+export type DataServerMessage =
   /** `isRetry` marks a resent append, whose record the server may already have. */
   | {
       readonly kind: "append";
       readonly id: number;
       readonly value?: unknown;
-      readonly isRepeated: boolean;
+      readonly isRetry: boolean;
       readonly bytes: Bytes;
     }
   /**
@@ -24,7 +24,7 @@ export type StorageMessage =
   | { readonly kind: "locate"; readonly id: number }
   | { readonly kind: "appended"; readonly position: number }
   /** The shard is finalized and will never order this record. */
-  | { readonly kind: "closed" }
+  | { readonly kind: "finalized" }
   /**
    * Replicates the sender's segment from index `first` on. With no records, it only checks that the backup
    * has no gap. `slot` is the sender's index in the shard, and `incarnation` lets the backup ignore messages
@@ -32,29 +32,29 @@ export type StorageMessage =
    */
   | {
       readonly kind: "replicate";
-      readonly place: number;
-      readonly life: number;
+      readonly slot: number;
+      readonly incarnation: number;
       readonly first: number;
       readonly ids: readonly LogRecord[];
       readonly bytes: Bytes;
     }
   /** A restarted server asks a backup for the records of its own segment from index `from` on. */
-  | { readonly kind: "recover"; readonly place: number; readonly life: number; readonly from: number }
+  | { readonly kind: "recover"; readonly slot: number; readonly incarnation: number; readonly from: number }
   | {
-      readonly kind: "rest";
+      readonly kind: "recovered";
       readonly first: number;
       readonly ids: readonly LogRecord[];
       readonly bytes: Bytes;
     }
-  | { readonly kind: "lacks"; readonly place: number; readonly from: number }
+  | { readonly kind: "gap"; readonly slot: number; readonly from: number }
   | { readonly kind: "read"; readonly position: number }
   | { readonly kind: "content"; readonly content: LogRecord; readonly bytes: Bytes }
-  | { readonly kind: "elsewhere"; readonly shard: number }
-  | { readonly kind: "behind" }
+  | { readonly kind: "wrongShard"; readonly shard: number }
+  | { readonly kind: "lagging" }
   | { readonly kind: "trimmed"; readonly below: number }
   /** Consecutive committed cuts. An empty list only announces a new ordering leader. */
   | { readonly kind: "cuts"; readonly cuts: readonly Cut[]; readonly bytes: Bytes }
-  | { readonly kind: "refused"; readonly leader: Address | undefined };
+  | { readonly kind: "notLeader"; readonly leader: Address | undefined };
 
 /**
  * A server's periodic report (the paper's local cut): its durable record count for each segment of its shard,
@@ -75,8 +75,8 @@ export interface Trim {
   readonly below: number;
 }
 
-export type ScalogMessage = StorageMessage | Report | Trim | RaftMessage;
-export type Message<Kind extends (StorageMessage | Report | Trim)["kind"]> = Extract<
-  StorageMessage | Report | Trim,
+export type ScalogMessage = DataServerMessage | Report | Trim | RaftMessage;
+export type Message<Kind extends (DataServerMessage | Report | Trim)["kind"]> = Extract<
+  DataServerMessage | Report | Trim,
   { readonly kind: Kind }
 >;

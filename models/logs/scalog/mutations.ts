@@ -4,7 +4,7 @@
  */
 
 import type { Bug } from "../../system/bugs.ts";
-import type { SCALOG_PROMISES } from "./checks.ts";
+import type { SCALOG_INVARIANTS } from "./checks.ts";
 
 // biome-ignore format: one bug per line reads as a table.
 export const MUTATIONS = {
@@ -19,6 +19,6 @@ export const MUTATIONS = {
   trimsBack: { description: "a cut uses the latest trim request, even if an earlier one trimmed further", breaks: ["gone"] },
   movesAtOnce: { description: "a client whose server times out appends elsewhere without finding out whether the record was ordered", breaks: ["once"] },
   tailUnconfirmed: { description: "an ordering node returns its own tail without confirming leadership with a quorum", breaks: ["tail"] },
-} as const satisfies Readonly<Record<string, Bug<keyof typeof SCALOG_PROMISES>>>;
+} as const satisfies Readonly<Record<string, Bug<keyof typeof SCALOG_INVARIANTS>>>;
 
-export type Mutation = keyof typeof MUTATIONS;
+export type ScalogMutation = keyof typeof MUTATIONS;

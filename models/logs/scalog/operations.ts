@@ -20,46 +20,48 @@ import {
 } from "../../system/requests.ts";
 import { positionOf } from "../log-clients.ts";
 import {
-  tail as askForTail,
   askLeader,
   askNode,
+  type ClientState,
   candidates,
+  clientState,
+  deadlineOf,
   findTail,
-  giveUpAt,
-  type Known,
-  known,
   learn,
   type RaftTopology,
+  tail as raftTail,
 } from "../raft/operations.ts";
-import { contentsOf } from "../records.ts";
-import type { Message, ScalogMessage, StorageMessage } from "./messages.ts";
-import type { Mutation } from "./mutations.ts";
+import { payloadOf } from "../records.ts";
+import type { DataServerMessage, Message, ScalogMessage } from "./messages.ts";
+import type { ScalogMutation } from "./mutations.ts";
 
 /** The inherited `nodes` are the ordering group. */
 export interface ScalogTopology extends RaftTopology {
   readonly shards: readonly (readonly Address[])[];
-  readonly mutation: Mutation | undefined;
+  readonly mutation: ScalogMutation | undefined;
 }
 
-interface KnownShards extends Known {
+interface ScalogClientState extends ClientState {
   /** Shards that the client knows to be finalized. */
-  readonly closed?: readonly number[];
+  readonly finalized?: readonly number[];
 }
 
-type Fate = Message<"appended" | "closed">;
+type AppendOutcome = Message<"appended" | "finalized">;
 
 export function* append(client: ClientArgs<ScalogTopology>): Step<OperationResult> {
   const { topology } = client;
-  const until = yield* giveUpAt(topology);
-  for (let { patienceNanos } = topology; (yield* now()) < until; patienceNanos *= 2) {
+  const deadline = yield* deadlineOf(topology);
+  for (let { requestTimeoutNanos } = topology; (yield* now()) < deadline; requestTimeoutNanos *= 2) {
     const shard = yield* chooseShard(topology);
-    const fate = yield* appendTo(client, shard, patienceNanos, until);
-    if (fate?.kind === "appended") {
-      yield* learn(topology, { end: fate.position + 1 });
-      return ok({ position: fate.position });
+    const outcome = yield* appendTo(client, shard, requestTimeoutNanos, deadline);
+    if (outcome?.kind === "appended") {
+      yield* learn(topology, { end: outcome.position + 1 });
+      return ok({ position: outcome.position });
     }
-    if (fate?.kind !== "closed") continue;
-    yield* learn<KnownShards>(topology, { closed: [...new Set([...(yield* closedShards()), shard])] });
+    if (outcome?.kind !== "finalized") continue;
+    yield* learn<ScalogClientState>(topology, {
+      finalized: [...new Set([...(yield* finalizedShards()), shard])],
+    });
   }
   return unknown();
 }
@@ -69,19 +71,19 @@ export function* append(client: ClientArgs<ScalogTopology>): Step<OperationResul
  * server stalls its shard.
  */
 function* chooseShard(topology: ScalogTopology): Step<number> {
-  const closed = yield* closedShards();
-  const open = topology.shards.flatMap((_, shard) => (closed.includes(shard) ? [] : [shard]));
-  const whole: number[] = [];
+  const finalized = yield* finalizedShards();
+  const open = topology.shards.flatMap((_, shard) => (finalized.includes(shard) ? [] : [shard]));
+  const healthy: number[] = [];
   for (const shard of open) {
     const members = topology.shards[shard]!;
-    if ((yield* candidates(topology, members)).length === members.length) whole.push(shard);
+    if ((yield* candidates(topology, members)).length === members.length) healthy.push(shard);
   }
-  const from = whole.length > 0 ? whole : open;
+  const from = healthy.length > 0 ? healthy : open;
   return from[yield* choose(from.length)]!;
 }
 
-function* closedShards(): Step<readonly number[]> {
-  return (yield* recall<KnownShards>())?.closed ?? [];
+function* finalizedShards(): Step<readonly number[]> {
+  return (yield* recall<ScalogClientState>())?.finalized ?? [];
 }
 
 /**
@@ -91,9 +93,9 @@ function* closedShards(): Step<readonly number[]> {
 function* appendTo(
   { topology, id, input }: ClientArgs<ScalogTopology>,
   shard: number,
-  firstPatienceNanos: Nanos,
-  until: Nanos,
-): Step<Fate | undefined> {
+  firstTimeoutNanos: Nanos,
+  deadline: Nanos,
+): Step<AppendOutcome | undefined> {
   const { recordBytes, mutation } = topology;
   const members = topology.shards[shard]!;
   const likely = yield* candidates(topology, members);
@@ -101,61 +103,63 @@ function* appendTo(
   const message = {
     kind: "append",
     id,
-    ...contentsOf(input),
-    isRepeated: false,
+    ...payloadOf(input),
+    isRetry: false,
     bytes: recordBytes,
-  } satisfies StorageMessage;
-  let patienceNanos = firstPatienceNanos;
-  const atFirst = yield* askNode<Fate>(topology, server, message, patienceNanos);
+  } satisfies DataServerMessage;
+  let requestTimeoutNanos = firstTimeoutNanos;
+  const atFirst = yield* askNode<AppendOutcome>(topology, server, message, requestTimeoutNanos);
   if (atFirst !== undefined || mutation === "movesAtOnce") return atFirst;
-  const questions = members.map((to) => ({
+  const requests = members.map((to) => ({
     to,
     message: (to === server
-      ? { ...message, isRepeated: true }
-      : { kind: "locate", id }) satisfies StorageMessage,
+      ? { ...message, isRetry: true }
+      : { kind: "locate", id }) satisfies DataServerMessage,
   }));
-  while ((yield* now()) < until) {
+  while ((yield* now()) < deadline) {
     // With a fixed timeout, no reply would ever arrive in time on a slow network.
-    patienceNanos *= 2;
-    const fate = (yield* askAll<Fate>(questions, patienceNanos, 1)).find((each) => each !== undefined);
-    if (fate !== undefined) return fate;
+    requestTimeoutNanos *= 2;
+    const outcome = (yield* askAll<AppendOutcome>(requests, requestTimeoutNanos, 1)).find(
+      (each) => each !== undefined,
+    );
+    if (outcome !== undefined) return outcome;
   }
   return undefined;
 }
 
 /** Gets the tail from the ordering leader, which confirms its leadership with Raft's ReadIndex. */
-export const tail: (client: ClientArgs<ScalogTopology>) => Step<OperationResult> = askForTail;
+export const tail: (client: ClientArgs<ScalogTopology>) => Step<OperationResult> = raftTail;
 
 /** Trims the log up to a position that the client knows of. The trim takes effect with the next cut. */
 export function* trim({ topology, input }: ClientArgs<ScalogTopology>): Step<OperationResult> {
-  const { end } = yield* known(topology);
+  const { end } = yield* clientState(topology);
   const below = (input as number) % (end + 1);
   const message = { kind: "trim", below } satisfies ScalogMessage;
-  const trimmed = yield* askLeader<Message<"trimmed">>(topology, message, yield* giveUpAt(topology));
+  const trimmed = yield* askLeader<Message<"trimmed">>(topology, message, yield* deadlineOf(topology));
   return trimmed === undefined ? unknown({ below }) : ok({ below });
 }
 
 /** Reads a position from a random server, which redirects the client if another shard has the record. */
 export function* read({ topology, input }: ClientArgs<ScalogTopology>): Step<OperationResult> {
-  const until = yield* giveUpAt(topology);
-  const wanted = yield* positionOf(input, yield* known(topology), () => findTail(topology, until));
+  const deadline = yield* deadlineOf(topology);
+  const wanted = yield* positionOf(input, yield* clientState(topology), () => findTail(topology, deadline));
   if (wanted === undefined) return failed();
-  const { position, isThere } = wanted;
-  if (!isThere) return ok({ position });
-  let { patienceNanos, retryWaitNanos } = topology;
+  const { position, exists } = wanted;
+  if (!exists) return ok({ position });
+  let { requestTimeoutNanos, retryWaitNanos } = topology;
   let servers = topology.shards.flat();
-  while ((yield* now()) < until) {
+  while ((yield* now()) < deadline) {
     const likely = yield* candidates(topology, servers);
     const to = likely[yield* choose(likely.length)]!;
-    const message = { kind: "read", position } satisfies StorageMessage;
-    const reply = yield* askNode<Message<"content" | "trimmed" | "elsewhere" | "behind">>(
+    const message = { kind: "read", position } satisfies DataServerMessage;
+    const reply = yield* askNode<Message<"content" | "trimmed" | "wrongShard" | "lagging">>(
       topology,
       to,
       message,
-      patienceNanos,
+      requestTimeoutNanos,
     );
     if (reply?.kind === "content") {
-      if (position === (yield* known(topology)).readBelow)
+      if (position === (yield* clientState(topology)).readBelow)
         yield* learn(topology, { readBelow: position + 1 });
       return ok({ position, content: reply.content });
     }
@@ -163,11 +167,11 @@ export function* read({ topology, input }: ClientArgs<ScalogTopology>): Step<Ope
       yield* learn(topology, { readBelow: reply.below });
       return ok({ position, content: "trimmed" });
     }
-    if (reply?.kind === "elsewhere") servers = [...topology.shards[reply.shard]!];
-    else if (reply === undefined) patienceNanos *= 2;
+    if (reply?.kind === "wrongShard") servers = [...topology.shards[reply.shard]!];
+    else if (reply === undefined) requestTimeoutNanos *= 2;
     else {
       yield* sleep(retryWaitNanos);
-      retryWaitNanos = Math.min(2 * retryWaitNanos, topology.patienceNanos);
+      retryWaitNanos = Math.min(2 * retryWaitNanos, topology.requestTimeoutNanos);
     }
   }
   return failed({ position });

@@ -21,9 +21,9 @@ import type { PhaseTable } from "../../system/phases.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { latestInput, readInput, trimInput } from "../log-clients.ts";
 import { ON_DISK as NODE_ON_DISK } from "../raft/log.ts";
-import { SCALOG_PROMISES, scalogChecks } from "./checks.ts";
-import type { StorageMessage } from "./messages.ts";
-import { MUTATIONS, type Mutation } from "./mutations.ts";
+import { SCALOG_INVARIANTS, scalogChecks } from "./checks.ts";
+import type { DataServerMessage } from "./messages.ts";
+import { MUTATIONS, type ScalogMutation } from "./mutations.ts";
 import { append, read, type ScalogTopology, tail, trim } from "./operations.ts";
 import { orderer } from "./orderer.ts";
 import { ON_DISK as SERVER_ON_DISK } from "./segments.ts";
@@ -34,7 +34,10 @@ const settings = {
     min: 1,
     fuzzValues: [1, 2, 3],
   }),
-  replicas: count(3, "Storage servers per shard, which is the number of replicas of each record.", { min: 1, fuzzValues: [1, 2, 3] }),
+  replicas: count(3, "Storage servers per shard, which is the number of replicas of each record.", {
+    min: 1,
+    fuzzValues: [1, 2, 3],
+  }),
   orderers: count(3, "Number of nodes in the ordering group, which commits the cuts to a Raft log.", {
     min: 1,
     fuzzValues: [1, 3],
@@ -88,26 +91,28 @@ const settings = {
     },
   ),
   retryWait: time(MILLISECOND, "Initial backoff before a client retries.", { min: 1_000 }),
-  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", { formerName: "giveUp" }),
+  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", {
+    formerName: "giveUp",
+  }),
 };
 
 /** Uses the costs of a Boki storage node, so that a comparison with Boki reflects only the protocols. */
-const storageCosts: Partial<CostModel<StorageMessage>> = {
+const storageCosts: Partial<CostModel<DataServerMessage>> = {
   receiveNanos(message) {
-    const taken = MESSAGE_COSTS.receiveNanos(message);
-    if (message.kind === "append") return taken + LOG_WORK_COSTS.storeRecord;
-    if (message.kind === "replicate") return taken + LOG_WORK_COSTS.storeRecord * message.ids.length;
-    return message.kind === "read" ? taken + LOG_WORK_COSTS.readRecord : taken;
+    const baseNanos = MESSAGE_COSTS.receiveNanos(message);
+    if (message.kind === "append") return baseNanos + LOG_WORK_COSTS.storeRecord;
+    if (message.kind === "replicate") return baseNanos + LOG_WORK_COSTS.storeRecord * message.ids.length;
+    return message.kind === "read" ? baseNanos + LOG_WORK_COSTS.readRecord : baseNanos;
   },
 };
 
-const COPIES = "replication within the shard";
+const REPLICATION = "replication within the shard";
 const ORDER = "consensus on the cut";
 
 const phases: PhaseTable = {
   append: { way: "request to a server" },
-  appended: { way: "answer" },
-  replicate: { way: COPIES },
+  appended: { way: "reply" },
+  replicate: { way: REPLICATION },
   report: [
     {
       at: "storage",
@@ -119,22 +124,22 @@ const phases: PhaseTable = {
     { way: "report" },
   ],
   cut: { way: ORDER, waiting: "wait for the next cut", takesUp: ["report"] },
-  ready: { way: ORDER, takesUp: ["cut"], sends: ["entries"] },
-  entries: { way: ORDER },
-  matched: { way: ORDER },
+  batch: { way: ORDER, takesUp: ["cut"], sends: ["appendEntries"] },
+  appendEntries: { way: ORDER },
+  appendAck: { way: ORDER },
   cuts: { way: "cut" },
   synced: [
-    { at: "storage", way: COPIES, waiting: "disk write", takesUp: ["append", "replicate"] },
-    { way: ORDER, waiting: "disk write of the cut", takesUp: ["entries", "cut"] },
+    { at: "storage", way: REPLICATION, waiting: "disk write", takesUp: ["append", "replicate"] },
+    { way: ORDER, waiting: "disk write of the cut", takesUp: ["appendEntries", "cut"] },
   ],
   trim: { way: "trim" },
   trimmed: { way: "trim" },
-  askTail: { way: "tail" },
+  checkTail: { way: "tail" },
   tail: { way: "tail" },
   read: { way: "read from a server" },
   content: { way: "read from a server" },
-  elsewhere: { way: "redirect to another shard" },
-  behind: { way: "read from a lagging server" },
+  wrongShard: { way: "redirect to another shard" },
+  lagging: { way: "read from a lagging server" },
   locate: { way: "locate the record after a timeout" },
   "#client": { way: "client", waiting: "wait for a timeout or a new leader" },
 };
@@ -154,7 +159,7 @@ export const scalog = defineSystem({
       })),
 
   build({ settings, mutation: named, add }): ScalogTopology {
-    const mutation = named as Mutation | undefined;
+    const mutation = named as ScalogMutation | undefined;
     const { durable, recordSize: recordBytes, heartbeat: heartbeatNanos } = settings;
     const nodes: Address[] = [];
     const shards: Address[][] = Array.from({ length: settings.shards }, () => []);
@@ -185,14 +190,14 @@ export const scalog = defineSystem({
       );
     }
     for (const [shard, members] of shards.entries()) {
-      for (let place = 0; place < settings.replicas; place++) {
+      for (let slot = 0; slot < settings.replicas; slot++) {
         members.push(
           add("storage", {
             machine: storage,
             config: {
               shard,
               members,
-              place,
+              slot,
               orderers: nodes,
               heartbeatNanos,
               durable,
@@ -213,9 +218,9 @@ export const scalog = defineSystem({
       shards,
       recordBytes,
       mutation,
-      patienceNanos: settings.requestTimeout,
+      requestTimeoutNanos: settings.requestTimeout,
       retryWaitNanos: settings.retryWait,
-      giveUpNanos: settings.operationTimeout,
+      operationTimeoutNanos: settings.operationTimeout,
     };
   },
 
@@ -239,7 +244,7 @@ export const scalog = defineSystem({
     },
   },
 
-  invariants: SCALOG_PROMISES,
+  invariants: SCALOG_INVARIANTS,
   check: ({ topology, reportViolation }) => scalogChecks(topology.shards, reportViolation),
   mutations: MUTATIONS,
   phases,

@@ -11,54 +11,54 @@ import type { Machine } from "../../../sim/machine.ts";
 import { add, createInFlight, find, remove, removeAll } from "../../../sim/structures/in-flight.ts";
 import { append, at, type List, last, list } from "../../../sim/structures/list.ts";
 import { firstNumber } from "../../system/first-number.ts";
-import { takeSynced } from "../group-commit.ts";
-import { type Asker, reply as answerTo, askerOf } from "../requester.ts";
+import { onSynced } from "../group-commit.ts";
 import { idOf, type LogRecord, recordOf } from "../records.ts";
-import { type Cut, firstPosition, orderedIn, placeOf, positionAt, trimmedIn } from "./cuts.ts";
-import type { Message, StorageMessage } from "./messages.ts";
+import { type Requester, reply as replyToRequester, requesterOf } from "../requester.ts";
+import { type Cut, locationOf, orderedIn, positionAt, positionOffset, trimmedIn } from "./cuts.ts";
+import type { DataServerMessage, Message } from "./messages.ts";
 import {
-  copy,
-  giveBack,
   load,
+  markDurable,
+  onRecover,
+  onRecovered,
+  onReplicate,
   recover,
   replicate,
   replicateFrom,
-  settle,
   store,
-  takeBack,
 } from "./segments.ts";
 import {
-  isClosed,
+  type DataServerConfig,
+  type DataServerState,
+  isFinalized,
   lengths,
   type Out,
   report,
   reportSoon,
-  type StorageConfig,
-  type StorageState,
   segmentOf,
   type Timer,
 } from "./server.ts";
 
-export const storage: Machine<StorageConfig, StorageState, StorageMessage, Timer> = {
+export const storage: Machine<DataServerConfig, DataServerState, DataServerMessage, Timer> = {
   start(config, out) {
     const isNew = out.now === 0;
     const segments = load(config, isNew, out);
     if (segments !== undefined) {
       out.sync("synced");
-      out.setTimer("beat", config.heartbeatNanos);
+      out.setTimer("heartbeat", config.heartbeatNanos);
     }
     return {
       config,
-      status: segments === undefined ? "forgotten" : isNew ? "serving" : "recovering",
+      status: segments === undefined ? "dataLost" : isNew ? "serving" : "recovering",
       segments: segments ?? [],
-      life: firstNumber(out.now),
-      asked: [],
+      incarnation: firstNumber(out.now),
+      fetchedFrom: [],
       early: [],
 
       cuts: list(),
-      askers: createInFlight(),
+      requesters: createInFlight(),
       overtaken: new Set(),
-      wanted: new Map(),
+      locateRequests: new Map(),
       orderer: config.orderers[0]!,
       heardNanos: out.now,
       syncing: [],
@@ -67,43 +67,44 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, Timer
   },
 
   receive(state, from, message, out) {
-    const isAsking = state.status === "asking" && ["recover", "rest", "cuts"].includes(message.kind);
-    if (state.status !== "serving" && !isAsking) return;
-    const asker = askerOf(from, message);
-    const reply = (given: StorageMessage) => answerTo(asker, given, out);
+    const isFetching = state.status === "fetching" && ["recover", "recovered", "cuts"].includes(message.kind);
+    if (state.status !== "serving" && !isFetching) return;
+    const requester = requesterOf(from, message);
+    const reply = (given: DataServerMessage) => replyToRequester(requester, given, out);
     switch (message.kind) {
       case "append":
-        take(state, asker, message, out);
+        onAppend(state, requester, message, out);
         return;
       case "locate": {
-        const fate = fateOf(state, message.id);
-        if (fate !== undefined) reply(fate);
-        else state.wanted.set(message.id, [...(state.wanted.get(message.id) ?? []), asker]);
+        const outcome = outcomeOf(state, message.id);
+        if (outcome !== undefined) reply(outcome);
+        else
+          state.locateRequests.set(message.id, [...(state.locateRequests.get(message.id) ?? []), requester]);
         return;
       }
       case "replicate":
-        copy(state, from, message, out);
+        onReplicate(state, from, message, out);
         return;
-      case "lacks":
+      case "gap":
         replicateFrom(state, from, message.from, out);
         return;
       case "recover":
-        giveBack(state, from, message, out);
+        onRecover(state, from, message, out);
         return;
-      case "rest":
-        takeBack(state, from, message, out);
+      case "recovered":
+        onRecovered(state, from, message, out);
         return;
       case "cuts": {
         const { orderer, cuts } = state;
         const known = cuts.length;
         state.orderer = from;
         state.heardNanos = out.now;
-        takeCuts(state, message.cuts, out);
+        onCuts(state, message.cuts, out);
         // A new leader has no reports yet.
         if (from !== orderer || state.cuts.length === known) reportSoon(state, out);
         return;
       }
-      case "refused":
+      case "notLeader":
         if (message.leader === undefined || message.leader === state.orderer) return;
         state.orderer = message.leader;
         report(state, out);
@@ -114,15 +115,15 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, Timer
           reply({ kind: "trimmed", below });
           return;
         }
-        const place = placeOf(state.cuts, message.position);
+        const location = locationOf(state.cuts, message.position);
         const { members, shard, recordBytes } = state.config;
-        if (place === undefined) reply({ kind: "behind" });
-        else if (Math.floor(place.segment / members.length) !== shard) {
-          reply({ kind: "elsewhere", shard: Math.floor(place.segment / members.length) });
+        if (location === undefined) reply({ kind: "lagging" });
+        else if (Math.floor(location.segment / members.length) !== shard) {
+          reply({ kind: "wrongShard", shard: Math.floor(location.segment / members.length) });
         } else {
-          const { ids } = state.segments[place.segment % members.length]!;
-          if (place.index >= ids.length) reply({ kind: "behind" });
-          else reply({ kind: "content", content: at(ids, place.index), bytes: recordBytes });
+          const { ids } = state.segments[location.segment % members.length]!;
+          if (location.index >= ids.length) reply({ kind: "lagging" });
+          else reply({ kind: "content", content: at(ids, location.index), bytes: recordBytes });
         }
       }
     }
@@ -131,44 +132,44 @@ export const storage: Machine<StorageConfig, StorageState, StorageMessage, Timer
   timeout(state, timer, out) {
     switch (timer) {
       case "synced":
-        takeSynced(state, out, (counts) => settle(state, counts, out));
+        onSynced(state, out, (counts) => markDurable(state, counts, out));
         if (state.status !== "recovering") return;
-        settle(state, lengths(state), out);
-        state.status = "asking";
+        markDurable(state, lengths(state), out);
+        state.status = "fetching";
         recover(state, out);
         return;
       case "report":
         report(state, out);
         return;
-      case "beat":
-        beat(state, out);
+      case "heartbeat":
+        sendHeartbeat(state, out);
     }
   },
 };
 
-function take(state: StorageState, asker: Asker, message: Message<"append">, out: Out): void {
-  const { config, askers, segments, cuts } = state;
-  const { place, members } = config;
-  const { ids } = segments[place]!;
-  const isRepeated = message.isRepeated || state.overtaken.has(message.id);
-  const fate = isRepeated || isClosed(state) ? fateOf(state, message.id) : undefined;
-  if (fate !== undefined) {
-    answerTo(asker, fate, out);
+function onAppend(state: DataServerState, requester: Requester, message: Message<"append">, out: Out): void {
+  const { config, requesters, segments, cuts } = state;
+  const { slot, members } = config;
+  const { ids } = segments[slot]!;
+  const isRetry = message.isRetry || state.overtaken.has(message.id);
+  const outcome = isRetry || isFinalized(state) ? outcomeOf(state, message.id) : undefined;
+  if (outcome !== undefined) {
+    replyToRequester(requester, outcome, out);
     return;
   }
   const record = recordOf(message.id, message);
-  const known = isRepeated ? lastIndexOf(ids, message.id) : -1;
+  const known = isRetry ? lastIndexOf(ids, message.id) : -1;
   const index = known < 0 ? ids.length : known;
   // If the disk rejects the write, the server does not reply.
-  if (known < 0 && !store(state, place, [record], out)) return;
-  add(askers, index, [...(find(askers, index) ?? []), asker]);
+  if (known < 0 && !store(state, slot, [record], out)) return;
+  add(requesters, index, [...(find(requesters, index) ?? []), requester]);
   if (known >= 0) return;
-  if (isRepeated) state.overtaken.add(message.id);
+  if (isRetry) state.overtaken.add(message.id);
   const others = members.filter((each) => each !== out.self);
   replicate(state, others, index, [record], out);
   if (config.mutation === "acknowledgesStored") {
-    const expected = (last(cuts)?.end ?? 0) + index - orderedIn(last(cuts), segmentOf(config, place));
-    answerTo(asker, { kind: "appended", position: expected }, out);
+    const expected = (last(cuts)?.end ?? 0) + index - orderedIn(last(cuts), segmentOf(config, slot));
+    replyToRequester(requester, { kind: "appended", position: expected }, out);
   }
 }
 
@@ -176,14 +177,14 @@ function take(state: StorageState, asker: Asker, message: Message<"append">, out
  * Returns the final outcome of an append, or undefined if the record is not ordered yet and the shard is
  * still open.
  */
-function fateOf(state: StorageState, id: number): StorageMessage | undefined {
-  for (const [place, { ids }] of state.segments.entries()) {
+function outcomeOf(state: DataServerState, id: number): DataServerMessage | undefined {
+  for (const [slot, { ids }] of state.segments.entries()) {
     const index = lastIndexOf(ids, id);
     const position =
-      index < 0 ? undefined : positionAt(state.cuts, { segment: segmentOf(state.config, place), index });
+      index < 0 ? undefined : positionAt(state.cuts, { segment: segmentOf(state.config, slot), index });
     if (position !== undefined) return { kind: "appended", position };
   }
-  return isClosed(state) ? { kind: "closed" } : undefined;
+  return isFinalized(state) ? { kind: "finalized" } : undefined;
 }
 
 /** Searches backwards, because retries and `locate` requests concern recent records. */
@@ -197,7 +198,7 @@ function lastIndexOf(ids: List<LogRecord>, id: number): number {
  * Applies cuts in order, buffering those that arrive early. The leader resends missing cuts when it sees the
  * next report.
  */
-function takeCuts(state: StorageState, cuts: readonly Cut[], out: Out): void {
+function onCuts(state: DataServerState, cuts: readonly Cut[], out: Out): void {
   state.early.push(...cuts.filter(({ number }) => number >= state.cuts.length));
   let next = state.early.find(({ number }) => number === state.cuts.length);
   while (next !== undefined) {
@@ -208,39 +209,39 @@ function takeCuts(state: StorageState, cuts: readonly Cut[], out: Out): void {
   if (cuts.length > 1 || state.early.length > 0) reportSoon(state, out);
 }
 
-function apply(state: StorageState, cut: Cut, out: Out): void {
-  const { cuts, config, askers } = state;
+function apply(state: DataServerState, cut: Cut, out: Out): void {
+  const { cuts, config, requesters } = state;
   const before = last(cuts);
-  const wasClosed = isClosed(state);
+  const wasFinalized = isFinalized(state);
   append(cuts, cut);
   out.observe?.({ kind: "applied", cut });
-  const own = segmentOf(config, config.place);
-  const first = firstPosition(cut, before, own);
+  const own = segmentOf(config, config.slot);
+  const first = positionOffset(cut, before, own);
   for (let index = orderedIn(before, own); index < orderedIn(cut, own); index++) {
-    for (const asker of remove(askers, index) ?? []) {
-      answerTo(asker, { kind: "appended", position: first + index }, out);
+    for (const requester of remove(requesters, index) ?? []) {
+      replyToRequester(requester, { kind: "appended", position: first + index }, out);
     }
   }
-  if (state.wanted.size > 0) answerWanted(state, before, cut, out);
-  if (wasClosed || !isClosed(state)) return;
-  for (const asker of [...removeAll(askers), ...state.wanted.values()].flat()) {
-    answerTo(asker, { kind: "closed" }, out);
+  if (state.locateRequests.size > 0) answerLocateRequests(state, before, cut, out);
+  if (wasFinalized || !isFinalized(state)) return;
+  for (const requester of [...removeAll(requesters), ...state.locateRequests.values()].flat()) {
+    replyToRequester(requester, { kind: "finalized" }, out);
   }
-  state.wanted.clear();
+  state.locateRequests.clear();
 }
 
-function answerWanted(state: StorageState, before: Cut | undefined, cut: Cut, out: Out): void {
-  const { segments, config, wanted } = state;
-  for (const [place, { ids }] of segments.entries()) {
-    const segment = segmentOf(config, place);
-    const first = firstPosition(cut, before, segment);
+function answerLocateRequests(state: DataServerState, before: Cut | undefined, cut: Cut, out: Out): void {
+  const { segments, config, locateRequests } = state;
+  for (const [slot, { ids }] of segments.entries()) {
+    const segment = segmentOf(config, slot);
+    const first = positionOffset(cut, before, segment);
     const end = Math.min(ids.length, orderedIn(cut, segment));
     for (let index = orderedIn(before, segment); index < end; index++) {
       const id = idOf(at(ids, index));
-      for (const asker of wanted.get(id) ?? []) {
-        answerTo(asker, { kind: "appended", position: first + index }, out);
+      for (const requester of locateRequests.get(id) ?? []) {
+        replyToRequester(requester, { kind: "appended", position: first + index }, out);
       }
-      wanted.delete(id);
+      locateRequests.delete(id);
     }
   }
 }
@@ -249,13 +250,13 @@ function answerWanted(state: StorageState, before: Cut | undefined, cut: Cut, ou
  * Sends a report as a heartbeat, and retries whatever may have been lost: recovery requests, replication, and
  * contact with the leader.
  */
-function beat(state: StorageState, out: Out): void {
+function sendHeartbeat(state: DataServerState, out: Out): void {
   const { config, segments, cuts } = state;
-  const { place, members, orderers, heartbeatNanos } = config;
-  if (state.status === "asking") recover(state, out);
+  const { slot, members, orderers, heartbeatNanos } = config;
+  if (state.status === "fetching") recover(state, out);
   const newest = last(cuts);
-  const own = segments[place]!.ids.length;
-  if (own > orderedIn(newest, segmentOf(config, place))) {
+  const own = segments[slot]!.ids.length;
+  if (own > orderedIn(newest, segmentOf(config, slot))) {
     const others = members.filter((each) => each !== out.self);
     replicate(state, others, own, [], out);
   }
@@ -264,5 +265,5 @@ function beat(state: StorageState, out: Out): void {
     state.orderer = orderers[(orderers.indexOf(state.orderer) + 1) % orderers.length]!;
   }
   report(state, out);
-  out.setTimer("beat", heartbeatNanos);
+  out.setTimer("heartbeat", heartbeatNanos);
 }

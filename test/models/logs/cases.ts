@@ -17,7 +17,7 @@ export const failuresOf = (system: string, runs: number): string[] =>
   [...verdicts(system, "none", runs)].flat();
 
 /** Returns whether any of 300 cases violates the invariant. */
-export function isFound(system: string, mutation: string, promise: string, seed?: number): boolean {
-  for (const violated of verdicts(system, mutation, 300, seed)) if (violated.includes(promise)) return true;
+export function isFound(system: string, mutation: string, invariant: string, seed?: number): boolean {
+  for (const violated of verdicts(system, mutation, 300, seed)) if (violated.includes(invariant)) return true;
   return false;
 }

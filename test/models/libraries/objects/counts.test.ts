@@ -109,10 +109,10 @@ test("invalid use of the API throws a user code error", () => {
     yield* transaction.commit();
     return yield* transaction.commit();
   };
-  expect(() => createWorld().run(endedTwice())).toThrow("used again that has committed or aborted");
+  expect(() => createWorld().run(endedTwice())).toThrow("committed or aborted");
   const refused = write("a")();
   refused.next(); // The CPU work of encoding the record.
   refused.next({ output: undefined });
   const answer = { outcome: "badArguments", seqnum: 0, record: undefined, aux: undefined } as const;
-  expect(() => refused.next(answer)).toThrow("more than a record of the log holds");
+  expect(() => refused.next(answer)).toThrow(/\d+ bytes and \d+ tags/);
 });

@@ -16,12 +16,17 @@ const changed = (change: Change, defects?: DocumentDefects) => applyChange(user,
 describe("a change to a document", () => {
   test.each<[string, Change, unknown, unknown]>([
     ["sets a field", { change: "set", path: "follows.8", value: true }, { 7: true, 8: true }, undefined],
-    ["takes a field away", { change: "delete", path: "follows.7" }, {}, undefined],
+    ["deletes a field", { change: "delete", path: "follows.7" }, {}, undefined],
     ["adds to a number", { change: "add", path: "age", by: 2 }, 32, 30],
-    ["adds to what is not there", { change: "add", path: "fame", by: 2 }, 2, 0],
-    ["puts a value into an array", { change: "push", path: "posts", value: 4 }, [1, 2, 3, 4], undefined],
-    ["keeps the newest", { change: "push", path: "posts", value: 4, limit: 2 }, [3, 4], undefined],
-    ["takes the last of an array", { change: "pop", path: "posts" }, [1, 2], 3],
+    ["adds to a missing field", { change: "add", path: "fame", by: 2 }, 2, 0],
+    ["appends to an array", { change: "push", path: "posts", value: 4 }, [1, 2, 3, 4], undefined],
+    [
+      "keeps the newest values of a bounded array",
+      { change: "push", path: "posts", value: 4, limit: 2 },
+      [3, 4],
+      undefined,
+    ],
+    ["pops the last value of an array", { change: "pop", path: "posts" }, [1, 2], 3],
     ["makes an array", { change: "makeArray", path: "likes" }, [], undefined],
     ["makes an object", { change: "makeObject", path: "__proto__" }, {}, undefined],
   ])("%s", (_, change, value, result) => {
@@ -33,22 +38,22 @@ describe("a change to a document", () => {
   });
 
   test.each<[string, Change]>([
-    ["the path leads through a text", { change: "set", path: "name.first", value: "ann" }],
-    ["there is something already", { change: "makeArray", path: "posts" }],
-    ["there is nothing to take away", { change: "delete", path: "toString" }],
-    ["it is no number", { change: "add", path: "name", by: 1 }],
-    ["it is no array", { change: "push", path: "age", value: 1 }],
-    ["it is no array", { change: "pop", path: "follows" }],
+    ["the path passes through a string", { change: "set", path: "name.first", value: "ann" }],
+    ["the field already exists", { change: "makeArray", path: "posts" }],
+    ["the field to delete is missing", { change: "delete", path: "toString" }],
+    ["the field is not a number", { change: "add", path: "name", by: 1 }],
+    ["the field is not an array", { change: "push", path: "age", value: 1 }],
+    ["the field is not an array", { change: "pop", path: "follows" }],
   ])("has no effect if %s", (_, change) => {
     expect(applyChange(user, change)).toEqual({ document: user, fits: false });
   });
 });
 
 test.each<[string, object]>([
-  ["the change of a is puhs, and there are set,", { change: "puhs", path: "n" }],
-  ['the change of a needs a path, such as "followers.12"', { change: "pop" }],
-  ["the change of a needs a number as `by`, and has NaN", { change: "add", path: "n", by: Number.NaN }],
-  ["the change of a needs plain data as `value`, and has undefined", { change: "set", path: "n" }],
+  ["unknown kind puhs", { change: "puhs", path: "n" }],
+  ['needs a path, such as "followers.12"', { change: "pop" }],
+  ["`by`, but got NaN", { change: "add", path: "n", by: Number.NaN }],
+  ["`value`, but got undefined", { change: "set", path: "n" }],
 ])("an invalid change is rejected when it is written: %s", (message, change) => {
   expect(() => createWorld().run(openObjects().write("a", change as Change))).toThrow(message);
 });

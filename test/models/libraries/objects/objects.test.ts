@@ -7,8 +7,8 @@ import { join, logspaceId } from "../../../../models/boki/protocol/identifiers.t
 import type { FunctionSteps } from "../../../../models/functions/requests.ts";
 import {
   idsOf,
-  type Said,
-  type Seen,
+  type LogValues,
+  type ObjectObservation,
   violatedInvariants,
 } from "../../../../models/libraries/objects/checks.ts";
 import {
@@ -16,7 +16,7 @@ import {
   act,
   look,
   OBJECTS,
-  type Witness,
+  type ObservationLog,
 } from "../../../../models/libraries/objects/clients.ts";
 import { openObjects } from "../../../../models/libraries/objects/objects.ts";
 import type { ObjectsRecord } from "../../../../models/libraries/objects/records.ts";
@@ -40,7 +40,7 @@ const { actions } = fc.letrec<{ action: Action; actions: Action[] }>((tie) => ({
  * Converts the observations to list-append transactions for the isolation checker. A plain write is its own
  * transaction.
  */
-function transactionsOf(records: Said, seen: readonly Seen[]): Transaction[] {
+function transactionsOf(records: LogValues, seen: readonly ObjectObservation[]): Transaction[] {
   return records.flatMap(({ value }, process): Transaction[] => {
     const record = value as ObjectsRecord;
     if (record.store !== "commit" && record.store !== "write") return [];
@@ -92,7 +92,7 @@ function playAtOnce(
     keepsAux: () => choose(4) > 0,
     crashes: () => crashing && choose(30) === 0,
   });
-  const witness: Witness = { next: 1, seen: [] };
+  const witness: ObservationLog = { next: 1, seen: [] };
   crashing = crash;
   const runs = clients.map((each) => world.begin(act(each, options, witness)));
   world.finish();
@@ -169,7 +169,7 @@ describe("each injected bug violates its invariant:", () => {
  */
 function playInTurn(all: readonly Action[], options: ObjectsOptions, keepsAux: () => boolean) {
   const world = createWorld({ keepsAux });
-  const witness: Witness = { next: 1, seen: [] };
+  const witness: ObservationLog = { next: 1, seen: [] };
   world.run(act(all, options, witness));
   world.run(look(options, witness));
   return witness.seen.filter(({ kind }) => kind !== "attached");
@@ -185,9 +185,9 @@ test("results do not depend on aux data (S2), unless a missing outcome is treate
     fc.property(actions, kept(), (all, each) => !differs(all, each, {})),
     { numRuns: 300 },
   );
-  const slipped = fc.check(
+  const withBug = fc.check(
     fc.property(actions, kept(), (all, each) => !differs(all, each, { mutation: "missingOutcomeCommits" })),
     { numRuns: 3_000, endOnFailure: true },
   );
-  expect(slipped.failed).toBe(true);
+  expect(withBug.failed).toBe(true);
 });

@@ -33,7 +33,7 @@ const QUEUES: readonly QueueTags[] = [shardTags(1, 0), shardTags(1, 1)];
 /** Enough pops to drain any queue here. With some injected bugs, a queue never appears empty. */
 const POPS_MAX = 100;
 
-interface Slips {
+interface Bugs {
   readonly consumer?: QueueMutation;
   readonly vacuum?: VacuumMutation;
   /** Q7: a producer starts its next push without waiting for the previous one. */
@@ -48,10 +48,10 @@ interface Play {
   readonly crash: boolean;
 }
 
-function* produce(producer: number, messages: number, slip: Slips["producer"]): FunctionSteps<void> {
+function* produce(producer: number, messages: number, bug: Bugs["producer"]): FunctionSteps<void> {
   for (let number = 0; number < messages; number++) {
     const tags = QUEUES[number % 3 === 2 ? 1 : 0]!;
-    if (slip === undefined) yield* push(tags, 100, { producer, number });
+    if (bug === undefined) yield* push(tags, 100, { producer, number });
     else {
       const { queue, pushes } = tags;
       yield* all([number++, number].map((each) => append([queue, pushes], 100, { producer, number: each })));
@@ -60,7 +60,7 @@ function* produce(producer: number, messages: number, slip: Slips["producer"]): 
 }
 
 /** Pops from a queue and records the result. */
-function* consume(tags: QueueTags, pops: number, seen: Seen[], slip: Slips["consumer"]): FunctionSteps<void> {
+function* consume(tags: QueueTags, pops: number, seen: Seen[], bug: Bugs["consumer"]): FunctionSteps<void> {
   let view = UNSEEN;
   for (let empty = 0, i = 0; pops > 0 ? i < pops : empty < 2 && i < POPS_MAX; i++) {
     const each: Seen = { tags, own: undefined, state: "open", popped: undefined };
@@ -69,7 +69,7 @@ function* consume(tags: QueueTags, pops: number, seen: Seen[], slip: Slips["cons
       if (op === "append") each.own = (result as { seqnum: number }).seqnum;
     };
     try {
-      const result = yield* watched(pop(tags, view, slip), note);
+      const result = yield* watched(pop(tags, view, bug), note);
       ({ view } = result);
       each.popped = result.popped;
       each.state = "given";
@@ -82,16 +82,12 @@ function* consume(tags: QueueTags, pops: number, seen: Seen[], slip: Slips["cons
   }
 }
 
-function* clean(vacuums: number, slip: Slips["vacuum"]): FunctionSteps<void> {
-  const options = { restNanos: 0, ...(slip && { mutation: slip }) };
+function* clean(vacuums: number, bug: Bugs["vacuum"]): FunctionSteps<void> {
+  const options = { restNanos: 0, ...(bug && { mutation: bug }) };
   for (let i = 0; i < vacuums; i++) for (const tags of QUEUES) yield* vacuum(tags, options);
 }
 
-function play(
-  { consumers, messages, pops, vacuums, crash }: Play,
-  draws: Iterator<number>,
-  slips: Slips = {},
-) {
+function play({ consumers, messages, pops, vacuums, crash }: Play, draws: Iterator<number>, bugs: Bugs = {}) {
   let draining = false;
   // Indexes stop lagging for the final drain.
   const choose = (count: number) => (draining ? count - 1 : draws.next().value % count);
@@ -104,15 +100,15 @@ function play(
   });
   const seen: Seen[] = [];
   crashing = crash;
-  for (let i = 0; i < 2; i++) world.begin(produce(i, messages, slips.producer));
+  for (let i = 0; i < 2; i++) world.begin(produce(i, messages, bugs.producer));
   for (let i = 0; i < consumers; i++)
-    world.begin(consume(QUEUES[i % QUEUES.length]!, pops, seen, slips.consumer));
-  world.begin(clean(vacuums, slips.vacuum));
+    world.begin(consume(QUEUES[i % QUEUES.length]!, pops, seen, bugs.consumer));
+  world.begin(clean(vacuums, bugs.vacuum));
   world.finish();
   crashing = false;
   draining = true;
   // Consumers that do not crash drain the rest.
-  for (const tags of QUEUES) world.run(consume(tags, 0, seen, slips.consumer));
+  for (const tags of QUEUES) world.run(consume(tags, 0, seen, bugs.consumer));
   return { violated: [...violated(world.records, QUEUES, seen)].sort(), seen, world };
 }
 
@@ -142,7 +138,7 @@ test("all invariants hold with concurrent producers, consumers and vacuums that 
 });
 
 describe("each injected bug violates its invariant:", () => {
-  test.each<[string, Slips]>([
+  test.each<[string, Bugs]>([
     ["Q1", { consumer: "takesTwo" }],
     ["Q2", { consumer: "answersFromCache" }],
     ["Q3", { consumer: "answersFromCache" }],
@@ -154,9 +150,9 @@ describe("each injected bug violates its invariant:", () => {
     ["Q1", { vacuum: "trimsToTail" }],
     ["Q1", { vacuum: "leavesNothing" }],
     ["Q4", { vacuum: "trimsAtOnce" }],
-  ])("%s, %o", (invariant, slips) => {
+  ])("%s, %o", (invariant, bugs) => {
     const found = fc.check(
-      fc.property(plays, draws(), (each, drawn) => !play(each, drawn, slips).violated.includes(invariant)),
+      fc.property(plays, draws(), (each, drawn) => !play(each, drawn, bugs).violated.includes(invariant)),
       { numRuns: 3_000, endOnFailure: true },
     );
     expect(found.failed).toBe(true);
@@ -164,13 +160,13 @@ describe("each injected bug violates its invariant:", () => {
 });
 
 test.each<[string, QueueMutation | undefined, boolean]>([
-  ["notices, and has lost its message", undefined, true],
-  ["would take another one's if it trusted what is left", "trustsTrimmed", false],
-])("a consumer that pops while the queue is vacuumed three times %s", (_, slip, notices) => {
+  ["detects the trim and loses its message", undefined, true],
+  ["would get the wrong message without that check", "trustsTrimmed", false],
+])("a consumer that pops while the queue is vacuumed three times %s", (_, bug, notices) => {
   const world = createWorld({ keepsAux: () => false });
   const [tags] = QUEUES;
   for (let number = 0; number < 3; number++) world.run(push(tags!, 100, { producer: 0, number }));
-  const slow = world.begin(pop(tags!, UNSEEN, slip));
+  const slow = world.begin(pop(tags!, UNSEEN, bug));
   while (world.records.length < 4) world.step();
   const taken = world.run(pop(tags!, UNSEEN)).popped;
   for (let i = 0; i < 3; i++) world.run(vacuum(tags!, { restNanos: 0 }));
@@ -184,12 +180,12 @@ test.each<[string, QueueMutation | undefined, boolean]>([
  * Pushes after a blocking consumer has taken the given number of steps. Returns whether every later blocking
  * read found the message (Q8).
  */
-function pushAfter(steps: number, slip?: QueueMutation) {
+function pushAfter(steps: number, bug?: QueueMutation) {
   const world = createWorld();
   const [tags] = QUEUES;
   const blocked: boolean[] = [];
   const waiting = world.begin(
-    watched(popWaiting(tags!, UNSEEN, 200, slip), ({ op }, result) => {
+    watched(popWaiting(tags!, UNSEEN, 200, bug), ({ op }, result) => {
       if (op === "readNextBlock") blocked.push((result as LogResult).outcome === "ok");
     }),
   );

@@ -65,15 +65,15 @@ function* produce(): FunctionSteps<void> {
   for (let i = 0; i < MESSAGES; i++) yield* push(TAGS, 100, i);
 }
 
-function* consume(rounds: number, seen: Confirmed[], slip?: LeaseMutation): FunctionSteps<void> {
+function* consume(rounds: number, seen: Confirmed[], bug?: LeaseMutation): FunctionSteps<void> {
   let view = NOTHING_LEASED;
   for (let round = 0; round < rounds; round++) {
     try {
-      const { view: next, taken } = yield* takeLeased(TAGS, view, LEASE, slip);
+      const { view: next, taken } = yield* takeLeased(TAGS, view, LEASE, bug);
       view = next;
       yield* sleep(1);
       if (taken === undefined) continue;
-      seen.push({ take: taken.take, counts: yield* confirm(TAGS, view, taken.take, slip) });
+      seen.push({ take: taken.take, counts: yield* confirm(TAGS, view, taken.take, bug) });
     } catch (error) {
       // The take was too slow, and the message will be returned.
       if (!(error instanceof RequestError)) throw error;
@@ -82,8 +82,8 @@ function* consume(rounds: number, seen: Confirmed[], slip?: LeaseMutation): Func
   }
 }
 
-function* clean(vacuums: number, slip?: LeaseMutation): FunctionSteps<void> {
-  for (let i = 0; i < vacuums; i++) yield* vacuumLeased(TAGS, { restNanos: 0 }, slip);
+function* clean(vacuums: number, bug?: LeaseMutation): FunctionSteps<void> {
+  for (let i = 0; i < vacuums; i++) yield* vacuumLeased(TAGS, { restNanos: 0 }, bug);
 }
 
 interface Play {
@@ -92,7 +92,7 @@ interface Play {
   readonly crash: boolean;
 }
 
-function play({ consumers, vacuums, crash }: Play, draws: Iterator<number>, slip?: LeaseMutation) {
+function play({ consumers, vacuums, crash }: Play, draws: Iterator<number>, bug?: LeaseMutation) {
   let draining = false;
   const choose = (count: number) => (draining ? count - 1 : draws.next().value % count);
   const world = createWorld({
@@ -103,11 +103,11 @@ function play({ consumers, vacuums, crash }: Play, draws: Iterator<number>, slip
   });
   const seen: Confirmed[] = [];
   world.begin(produce());
-  for (let i = 0; i < consumers; i++) world.begin(consume(6, seen, slip));
-  world.begin(clean(vacuums, slip));
+  for (let i = 0; i < consumers; i++) world.begin(consume(6, seen, bug));
+  world.begin(clean(vacuums, bug));
   world.finish();
   draining = true;
-  world.run(consume(60, seen, slip));
+  world.run(consume(60, seen, bug));
   const { messages, takes } = confirmedIn(world.records);
   const pushed = world.records.flatMap(({ tags }, i) => (tags.includes(TAGS.pushes) ? [FIRST + i] : []));
   const violated = new Set<string>();
@@ -148,9 +148,9 @@ describe("each injected bug violates its invariant:", () => {
     ["L1", "trimsLeased"],
     ["L2", "trustsConfirmation"],
     ["L2", "confirmsReturned"],
-  ])("%s, %s", (invariant, slip) => {
+  ])("%s, %s", (invariant, bug) => {
     const found = fc.check(
-      fc.property(plays, draws(), (each, drawn) => !play(each, drawn, slip).violated.includes(invariant)),
+      fc.property(plays, draws(), (each, drawn) => !play(each, drawn, bug).violated.includes(invariant)),
       { numRuns: 1_000, endOnFailure: true },
     );
     expect(found.failed).toBe(true);

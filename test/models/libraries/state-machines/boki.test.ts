@@ -54,7 +54,7 @@ function expectConverged({ violated, simulation, servers }) {
   const adds = history.filter(({ type, name }) => type === "invoke" && name === "add");
   expect(adds.length).toBeGreaterThan(20);
   const total = adds.reduce((sum, { value }) => sum + value.input, 0);
-  expect(servers.map(({ copies }) => copies.get(0).state.total)).toEqual(servers.map(() => total));
+  expect(servers.map(({ replicas }) => replicas.get(0).state.total)).toEqual(servers.map(() => total));
 }
 
 describe("a state machine on Boki's log", () => {
@@ -74,7 +74,7 @@ describe("a state machine on Boki's log", () => {
   test.each(["sequencer-1", "storage-1", "engine-4"])("continues in a new view after %s is lost", (name) => {
     const result = run({ faults: [fault("crash", name, 40, undefined, { wholeHost: true })] });
     expectConverged(result);
-    expect(result.servers.map(({ played }) => viewOfJoined(played))).toEqual([1, 1, 1]);
+    expect(result.servers.map(({ applied }) => viewOfJoined(applied))).toEqual([1, 1, 1]);
   });
 
   test("opens a new call when a server's engine restarts without the server", () => {
@@ -93,7 +93,7 @@ describe("a state machine on Boki's log", () => {
     const result = run({ faults, settings: { snapshotEvery: 0 } });
     expectConverged(result);
     expect(result.outputs("comeBack")).toHaveLength(1);
-    expect(viewOfJoined(result.servers[0].played)).toBeGreaterThan(0);
+    expect(viewOfJoined(result.servers[0].applied)).toBeGreaterThan(0);
   });
 
   test.each([

@@ -69,15 +69,15 @@ describe("a server that has lost its replicas", () => {
   };
 
   test.each([
-    ["plays the whole log where there are no snapshots", { snapshotEvery: 0 }],
-    ["plays what is left of it from the newest snapshot", { snapshotEvery: 4 * MILLISECOND }],
+    ["replays the whole log if there are no snapshots", { snapshotEvery: 0 }],
+    ["replays the log from the newest snapshot", { snapshotEvery: 4 * MILLISECOND }],
     [
-      "finds snapshots in what is left of the log",
+      "finds snapshots in the trimmed log",
       { snapshotEvery: 4 * MILLISECOND, snapshotsIn: "log", snapshotSize: 8_192 },
     ],
   ] as const)("%s, and rebuilds the same state", (_, settings) => {
     const result = run({ ...options, settings });
-    const [first, ...others] = serversOf(result).map(({ copies }) => copies.get(0)!);
+    const [first, ...others] = serversOf(result).map(({ replicas }) => replicas.get(0)!);
     expect(first!.state).toEqual({ total: expect.any(Number) });
     expect(others.map(({ state }) => state)).toEqual([first!.state, first!.state]);
     expect([first!.next > 0, result.violated]).toEqual([settings.snapshotEvery > 0, []]);
@@ -127,8 +127,8 @@ test("an invalid definition is rejected with an explanation", () => {
     });
   expect(define({})).not.toThrow();
   expect(define({ commands: undefined })).toThrow("the state machine clicks has no commands");
-  expect(define({ queries: { click: {} } })).toThrow("a command and a query that are both called click");
-  expect(define({ initial: () => 0 })).toThrow("begins with 0, which no command can change");
+  expect(define({ queries: { click: {} } })).toThrow(/command and a query .* click/);
+  expect(define({ initial: () => 0 })).toThrow(/initial state .* is 0/);
   const { violated } = runLog(define({})(), {
     clients: [client("a", { click: 1 })],
     untilNanos: LOAD_NANOS,
@@ -137,6 +137,6 @@ test("an invalid definition is rejected with an explanation", () => {
   const apply = () => new Date(0);
   const dated = define({ commands: { click: { description: "Click.", apply } } })();
   expect(() => runLog(dated, { clients: [client("a", { click: 1 })] })).toThrow(
-    "click returns what is no plain data",
+    "click must return plain data",
   );
 });

@@ -2,9 +2,9 @@
 
 import { expect, test } from "vitest";
 import type { WorkflowSettings } from "../../../../models/libraries/workflows/settings.ts";
-import { attack } from "./random-trial.ts";
+import { runTrial } from "./random-trial.ts";
 
-const attackOf = (seed: number) => ({ seed, crashes: seed % 5, buyers: seed % 3, movers: 1 + (seed % 4) });
+const trialOf = (seed: number) => ({ seed, crashes: seed % 5, buyers: seed % 3, movers: 1 + (seed % 4) });
 
 /**
  * High-contention trials, starting from a seed, whose transactions use the given number of first accounts.
@@ -17,19 +17,22 @@ interface Crowd {
 /** Returns the violations of the first trial that has any. */
 function firstBroken(settings: Partial<WorkflowSettings>, crowd?: Crowd): string[] {
   for (let seed = crowd?.seed ?? 0, last = seed + 500; seed < last; seed++) {
-    const each = crowd === undefined ? attackOf(seed) : { ...crowd, seed, crashes: 3, buyers: 0, movers: 8 };
-    const violated = attack(each, settings);
+    const each = crowd === undefined ? trialOf(seed) : { ...crowd, seed, crashes: 3, buyers: 0, movers: 8 };
+    const violated = runTrial(each, settings);
     if (violated.length > 0) return violated;
   }
   return [];
 }
 
-test.for(["bokiflow", "beldi"] as const)("each effect of a workflow on %s is applied exactly once", (library) => {
-  for (let seed = 0; seed < 100; seed++) {
-    const each = attackOf(seed);
-    expect({ ...each, violated: attack(each, { library }) }).toEqual({ ...each, violated: [] });
-  }
-});
+test.for(["bokiflow", "beldi"] as const)(
+  "each effect of a workflow on %s is applied exactly once",
+  (library) => {
+    for (let seed = 0; seed < 100; seed++) {
+      const each = trialOf(seed);
+      expect({ ...each, violated: runTrial(each, { library }) }).toEqual({ ...each, violated: [] });
+    }
+  },
+);
 
 const OTHERWISE = "Error in user code: ";
 
@@ -54,6 +57,6 @@ test.for<[Partial<WorkflowSettings>, string, Crowd?]>([
   [{ library: "beldi", locksOutlive: true }, "unlocked"],
   [{ library: "beldi", abortsKeepLocks: true }, "unlocked"],
   [{ library: "beldi", rowsLoseLocks: true, rowCapacity: 2 }, "whole"],
-])("with %o, the checker reports %s", ([settings, promise, crowd]) => {
-  expect(firstBroken({ library: "bokiflow", ...settings }, crowd).join("; ")).toContain(promise);
+])("with %o, the checker reports %s", ([settings, invariant, crowd]) => {
+  expect(firstBroken({ library: "bokiflow", ...settings }, crowd).join("; ")).toContain(invariant);
 });

@@ -4,21 +4,29 @@
  * final state.
  */
 
-import { ACCOUNTS, ATTACKED, type Move } from "../../../../models/libraries/workflows/fuzz-workflows.ts";
-import { checkAge, checkEffects, checkSame } from "../../../../models/libraries/workflows/effect-checks.ts";
+import {
+  checkEffects,
+  checkSameOutputs,
+  checkVersion,
+} from "../../../../models/libraries/workflows/effect-checks.ts";
+import {
+  ACCOUNTS,
+  FUZZ_WORKFLOWS,
+  type Move,
+} from "../../../../models/libraries/workflows/fuzz-workflows.ts";
 import {
   idOf,
   inEnvelope,
   invocationIn,
-  type Returned,
+  type WorkflowReply,
 } from "../../../../models/libraries/workflows/invocation.ts";
-import type { WorkflowPromise } from "../../../../models/libraries/workflows/mutations.ts";
+import type { WorkflowInvariant } from "../../../../models/libraries/workflows/mutations.ts";
 import type { WorkflowSettings } from "../../../../models/libraries/workflows/settings.ts";
 import type { Intent } from "../../../../models/libraries/workflows/steps.ts";
 import type { World } from "../driver.ts";
 import { createWorkflows } from "./workflows.ts";
 
-export interface Attack {
+export interface Trial {
   readonly seed: number;
   readonly crashes: number;
   /** The numbers of purchase workflows and of transfer transactions. */
@@ -40,26 +48,26 @@ export function drawsOf(seed: number): (options: number) => number {
 }
 
 /** Returns the violated invariants and the errors that stopped a function. Empty if all is well. */
-export function attack(
-  { seed, crashes, buyers, movers, firsts = ACCOUNTS.length }: Attack,
+export function runTrial(
+  { seed, crashes, buyers, movers, firsts = ACCOUNTS.length }: Trial,
   settings: Partial<WorkflowSettings>,
 ): string[] {
   const invariants = new Set<string>();
-  const reportViolation = (promise: WorkflowPromise) => void invariants.add(promise);
+  const reportViolation = (invariant: WorkflowInvariant) => void invariants.add(invariant);
   const draw = drawsOf(seed);
   let left = crashes;
-  let isAttacked = true;
+  let injectsFaults = true;
   const world = createWorkflows(
-    ATTACKED,
+    FUZZ_WORKFLOWS,
     { restartAfterNanos: 0, rowCapacity: 3, ...settings },
     {
       choose: draw,
       // Some seeds interleave executions finely, and others let one run far ahead.
       next: (options) => (seed % 2 === 0 && draw(20) > 0 ? options - 1 : draw(options)),
       keepsAux: () => draw(4) > 0,
-      isIndexLate: () => isAttacked,
-      crashes: () => isAttacked && left > 0 && draw(60) === 0 && left-- > 0,
-      onUpdate: (update, before) => checkAge({ update, before }, reportViolation),
+      isIndexLate: () => injectsFaults,
+      crashes: () => injectsFaults && left > 0 && draw(60) === 0 && left-- > 0,
+      onUpdate: (update, before) => checkVersion({ update, before }, reportViolation),
     },
   );
   let clients = 0;
@@ -78,7 +86,7 @@ export function attack(
       if (draw(3) === 0) world.call("Restarter.Run");
     }
     world.finish();
-    isAttacked = false;
+    injectsFaults = false;
     for (let rounds = 0; ; rounds++) {
       const run = world.call("Restarter.Run");
       world.finish();
@@ -99,9 +107,9 @@ export function attack(
   const ended = world.runs.flatMap(({ state, method, value, output }) => {
     const { instance: execution, part, caller } = invocationIn(value) ?? {};
     if (state !== "ended" || execution === undefined || part !== undefined) return [];
-    return [{ execution, method, output: caller === undefined ? output : (output as Returned).value }];
+    return [{ execution, method, output: caller === undefined ? output : (output as WorkflowReply).value }];
   });
-  checkSame(ended, reportViolation);
+  checkSameOutputs(ended, reportViolation);
   checkEffects(world.tables, ended, reportViolation);
   return [...invariants];
 }

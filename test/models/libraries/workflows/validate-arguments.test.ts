@@ -3,11 +3,11 @@
 import { expect, test } from "vitest";
 import { openObjects } from "../../../../models/libraries/objects/objects.ts";
 import type { Workflow } from "../../../../models/libraries/workflows/api.ts";
-import { careful } from "../../../../models/libraries/workflows/validate-arguments.ts";
+import { withValidation } from "../../../../models/libraries/workflows/validate-arguments.ts";
 import { openMongodb } from "../../../../models/stores/mongodb-client.ts";
 
 const nothing = function* () {};
-const flow = careful({
+const flow = withValidation({
   id: 1,
   read: nothing,
   scan: nothing,
@@ -24,29 +24,29 @@ const endless: Record<string, unknown> = {};
 endless.self = endless;
 const missing = undefined as unknown as number;
 
-test.each<[slip: () => unknown, description: string]>([
+test.each<[misuse: () => unknown, description: string]>([
   [
     () => flow.read("stock", missing),
     'flow.read("stock", ...) needs a number or a string as its key, but got undefined',
   ],
-  [() => flow.read(missing as never, 1), "flow.read(...) needs the name of a table, and has undefined"],
+  [() => flow.read(missing as never, 1), "flow.read(...) needs a table name"],
   [() => flow.write("stock", 1, { at: new Date(0) }), 'got an instance of Date in "at"'],
   [() => flow.write("stock", 1, 1 + missing), "got NaN"],
   [() => flow.write("stock", 1, [1n]), 'got a BigInt in "0"'],
   [() => flow.write("stock", 1, endless), "cyclic"],
   [() => flow.write("stock", 1, { ...Object.assign(nothing(), { next: nothing }) }), 'missing "yield*"'],
-  [() => flow.change("till", 1, { inc: { cents: 1 } } as never), "takes { set, add }, and has inc"],
-  [() => flow.change("till", 1, { add: { cents: missing } }), "adds undefined to cents; a number is wanted"],
+  [() => flow.change("till", 1, { inc: { cents: 1 } } as never), "but got inc"],
+  [() => flow.change("till", 1, { add: { cents: missing } }), "undefined to cents"],
   [() => flow.call("Money.Charge", () => 1), 'flow.call("Money.Charge", ...) got a function'],
   [() => flow.transaction((() => undefined) as never), "did not return a generator"],
-])("%s", (slip, description) => {
-  expect(slip).toThrow(description);
+])("%s", (misuse, description) => {
+  expect(misuse).toThrow(description);
 });
 
 test("a key that a template built from a missing value is rejected", () => {
   expect(() => flow.read("hours", `7-${missing}`)).toThrow('got "7-undefined"');
   expect(() => flow.read("titles", "what is undefined behaviour")).not.toThrow();
-  expect(() => openObjects().get(`lot:${missing}`).next()).toThrow("a read of an object needs");
+  expect(() => openObjects().get(`lot:${missing}`).next()).toThrow("an object read needs");
   expect(() => openMongodb("db").find("lots", { _id: missing }).next()).toThrow("_id in lots needs");
 });
 

@@ -94,11 +94,7 @@ test("an append's latency consists of getting a token and writing the chain", ()
     },
   });
   expect(appends).toBeGreaterThan(50);
-  expect([...phases].sort()).toEqual([
-    "position from the sequencer",
-    "write to disk",
-    "writes, replica after replica",
-  ]);
+  expect([...phases].sort()).toEqual(["chain write", "disk write", "token from the sequencer"]);
 });
 
 describe("a hole left by a failed client", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { CORFU_PROMISES } from "../../../../models/logs/corfu/checks.ts";
+import type { CORFU_INVARIANTS } from "../../../../models/logs/corfu/checks.ts";
 import { corfu } from "../../../../models/logs/corfu/corfu.ts";
-import type { Mutation } from "../../../../models/logs/corfu/mutations.ts";
+import type { CorfuMutation } from "../../../../models/logs/corfu/mutations.ts";
 import { fuzzTargetOf } from "../../../../models/registry.ts";
 import type { DefinedCase } from "../../../../models/system/defined/fuzz-case.ts";
 import { runCase } from "../../../../scenarios/cases/run-case.ts";
@@ -30,7 +30,7 @@ test("checked mode behaves identically", () => {
 });
 
 /** The injected bugs that a few random runs are enough to find, with the invariants that they violate. */
-const FOUND: readonly (readonly [keyof typeof CORFU_PROMISES, Mutation])[] = [
+const FOUND: readonly (readonly [keyof typeof CORFU_INVARIANTS, CorfuMutation])[] = [
   ["readable", "answersBeforeSync"],
   ["ordered", "keepsToken"],
   ["appended", "fillsWithRecord"],
@@ -45,9 +45,9 @@ const FOUND: readonly (readonly [keyof typeof CORFU_PROMISES, Mutation])[] = [
 ];
 
 describe("the checker reports a violation of", () => {
-  test.each(FOUND)("%s, by %s", (promise, mutation) => {
+  test.each(FOUND)("%s, by %s", (invariant, mutation) => {
     let seed = 0;
-    while (seed < 200 && !randomRun(seed, mutation).violated.includes(promise)) seed++;
+    while (seed < 200 && !randomRun(seed, mutation).violated.includes(invariant)) seed++;
     expect(seed).toBeLessThan(200);
   });
 });
@@ -55,7 +55,7 @@ describe("the checker reports a violation of", () => {
 function violated(
   mix: Record<string, Record<string, number>>,
   timed: readonly TimedFault[],
-  mutation?: Mutation,
+  mutation?: CorfuMutation,
 ) {
   const think = { kind: "constant", value: 100 * MICROSECOND } as const;
   return runLog(corfu, {
@@ -144,7 +144,7 @@ describe("a hand-written schedule exposes a rare violation:", () => {
     // The writer's messages take longer than the reader waits before it fills.
     const rule = { extraLatency: { kind: "constant", value: 2.5 * MILLISECOND } } as const;
     const slow: Fault = { kind: "link", of: { names: ["client-writer"] }, to: { role: "storage" }, rule };
-    const run = (mutation?: Mutation) =>
+    const run = (mutation?: CorfuMutation) =>
       violated({ writer: { append: 1 }, reader: { read: 1 } }, [during(5, 30, slow)], mutation);
     expect(run()).toEqual([]);
     expect(run("replacesJunk")).toEqual(expect.arrayContaining(["writtenOnce", "agreed"]));
@@ -154,7 +154,7 @@ describe("a hand-written schedule exposes a rare violation:", () => {
     // The manager declares the sequencer failed. A client that only requests tails never contacts a sealed
     // unit.
     const unseen = during(5, 100, cut("manager", "sequencer-1"));
-    const run = (mutation?: Mutation) =>
+    const run = (mutation?: CorfuMutation) =>
       violated({ writer: { append: 1 }, reader: { tail: 1 } }, [unseen], mutation);
     expect(run()).toEqual([]);
     expect(run("tailUnconfirmed")).toEqual(["tail"]);

@@ -2,7 +2,12 @@
 
 import { describe, expect, test } from "vitest";
 import { auxiliaryOf } from "../../../../models/logs/auxiliary.ts";
-import { chainOf, newcomerOf, type Projection, successor } from "../../../../models/logs/corfu/projection.ts";
+import {
+  chainOf,
+  nextJoiningUnit,
+  type Projection,
+  successor,
+} from "../../../../models/logs/corfu/projection.ts";
 import { sequencer } from "../../../../models/logs/corfu/sequencer.ts";
 import { storage } from "../../../../models/logs/corfu/storage.ts";
 import { DAMAGED } from "../../../../sim/faults/damage.ts";
@@ -46,15 +51,15 @@ describe("a sequencer", () => {
       [{ kind: "position", position: 1 }],
       [badEpoch],
     ]);
-    expect(give({ kind: "askTail", epoch: 0 })).toEqual([{ kind: "tail", next: 2 }]);
+    expect(give({ kind: "checkTail", epoch: 0 })).toEqual([{ kind: "tail", next: 2 }]);
   });
 
   test("serves no client after a crash, until a new epoch starts on it", () => {
     const { give } = begin(sequencer, { isFirst: true }, fakeEffects({ now: 1 }));
     expect(give(token(0))).toEqual([badEpoch]);
-    give({ kind: "lead", epoch: 3, next: 40 });
+    give({ kind: "startEpoch", epoch: 3, next: 40 });
     // A delayed message from an older reconfiguration.
-    give({ kind: "lead", epoch: 2, next: 30 });
+    give({ kind: "startEpoch", epoch: 2, next: 30 });
     expect(give(token(3))).toEqual([{ kind: "position", position: 40 }]);
   });
 });
@@ -156,7 +161,7 @@ test("the auxiliary keeps the first projection of an epoch", () => {
 
 describe("the projection after a failure", () => {
   const change = { sequencer: 9, next: 11, spares: [5, 6], replicas: 2, joining: undefined };
-  const after = successor(projection, { ...change, standing: new Set([2, 3, 4]) });
+  const after = successor(projection, { ...change, survivors: new Set([2, 3, 4]) });
 
   test("uses the survivors for old positions, and adds a spare unit from the tail on", () => {
     expect([after.epoch, after.next, after.spares]).toEqual([1, 11, [6]]);
@@ -169,10 +174,10 @@ describe("the projection after a failure", () => {
   });
 
   test("is followed by one in which the new unit serves all positions", () => {
-    const joining = newcomerOf(after);
+    const joining = nextJoiningUnit(after);
     expect(joining).toEqual({ unit: 5, chain: 0, below: 11 });
-    const standing = new Set([2, 3, 4, 5]);
-    const whole = successor(after, { ...change, next: 20, spares: [6], standing, joining });
+    const survivors = new Set([2, 3, 4, 5]);
+    const whole = successor(after, { ...change, next: 20, spares: [6], survivors, joining });
     expect(whole.ranges).toEqual([
       {
         from: 0,
@@ -182,11 +187,11 @@ describe("the projection after a failure", () => {
         ],
       },
     ]);
-    expect(newcomerOf(whole)).toBeUndefined();
+    expect(nextJoiningUnit(whole)).toBeUndefined();
   });
 
   test("has shorter chains if no spare unit is left", () => {
-    const { ranges } = successor(projection, { ...change, spares: [], standing: new Set([2, 4]) });
+    const { ranges } = successor(projection, { ...change, spares: [], survivors: new Set([2, 4]) });
     expect(ranges).toEqual([{ from: 0, chains: [[2], [4]] }]);
   });
 });

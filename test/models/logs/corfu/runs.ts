@@ -4,7 +4,7 @@
  */
 
 import { corfu } from "../../../../models/logs/corfu/corfu.ts";
-import type { Mutation } from "../../../../models/logs/corfu/mutations.ts";
+import type { CorfuMutation } from "../../../../models/logs/corfu/mutations.ts";
 import type { Fault, TimedFault } from "../../../../sim/faults/fault.ts";
 import { type RandomStream, streamFor } from "../../../../sim/random/streams.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
@@ -22,7 +22,7 @@ export const QUICK = {
 };
 const LOAD_NANOS = 60 * MILLISECOND;
 
-export function randomRun(seed: number, mutation?: Mutation, mode: "fast" | "checked" = "fast") {
+export function randomRun(seed: number, mutation?: CorfuMutation, mode: "fast" | "checked" = "fast") {
   const random = streamFor(seed, "corfu runs");
   const below = (options: number) => random.below(options);
   const [replicas, durable] = [2 + below(2), below(3) > 0];

@@ -3,8 +3,8 @@ import { NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import type { AuxiliaryState } from "../../../../models/logs/auxiliary.ts";
 import { erwinChecks } from "../../../../models/logs/erwin/checks.ts";
 import { erwin } from "../../../../models/logs/erwin/erwin.ts";
-import type { View } from "../../../../models/logs/erwin/messages.ts";
-import type { Mutation } from "../../../../models/logs/erwin/mutations.ts";
+import type { ErwinView } from "../../../../models/logs/erwin/messages.ts";
+import type { ErwinMutation } from "../../../../models/logs/erwin/mutations.ts";
 import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
 import { failuresOf, isFound } from "../cases.ts";
@@ -65,7 +65,7 @@ test("a view change removes a failed replica and keeps all records", () => {
   };
   const mix = { append: 4, place: 2, read: 2, tail: 1 };
   const result = run(mix, options);
-  const { projections } = result.simulation.stateOf(result.topology.auxiliary) as AuxiliaryState<View>;
+  const { projections } = result.simulation.stateOf(result.topology.auxiliary) as AuxiliaryState<ErwinView>;
   expect(projections.at(-1)!.members).toHaveLength(3);
   expect(projections.at(-1)!.members).not.toContain(result.topology.replicas[0]);
   expect(result.outputs("append").length).toBeGreaterThan(10);
@@ -114,7 +114,7 @@ test("all invariants hold in fuzzed cases", () => {
   expect(failuresOf("erwin", 60)).toEqual([]);
 });
 
-const FOUND: readonly (readonly [promise: string, mutation: Mutation])[] = [
+const FOUND: readonly (readonly [invariant: string, mutation: ErwinMutation])[] = [
   ["ordered", "sortsById"],
   ["tail", "tailOfOrdered"],
   ["once", "addsAgain"],
@@ -124,8 +124,8 @@ const FOUND: readonly (readonly [promise: string, mutation: Mutation])[] = [
   ["fenced", "takesOldOrders"],
   ["toldStable", "readsUnstable"],
 ];
-test.each(FOUND)("the checker reports %s for the injected bug %s", (promise, mutation) => {
-  expect(isFound("erwin", mutation, promise)).toBe(true);
+test.each(FOUND)("the checker reports %s for the injected bug %s", (invariant, mutation) => {
+  expect(isFound("erwin", mutation, invariant)).toBe(true);
 });
 
 test("the checker reports unchanged for an overwritten stable record, and kept for a lost record", () => {
@@ -135,7 +135,7 @@ test("the checker reports unchanged for an overwritten stable record, and kept f
     shards: [[1]],
     replicas: [0],
     has: () => false,
-    reportViolation: (promise) => violated.push(promise),
+    reportViolation: (invariant) => violated.push(invariant),
   });
   observe(0, { kind: "added", id: 7, epoch: 0 }, 0);
   observe(1, { kind: "stored", records: [[5, 0]] }, 0);

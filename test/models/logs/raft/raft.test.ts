@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import { raftChecks } from "../../../../models/logs/raft/checks.ts";
-import { entryAt, lastOf } from "../../../../models/logs/raft/log.ts";
-import type { Mutation } from "../../../../models/logs/raft/mutations.ts";
+import { entryAt, lastIndex } from "../../../../models/logs/raft/log.ts";
+import type { RaftMutation } from "../../../../models/logs/raft/mutations.ts";
 import { raft } from "../../../../models/logs/raft/raft.ts";
 import type { NodeState } from "../../../../models/logs/raft/state.ts";
 import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
@@ -71,7 +71,7 @@ describe("when a node fails", () => {
   const logsOf = (result: ReturnType<typeof run>) =>
     nodesOf(result).map(({ log }) => {
       const ids = [];
-      for (let index = log.base.below; index <= lastOf(log); index++) ids.push(entryAt(log, index).id);
+      for (let index = log.snapshot.below; index <= lastIndex(log); index++) ids.push(entryAt(log, index).id);
       return ids;
     });
 
@@ -101,7 +101,10 @@ describe("when a node fails", () => {
     const [first, , third] = nodesOf(result);
     // This node no longer holds the earlier entries. The others still hold them, but never read them.
     expect([first!.log.from, third!.log.from > 10]).toEqual([0, true]);
-    expect([third!.log.base, lastOf(third!.log)]).toEqual([first!.log.base, lastOf(first!.log)]);
+    expect([third!.log.snapshot, lastIndex(third!.log)]).toEqual([
+      first!.log.snapshot,
+      lastIndex(first!.log),
+    ]);
     expect(result.violated).toEqual([]);
     expect(run({ ...options, mode: "checked" }).digest).toBe(result.digest);
   });
@@ -112,7 +115,7 @@ describe("when a node fails", () => {
       clients: [client("a", { append: 1 })],
       faults: { timed: [down("node-1", 20 * MILLISECOND, MILLISECOND)] },
     });
-    expect(nodesOf(result)[0]!.status).toBe("forgotten");
+    expect(nodesOf(result)[0]!.status).toBe("dataLost");
     expect(result.outputs("append").length).toBeGreaterThan(100);
     expect(result.violated).toEqual([]);
   });
@@ -122,7 +125,7 @@ test("all invariants hold in fuzzed cases", () => {
   expect(failuresOf("raft", 80)).toEqual([]);
 });
 
-const FOUND: readonly (readonly [promise: string, mutation: Mutation])[] = [
+const FOUND: readonly (readonly [invariant: string, mutation: RaftMutation])[] = [
   ["once", "forgetsIds"],
   ["tail", "tailUnconfirmed"],
   ["oneLeader", "votesAgain"],
@@ -133,18 +136,18 @@ const FOUND: readonly (readonly [promise: string, mutation: Mutation])[] = [
   ["addsOnly", "dropsUncommitted"],
   ["toldCommitted", "acknowledgesOwn"],
 ];
-test.each(FOUND)("the checker reports %s for the injected bug %s", (promise, mutation) => {
-  expect(isFound("raft", mutation, promise)).toBe(true);
+test.each(FOUND)("the checker reports %s for the injected bug %s", (invariant, mutation) => {
+  expect(isFound("raft", mutation, invariant)).toBe(true);
 });
 
 test("the checker reports samePrefix (Log Matching) for logs that diverge and then agree again", () => {
   const violated: string[] = [];
-  const { observe } = raftChecks([0, 1], (promise) => violated.push(promise));
+  const { observe } = raftChecks([0, 1], (invariant) => violated.push(invariant));
   const entry = { term: 3, id: 7 };
-  observe(0, { kind: "added", index: 5, entry, previousTerm: 2 }, 0);
-  observe(1, { kind: "added", index: 5, entry, previousTerm: 2 }, 0);
+  observe(0, { kind: "added", index: 5, entry, prevLogTerm: 2 }, 0);
+  observe(1, { kind: "added", index: 5, entry, prevLogTerm: 2 }, 0);
   expect(violated).toEqual([]);
-  observe(1, { kind: "added", index: 5, entry, previousTerm: 1 }, 0);
+  observe(1, { kind: "added", index: 5, entry, prevLogTerm: 1 }, 0);
   expect(violated).toEqual(["samePrefix"]);
 });
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
-import { cutAfter, placeOf, positionAt } from "../../../../models/logs/scalog/cuts.ts";
-import type { Mutation } from "../../../../models/logs/scalog/mutations.ts";
+import { cutAfter, locationOf, positionAt } from "../../../../models/logs/scalog/cuts.ts";
+import type { ScalogMutation } from "../../../../models/logs/scalog/mutations.ts";
 import type { OrdererState } from "../../../../models/logs/scalog/orderer.ts";
 import { scalog } from "../../../../models/logs/scalog/scalog.ts";
-import type { StorageState } from "../../../../models/logs/scalog/server.ts";
+import type { DataServerState } from "../../../../models/logs/scalog/server.ts";
 import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import type { ValuesOf } from "../../../../models/system/settings.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
@@ -76,8 +76,8 @@ test("cuts determine the position of each record", () => {
   const first = cutAfter(undefined, [2, 1], []);
   const second = cutAfter(first, [3, 3], []);
   const cuts = list([first, second]);
-  const topology = Array.from({ length: 7 }, (_, position) => placeOf(cuts, position));
-  expect(topology.map((place) => place && [place.segment, place.index])).toEqual([
+  const locations = Array.from({ length: 7 }, (_, position) => locationOf(cuts, position));
+  expect(locations.map((each) => each && [each.segment, each.index])).toEqual([
     [0, 0],
     [0, 1],
     [1, 0],
@@ -87,7 +87,7 @@ test("cuts determine the position of each record", () => {
     [1, 2],
     undefined,
   ]);
-  expect(topology.slice(0, 6).map((place) => positionAt(cuts, place!))).toEqual([0, 1, 2, 3, 4, 5]);
+  expect(locations.slice(0, 6).map((each) => positionAt(cuts, each!))).toEqual([0, 1, 2, 3, 4, 5]);
   expect(positionAt(cuts, { segment: 0, index: 3 })).toBeUndefined();
 });
 
@@ -100,7 +100,7 @@ describe("when a server fails", () => {
       { clients, faults: { timed: [down("storage-1", 20, 500)] } },
     );
     const { cuts } = simulation.stateOf(topology.nodes[0]!) as OrdererState;
-    expect(last(cuts)!.closed).toEqual([0]);
+    expect(last(cuts)!.finalized).toEqual([0]);
     expect(outputs("append").length).toBeGreaterThan(100);
     expect(violated).toEqual([]);
   });
@@ -109,9 +109,9 @@ describe("when a server fails", () => {
     const options = { clients, faults: { timed: [down("storage-1", 20, 3)] } };
     const result = run({}, options);
     const [first, second] = result.topology.shards[0]!.map(
-      (server) => result.simulation.stateOf(server) as StorageState,
+      (server) => result.simulation.stateOf(server) as DataServerState,
     );
-    expect([first!.status, last(first!.cuts)!.closed]).toEqual(["serving", []]);
+    expect([first!.status, last(first!.cuts)!.finalized]).toEqual(["serving", []]);
     expect(slice(first!.segments[0]!.ids)).toEqual(slice(second!.segments[0]!.ids));
     expect(result.violated).toEqual([]);
     expect(run({}, { ...options, mode: "checked" }).digest).toBe(result.digest);
@@ -135,7 +135,7 @@ test("all invariants hold in fuzzed cases", () => {
 });
 
 /** The seeds were chosen to find each bug quickly. */
-const FOUND: readonly (readonly [promise: string, mutation: Mutation, seed: number])[] = [
+const FOUND: readonly (readonly [invariant: string, mutation: ScalogMutation, seed: number])[] = [
   ["once", "movesAtOnce", 1],
   ["tail", "tailUnconfirmed", 1],
   ["gone", "trimsBack", 4],
@@ -147,6 +147,6 @@ const FOUND: readonly (readonly [promise: string, mutation: Mutation, seed: numb
   ["closed", "countsClosed", 10],
   ["toldOrdered", "acknowledgesStored", 1],
 ];
-test.each(FOUND)("the checker reports %s for the injected bug %s", (promise, mutation, seed) => {
-  expect(isFound("scalog", mutation, promise, seed)).toBe(true);
+test.each(FOUND)("the checker reports %s for the injected bug %s", (invariant, mutation, seed) => {
+  expect(isFound("scalog", mutation, invariant, seed)).toBe(true);
 });
