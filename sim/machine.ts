@@ -1,55 +1,63 @@
 /**
- * The contract of a machine: how one role of a protocol is written, once, for timing, fault testing, exploration and
- * replay (docs/guides/kernel.md, "The contract").
+ * The contract of a machine. Each role of a protocol is written once against this contract, and the same code
+ * is timed, fuzzed and replayed (docs/guides/kernel.md).
  *
- * A step (`start`, `receive`, `timeout`) is a pure function of the state, the input and what `out` hands back. It is
- * written as a recipe that assigns to the state it is given. In fast mode the kernel lets it change the state in place;
- * in checked mode the same recipe runs on an Immer draft of a frozen state. Nothing in a step may read a clock, draw a
- * random number, touch a file or keep anything outside the state.
+ * A step (`start`, `receive` or `timeout`) is a pure function of the state, the input and the values that
+ * `out` returns. It is written as an Immer-style recipe that assigns to the state. Fast mode mutates the
+ * state in place. Checked mode runs the same code on a draft of a frozen state. A step must not read a clock,
+ * generate random numbers, touch a file or keep data outside the state.
  *
- * What a step hands out (sends, writes, records, lets observe) is a value: nobody may change it from then on, neither who
- * took it nor later steps. So what is part of the state and will change is copied first. Fast mode passes references;
- * checked mode passes what the value is at that moment, frozen, so that a comparison of the two finds the slip.
+ * Everything that a step emits (messages, disk writes, operation results, observations) is immutable from
+ * then on, for both the receiver and later steps. Copy any part of the state that will still change before
+ * you emit it. Fast mode passes references and checked mode passes frozen copies, so comparing the two modes
+ * reveals a violation.
  *
- * The state is plain data: objects, arrays, maps, sets, numbers, strings, and the growing collections of
- * `sim/structures/`, which append in place in both modes at the cost of one segment.
+ * The state is plain data: objects, arrays, maps, sets, numbers, strings, and the collections of
+ * `sim/structures/`, which stay cheap to append to in both modes.
  */
 
 import type { Distribution } from "./random/distribution.ts";
 import type { Bytes, Nanos } from "./units.ts";
 
-/** A process, as the index the simulation gave it. Addresses are dense from 0 in the order processes were added. */
+/** The address of a process. Addresses count from 0 in the order in which processes were added. */
 export type Address = number;
 
-/** Everything that travels is tagged with its kind; costs, counts and digests are by kind. */
+/** A message. Costs, message counts and digests distinguish messages by their `kind`. */
 export interface Tagged {
   readonly kind: string;
 }
 
-/** Something that happened inside a protocol, for who observes a run; each model has its own union of them. */
+/**
+ * An event inside a protocol, reported to the observers of a run. Each model defines its own union of
+ * observations.
+ */
 export interface Observed extends Tagged {
   readonly [field: string]: unknown;
 }
 
-/** What a process that watches a peer (`Effects.watch`) receives from it when the connection between them breaks. */
+/** The message that a process receives from a watched peer (`Effects.watch`) when their connection closes. */
 export interface Closed {
   readonly kind: "closed";
 }
-/** The message itself: what tests hand to a machine that watches. */
+/** The `closed` message, which tests can pass to a machine. */
 export const CLOSED: Closed = Object.freeze({ kind: "closed" });
 
 /** Names a timer within its process. Setting a timer that is already pending replaces it. */
 export type TimerName = string | number;
 
-/** How an operation of a client ended. `unknown`: the client gave up, the system may still carry it out. */
+/**
+ * The outcome of a client operation. `unknown` means that the client stopped waiting, and the operation may
+ * still take effect.
+ */
 export type Outcome = "ok" | "failed" | "unknown";
 
-/** A running operation of a client, as `Effects.begin` numbered it. */
+/** The ID of a client operation, from `Effects.begin`. */
 export type OperationId = number;
 
 /**
- * One role of a protocol: three steps, each a function of the state, its input and `out`, that change the state they are given. `Config` is what
- * `start` gets, `Message` the union of all messages that go to and from it, `Timer` the names of its timers.
+ * One role of a protocol, as a state machine with three kinds of step. Each step updates the state and has
+ * effects only through `out`. `Config` is the argument of `start`, `Message` the union of the messages that
+ * the role sends and receives, and `Timer` the names of its timers.
  *
  *     const echo: Machine<undefined, { heard: number }, { readonly kind: "hello" }> = {
  *       start: () => ({ heard: 0 }),
@@ -61,121 +69,141 @@ export type OperationId = number;
  *     };
  */
 export interface Machine<Config, State, Message extends Tagged, Timer extends TimerName = TimerName> {
-  /** First boot, or boot after a crash: then `out.get` still answers what the disk kept. Returns the initial state. */
+  /**
+   * Returns the initial state, at the first boot and after each crash. `out.get` reads what survived on the
+   * disk.
+   */
   start(config: Config, out: Effects<Message, Timer>): State;
-  /** Takes in one message. */
+  /** Handles a message. */
   receive(state: State, from: Address, message: Message, out: Effects<Message, Timer>): void;
-  /** A timer that was set has expired, or a `sync` has completed. */
+  /** Handles an expired timer or a completed `sync`. */
   timeout(state: State, timer: Timer, out: Effects<Message, Timer>): void;
 }
 
 /**
- * What a step can do to the world, and all it can see of it. A step that starts at `now` and costs c has its messages on the
- * wire and its timers counted from now + c; operations begin and complete when the step has taken in its input, before it
- * pays for what it sends. Its change of state is visible to other threads of the same process from `now`.
+ * A step's only interface to the outside world. If a step starts at `now` and costs c, its messages leave and
+ * its timers start at now + c. Operations begin and complete after the step has received its input, and
+ * before it pays for sending. The process's other threads see the new state from `now`.
  */
 export interface Effects<Message extends Tagged = Tagged, Timer extends TimerName = TimerName> {
-  /** The time at which the step began, by the clock of this process: the virtual time, unless a fault makes it wrong. */
+  /**
+   * The time at which the step began, on this process's clock. It is the virtual time unless a fault skews
+   * the clock.
+   */
   readonly now: Nanos;
   /**
-   * How long the step has taken so far: its thread's wake-up, its input and the work it has reported, but not what it sends. A
-   * program that reads its clock once more reads `now + spentNanos`. 0 without a cost model.
+   * The time that the step has used so far: its thread's wake-up, receiving the input, and reported `work`,
+   * but not sending. Reading the clock again would give `now + spentNanos`. It is 0 without a cost model.
    */
   readonly spentNanos: Nanos;
-  /** The process this step runs in. */
+  /** The address of this process. */
   readonly self: Address;
   /**
-   * Which thread of the process's first pool executes this step, from 0; 0 without a cost model, in other pools, in a shared
-   * pool and in `start`. What event-loop servers know: which of their connections are this thread's own.
+   * The index of the executing thread in the process's first pool, by which an event loop knows which
+   * connections it owns. It is 0 without a cost model, in other pools, in a shared pool and in `start`.
    */
   readonly thread: number;
 
   /**
-   * Sends a message. Delivery, delay and order are the network's business; a message to oneself goes round as well.
-   * `connection`: which of several pinned connections it takes (sim/network/network.ts, `LinkProfile.pinned`), from 0, which is the
-   * default. One that the link does not have, or any on a link that is not pinned, is a RangeError.
+   * Sends a message. The network decides its delay, its order and whether it arrives, also for a message to
+   * this process itself. `connection` selects one of several pinned connections (`LinkProfile.pinned`), and
+   * defaults to 0. Throws `RangeError` if the link is not pinned or has no such connection.
    */
   send(to: Address, message: Message, connection?: number): void;
   /**
-   * This process has a connection to `peer` and wants to know when it breaks: a `closed` message (`Closed`) comes from there,
-   * once, when the peer's process crashes or the connections between the two are reset; at once if the peer is down. Of the
-   * peer's host losing power it learns after `LinkProfile.keepAliveNanos`, or never. The message arrives behind what the peer
-   * had sent, and like any other: a partition or a lossy link can swallow it, and nothing sends it again. Then, and when it
-   * has come, the watch has ended. A process that crashes forgets what it watched.
+   * Watches the connection to `peer`. This process receives one `closed` message when the peer crashes or the
+   * connection is reset, or immediately if the peer is down. If the peer's host loses power, the message
+   * comes after `LinkProfile.keepAliveNanos`, or never. It arrives after the peer's earlier messages, and a
+   * partition or lossy link can drop it; it is not retransmitted. The watch ends when the message is sent, or
+   * when this process crashes.
    */
   watch(peer: Address): void;
   /**
-   * The process ends with this step, as of a bug that it runs into, and its supervisor starts it again after `restartNanos`. What
-   * this step sends still leaves; its state and its timers are gone, as with any crash of a process.
+   * Crashes this process at the end of the step, as a fatal error would. It restarts after `restartNanos`.
+   * The step's messages are still sent, but the state and the timers are lost.
    */
   crash(restartNanos: Nanos): void;
   /**
-   * From now on at most so many threads of a shared pool work at a time: 1 to all of them, which is the default and what a
-   * process has when it starts again. Where it rises jobs that wait start at once; where it falls those that run go on, and
-   * the next starts when fewer are left. Any other number, or a pool that is not shared, is a RangeError.
+   * Limits how many threads of a shared pool run concurrently, from 1 to the pool's size. The default, also
+   * after a restart, is the pool's size. Raising the limit starts queued jobs immediately, and lowering it
+   * does not interrupt running jobs. Throws `RangeError` for any other number, or if the pool is not shared.
    */
   setParallelism(pool: number, threads: number): void;
 
-  /** (Re)sets a timer to expire `afterNanos` after the end of this step. What a step says about a timer last holds. */
+  /**
+   * Sets or resets a timer to expire `afterNanos` after the end of this step. The step's last call for a
+   * timer wins.
+   */
   setTimer(timer: Timer, afterNanos: Nanos): void;
   /**
-   * (Re)sets a timer to the next tick of a clock that ticks at phase + n * period, strictly after now; n is 0 or more. A
-   * periodic timer whose ticks do nothing while a flag is clear is written by arming it when the flag is set: same
-   * behaviour, no events while idle. Expirations missed by a busy thread coalesce as they do with a timerfd: a timer that
-   * has expired and waits for its thread stays as it is.
+   * Sets or resets a timer to the first tick after now, where ticks occur at phase + n * period for n >= 0.
+   * To model a periodic timer that often has nothing to do, arm it only when there is work: the behaviour is
+   * the same, and an idle process causes no events. Ticks that a busy thread misses are coalesced, as with a
+   * timerfd.
    */
   setTimerAtTick(timer: Timer, periodNanos: Nanos, phaseNanos: Nanos): void;
   cancelTimer(timer: Timer): void;
 
   /**
-   * Writes to this host's disk, buffered: readable at once, durable once written back or synced, lost before that if the
-   * host crashes. False: a fault of the disk has refused it, and what was there before still is.
+   * Writes to the host's disk cache. The value is readable immediately, but a power loss undoes the write
+   * until it is synced or written back. Returns false, and leaves the old value, if a disk fault rejects the
+   * write.
    */
   put(table: string, key: number, value: unknown, sizeBytes: Bytes): boolean;
   /**
-   * Reads this host's disk, buffered writes included; undefined if nothing was written there. Where a fault has damaged the
-   * value, a marker that `damageOf` (sim/faults/damage.ts) tells. The time it takes is a `work` item of the cost model.
+   * Reads from the host's disk, including unsynced writes. Returns undefined if the key has no value, and a
+   * marker that `damageOf` recognises if a fault has damaged it. The read is instantaneous; report its cost
+   * with `work`.
    */
   get(table: string, key: number): unknown;
-  /** Asks that everything written so far be durable; `timer`, (re)set by this, expires when it is. */
+  /** Makes all writes so far durable, and sets `timer` to expire when that is done. */
   sync(timer: Timer): void;
 
-  /** Reports work that no message shows ("records flushed", 17); the cost model beside the machine turns it into time. */
+  /**
+   * Reports work that no message accounts for, such as ("records flushed", 17). The cost model converts it to
+   * CPU time.
+   */
   work(kind: string, amount: number): void;
 
-  /** Every choice that is not the protocol's own: an integer in [0, options). Enumerated in exploration. */
+  /** Returns a random integer in [0, options). Use it for every nondeterministic choice. */
   choose(options: number): number;
-  /** A draw from a distribution, for workloads (sizes, think times). In [0, 1) when no distribution is given. */
+  /**
+   * Returns a sample of a distribution, for sizes or think times. Without a distribution it is uniform in [0,
+   * 1).
+   */
   sample(distribution?: Distribution): number;
 
   /**
-   * A client operation begins, after what the step has computed so far: starts its latency and, when a history is kept, records the invocation. `dueNanos`: when
-   * it should have begun, if it was late; its latency counts from there, so that a client that falls behind does not
-   * hide what a user would have waited.
+   * Begins a client operation: starts its latency measurement and records the invocation in the history. If
+   * the client is late, pass the time at which the operation was due as `dueNanos`. The latency then counts
+   * from there, which avoids coordinated omission.
    */
   begin(operation: string, input?: unknown, dueNanos?: Nanos): OperationId;
-  /** The operation ended. */
+  /** Completes a client operation. */
   complete(operation: OperationId, outcome: Outcome, output?: unknown): void;
-  /** Adds to a named counter of this process ("cacheHit"), reported per counter with its sum over processes. */
+  /** Adds to a named counter, such as "cacheHit". Results report each counter summed over all processes. */
   count(counter: string, amount?: number): void;
 
   /**
-   * Tells the run's observers (invariant checkers, anatomy of operations) something that happened inside the protocol.
-   * Undefined when nobody observes, so that `out.observe?.({ ... })` costs nothing: not even its argument is built.
+   * Reports an internal event to the run's observers, such as invariant checkers. It is undefined if the run
+   * has no observer, so `out.observe?.({ ... })` then does not even build its argument.
    */
   readonly observe: ((observation: Observed) => void) | undefined;
 
-  /** Starts a sequential program, see sim/program.ts. Used by `startProgram` and `resumeProgram` only. */
+  /** The cache of running generators. Pass it to `startProgram` and `resumeProgram` (sim/program.ts). */
   readonly programs: ProgramCache;
 }
 
-/** Generator functions by name (sim/program.ts), for machines that run whatever their process is given. */
-// biome-ignore lint/suspicious/noExplicitAny: programs with arguments and requests of every kind side by side.
+/** Generator functions by name (sim/program.ts), for a machine that runs code supplied with its process. */
+// biome-ignore lint/suspicious/noExplicitAny: the programs have different argument and request types.
 export type Programs = Readonly<Record<string, (args: any) => Generator<any, any, any>>>;
 
-/** Where live generators are kept between steps: a cache of what the recorded results determine (sim/program.ts). */
+/**
+ * Keeps live generators between steps. It is only a cache, because a generator can be rebuilt from its
+ * recorded results (sim/program.ts).
+ */
 export interface ProgramCache {
-  /** What the process was given (`ProcessOptions.programs`). */
+  /** The programs of this process (`ProcessOptions.programs`). */
   readonly known?: Programs | undefined;
   get(run: number): Generator | undefined;
   set(run: number, generator: Generator): void;
@@ -183,8 +211,8 @@ export interface ProgramCache {
 }
 
 /**
- * What a machine's work costs, beside the machine and never in it. All times are CPU time on the executing thread, in
- * nanoseconds; sizes are bytes on the wire including headers.
+ * The costs of a machine's steps, kept separate from its protocol logic. Times are CPU time on the executing
+ * thread, in nanoseconds. Sizes are bytes on the wire, including headers.
  */
 export interface CostModel<Message extends Tagged = Tagged> {
   receiveNanos(message: Message): Nanos;
@@ -192,38 +220,43 @@ export interface CostModel<Message extends Tagged = Tagged> {
   timerNanos(timer: TimerName): Nanos;
   workNanos(kind: string, amount: number): Nanos;
   sizeBytes(message: Message): Bytes;
-  /** What it costs its threads to fall asleep and to be woken. Default: nothing. */
+  /** The cost of putting a thread to sleep and waking it. Default: none. */
   readonly idle?: IdleCosts;
   /**
-   * What a reader of the process (`Pool.reads`) takes for a message, before the thread that it is for gets it. Where there is no reader that
-   * thread takes it, in addition to `receiveNanos`.
+   * The time that a reader thread (`Pool.reads`) spends on a message before the destination thread gets it.
+   * Without readers, the destination thread pays it in addition to `receiveNanos`.
    */
   readNanos?(message: Message): Nanos;
-  /** Whether a message goes to its thread at once although there are readers. It may overtake those that are read. Default: none does. */
+  /** Whether a message bypasses the reader threads, and so can overtake other messages. Default: false. */
   skipsReader?(message: Message): boolean;
   /**
-   * Makes event loops of the threads of the first pool: what of `sendNanos` is the write, which waits for the end of the loop's turn and serves all
-   * that the turn has for one peer. A message for which it is 0 leaves with its step, and so does one on a pinned connection.
+   * Makes the threads of the first pool event loops. Returns the part of `sendNanos` that is the write, which
+   * is deferred to the end of the loop's turn and paid once per peer. A message leaves with its step if this
+   * is 0 or its connection is pinned.
    */
   writeNanos?(message: Message): Nanos;
   /**
-   * What a worker of the system's kernel takes that writes a message to a pinned connection in the thread's place, besides `sendNanos`. The message
-   * is later by this and a wake-up (`ProcessOptions.wakeLatency`); no core is taken for it. 0: the thread writes itself.
+   * The time that a Linux kernel thread needs to write a message to a pinned connection, in addition to
+   * `sendNanos`. It delays the message by this plus a wake-up (`ProcessOptions.wakeLatency`), but occupies no
+   * core. With 0, the sender writes the message itself.
    */
   writerNanos?(message: Message): Nanos;
-  /** Which thread pool of the process executes an input. Default: the first. */
+  /** Returns the index of the thread pool that handles an input. Default: 0. */
   pool?(input: Message | undefined, timer: TimerName | undefined): number;
 }
 
-/** CPU time that a runtime's scheduler takes a thread that has run out of work. */
+/** The CPU time that a language runtime's scheduler spends on a thread that has run out of work. */
 export interface IdleCosts {
-  /** Before the thread leaves its core it looks for work; what comes meanwhile it takes at once. */
+  /**
+   * How long the thread spins on its core before it sleeps. It takes work that arrives in that time
+   * immediately.
+   */
   readonly leaveNanos: Nanos;
-  /** Later work has to wake it. */
+  /** The cost of waking the thread after it has gone to sleep. */
   readonly wakeNanos: Nanos;
   /**
-   * The processes of a host that say so stand for tasks of one runtime, as goroutines are: a thread that looks for work takes that of any of
-   * them, on its core and with its caches.
+   * Processes of a host that set this are tasks of one runtime, like goroutines. A spinning thread takes the
+   * work of any of them, on its own core and with warm caches.
    */
   readonly shared?: boolean;
 }

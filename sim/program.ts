@@ -1,13 +1,14 @@
 /**
- * Sequential programs inside machines: function bodies, library calls, client loops (docs/guides/kernel.md, "Programs").
+ * Sequential programs inside machines, such as function bodies, library calls and client loops
+ * (docs/guides/kernel.md).
  *
- * A program is a generator function that yields requests and is resumed with their results. Its state is what it was
- * started with and the list of results so far: everything else follows by running it again on that list. In fast mode the
- * live generator is kept between steps as a cache of that; in checked mode, after a restore, and in a replay it is
- * rebuilt. So a program must be a function of its arguments and its results, like a step.
+ * A program is a generator function that yields requests and is resumed with their results. Its state is its
+ * arguments and the list of results so far, from which replay rebuilds the generator. Fast mode caches the
+ * live generator between steps. Checked mode and restored snapshots rebuild it. A program must therefore be
+ * deterministic, like a step.
  *
- * A loop that never ends would collect results for ever. So a round of it is a program, and at its end the machine starts the next:
- * with other arguments, another `id` and an empty list.
+ * An endless loop would collect results forever. Write each round as its own program, which the machine
+ * starts with new arguments, a new `id` and an empty list.
  */
 
 import type { ProgramCache, Programs } from "./machine.ts";
@@ -15,20 +16,23 @@ import type { Mode } from "./processes/interpreter.ts";
 import { add, createInFlight, find, remove, removeAll } from "./structures/in-flight.ts";
 
 /**
- * A generator function that yields requests and is resumed with their results. It is run again from its beginning whenever its generator is
- * not at hand, so it must be a function of its arguments and results, as a step is one of its input.
+ * A generator function that yields requests and is resumed with their results. It may be replayed from the
+ * start at any time, so it must depend only on its arguments and those results.
  */
 export type Program<Args, Request, Result, Answer> = (args: Args) => Generator<Request, Answer, Result>;
 
 /** The state of a running program: plain data, part of a machine's state. */
 export interface ProgramRun<Args, Result> {
-  /** Numbers runs within their machine; never used twice, or a cached generator would be taken for another's. */
+  /** Must be unique within the machine, or the run would resume another run's cached generator. */
   readonly id: number;
   readonly args: Args;
   results: Result[];
 }
 
-/** The live generators of a process's programs; in checked mode none, so that only what is in its state counts. @internal */
+/**
+ * The live generators of a process's programs. Checked mode caches none, which forces a replay from the
+ * state. @internal
+ */
 export class Generators implements ProgramCache {
   readonly known: Programs | undefined;
   private readonly running = createInFlight<Generator>();
@@ -57,7 +61,7 @@ export class Generators implements ProgramCache {
   }
 }
 
-/** What a program does next: ask for something, or end. */
+/** The next action of a program: a request, or its return value. */
 export type Progress<Request, Answer> =
   | { readonly done: false; readonly request: Request }
   | { readonly done: true; readonly answer: Answer };
@@ -74,7 +78,7 @@ export function startProgram<Args, Request, Result, Answer>(
   return progressOf(step);
 }
 
-/** Hands a running program the result of its request and runs it to the next. */
+/** Passes a program the result of its request, and runs it to its next request. */
 export function resumeProgram<Args, Request, Result, Answer>(
   program: Program<Args, Request, Result, Answer>,
   run: ProgramRun<Args, Result>,

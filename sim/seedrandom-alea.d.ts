@@ -1,4 +1,7 @@
-/** Types of the one algorithm of seedrandom that sim/random/streams.ts uses; @types/seedrandom declares the default only. */
+/**
+ * Types of the one algorithm of seedrandom that sim/random/streams.ts uses; @types/seedrandom declares the
+ * default only.
+ */
 declare module "seedrandom/lib/alea.js" {
   interface AleaState {
     c: number;
@@ -17,6 +20,6 @@ declare module "seedrandom/lib/alea.js" {
     state(): AleaState;
   }
 
-  /** `state: true` makes the state readable, a state makes the generator continue there. */
+  /** `state: true` makes the state readable. Passing a saved state resumes the generator from it. */
   export default function alea(seed: string, options: { state: true | AleaState }): Alea;
 }

@@ -4,27 +4,33 @@ import type { Corrupt } from "./network/transport.ts";
 import type { Mode } from "./processes/interpreter.ts";
 import type { Nanos } from "./units.ts";
 
-/** How a simulation is built; seed, mode and routing are all that it needs. */
+/** The options of a simulation. Only `seed`, `mode` and `routing` are required. */
 export interface SimulationOptions {
   readonly seed: number | string;
   readonly mode: Mode;
   readonly routing: Routing;
   readonly history?: boolean;
   readonly seriesIntervalNanos?: Nanos;
-  /** All that comes before is one interval of the series, the first; default: there is no such interval. */
+  /**
+   * Makes everything before this time the first interval of the series. By default all intervals are equal.
+   */
   readonly seriesFromNanos?: Nanos;
   readonly warmupNanos?: Nanos;
-  /** Keep the moment and the latency of every completed operation. */
+  /** Whether to keep the time and latency of every completed operation. */
   readonly completions?: boolean;
   /**
-   * What a receiver gets for a message that a fault alters on its way; undefined: nothing, as where a checksum finds it.
-   * `below` draws an integer in [0, n). It returns a new message and leaves the one it is given alone. Default: nothing.
+   * Returns the message that arrives when a fault corrupts one, or undefined to drop it, as a checksum would.
+   * `below(n)` returns a random integer in [0, n). The function must not modify its argument. Default: drop
+   * the message.
    */
   readonly corrupt?: Corrupt;
-  /** Executes simultaneous events in an order drawn from a stream of its own; default: as they were scheduled. */
+  /**
+   * Executes simultaneous events in random order, from a separate stream. Default: in the order of
+   * scheduling.
+   */
   readonly shuffleTies?: boolean;
-  /** A run of more events throws: a deployment may set itself spinning. Default: no limit. */
+  /** Throws after this many events, which stops a livelock. Default: no limit. */
   readonly eventsMax?: number;
-  /** Receives what machines observe; undefined: nothing is observed and observing costs nothing. */
+  /** Receives the machines' observations. Without an observer, `Effects.observe` costs nothing. */
   readonly observer?: (at: Address, observation: Observed, nowNanos: Nanos) => void;
 }

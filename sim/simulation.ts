@@ -1,9 +1,10 @@
 /**
- * The simulation: processes on hosts, exchanging messages over a network on a virtual clock (docs/guides/kernel.md).
+ * The simulation: processes on hosts that exchange messages over a network, on a virtual clock
+ * (docs/guides/kernel.md).
  *
- * Hot code, guarded by `npm run bench -- --only phold` (the contract alone) and `--only boki` (with hosts and costs). One
- * event is a few integers in the queue's arrays and at most one reference. The loop switches on the event's type; a step of
- * a process without a cost model runs straight from it, one with costs goes through sim/hosts/executor.ts.
+ * Hot code, guarded by `npm run bench -- --only phold` (no cost model) and `--only boki` (with hosts and
+ * costs). An event is a few integers and at most one reference. The event loop runs steps without a cost
+ * model directly, and passes the others to sim/hosts/executor.ts.
  */
 
 import { EventQueue } from "./events/event-queue.ts";
@@ -22,13 +23,13 @@ import {
   WAKE_CORES,
   WAKE_THREAD,
 } from "./events/events.ts";
-import { LookAhead, PROCESSES_MIN } from "./events/prefetch.ts";
+import { PROCESSES_MIN, Prefetcher } from "./events/prefetch.ts";
 import { TieShuffler } from "./events/ties.ts";
 import type { TimerEntry } from "./events/timer-entry.ts";
 import { Timers } from "./events/timers.ts";
 import { Executor, JOB_HAND_OFF, JOB_MESSAGE, jobOf } from "./hosts/executor.ts";
 import { type SeriesOfStation, StationReport, type StationRow } from "./hosts/station-report.ts";
-import { Keepers, type Snapshottable } from "./keepers.ts";
+import { SnapshotRegistry, type Snapshottable } from "./keepers.ts";
 import type { Address, Tagged, TimerName } from "./machine.ts";
 import { Digest } from "./metrics/digest.ts";
 import { Recorder } from "./metrics/recorder.ts";
@@ -37,8 +38,8 @@ import { type Corrupt, type MessageCount, Transport } from "./network/transport.
 import { Watches } from "./network/watches.ts";
 import { InstantEffects, StepEffects } from "./processes/effects.ts";
 import type { Mode } from "./processes/interpreter.ts";
-import { Sleepers, standInFor } from "./processes/lazy-processes.ts";
-import { type CrashOptions, Lives } from "./processes/lifecycle.ts";
+import { LazyProcesses, standInFor } from "./processes/lazy-processes.ts";
+import { type CrashOptions, Lifecycle } from "./processes/lifecycle.ts";
 import { Names } from "./processes/names.ts";
 import {
   createHost,
@@ -59,31 +60,34 @@ export { stationMeans } from "./hosts/station-report.ts";
 export type { Host } from "./processes/process.ts";
 
 /**
- * A thing to do at a moment of the run that is not a message: a fault, a probe. Registered by name under every simulation
- * that is to restore a snapshot in which one is pending.
+ * A scheduled action from outside the processes, such as a fault or a probe. Controls are registered by name.
+ * Register them before restoring a snapshot in which they are pending.
  */
 export type Control = (simulation: Simulation, argument: unknown) => void;
 
-/** Controls of processes that end by themselves. */
+/** The controls behind `Effects.crash`. */
 const CRASH_ITSELF = "crash itself";
 const RESTART = "restart";
 
-/** A process that has ended in its n-th life. */
+/** A process that has crashed itself. `boots` identifies the incarnation. */
 interface EndedProcess {
   readonly address: Address;
   readonly boots: number;
   readonly restartNanos: Nanos;
 }
 
-/** Who wants to see every step of a process. `name`: of the message or the timer; `from`: the sender of a message. */
+/**
+ * Callbacks around every step of a process. `name` is the message kind or the timer, and `from` the sender of
+ * a message.
+ */
 export interface StepFollower {
   readonly before: () => void;
   readonly after: (kind: "message" | "timer", name: TimerName, from: Address | undefined) => void;
 }
 
 /**
- * Processes on hosts that exchange messages over a network, on a virtual clock of nanoseconds. The same build with the same seed is the same
- * run, event by event.
+ * A discrete-event simulation of processes on hosts that exchange messages, on a virtual clock in
+ * nanoseconds. The same deployment and seed always produce the same events.
  *
  *     const simulation = new Simulation({ seed: 1, mode: "fast", routing: () => lan });
  *     const server = simulation.addProcess({ name: "server", role: "server", machine, config: undefined });
@@ -91,8 +95,8 @@ export interface StepFollower {
  *     simulation.run(2 * SECOND);
  *     console.log(simulation.recorder.results(), simulation.stateOf(server), String(simulation.digest));
  *
- * What is wrong with the build (two processes of one name, an address that nobody has) is an `Error` at the call that does it. What a machine
- * throws comes out of `run`.
+ * An invalid call, such as a duplicate name or an unknown address, throws immediately. Errors that a machine
+ * throws propagate out of `run`.
  */
 export class Simulation {
   readonly seed: string;
@@ -115,32 +119,32 @@ export class Simulation {
   /** @internal */
   readonly watches: Watches = new Watches();
   nowNanos: Nanos = 0;
-  /** Events executed. */
+  /** The number of events executed. */
   events = 0;
-  /** Events that shared their moment with the one before: where the order of simultaneous events could matter. */
+  /** The number of events with the same time as their predecessor, for which tie-breaking could matter. */
   ties = 0;
-  /** Follows what causes what; see `trace`. */
+  /** The attached tracer, if `trace` was called. */
   tracer: Tracer | undefined = undefined;
 
   private readonly instant: InstantEffects;
   private readonly step: StepEffects;
   private readonly executor: Executor;
-  private readonly lives: Lives;
-  private readonly lookAhead: LookAhead;
-  private readonly sleepers: Sleepers;
+  private readonly lifecycle: Lifecycle;
+  private readonly prefetcher: Prefetcher;
+  private readonly lazyProcesses: LazyProcesses;
   private readonly shuffler: TieShuffler | undefined;
   private readonly eventsMax: number;
   private readonly names = new Names();
   private readonly hostNames = new Set<string>();
-  private readonly keepers = new Keepers();
+  private readonly snapshotRegistry = new SnapshotRegistry();
   /** @internal */
   readonly stationReport: StationReport = new StationReport(this.processes);
   private readonly controls = new Map<string, Control>();
   private readonly seriesIntervalNanos: Nanos;
   private readonly seriesFromNanos: Nanos;
-  /** So many times `seriesIntervalNanos` is an interval of the series. @internal */
+  /** The width of a series interval, as a multiple of `seriesIntervalNanos`. @internal */
   seriesSteps = 1;
-  /** By address: the number of the process's current life, or DOWN. */
+  /** Each process's current incarnation, or `DOWN`, by address. */
   private readonly incarnations: number[] = [];
 
   constructor(options: SimulationOptions) {
@@ -180,9 +184,9 @@ export class Simulation {
       this.timers,
       this.step,
     );
-    this.sleepers = new Sleepers(this.seed, this.mode);
-    this.lookAhead = new LookAhead(queue, processes);
-    this.lives = new Lives(this, incarnations, this.executor, this.instant, this.step, {
+    this.lazyProcesses = new LazyProcesses(this.seed, this.mode);
+    this.prefetcher = new Prefetcher(queue, processes);
+    this.lifecycle = new Lifecycle(this, incarnations, this.executor, this.instant, this.step, {
       instant: new InstantEffects(this),
       step: new StepEffects(this),
     });
@@ -201,7 +205,7 @@ export class Simulation {
       this.at(options.seriesFromNanos ?? seriesIntervalNanos, "interval", undefined);
   }
 
-  // ---- Building ----------------------------------------------------------------------------------------------------
+  // ---- Building -------------------------------------------------------------------------------------------
 
   addHost(options: HostOptions): Host {
     if (this.hostNames.has(options.name)) throw new Error(`two hosts are named ${options.name}`);
@@ -213,8 +217,8 @@ export class Simulation {
   }
 
   /**
-   * Adds a process; it starts when `start` is called. Addresses are dense, in the order of these calls. Random streams go
-   * by name, so a name is given once.
+   * Adds a process and returns its address. It boots when `start` is called. Addresses count from 0 in the
+   * order of these calls. Names must be unique, because they select the random streams.
    */
   addProcess<Config>(options: ProcessOptions<Config>): Address {
     const { name } = options;
@@ -223,36 +227,42 @@ export class Simulation {
     const host = options.host ?? this.addHost({ name, cores: 1 });
     this.processes.push(
       options.startsLate === true
-        ? this.sleepers.create(options, address, host)
+        ? this.lazyProcesses.create(options, address, host)
         : createProcess(options, address, host, this.seed, this.mode),
     );
     this.incarnations.push(DOWN);
     return address;
   }
 
-  /** Adds so many processes that start late, whose names are that of the options followed by 1, 2, …. Returns the first. @internal */
+  /**
+   * Adds `count` lazy processes, named `options.name` followed by 1, 2 and so on. Returns the first address.
+   * @internal
+   */
   addSleepers(options: ProcessOptions & { readonly host: Host }, count: number): Address {
     const first = this.processes.length;
     this.names.addRow(options.name, count, first);
     for (let i = 0; i < count; i++) {
-      this.processes.push(this.sleepers.create(options, first + i, options.host, i + 1));
+      this.processes.push(this.lazyProcesses.create(options, first + i, options.host, i + 1));
       this.incarnations.push(DOWN);
     }
     return first;
   }
 
-  /** What happens to a process that starts late happens to it awake: it starts, if it would be up. @internal */
+  /**
+   * Returns a process, first creating it in full if it is lazy. A lazy process that is up runs its `start`
+   * now. @internal
+   */
   wake(address: Address): Process {
     const process = this.processes[address]!;
     if (!process.asleep) return process;
     const awake = this.prepare(process);
-    this.lives.startLate(awake);
+    this.lifecycle.startLate(awake);
     return awake;
   }
 
-  /** Gives a sleeper all that it needs to start. @internal */
+  /** Replaces a lazy process with a full one, without starting it. @internal */
   prepare(sleeper: Process): Process {
-    const process = this.sleepers.awaken(sleeper);
+    const process = this.lazyProcesses.awaken(sleeper);
     this.stationReport.awaken(process);
     this.processes[process.address] = process;
     return process;
@@ -264,20 +274,20 @@ export class Simulation {
     return address;
   }
 
-  /** Starts every process that is not up, in the order of addresses. */
+  /** Boots every process that is down, in address order. */
   start(): void {
-    this.lives.boot(this.processes.filter((process) => !process.up));
+    this.lifecycle.boot(this.processes.filter((process) => !process.up));
   }
 
-  // ---- Running -----------------------------------------------------------------------------------------------------
+  // ---- Running --------------------------------------------------------------------------------------------
 
-  /** Executes every event up to and including `untilNanos`; the clock then stands there. */
+  /** Executes every event up to and including `untilNanos`, and advances the clock to that time. */
   run(untilNanos: Nanos): void {
     const { queue, digest, processes, incarnations, instant, executor, shuffler, eventsMax, tracer } = this;
-    const looksAhead = processes.length >= PROCESSES_MIN;
-    let untilLook = 1;
+    const prefetches = processes.length >= PROCESSES_MIN;
+    let untilPrefetch = 1;
     for (;;) {
-      if (looksAhead && --untilLook === 0) untilLook = this.lookAhead.look();
+      if (prefetches && --untilPrefetch === 0) untilPrefetch = this.prefetcher.prefetch();
       const before = queue.now;
       const slot = shuffler === undefined ? queue.pop(untilNanos) : shuffler.pop(untilNanos);
       if (slot < 0) break;
@@ -294,7 +304,7 @@ export class Simulation {
       switch (typeOf(meta)) {
         case DELIVER: {
           if (incarnationOf(meta) !== incarnations[target]) {
-            this.lives.miss(meta, target, source, payload, trace);
+            this.lifecycle.miss(meta, target, source, payload, trace);
             break;
           }
           const process = processes[target]!;
@@ -308,11 +318,11 @@ export class Simulation {
           break;
         }
         case TIMER: {
-          // Crashes and cancellations take a timer out of the queue: one that comes is wanted.
+          // Crashes and cancellations remove timers from the queue, so this one is live.
           const process = processes[target]!;
           const entry = payload as TimerEntry;
           if (incarnations[target]! >= PAUSED) {
-            this.lives.holdTimer(process, entry);
+            this.lifecycle.holdTimer(process, entry);
             break;
           }
           if (process.costs === undefined) {
@@ -329,7 +339,7 @@ export class Simulation {
           if (incarnationOf(meta) === incarnations[target]) {
             executor.wakeThread(processes[target]!, threadOf(meta));
           } else {
-            this.lives.miss(meta, target, source, payload, 0);
+            this.lifecycle.miss(meta, target, source, payload, 0);
           }
           break;
         case WAKE_CORES:
@@ -339,14 +349,14 @@ export class Simulation {
           if (incarnationOf(meta) === incarnations[target]) {
             executor.arrive(processes[target]!, threadOf(meta), jobOf(JOB_HAND_OFF, trace), source, payload);
           } else {
-            this.lives.miss(meta, target, source, payload, trace);
+            this.lifecycle.miss(meta, target, source, payload, trace);
           }
           break;
         case READ:
           if (incarnationOf(meta) === incarnations[target]) {
             executor.arrive(processes[target]!, threadOf(meta), jobOf(JOB_MESSAGE, trace), source, payload);
           } else {
-            this.lives.miss(meta, target, source, payload, trace);
+            this.lifecycle.miss(meta, target, source, payload, trace);
           }
           break;
         default: {
@@ -359,11 +369,11 @@ export class Simulation {
   }
 
   /**
-   * From now on a tracer records what causes what, and where the time of every step goes; to be called between runs, once.
-   * Nothing the run does depends on it.
+   * Attaches a tracer, which records the cause and the timing of every later step. Call it at most once,
+   * outside `run`. Tracing does not affect the run.
    */
   trace(options: TraceOptions = {}): Tracer {
-    if (this.tracer !== undefined) throw new Error("the simulation is traced already");
+    if (this.tracer !== undefined) throw new Error("the simulation already has a tracer");
     const tracer = new Tracer(options);
     this.tracer = tracer;
     this.transport.tracer = tracer;
@@ -375,8 +385,8 @@ export class Simulation {
   }
 
   /**
-   * Calls before and after every step of a process from now on. For looking only: nothing the run does depends on it, and whoever is
-   * called must change nothing.
+   * Calls the follower before and after every later step of a process. The callbacks must not change
+   * anything.
    */
   followSteps(address: Address, { before, after }: StepFollower): void {
     const process = this.wake(address);
@@ -411,51 +421,54 @@ export class Simulation {
     return control;
   }
 
-  // ---- Who is up, and what goes wrong: docs/guides/kernel.md, "Faults" --------------------------------------------------------
+  // ---- Lifecycle and faults (docs/reference/kernel.md) -----------------------------------------------------
 
-  /** Whether the process runs; one that is paused does. */
+  /** Whether the process is up. A paused process is up. */
   isUp(address: Address): boolean {
     return this.processes[address]!.up;
   }
 
-  /** The process is gone with all its volatile state. Messages under way to it are lost, those it has sent are not. */
+  /**
+   * Crashes a process, which loses its volatile state. Messages in flight to it are lost; those that it has
+   * sent are not.
+   */
   crash(address: Address, options: CrashOptions = {}): void {
-    this.lives.crash(this.processes[address]!, options);
+    this.lifecycle.crash(this.processes[address]!, options);
   }
 
-  /** Boots processes that are down; their machines find on their disks what is left. */
+  /** Boots processes that are down. Their disks keep whatever survived the crash. */
   boot(...addresses: readonly Address[]): void {
     this.bootAll(addresses);
   }
 
-  /** More than a call may have arguments. @internal */
+  /** Like `boot`, for more addresses than fit in an argument list. @internal */
   bootAll(addresses: readonly Address[]): void {
-    this.lives.boot(addresses.map((address) => this.processes[address]!));
+    this.lifecycle.boot(addresses.map((address) => this.processes[address]!));
   }
 
-  /** The process does nothing until `resume`; what comes for it waits. Nothing happens to one that is down. */
+  /** Pauses a process until `resume`, and holds its inputs. It has no effect on a process that is down. */
   pause(address: Address): void {
-    this.lives.pause(this.wake(address));
+    this.lifecycle.pause(this.wake(address));
   }
 
   resume(address: Address): void {
-    this.lives.resume(this.processes[address]!);
+    this.lifecycle.resume(this.processes[address]!);
   }
 
   /**
-   * The connections between processes of one group and of another break: what is under way on them, in both directions, is
-   * lost. Pipes and datagrams have no connection that could break.
+   * Resets the connections between two groups of processes. Messages in flight in both directions are lost.
+   * Pipes and datagrams are not affected.
    */
   reset(group: readonly Address[], other: readonly Address[]): void {
     this.transport.reset(new Set(group), new Set(other), this.nowNanos);
   }
 
-  /** For effects. @internal */
+  /** Implements `Effects.watch`. @internal */
   watch(watcher: Process, peer: Address): void {
-    this.lives.watch(watcher, peer);
+    this.lifecycle.watch(watcher, peer);
   }
 
-  /** For effects. The step that asks for it ends first. @internal */
+  /** Implements `Effects.crash`. The current step completes first. @internal */
   crashItself({ address, boots }: Process, restartNanos: Nanos): void {
     this.at(this.nowNanos, CRASH_ITSELF, { address, boots, restartNanos } satisfies EndedProcess);
   }
@@ -466,19 +479,19 @@ export class Simulation {
     this.at(this.nowNanos + restartNanos, RESTART, { address, boots });
   }
 
-  /** For effects. @internal */
+  /** Implements `Effects.setParallelism`. @internal */
   setParallelism(process: Process, pool: number, threads: number): void {
     const { pools, poolStart, costs } = process;
     const { shared = false, threads: all = 0, name = "" } = pools[pool] ?? {};
     if (!shared || !(Number.isInteger(threads) && threads >= 1 && threads <= all)) {
       throw new RangeError(
-        `${process.name} cannot let ${threads} threads work of pool ${pool} (${name}, ${shared ? `shared, ${all} threads` : "not shared"})`,
+        `${process.name} cannot set a parallelism of ${threads} for pool ${pool} (${name}, ${shared ? `shared, ${all} threads` : "not shared"})`,
       );
     }
     if (costs !== undefined) this.executor.setParallelism(process, poolStart[pool]!, threads);
   }
 
-  /** The disk of a host serves nobody until then; syncs that are under way take so much longer. */
+  /** Stalls a host's disk until `untilNanos`, which also delays the syncs in progress. */
   stallDisk(host: Host, untilNanos: Nanos): void {
     const { disk } = host;
     if (disk === undefined) throw new Error(`host ${host.name} has no disk to stall`);
@@ -489,9 +502,9 @@ export class Simulation {
     }
   }
 
-  // ---- Results -----------------------------------------------------------------------------------------------------
+  // ---- Results --------------------------------------------------------------------------------------------
 
-  /** Messages that found their receiver crashed or restarted, or that a fault swallowed. */
+  /** The number of messages that a fault dropped, or whose receiver had crashed or restarted. */
   get lostMessages(): number {
     return this.transport.lostMessages;
   }
@@ -501,17 +514,19 @@ export class Simulation {
     return this.transport.messageCounts();
   }
 
-  /** Every station with what it did since the end of the warm-up. Pools are summed over their threads. */
+  /**
+   * Returns the counters of every station since the end of the warm-up. A pool is summed over its threads.
+   */
   stations(): StationRow[] {
     return Array.from(this.stationReport.rows(this.nowNanos), ([row]) => row);
   }
 
-  /** How busy each station was, interval by interval. */
+  /** The utilization of each station in each interval. */
   get stationSeries(): readonly SeriesOfStation[] {
     return Array.from(this.stationReport.series(), ([series]) => series);
   }
 
-  /** The state of a process; in fast mode the live object, to be read only. */
+  /** Returns the state of a process. In fast mode this is the live object, so do not modify it. */
   stateOf(address: Address): unknown {
     return this.processes[address]!.cell[0];
   }
@@ -544,18 +559,18 @@ export class Simulation {
     this.at(this.nowNanos + interval, "interval", undefined);
   }
 
-  /** Puts the state of something that belongs to this run into its snapshots. To be done before a restore as well. */
+  /** Includes an object's state in this simulation's snapshots. Call it before restoring one, too. */
   keep(name: string, keeper: Snapshottable): void {
-    this.keepers.add(name, keeper);
+    this.snapshotRegistry.add(name, keeper);
   }
 
-  // ---- Snapshots, see sim/snapshot.ts --------------------------------------------------------------------------------
+  // ---- Snapshots, see sim/snapshot.ts ---------------------------------------------------------------------
 
   /** @internal */
   saveOwn(): object {
     if (this.tracer !== undefined) {
       throw new Error(
-        "what is under way in a traced simulation has numbers that mean nothing in another: it is not saved",
+        "a traced simulation cannot be saved, because its trace IDs would be invalid after a restore",
       );
     }
     const { nowNanos, events, ties } = this;
@@ -566,7 +581,7 @@ export class Simulation {
       transport: this.transport.save(),
       series: this.stationReport.save(),
       ties: this.shuffler?.stream.save(),
-      kept: this.keepers.save(),
+      kept: this.snapshotRegistry.save(),
     };
   }
 
@@ -580,11 +595,11 @@ export class Simulation {
     this.transport.restore(transport!);
     this.stationReport.restore(series!);
     if (ties !== undefined) this.shuffler?.stream.restore(ties as RandomState);
-    this.keepers.restore(kept!);
+    this.snapshotRegistry.restore(kept!);
   }
 }
 
-/** In checked mode an altered message is frozen like any other. */
+/** In checked mode, a corrupted message is frozen like any other. */
 function corruptOf({ corrupt, mode }: SimulationOptions): Corrupt {
   if (corrupt === undefined) return () => undefined;
   return mode === "checked" ? (message, below) => settled(corrupt(message, below)) : corrupt;

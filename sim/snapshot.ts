@@ -1,10 +1,10 @@
 /**
- * Save and restore of everything (docs/guides/kernel.md, "Snapshots"): the clock, every pending event in order, the state of
- * every process, disk, station, link and random stream, the records and the digest. A run restored from a snapshot
- * continues exactly as the original did.
+ * Saves and restores a complete simulation (docs/guides/kernel.md): the clock, the pending events in order,
+ * every process, disk, station, link and random stream, the recorder and the digest. A restored run continues
+ * exactly as the original did.
  *
- * A snapshot belongs to a simulation that was built the same way: same seed, hosts and processes in the same order, same
- * controls registered. It holds data only; machines, cost models and routing come from the build. Take it between runs.
+ * A snapshot holds only data. Restore it into a simulation that was built the same way, with the same seed,
+ * hosts, processes and controls; machines, cost models and routing come from there. Take it outside `run`.
  */
 
 import { TIMER, typeOf } from "./events/events.ts";
@@ -20,18 +20,18 @@ import { settled } from "./structures/settled.ts";
 import type { Nanos } from "./units.ts";
 
 /**
- * All of a simulation at a moment. It shares the elements of growing lists with the run, so it lives in this process only: no file and no
- * worker can have it.
+ * The complete state of a simulation at one time. It shares the elements of append-only lists with the run,
+ * so it cannot be written to a file or sent to another thread.
  */
 export interface Snapshot {
   readonly format: "bokisim-snapshot-1";
   readonly atNanos: Nanos;
-  /** One deep copy, so that what was shared stays shared. */
+  /** A single deep copy, which preserves references that are shared within it. */
   readonly content: unknown;
 }
 
 interface SavedProcess {
-  /** It starts late and has not started: of what follows, what runs is of no meaning. */
+  /** Whether this is an unstarted lazy process, whose runtime fields below are meaningless. */
   asleep: boolean;
   state: unknown;
   up: boolean;
@@ -59,8 +59,8 @@ interface Content {
 }
 
 /**
- * Copies everything that a simulation is: clock, pending events, states, disks, random streams, records. To be called between runs; what goes
- * on afterwards does not change the copy. Throws an `Error` for a simulation that is traced.
+ * Returns a snapshot of a simulation: its clock, pending events, states, disks, random streams and records.
+ * Call it outside `run`. Later steps do not affect the snapshot. Throws if the simulation is traced.
  */
 export function saveSimulation(simulation: Simulation): Snapshot {
   const { queue } = simulation;
@@ -92,8 +92,9 @@ export function saveSimulation(simulation: Simulation): Snapshot {
 }
 
 /**
- * Puts a simulation where the snapshot was taken; from there on it takes the course that the original took. It must have been built the same way
- * (seed, hosts, processes, controls, fault plan), and not have run. An `Error` says what is not the same, where that shows.
+ * Restores a snapshot, after which the simulation executes the same events as the original. The simulation
+ * must have been built the same way (seed, hosts, processes, controls, fault plan) and must not have run.
+ * Throws if it detects a mismatch.
  */
 export function restoreSimulation(simulation: Simulation, snapshot: Snapshot): void {
   const content = copyOf(snapshot.content as Content);
@@ -164,14 +165,17 @@ function restoreProcess(process: Process, saved: SavedProcess): void {
   process.cell[0] = saved.state;
   process.generators.clear();
   process.timers.clear();
-  // The tickets were another queue's: a timer that is still pending gets a new one with its event, one that waits for its
-  // thread needs none.
+  // The saved tickets belong to another queue. A pending timer gets a new one with its event, and a timer
+  // that is queued for its thread needs none.
   for (const entry of saved.timers) process.timers.set(entry.name, entry);
   process.choices.restore(saved.choices as never);
   process.cpu.restore(saved.cpu as never);
 }
 
-/** In checked mode what machines share is frozen; a copy is not. Timers are the kernel's own and change. */
+/**
+ * Freezes the copied states and messages, as checked mode requires. Timer entries belong to the kernel and
+ * stay mutable.
+ */
 function freezeValues(content: Content): void {
   const timers = new Set<unknown>(content.processes.flatMap(({ timers }) => timers));
   const freeze = (payload: unknown) => {
@@ -196,7 +200,7 @@ function freezeWaiting(station: object, freeze: (payload: unknown) => void): voi
   for (const { payload } of [...waiting, ...urgent].flat()) freeze(payload);
 }
 
-/** Histograms are copied by the recorder itself and pass through here by reference. */
+/** Copies everything but the recorder's data, which the recorder copies itself. */
 function copyOf(content: Content): Content {
   const { recorder, ...rest } = content;
   return { ...(cloneState(rest) as Omit<Content, "recorder">), recorder };

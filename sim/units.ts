@@ -1,10 +1,11 @@
 /**
- * Units of the kernel. Virtual time is an integer count of nanoseconds in a double: exact to 2^53 ns, 104 days.
+ * The kernel's units. Virtual time is an integer number of nanoseconds in a double, which is exact up to 2^53
+ * ns (104 days).
  */
 
 declare const unit: unique symbol;
 
-/** An integer count of nanoseconds, a moment on the virtual clock or a length of virtual time. */
+/** A time or a duration on the virtual clock, as an integer number of nanoseconds. */
 export type Nanos = number & { readonly [unit]?: "nanos" };
 
 /** An integer count of bytes. */
@@ -17,10 +18,10 @@ export const MILLISECOND: Nanos = 1_000_000;
 /** A second, in nanoseconds. */
 export const SECOND: Nanos = 1_000_000_000;
 
-/** The largest moment the clock can show; used for "never". */
+/** The largest representable time, used for "never". */
 export const FOREVER: Nanos = Number.MAX_SAFE_INTEGER;
 
-/** Rounds to a whole number of nanoseconds, halves up. */
+/** Rounds to an integer number of nanoseconds, with halves rounded up. */
 export function toNanos(value: number): Nanos {
   // 10 ns faster than Math.round on the hot path.
   return Math.floor(value + 0.5);

@@ -1,44 +1,54 @@
 /**
- * The event queue: a ladder queue over parallel typed arrays. This is the hottest code of the project; `npm run bench`
- * (bench/hold.ts against C++, bench/floor.ts over awkward delay laws) guards it. Measure before and after any change.
+ * The event queue: a ladder queue over parallel typed arrays. This is the hottest code in the project.
+ * Measure before and after any change with `npm run bench` (bench/hold.ts compares it with C++, and
+ * bench/floor.ts tries awkward delay distributions).
  *
- * An event is a slot, an index into the arrays `times`, `targets`, `sources`, `metas`, `payloads`: no object and no
- * closure per event. Events come out by time, and first in, first out among equal times. No sequence number is
- * stored; the order among equals follows from where events wait:
+ * An event is a slot: an index into the arrays `times`, `targets`, `sources`, `metas` and `payloads`, so it
+ * needs no object or closure. Events are popped in time order, and FIFO among equal times. No sequence number
+ * is stored. The FIFO order follows from the three places where events wait:
  *
- * - the **bottom**, at most 32 events sorted descending and popped from the end. Small populations never leave it;
- * - the **now ring**, first in, first out: events for exactly the current time, which is where zero delays go, and
- *   long runs of equal times whose moment has come. Events of the same time in the bottom are older;
- * - the **levels**, each a row of buckets of equal width and behind them one overflow bucket for all that is later.
- *   A level refines the bucket that the level above it is draining. A bucket is a chain through `next`, newest first.
- *   When bottom and ring are empty, the next bucket is sorted into the bottom, or, when it is too long for that, spread
- *   over a finer level; an overflow bucket whose turn has come is spread over its own level again.
+ * - The **bottom** holds at most 32 events, sorted in descending order and popped from the end. A small queue
+ *   uses nothing else.
+ * - The **ring** is a FIFO of events for exactly the current time: zero-delay events, and long runs of equal
+ *   times. Events of the same time in the bottom are older.
+ * - Each **level** is a row of equal-width buckets, followed by one overflow bucket for all later times. A
+ *   level subdivides the bucket that the level above is draining. A bucket is a linked list through `next`,
+ *   newest first.
  *
- * Which bucket a time belongs to is a monotone function of the time, so equal times always share a bucket and two
- * buckets never overlap, whatever the rounding.
+ * When the bottom and the ring are empty, the next bucket is sorted into the bottom. If it is too long, it is
+ * spread over a finer level instead. An overflow bucket is spread over its own level again.
+ *
+ * The bucket index is a monotone function of the time, so equal times always share a bucket and buckets never
+ * overlap, regardless of rounding.
  */
 
 import { DEAD, EventSlots, UNMARKED, widened } from "./event-slots.ts";
 import { SlotRing } from "./slot-ring.ts";
 
 /**
- * The longest bottom, and so the longest bucket that is sorted rather than spread. Beyond 32 a population that fits in
- * the bottom is slower than one that does not: 66 ns an event with 60 pending, against 52 in buckets.
+ * The capacity of the bottom, and so the longest bucket that is sorted rather than spread. A larger bottom is
+ * slower than buckets: 66 ns per event with 60 pending, against 52 ns.
  */
 const BOTTOM_MAX = 32;
 const BUCKETS_MIN = 64;
 const BUCKETS_MAX = 1 << 20;
-/** Each level is at least 64 times finer than the one above, so doubles run out of digits long before this. */
+/**
+ * Each level is at least 64 times finer than the one above, so doubles run out of precision long before this
+ * depth.
+ */
 const LEVELS_MAX = 400;
 
-/** Where a level's numbers lie in `shape`: its first time, buckets per unit of time, and the first bucket not drained. */
+/**
+ * Offsets of a level's fields in `shape`: its start time, its buckets per unit of time, and its first
+ * undrained bucket.
+ */
 const START = 0;
 const SCALE = 1;
 const CURSOR = 2;
 const SHAPE = 3;
 
 export class EventQueue extends EventSlots {
-  /** The time of the last event popped, in an array so that it is never boxed. */
+  /** The time of the last popped event. It is stored in an array so that V8 never boxes it. */
   private readonly clock = new Float64Array(1);
 
   private readonly bottomTimes = new Float64Array(BOTTOM_MAX + 1);
@@ -49,11 +59,13 @@ export class EventQueue extends EventSlots {
 
   private depth = 0;
   private readonly shape = new Float64Array(SHAPE * LEVELS_MAX);
-  /** Per level the newest slot of each bucket, and the index of its overflow bucket. */
+  /**
+   * For each level, the newest slot of each bucket. `overflows` has the index of the level's overflow bucket.
+   */
   private readonly heads: Int32Array[] = [];
   private readonly overflows = new Int32Array(LEVELS_MAX);
 
-  /** What `gather` found: the slots and times of a bucket, and their extremes. */
+  /** The output of `gather`: the slots and times of a bucket, and the minimum and maximum time. */
   private gatheredSlots = new Int32Array(4 * BOTTOM_MAX);
   private gatheredTimes = new Float64Array(4 * BOTTOM_MAX);
   private readonly extremes = new Float64Array(2);
@@ -64,15 +76,15 @@ export class EventQueue extends EventSlots {
   }
 
   /**
-   * Adds an event and returns its slot. The time must not lie before the last event popped. Small enough to be inlined,
-   * so that the time reaches `place` through the slot and not as a boxed argument.
+   * Adds an event and returns its slot. The time must not be before that of the last popped event. The method
+   * is small enough to be inlined, and passes the time to `place` through the slot to avoid boxing it.
    */
   push(time: number, target: number, source: number, meta: number, payload: unknown): number {
     if (this.free < 0) this.grow();
     const slot = this.free;
     this.free = this.next[slot]!;
     this.times[slot] = time;
-    // Said to be integers, or they would be turned into doubles and back.
+    // `| 0` keeps V8 from converting these integers to doubles and back.
     this.targets[slot] = target | 0;
     this.sources[slot] = source | 0;
     this.metas[slot] = meta | 0;
@@ -86,8 +98,8 @@ export class EventQueue extends EventSlots {
   }
 
   /**
-   * Removes the earliest event if its time is at most `limit` and returns its slot, or -1. The fields of the slot stay
-   * as they are until the next push, pop or cancel.
+   * Removes the earliest event and returns its slot, or returns -1 if that event is later than `limit`. The
+   * slot's fields stay valid until the next push, pop or cancel.
    */
   pop(limit: number): number {
     this.forgetPopped();
@@ -125,7 +137,7 @@ export class EventQueue extends EventSlots {
     }
   }
 
-  /** Cancels the event of a ticket. False when it has fired or was cancelled before. */
+  /** Cancels the event of a ticket. Returns false if it has already fired or been cancelled. */
   cancel(ticket: number): boolean {
     if (!this.kill(ticket)) return false;
     if (this.dead > this.size && this.dead > BOTTOM_MAX) this.compact();
@@ -133,8 +145,8 @@ export class EventQueue extends EventSlots {
   }
 
   /**
-   * Writes the slots of events that come next into `slots` and returns how many they are: nearly in order, those that are pushed
-   * from now on missing, and none beyond the finest level. Some may have been cancelled.
+   * Writes the slots of the next events into `slots`, for prefetching, and returns their count. They are only
+   * roughly in order, come from the finest level at most, and may include cancelled events.
    */
   upcoming(slots: Int32Array): number {
     let count = 0;
@@ -157,8 +169,8 @@ export class EventQueue extends EventSlots {
   }
 
   /**
-   * Visits the live events in the order in which they would be popped. Pushing them in this order into a queue that was
-   * `reset` to the same time restores this one.
+   * Visits the live events in the order in which they would be popped. Pushing them in this order into a
+   * queue that was `reset` to the same time restores this one.
    */
   forEachInOrder(visit: (slot: number) => void): void {
     const slots: number[] = [];
@@ -173,12 +185,12 @@ export class EventQueue extends EventSlots {
       }
     }
     const live = slots.filter((slot) => this.marks[slot] !== DEAD);
-    // Stable: events of equal times are already first in, first out.
+    // The sort is stable, and events with equal times are already in FIFO order.
     live.sort((a, b) => this.times[a]! - this.times[b]!);
     for (const slot of live) visit(slot);
   }
 
-  /** Forgets all events and sets the time before which nothing may be pushed. */
+  /** Removes all events and sets the current time. */
   reset(now: number): void {
     for (let level = 0; level < this.depth; level++) this.heads[level]!.fill(-1);
     this.depth = 0;
@@ -188,7 +200,7 @@ export class EventQueue extends EventSlots {
     this.clock[0] = now;
   }
 
-  /** Puts a new event where its time says. */
+  /** Inserts a new event into the ring, a bucket or the bottom. */
   private place(slot: number): void {
     const time = this.times[slot]!;
     if (!(time > this.clock[0]!)) {
@@ -221,7 +233,10 @@ export class EventQueue extends EventSlots {
     if (this.bottomCount > BOTTOM_MAX) this.spill();
   }
 
-  /** A time that is not after now must be now. All earlier events of this time are in the bottom or the ring. */
+  /**
+   * Inserts an event for the current time. All older events of this time are already in the bottom or the
+   * ring.
+   */
   private placeNow(slot: number): void {
     const time = this.times[slot]!;
     if (time !== this.now) throw new RangeError(`event at ${time}, before the current time ${this.now}`);
@@ -229,8 +244,9 @@ export class EventQueue extends EventSlots {
   }
 
   /**
-   * The bottom is too long: moves it to a new finest level, which starts at the current time so that whatever is pushed
-   * next finds a bucket there. What is due now stays, because the ring relies on finding its elders in the bottom.
+   * Moves an overfull bottom to a new finest level. The level starts at the current time, so that every later
+   * push finds a bucket. Events that are due now stay in the bottom, because they must be popped before those
+   * in the ring.
    */
   private spill(): void {
     const now = this.clock[0]!;
@@ -239,7 +255,7 @@ export class EventQueue extends EventSlots {
     while (count > 0 && bottomTimes[count - 1]! <= now) count--;
     if (count === 0) return;
     const kept = this.bottomCount - count;
-    // Descending is newest first among equals, as `spread` expects.
+    // The bottom's descending order puts the newest of equal times first, as `spread` expects.
     this.gatheredSlots.set(bottomSlots.subarray(0, count));
     this.gatheredTimes.set(bottomTimes.subarray(0, count));
     this.extremes[0] = now;
@@ -251,9 +267,9 @@ export class EventQueue extends EventSlots {
   }
 
   /**
-   * Fills the empty bottom or ring with the earliest events of the levels. Changes nothing and returns false when they
-   * are later than `limit`: a bucket is only ever opened to pop its first event, so that the current time and what can
-   * still be pushed lie inside it.
+   * Refills the empty bottom or ring with the earliest events of the levels. Returns false, and changes
+   * nothing, if they are later than `limit`. A bucket is opened only to pop its first event, which guarantees
+   * that no later push falls before it.
    */
   private refill(limit: number): boolean {
     while (this.depth > 0) {
@@ -283,7 +299,10 @@ export class EventQueue extends EventSlots {
     return false;
   }
 
-  /** Sorts a chain into the bottom, unless it is too long: then returns a count above `BOTTOM_MAX`. Leaves it intact. */
+  /**
+   * Insertion-sorts a bucket into the bottom, leaving the bucket intact. Returns the count, which exceeds
+   * `BOTTOM_MAX` if the bucket is too long.
+   */
   private sortIntoBottom(head: number): number {
     const { times, next, bottomTimes, bottomSlots } = this;
     let count = 0;
@@ -291,7 +310,7 @@ export class EventQueue extends EventSlots {
       if (count === BOTTOM_MAX) return BOTTOM_MAX + 1;
       const time = times[slot]!;
       let i = count++;
-      // An older event of the same time comes later here and must be popped first: it stays behind its equals.
+      // The list is newest first, so an older event goes after its equals, nearer the end that is popped.
       while (i > 0 && bottomTimes[i - 1]! < time) {
         bottomTimes[i] = bottomTimes[i - 1]!;
         bottomSlots[i] = bottomSlots[i - 1]!;
@@ -303,7 +322,10 @@ export class EventQueue extends EventSlots {
     return count;
   }
 
-  /** Whether a chain is too long for the bottom. Asked of overflow buckets only: others seldom are. */
+  /**
+   * Whether a bucket is too long for the bottom. Only overflow buckets are checked in advance, because others
+   * rarely are.
+   */
   private isLong(head: number): boolean {
     let count = 0;
     for (let slot = head; slot >= 0 && count <= BOTTOM_MAX; slot = this.next[slot]!) count++;
@@ -311,13 +333,14 @@ export class EventQueue extends EventSlots {
   }
 
   /**
-   * Opens the next bucket of the finest level, which is too long to be sorted. Returns true if the search is to go on:
-   * not when it was a run of equal times, which goes into the ring, nor when it is later than `limit`.
+   * Opens the next bucket of the finest level, which is too long to sort. Returns whether `refill` should
+   * continue. It stops if the bucket is later than `limit`, or if all its times are equal and it went into
+   * the ring.
    */
   private openLong(level: number, bucket: number, limit: number): boolean {
     const heads = this.heads[level]!;
     const count = this.gather(heads[bucket]!);
-    // With the cancelled events gone it may be short.
+    // The bucket may be short enough now that its cancelled events are gone.
     if (count <= BOTTOM_MAX || this.extremes[0]! > limit) {
       this.relink(heads, bucket, count);
       return count <= BOTTOM_MAX;
@@ -333,7 +356,7 @@ export class EventQueue extends EventSlots {
     return true;
   }
 
-  /** Copies a chain to the gathered arrays, newest first, drops what was cancelled, and returns the count. */
+  /** Copies a bucket to the gathered arrays, newest first, and frees cancelled events. Returns the count. */
   private gather(head: number): number {
     const { times, next, marks } = this;
     const watchDead = this.dead > 0;
@@ -345,7 +368,7 @@ export class EventQueue extends EventSlots {
     for (let slot = head, following: number; slot >= 0; slot = following) {
       following = next[slot]!;
       if (watchDead && marks[slot] === DEAD) {
-        this.bury(slot);
+        this.freeCancelled(slot);
         continue;
       }
       if (count === slots.length) {
@@ -364,7 +387,7 @@ export class EventQueue extends EventSlots {
     return count;
   }
 
-  /** Makes the gathered events the chain of a bucket again. */
+  /** Links the gathered events back into a bucket. */
   private relink(heads: Int32Array, bucket: number, count: number): void {
     let older = -1;
     for (let i = count - 1; i >= 0; i--) {
@@ -375,13 +398,13 @@ export class EventQueue extends EventSlots {
     heads[bucket] = older;
   }
 
-  /** A run of equal times that is too long for the bottom is not worth sorting: it is the order already. */
+  /** Moves a long run of equal times into the ring. It is already in order, so it needs no sorting. */
   private moveIntoRing(count: number): void {
     for (let i = count - 1; i >= 0; i--) this.ring.push(this.gatheredSlots[i]!);
     this.clock[0] = this.extremes[0]!;
   }
 
-  /** Spreads the gathered events over a level that has no events. */
+  /** Distributes the gathered events over the buckets of an empty level. */
   private spread(level: number, count: number): void {
     let buckets = BUCKETS_MIN;
     while (buckets < count && buckets < BUCKETS_MAX) buckets *= 2;
@@ -405,7 +428,7 @@ export class EventQueue extends EventSlots {
     }
   }
 
-  /** The buckets of a level, all empty: those left from an earlier use of the level when they are enough. */
+  /** Returns the empty buckets of a level, reusing its earlier array if that is large enough. */
   private bucketsOf(level: number, buckets: number): Int32Array {
     this.overflows[level] = buckets;
     let heads = this.heads[level];
@@ -416,14 +439,14 @@ export class EventQueue extends EventSlots {
     return heads;
   }
 
-  /** Removes the cancelled events from everywhere. */
+  /** Frees all cancelled events. */
   private compact(): void {
     this.forgetPopped();
     this.bottomCount = this.compactBottom();
     const ringCount = this.ring.count;
     for (let i = 0; i < ringCount; i++) {
       const slot = this.ring.shift();
-      if (this.marks[slot] === DEAD) this.bury(slot);
+      if (this.marks[slot] === DEAD) this.freeCancelled(slot);
       else this.ring.push(slot);
     }
     for (let level = 0; level < this.depth; level++) {
@@ -439,7 +462,7 @@ export class EventQueue extends EventSlots {
     for (let i = 0; i < this.bottomCount; i++) {
       const slot = this.bottomSlots[i]!;
       if (this.marks[slot] === DEAD) {
-        this.bury(slot);
+        this.freeCancelled(slot);
         continue;
       }
       this.bottomTimes[kept] = this.bottomTimes[i]!;

@@ -1,12 +1,12 @@
 /**
- * The pending events of a queue, by slot: an index into parallel typed arrays, so that an event costs no object and no
- * closure. Hot code, the lower half of sim/events/event-queue.ts; the same benchmarks guard it. It is a base class and not a
- * part because then both halves are one object: a field is one load away.
+ * The storage of the event queue: each pending event is a slot in parallel typed arrays, so it needs no
+ * object or closure. Hot code, guarded by the benchmarks of sim/events/event-queue.ts. This is a base class
+ * rather than a member so that each field is a single load away.
  *
- * Free slots are a chain, last in, first out: the slot used next is the one that is still in the cache.
+ * The free list is LIFO, so the next slot to be used is still in the CPU cache.
  */
 
-/** A ticket is a serial number and a slot in one double: 29 and 24 bits. */
+/** A ticket packs a 29-bit serial number and a 24-bit slot into one double. */
 const SLOTS_MAX = 1 << 24;
 const SERIAL_MAX = 2 ** 29 - 1;
 const CAPACITY_MIN = 256;
@@ -25,14 +25,16 @@ export class EventSlots {
   /** Live events: neither popped nor cancelled. */
   size = 0;
 
-  /** The next slot in the same bucket or in the chain of free ones. */
+  /** The next slot in the same bucket or in the free list. */
   protected next = new Int32Array(0);
   protected free = -1;
-  /** Per slot: no ticket, the serial number of its ticket, or cancelled. */
+  /** For each slot: `UNMARKED`, `DEAD` (cancelled), or the serial number of its ticket. */
   protected marks = new Int32Array(0);
   /** Cancelled events that still occupy a slot. */
   protected dead = 0;
-  /** Whether there was ever a ticket or a payload: what is not used costs nothing, not even a look at its array. */
+  /**
+   * Whether any event ever had a ticket or a payload. A queue that uses neither never touches their arrays.
+   */
   protected hasTickets = false;
   protected hasPayloads = false;
   private serial = 0;
@@ -41,7 +43,10 @@ export class EventSlots {
     this.grow();
   }
 
-  /** A number by which the pending event in `slot` can be cancelled. A later ticket for it voids an earlier one. */
+  /**
+   * Returns a ticket with which the event in `slot` can be cancelled. A new ticket invalidates the event's
+   * earlier one.
+   */
   ticket(slot: number): number {
     this.hasTickets = true;
     this.serial = this.serial === SERIAL_MAX ? 1 : this.serial + 1;
@@ -49,7 +54,7 @@ export class EventSlots {
     return this.serial * SLOTS_MAX + slot;
   }
 
-  /** Marks the event of a ticket as cancelled. False when it has fired or was cancelled before. */
+  /** Marks the event of a ticket as cancelled. Returns false if it has already fired or been cancelled. */
   protected kill(ticket: number): boolean {
     const serial = Math.floor(ticket / SLOTS_MAX);
     const slot = ticket - serial * SLOTS_MAX;
@@ -62,19 +67,22 @@ export class EventSlots {
   }
 
   /** Frees the slot of a cancelled event. */
-  protected bury(slot: number): void {
+  protected freeCancelled(slot: number): void {
     this.marks[slot] = UNMARKED;
     this.dead--;
     this.next[slot] = this.free;
     this.free = slot;
   }
 
-  /** Lets the payload of the event popped last go. It was readable until now, and only the slot freed last can hold one. */
+  /**
+   * Releases the payload of the last popped event for garbage collection. Only the most recently freed slot
+   * can hold one.
+   */
   protected forgetPopped(): void {
     if (this.hasPayloads && this.free >= 0) this.payloads[this.free] = undefined;
   }
 
-  /** The serial number goes on, so that tickets from before stay void. */
+  /** Frees all slots. The serial number is not reset, so earlier tickets stay invalid. */
   protected releaseAll(): void {
     this.size = 0;
     this.dead = 0;
@@ -98,7 +106,7 @@ export class EventSlots {
     this.freeFrom(before);
   }
 
-  /** Puts every slot from `first` on the chain of free ones, lowest on top. */
+  /** Adds every slot from `first` to the free list, with the lowest at its head. */
   private freeFrom(first: number): void {
     for (let slot = this.times.length - 1; slot >= first; slot--) {
       this.next[slot] = this.free;

@@ -1,31 +1,38 @@
 /**
- * How an event is packed into the integers of the queue: what it is, for whom, from whom, and a word of details.
+ * The encoding of an event in the queue: a target, a source and a `meta` word.
  *
- * The word holds the type in 3 bits, the thread in 8, the receiver's incarnation in 10 and the kind of message in 10. An
- * event belongs to one incarnation of its process: a crash makes everything under way void by changing one number.
+ * `meta` holds the event type in 3 bits, the thread in 8, the receiver's incarnation in 10 and the message
+ * kind in 10. An event belongs to one incarnation of its process, so a crash invalidates everything in flight
+ * by changing one number.
  */
 
 /** A message arrives. */
 export const DELIVER = 0;
 /** A timer expires. */
 export const TIMER = 1;
-/** A thread becomes free and jobs wait for it. */
+/** A thread becomes free while jobs are queued for it. */
 export const WAKE_THREAD = 2;
-/** A core becomes free and jobs wait for one; the target is a host. */
+/** A core becomes free while jobs are queued for it. The target is a host. */
 export const WAKE_CORES = 3;
-/** A message reaches the thread that owns its connection, to be sent from there. */
+/** An outgoing message is handed off to the thread that owns its connection. */
 export const HAND_OFF = 4;
-/** Something the run itself does at a moment: a fault, the end of the warm-up. */
+/** An action of the simulation itself, such as a fault or the end of the warm-up. */
 export const CONTROL = 5;
 
-/** A reader of the process has taken a message in, for the thread that it is for. */
+/** A reader thread has read a message and passes it to its destination thread. */
 export const READ = 6;
 
-/** The incarnation of a process that is down: no event is for it. */
+/** The incarnation of a process that is down. No event matches it. */
 export const DOWN = -1;
-/** Incarnations are counted modulo this; no message is under way for that many boots. `DOWN`, masked, is not one of them. */
+/**
+ * Incarnations are counted modulo this, since no message stays in flight for that many boots. The masked
+ * value of `DOWN` is not a valid incarnation.
+ */
 export const INCARNATIONS = 1_023;
-/** Added to the incarnation of a process that is paused: no event matches it, and what is sent to it still bears its number. */
+/**
+ * Added to the incarnation of a paused process, so that no event matches it. Masking removes it, so messages
+ * sent to the process still carry its real incarnation.
+ */
 export const PAUSED = 2_048;
 export const THREADS_MAX = 256;
 export const KINDS_MAX = 1_024;

@@ -1,30 +1,32 @@
 /**
- * Looking ahead: what the next events will touch is read before they come.
+ * Software prefetching for large deployments.
  *
- * A deployment of thousands of processes does not fit into the processor's caches, and most of what an event costs there is waiting
- * for memory, one line after the other, because where the next one lies stands in the one before. The events that come next are
- * known, and so is much of what the kernel will read for them. Read for many events together, stage by stage, these lines are
- * fetched at the same time. Nothing a run does depends on it: it reads, and adds up what it has read so that no compiler leaves it out.
+ * Thousands of processes do not fit in the CPU's caches, so an event spends most of its time on a chain of
+ * dependent cache misses. The next events are known in advance. Reading their data for many events at once,
+ * one level of pointers at a time, lets the CPU overlap those misses. Prefetching does not affect the run: it
+ * only reads, and sums the values so that the compiler cannot remove the reads.
  *
- * Hot code, guarded by `npm run bench -- --only phold` and `--only boki`; a small simulation does without.
+ * Hot code, guarded by `npm run bench -- --only phold` and `--only boki`. Small simulations skip it.
  */
 
 import type { Process } from "../processes/process.ts";
 import type { EventQueue } from "./event-queue.ts";
 import { CONTROL, threadOf, typeOf, WAKE_CORES } from "./events.ts";
 
-/** From so many processes on it pays: what they need does not fit into the caches. A thousand without hosts are slower with it. */
+/**
+ * The smallest deployment for which prefetching pays. A thousand processes without hosts run slower with it.
+ */
 export const PROCESSES_MIN = 2_048;
-/** Events looked at together. Their lines fit into the first levels of cache together with what the next events need. */
+/** The number of events per batch. Their data must fit in the first cache levels while the batch executes. */
 const EVENTS = 64;
 
-export class LookAhead {
+export class Prefetcher {
   private readonly queue: EventQueue;
   private readonly processes: readonly Process[];
   private readonly slots = new Int32Array(EVENTS);
   private readonly receivers: Process[] = [];
   private readonly threads = new Int32Array(EVENTS);
-  /** What has been read, as far as it is a number. */
+  /** The sum of the values read. */
   private sum = 0;
 
   constructor(queue: EventQueue, processes: readonly Process[]) {
@@ -32,8 +34,11 @@ export class LookAhead {
     this.processes = processes;
   }
 
-  /** Reads for the next events. Returns how many they are, at least 1: after as many it is time to look again. */
-  look(): number {
+  /**
+   * Prefetches the data of the next events. Returns how many events to execute before calling it again, at
+   * least 1.
+   */
+  prefetch(): number {
     const { queue, slots, receivers, threads, processes } = this;
     const upcoming = queue.upcoming(slots);
     let count = 0;
@@ -47,13 +52,13 @@ export class LookAhead {
       receivers[count] = process;
       threads[count++] = threadOf(meta);
       read += process.address;
-      // Its type is in the first line of an object, and to ask for it needs no knowledge of its fields.
+      // `typeof` loads the object's first cache line without knowing its fields.
       if (typeof queue.payloads[slot] === "function") read++;
     }
     for (let i = 0; i < count; i++) {
       const process = receivers[i]!;
       read += process.cell.length + process.threads.length + process.timers.size;
-      // All of a process's fields that a step reads, which are several lines.
+      // The fields that a step reads span several cache lines.
       read += process.cores.waiting + process.speed + process.ioThreadCount + process.links.size;
     }
     for (let i = 0; i < count; i++) {

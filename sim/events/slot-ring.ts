@@ -1,4 +1,7 @@
-/** First in, first out, of event slots, without allocation until it grows. Part of the hot path, see sim/events/event-queue.ts. */
+/**
+ * A FIFO ring buffer of event slots that allocates only when it grows. Hot code; see
+ * sim/events/event-queue.ts.
+ */
 export class SlotRing {
   count = 0;
   private slots = new Int32Array(64);

@@ -1,10 +1,10 @@
 /**
- * Executes simultaneous events in an order drawn at random, in the place of the order in which they were scheduled
- * (docs/guides/kernel.md, "Time and order"). Messages from one process to another keep their order, as do the controls of a run.
+ * Executes simultaneous events in random order instead of the order in which they were scheduled
+ * (docs/guides/kernel.md). Messages from one process to another keep their order, and so do control events.
  *
- * Events of the moment that has come are taken out of the queue into lanes, each first in, first out; the next one comes
- * from a lane drawn at random. It passes through the empty moment of the queue once more, so that the loop of the
- * simulation finds it in a slot like any other. An event that is alone at its moment, as most are, needs no lane.
+ * The events of the current time are moved from the queue into FIFO lanes, and the next event comes from a
+ * random lane. That event is pushed to the queue and popped again, so that the simulation loop finds it in a
+ * slot as usual. Most events have no tie and need no lane.
  */
 
 import type { RandomStream } from "../random/streams.ts";
@@ -18,22 +18,25 @@ interface Drained {
   readonly source: number;
   readonly meta: number;
   readonly payload: unknown;
-  /** Of a timer, to see whether it was cancelled or set again since. */
+  /** For a timer: its ticket, which shows whether it has been cancelled or reset since. */
   readonly ticket: number;
-  /** What the tracer knows a message by. */
+  /** The tracer's ID of a message. */
   readonly trace: number;
 }
 
 interface Lane {
   readonly key: number;
   readonly events: Drained[];
-  /** The first that has not been executed. */
+  /** The index of the first event that has not been executed. */
   from: number;
 }
 
-/** Lanes have numbers: those of messages from 0, of hand-overs and of messages that were read from multiples of the second of these, others negative ones. */
+/**
+ * Lane keys: messages use `source * ADDRESSES + target`, and hand-offs and reads add a multiple of
+ * `HAND_OFFS`. All other lanes have negative keys.
+ */
 const ADDRESSES = 2 ** 24;
-const HAND_OVERS = ADDRESSES * ADDRESSES;
+const HAND_OFFS = ADDRESSES * ADDRESSES;
 const CONTROLS = -1;
 
 export class TieShuffler {
@@ -49,7 +52,7 @@ export class TieShuffler {
     this.stream = stream;
   }
 
-  /** As `EventQueue.pop`. Between two runs nothing is left in the lanes. */
+  /** Like `EventQueue.pop`. The lanes are empty whenever `Simulation.run` has returned. */
   pop(limitNanos: number): number {
     const { queue, lanes } = this;
     if (lanes.length === 0) {
@@ -107,9 +110,9 @@ export class TieShuffler {
       case DELIVER:
         return source * ADDRESSES + target;
       case HAND_OFF:
-        return HAND_OVERS + source * ADDRESSES + target;
+        return HAND_OFFS + source * ADDRESSES + target;
       case READ:
-        return 2 * HAND_OVERS + source * ADDRESSES + target;
+        return 2 * HAND_OFFS + source * ADDRESSES + target;
       case CONTROL:
         return CONTROLS;
       default:
@@ -131,7 +134,7 @@ export class TieShuffler {
   }
 }
 
-/** Whether a timer taken out of the queue has been neither cancelled nor set again since. */
+/** Whether a timer that has left the queue has been neither cancelled nor reset since. */
 function isSet(entry: TimerEntry, ticket: number): boolean {
   return entry.live && entry.ticket === ticket;
 }

@@ -5,15 +5,18 @@ import type { Nanos } from "../units.ts";
 
 export interface TimerEntry {
   readonly name: TimerName;
-  /** Set, and neither cancelled nor replaced nor run since. */
+  /** Whether the timer is set, and has not been cancelled, replaced or run since. */
   live: boolean;
-  /** Its event has come and it waits for a thread or a core: whoever holds this entry must find it as it was. */
+  /**
+   * Whether the timer has expired and is queued for a thread or a core. The queued job refers to this entry,
+   * so it must not be reused.
+   */
   waits: boolean;
   atNanos: Nanos;
-  /** It expires when a sync is over, which a fault of the disk may postpone. */
+  /** Whether the timer marks the end of a disk sync, which a disk fault can postpone. */
   sync: boolean;
-  /** The queue's ticket, to cancel it by. */
+  /** The ticket with which its event can be cancelled. */
   ticket: number;
-  /** What the tracer knows it by; 0: it does not. */
+  /** The tracer's ID of the timer, or 0. */
   trace: number;
 }

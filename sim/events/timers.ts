@@ -1,9 +1,10 @@
 /**
- * Timers of processes. A timer is an event and an entry in its process's table. It stays in the table while it waits for a
- * busy thread, so that it can still be cancelled or set again; then its turn passes without a step.
+ * The timers of processes. A timer is an event plus an entry in its process's table. The entry stays there
+ * while the timer is queued for a busy thread, so the timer can still be cancelled or reset; the queued job
+ * is then skipped.
  *
- * Hot code, guarded by `npm run bench -- --only boki`: most processes set the same few timers again and again, so their
- * entries stay in the table and are used again.
+ * Hot code, guarded by `npm run bench -- --only boki`. Most processes set the same few timers repeatedly, so
+ * entries are reused.
  */
 
 import type { TimerName } from "../machine.ts";
@@ -14,7 +15,7 @@ import type { EventQueue } from "./event-queue.ts";
 import { metaOf, TIMER } from "./events.ts";
 import type { TimerEntry } from "./timer-entry.ts";
 
-/** Entries of timers that are not set are kept in tables of at most this size. */
+/** A table up to this size keeps the entries of inactive timers for reuse. */
 const TABLE_KEPT = 8;
 
 export class Timers {
@@ -47,7 +48,7 @@ export class Timers {
     entry.ticket = this.queue.ticket(this.queue.push(entry.atNanos, process.address, 0, meta, entry));
   }
 
-  /** The syncs of a process that are not over at `nowNanos` take so much longer. */
+  /** Delays the process's unfinished disk syncs by `byNanos`. */
   postponeSyncs(process: Process, nowNanos: Nanos, byNanos: Nanos): void {
     for (const entry of process.timers.values()) {
       if (!entry.live || entry.waits || !entry.sync || entry.atNanos <= nowNanos) continue;
@@ -58,7 +59,7 @@ export class Timers {
     }
   }
 
-  /** The entry of a timer that is set, whether it has yet to come or waits for its thread. */
+  /** Returns the entry of a timer that is pending or queued for its thread. */
   find(process: Process, name: TimerName): TimerEntry | undefined {
     const entry = process.timers.get(name);
     return entry?.live ? entry : undefined;
@@ -76,7 +77,7 @@ export class Timers {
     process.timers.clear();
   }
 
-  /** The timer's turn has come, and its step is about to run. */
+  /** Deactivates a timer whose step is about to run. */
   take(process: Process, entry: TimerEntry): void {
     entry.live = false;
     entry.waits = false;

@@ -1,18 +1,21 @@
-/** The wrong clock of a process (docs/guides/kernel.md, "Faults"). A process whose clock is right has none of these. */
+/** Skewed clocks (docs/reference/kernel.md). A process with a correct clock has no `Clock`. */
 
 import { FOREVER, type Nanos, toNanos } from "../units.ts";
 
 export interface Clock {
-  /** At the true time t it shows t + offset + drift * t. */
+  /** At the true time t, the clock reads t + offset + drift * t. */
   readonly offsetNanos: number;
-  /** Above -1: however wrong, it goes forward. */
+  /** Greater than -1, so the clock always advances. */
   readonly drift: number;
 }
 
-/** Clocks that together are slower than this are as slow as this: a clock that stands would never expire a timer. */
+/** The lower bound on the combined drift. A stopped clock would never fire a timer. */
 const DRIFT_MIN = -0.999;
 
-/** What a clock shows on which several faults act, each since a moment of its own. Undefined: the true time. */
+/**
+ * Returns the clock that results from several faults, each active since its own time. Returns undefined if
+ * there are none.
+ */
 export function clockUnder(
   faults: readonly { readonly offsetNanos: number; readonly driftPpm: number; readonly sinceNanos: Nanos }[],
 ): Clock | undefined {
@@ -30,21 +33,21 @@ export function readingAt({ offsetNanos, drift }: Clock, trueNanos: Nanos): Nano
 }
 
 /**
- * How long it really takes until this clock has gone on by so much: at least a nanosecond, however fast it is, or who waits for
- * the rest of a time would wait again and again at the same moment.
+ * Returns the true time that passes while the clock advances by `lengthNanos`. A positive length takes at
+ * least 1 ns; otherwise a process that waits for a remainder would loop forever at one instant.
  */
 export function trueLength({ drift }: Clock, lengthNanos: Nanos): Nanos {
   const least = lengthNanos > 0 ? 1 : 0;
   return Math.min(FOREVER, Math.max(least, toNanos(lengthNanos / (1 + drift))));
 }
 
-/** The first moment from `nowNanos` on at which the clock shows at least `reading`. */
+/** Returns the first true time, from `nowNanos`, at which the clock reads at least `reading`. */
 export function momentOf(clock: Clock, nowNanos: Nanos, reading: Nanos): Nanos {
   let at = nowNanos;
   for (;;) {
     const missing = reading - readingAt(clock, at);
     if (missing <= 0 || at >= FOREVER) return at;
-    // Readings are rounded: one less than seems to be missing is never too much.
+    // Readings are rounded, so advance by one less than the difference to avoid overshooting.
     at = Math.min(FOREVER, at + Math.max(1, Math.floor((missing - 1) / (1 + clock.drift))));
   }
 }

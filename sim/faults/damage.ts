@@ -1,9 +1,11 @@
-/** What a machine reads from a disk where a fault has been at work (docs/guides/kernel.md, "Faults"). */
+/**
+ * The values that a machine reads from a disk after a fault has damaged the data (docs/reference/kernel.md).
+ */
 
-/** `unreadable`: this read failed, the next may not. */
+/** The kind of damage. `unreadable` is transient: the next read may succeed. */
 export type Damage = "torn" | "corrupt" | "unreadable";
 
-/** In the place of a value that cannot be had, as a checksum or a read error would tell. */
+/** Returned instead of a damaged value, as a checksum mismatch or a read error would be. */
 export interface Damaged {
   readonly kind: "damaged";
   readonly damage: Damage;
@@ -15,7 +17,7 @@ export const DAMAGED: { readonly [D in Damage]: Damaged } = {
   unreadable: Object.freeze({ kind: "damaged", damage: "unreadable" }),
 };
 
-/** What is wrong with something that `Effects.get` returned; undefined: nothing that reading it would show. */
+/** Returns the damage of a value from `Effects.get`, or undefined if a read could not detect any. */
 export function damageOf(value: unknown): Damage | undefined {
   if (typeof value !== "object" || value === null) return undefined;
   const { kind, damage } = value as Partial<Damaged>;

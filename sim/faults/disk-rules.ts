@@ -1,6 +1,6 @@
 /**
- * What is wrong with a disk at the moment: rules, all of which act together (docs/guides/kernel.md, "Faults"). Each draws from a
- * stream of its own, for every write and every read, whatever the others do to it.
+ * The active faults of a disk, as rules that all apply together (docs/reference/kernel.md). Each rule samples
+ * from its own stream on every write and read, regardless of the other rules.
  */
 
 import type { RandomState, RandomStream } from "../random/streams.ts";
@@ -13,23 +13,23 @@ interface ActiveRule {
   readonly stream: RandomStream;
 }
 
-/** What all rules together do to one write. */
+/** The combined effect of all rules on one write. */
 interface WriteFate {
-  /** Nothing is written, and the machine is told. */
+  /** The write fails, and `put` returns false. */
   refused: boolean;
-  /** It is undone at the next loss of power, synced or not. */
+  /** The next power loss undoes the write, even if it was synced. */
   lostAtCrash: boolean;
   corrupt: boolean;
-  /** The stream to draw the key from that it lands on instead; undefined: it lands where it should. */
+  /** For a misdirected write, the stream from which to sample the wrong key. */
   misdirectedBy: RandomStream | undefined;
 }
 
 export class DiskRules {
   private readonly streamOf: (prefix: string) => RandomStream;
   private readonly rules: ActiveRule[] = [];
-  /** By prefix. They outlive their rules, so that a rule that comes back does not repeat its draws. */
+  /** Streams by prefix. They outlive their rules, so that a recurring rule does not repeat its samples. */
   private readonly streams = new Map<string, RandomStream>();
-  /** Product over the rules. */
+  /** The product of all rules' slowdowns. */
   slowdown = 1;
 
   constructor(streamOf: (prefix: string) => RandomStream) {
@@ -56,7 +56,7 @@ export class DiskRules {
     this.multiply();
   }
 
-  /** Multiplied anew each time, so that rules that end leave no rounding behind. */
+  /** Recomputes the product from scratch, so that removed rules leave no rounding error. */
   private multiply(): void {
     this.slowdown = 1;
     for (const { rule } of this.rules) this.slowdown *= rule.slowdown ?? 1;
@@ -82,7 +82,7 @@ export class DiskRules {
     return this.drawn((rule) => rule.readErrorShare);
   }
 
-  /** Whether of a write that a loss of power finds unsynced a part has reached the device. */
+  /** Whether an unsynced write is torn by a power loss. */
   tears(): boolean {
     return this.drawn((rule) => rule.tornShare);
   }

@@ -1,73 +1,83 @@
 /**
- * What can go wrong, as plain data (docs/guides/kernel.md, "Faults"). A plan is a list of these with their times; it crosses threads,
- * is written into scenario files, drawn by campaigns and shrunk. sim/faults/injector.ts makes them happen.
+ * Faults as plain data (docs/reference/kernel.md). A plan lists faults with their times. Scenario files
+ * describe plans, the fuzzer generates and shrinks them, and sim/faults/injector.ts executes them.
  *
- * Whom a fault strikes is worked out at the moment it strikes, so that "the primary" is the one of that moment.
+ * A fault's targets are resolved when it begins, so "the primary" means the primary at that time.
  */
 
 import type { Distribution } from "../random/distribution.ts";
 import type { Nanos } from "../units.ts";
 
-/** Some processes. What is given narrows the choice; nothing given: every process that the plan may strike. */
+/** Selects processes. Each field narrows the selection; an empty selector matches every permitted target. */
 export interface Selector {
-  /** Exactly these, by name. */
+  /** The names of the processes. */
   readonly names?: readonly string[];
-  /** Those of a role, as `ProcessOptions.role` has it. */
+  /** A static role, as in `ProcessOptions.role`. */
   readonly role?: string;
-  /** A part that the model knows and the kernel does not, such as `primary`; the model resolves it. */
+  /** A dynamic role, such as `primary`, which the model resolves (`FaultOptions.resolve`). */
   readonly part?: string;
-  /** Only so many of them, drawn from the fault's own random stream; default: all. */
+  /** Selects this many of the matches at random. Default: all. */
   readonly count?: number;
 }
 
-/** What is wrong with messages from some processes to others. Rules of several faults on one link add up. */
+/** A fault of the messages from some processes to others. Several rules on one link all apply. */
 export interface LinkRule {
-  /** Nothing gets through. */
+  /** Drops every message. */
   readonly blocked?: boolean;
-  /** Share of messages that are lost, 0 to 1; so are the others. */
+  /** The probability that a message is lost. */
   readonly lossShare?: number;
-  /** A second copy follows, later by one more draw of the link's delay, and keeps no order. */
+  /**
+   * The probability that a message is duplicated. The copy arrives one more sample of the link's latency
+   * later, in no particular order.
+   */
   readonly duplicateShare?: number;
-  /** Altered on the way; what the receiver gets is up to the model (`SimulationOptions.corrupt`); without it: lost. */
+  /**
+   * The probability that a message is corrupted. `SimulationOptions.corrupt` defines what the receiver gets;
+   * without it, the message is lost.
+   */
   readonly corruptShare?: number;
   /** Added to the delay of each message. */
   readonly extraLatency?: Distribution;
-  /** Ignores the order within connections while it lasts. */
+  /** Lets messages on the same connection overtake each other. */
   readonly reorder?: boolean;
   /** Divides the bandwidth of the sending interface for this link. */
   readonly slowdown?: number;
 }
 
-/** What is wrong with a disk while the fault lasts; what was destroyed stays so. */
+/** A fault of a disk. Damage to data remains after the fault ends. */
 export interface DiskRule {
-  /** Multiplies latencies and divides the rate. */
+  /** Multiplies latencies and divides the throughput. */
   readonly slowdown?: number;
   /** Reads and syncs do not finish before the fault is over. */
   readonly stalled?: boolean;
-  /** Writes fail as they do on a full disk: nothing is written. The machine is told (`Effects.put` returns false). */
+  /** The disk is full: every write fails, and `Effects.put` returns false. */
   readonly full?: boolean;
-  /** Share of writes that fail the same way. */
+  /** The probability that a write fails. */
   readonly writeErrorShare?: number;
-  /** Share of writes that are reported as synced and are lost at the next crash all the same. */
+  /** The probability that a write is reported as synced but lost at the next power loss. */
   readonly unsyncedLossShare?: number;
-  /** Share of the writes that a crash finds unsynced of which only a part reaches the disk. They read as torn. */
+  /**
+   * The probability that a write that is unsynced at a power loss reaches the disk partially. It then reads
+   * as torn.
+   */
   readonly tornShare?: number;
-  /** Share of writes that land on another key of the table. */
+  /** The probability that a write goes to another key of the table. */
   readonly misdirectedShare?: number;
-  /** Share of writes that are altered silently. They read as corrupt. */
+  /** The probability that a write is silently corrupted. It then reads as corrupt. */
   readonly corruptShare?: number;
-  /** Share of reads of data not in the cache that fail. */
+  /** The probability that a read of uncached data fails. */
   readonly readErrorShare?: number;
 }
 
 /**
- * Something that goes wrong, and with whom. What each does to messages, timers and disks: docs/guides/kernel.md, "Faults".
+ * A fault and its targets. docs/reference/kernel.md describes the effect of each kind on messages, timers and
+ * disks.
  */
 export type Fault =
   /**
-   * The process stops with all its volatile state; it boots again when the fault is over. `wholeHost`: with every process of
-   * its host, and with it go the writes that were not durable; a process alone leaves them to the operating system.
-   * `disk: "lost"`: the host comes back with an empty one; implies `wholeHost`.
+   * The process loses its volatile state, and restarts when the fault ends. Its unsynced writes survive in
+   * the operating system's cache. With `wholeHost`, every process on the host crashes and unsynced writes are
+   * lost. With `disk: "lost"`, which implies `wholeHost`, the host restarts with an empty disk.
    */
   | {
       readonly kind: "crash";
@@ -75,16 +85,23 @@ export type Fault =
       readonly wholeHost?: boolean;
       readonly disk?: "kept" | "lost";
     }
-  /** The process does nothing until the fault is over; what comes for it waits. */
+  /** The process takes no steps until the fault ends. Its inputs queue up. */
   | { readonly kind: "pause"; readonly of: Selector }
-  /** The processes' cores are so many times slower. */
+  /** The processes' CPU time is multiplied by `factor`. */
   | { readonly kind: "slowCpu"; readonly of: Selector; readonly factor: number }
-  /** Connections break once: what is under way on them, in both directions, is lost. `and` undefined: those to everyone. */
+  /**
+   * Resets the connections between `of` and `and` (default: all processes). Messages in flight in both
+   * directions are lost.
+   */
   | { readonly kind: "reset"; readonly of: Selector; readonly and?: Selector }
   /**
-   * Links between `of` and `from` (undefined: everyone who is not selected) are cut. `symmetric`: both ways; `oneWay`: only
-   * from `of`. `ring`: of the selected, each reaches only its two neighbours in the order of addresses; `from` does not count.
-   * `partial`: a random half of the pairs, both ways; `from` undefined: of the selected with everyone, each other included.
+   * Cuts the links between `of` and `from` (default: all other processes).
+   *
+   * - `symmetric` cuts both directions.
+   * - `oneWay` cuts only the direction from `of`.
+   * - `ring` lets each process of `of` reach only its two neighbours in address order, and ignores `from`.
+   * - `partial` cuts a random half of the pairs in both directions. Without `from`, this includes pairs
+   *   within `of`.
    */
   | {
       readonly kind: "partition";
@@ -92,7 +109,7 @@ export type Fault =
       readonly of: Selector;
       readonly from?: Selector;
     }
-  /** Messages from one group to another suffer; `to` undefined: those to everyone. */
+  /** Applies a rule to the messages from `of` to `to` (default: all processes). */
   | {
       readonly kind: "link";
       readonly of: Selector;
@@ -100,11 +117,12 @@ export type Fault =
       readonly bothWays?: boolean;
       readonly rule: LinkRule;
     }
-  /** The disks of the hosts of these processes suffer. */
+  /** Applies a rule to the disks of these processes' hosts. */
   | { readonly kind: "disk"; readonly of: Selector; readonly rule: DiskRule }
   /**
-   * The processes' clocks are wrong: they stand `offsetNanos` from the true time and run faster by `driftPpm` millionths
-   * (negative: slower), which shortens their timers. The end of the fault sets them right at once.
+   * Skews the processes' clocks by `offsetNanos`, and makes them run `driftPpm` parts per million faster
+   * (slower if negative), which also affects their timers. When the fault ends, the clocks jump to the true
+   * time.
    */
   | {
       readonly kind: "clock";
@@ -113,50 +131,50 @@ export type Fault =
       readonly driftPpm?: number;
     };
 
-/** What kind of fault: `crash`, `pause`, `slowCpu`, `reset`, `partition`, `link`, `disk` or `clock`. */
+/** The kind of a fault: `crash`, `pause`, `slowCpu`, `reset`, `partition`, `link`, `disk` or `clock`. */
 export type FaultKind = Fault["kind"];
 
-/** A fault and when: from a moment on, for a while or until the plan's end. */
+/** A fault that occurs once, at a given time. */
 export interface TimedFault {
   /**
-   * Names the fault's random streams; undefined: its position in the plan, the repeated after the timed. Who removes a fault
-   * from a plan numbers it before, so that the others draw what they drew (`numbered` in sim/faults/injector.ts).
+   * Names the fault's random streams. Default: its position in the plan, with timed faults first. Call
+   * `numbered` before you remove a fault from a plan, so that the others keep their random choices.
    */
   readonly number?: number;
   readonly atNanos: Nanos;
-  /** Undefined: until the plan heals everything. A reset takes no time. */
+  /** The duration. Default: until the plan heals. A reset is instantaneous. */
   readonly forNanos?: Nanos;
   readonly fault: Fault;
 }
 
-/** Faults that come again and again: gaps between them and lengths are drawn. */
+/** A recurring fault, with random gaps and durations. */
 export interface RepeatedFault {
   readonly number?: number;
-  /** The first one comes one gap later. */
+  /** The first occurrence begins one gap after this time. */
   readonly fromNanos: Nanos;
   readonly untilNanos?: Nanos;
-  /** From the beginning of one to the beginning of the next. */
+  /** The gap between the starts of consecutive occurrences. */
   readonly everyNanos: Distribution;
   readonly lengthNanos: Distribution;
   readonly fault: Fault;
 }
 
-/** All that goes wrong in a run, as plain data. Times are nanoseconds of the virtual clock. */
+/** All faults of a run, as plain data. Times are nanoseconds on the virtual clock. */
 export interface FaultPlan {
   readonly timed: readonly TimedFault[];
   readonly repeated?: readonly RepeatedFault[];
-  /** From here on everything is whole again, whatever lasts; undefined: what has no end lasts. */
+  /** All faults end at this time, and no more begin. Without it, a fault with no duration lasts forever. */
   readonly healAtNanos?: Nanos;
 }
 
-/** A fault as it happened, for charts, checkers and the fault budget. */
+/** An occurrence of a fault, for charts, checkers and the fault budget. */
 export interface FaultPeriod {
-  /** Position in the plan, the repeated after the timed. */
+  /** The fault's position in the plan, with timed faults first. */
   readonly index: number;
   readonly fault: Fault;
-  /** The processes it struck, by name: those of `of`, and with a whole host all that run on it. */
+  /** The names of the affected processes: those of `of`, and for a host crash all processes on the host. */
   readonly struck: readonly string[];
   readonly fromNanos: Nanos;
-  /** Undefined: it lasted to the end of the run. */
+  /** Undefined if the fault lasted until the end of the run. */
   readonly untilNanos: Nanos | undefined;
 }

@@ -1,11 +1,13 @@
 /**
- * Makes the faults of a plan happen (docs/guides/kernel.md, "Faults").
+ * Executes a fault plan (docs/reference/kernel.md).
  *
- * What holds at a moment follows from the faults that are active then: a process is down while a crash holds it, its clock
- * is the sum of what is wrong with it, and so on. So faults overlap in any way, and one that ends takes away only its own.
+ * The state at any time is derived from the faults that are active then. For example, a process is down while
+ * any crash holds it, and its clock has the sum of all skews. Faults can therefore overlap freely, and one
+ * that ends removes only its own effect.
  *
- * Every fault of a plan draws from streams of its own: when it strikes, whom, and what becomes of each message or write. A
- * plan from which a fault was removed draws for the others what it drew before, provided that they keep their numbers (`numbered`).
+ * Each fault has its own random streams for its times, its targets and its effect on each message or write.
+ * Removing a fault from a plan does not change the choices of the others, provided that they keep their
+ * numbers (`numbered`).
  */
 
 import type { Address } from "../machine.ts";
@@ -16,28 +18,31 @@ import type { Simulation } from "../simulation.ts";
 import { FOREVER, type Nanos, toNanos } from "../units.ts";
 import { clockUnder } from "./clock.ts";
 import type { Fault, FaultPeriod, FaultPlan, RepeatedFault, TimedFault } from "./fault.ts";
-import { coverageOf, wayBack } from "./partition.ts";
+import { coverageOf, reverseCoverage } from "./partition.ts";
 import { checkSelector, choose, others, selectorsOf, type Targets } from "./selector.ts";
 
-/** What only the model knows: who plays which part, and who must be spared. */
+/** The model's knowledge about fault targets. */
 export interface FaultOptions {
-  /** The processes that play a part at this moment (`Selector.part`). */
+  /** Returns the processes that currently hold a dynamic role (`Selector.part`). */
   readonly resolve?: Targets["resolve"];
-  /** Which processes a fault may be aimed at; default: all. Who is only at the other end of a link is not asked about. */
+  /**
+   * Whether a process may be the target of a fault. Default: true. It is not consulted for the other end of a
+   * link.
+   */
   readonly mayStrike?: Targets["mayStrike"];
 }
 
-/** What faults have done so far. */
+/** The faults that have occurred so far. */
 export interface FaultLog {
-  /** In the order in which they began; one that found nobody to strike is not among them. */
+  /** In order of their start. A fault that matched no process is omitted. */
   readonly periods: readonly FaultPeriod[];
 }
 
-/** A fault that is in force. */
+/** An active fault. */
 interface Active {
   /** Names its rules in the network and on disks. */
   readonly name: string;
-  /** Its place among the periods. */
+  /** Its index in `periods`. */
   readonly period: number;
   readonly plan: number;
   readonly fault: Fault;
@@ -45,7 +50,7 @@ interface Active {
   readonly sinceNanos: Nanos;
 }
 
-/** A fault of the plan with what it draws from. */
+/** A fault of the plan, with its random streams. */
 interface Planned {
   readonly entry: TimedFault | RepeatedFault;
   readonly streams: string;
@@ -60,8 +65,9 @@ const END = "fault ends";
 const HEAL = "faults heal";
 
 /**
- * Makes the faults of a plan happen. To be called once, when the processes have been added and before the run; also before a restore of a snapshot
- * that was taken with the same plan. Throws a `RangeError` for a part that nobody resolves and an `Error` for a process that does not exist.
+ * Schedules the faults of a plan. Call it once, after adding the processes and before running, or before
+ * restoring a snapshot that was taken with the same plan. Throws `RangeError` if a dynamic role has no
+ * resolver, and `Error` for an unknown process.
  */
 export function installFaults(simulation: Simulation, plan: FaultPlan, options: FaultOptions = {}): FaultLog {
   const injector = new Injector(simulation, plan, options);
@@ -73,7 +79,10 @@ export function installFaults(simulation: Simulation, plan: FaultPlan, options: 
   return injector;
 }
 
-/** The same plan with its numbers written down, so that faults may be left out without changing what the others draw. */
+/**
+ * Returns the plan with explicit fault numbers, so that removing a fault does not change the others' random
+ * choices.
+ */
 export function numbered(plan: FaultPlan): FaultPlan {
   const { timed, repeated = [] } = plan;
   return {
@@ -89,7 +98,7 @@ class Injector implements FaultLog {
   private readonly healAtNanos: Nanos;
   private readonly targets: Targets;
   private readonly plan: readonly Planned[];
-  /** In the order in which they began. */
+  /** In order of their start. */
   private active: Active[] = [];
 
   constructor(simulation: Simulation, plan: FaultPlan, options: FaultOptions) {
@@ -123,7 +132,7 @@ class Injector implements FaultLog {
     this.at(this.healAtNanos, HEAL, undefined);
   }
 
-  /** A repeated fault strikes again so much after `fromNanos`. */
+  /** Schedules the next occurrence of a recurring fault, one gap after `fromNanos`. */
   private scheduleNext(index: number, fromNanos: Nanos): void {
     const { entry, every, times } = this.plan[index]!;
     const gapNanos = Math.max(1, toNanos(every!.draw(times)));
@@ -146,7 +155,7 @@ class Injector implements FaultLog {
     }
     const { fault } = entry;
     const untilNanos = Math.min(this.healAtNanos, now + lengthNanos);
-    const struck = this.strike(fault, choices);
+    const struck = this.selectTargets(fault, choices);
     if (struck.length === 0) return;
     const period = this.periods.length;
     const names = struck.map((address) => this.simulation.processes[address]!.name);
@@ -165,15 +174,15 @@ class Injector implements FaultLog {
     else this.at(untilNanos, END, active.name);
   }
 
-  /** Whom a fault strikes now, in the order of addresses. */
-  private strike(fault: Fault, choices: RandomStream): readonly Address[] {
+  /** Returns the current targets of a fault, in address order. */
+  private selectTargets(fault: Fault, choices: RandomStream): readonly Address[] {
     const { processes } = this.simulation;
     const { mayStrike } = this.targets;
     const chosen = (eligible: (address: Address) => boolean) =>
       choose(this.targets, fault.of, choices, (address) => mayStrike(address) && eligible(address));
     if (fault.kind === "disk") return chosen((address) => processes[address]!.host.disk !== undefined);
     if (fault.kind !== "crash" || !takesHost(fault)) return chosen(() => true);
-    // A host on which something runs that must not be struck is spared.
+    // Spare a host that runs any process that must not be a target.
     const spared = new Set(
       processes.filter(({ address }) => !mayStrike(address)).map(({ host }) => host.index),
     );
@@ -228,7 +237,7 @@ class Injector implements FaultLog {
         const peers = others(this.targets, fault.to, [], choices);
         network.addRule(`${name} 0`, streams, { from: struck, to: peers }, fault.rule);
         if (fault.bothWays === true) {
-          network.addRule(`${name} 1`, streams, wayBack(struck, peers), fault.rule);
+          network.addRule(`${name} 1`, streams, reverseCoverage(struck, peers), fault.rule);
         }
         return;
       }
@@ -248,12 +257,12 @@ class Injector implements FaultLog {
     this.finish(ending);
   }
 
-  /** Ends what lasts. What is yet to come finds that it is too late. */
+  /** Ends all active faults. `begin` skips any that are scheduled later. */
   heal(): void {
     this.finish(this.active);
   }
 
-  /** Ends several faults at once: those who boot find each other. */
+  /** Ends several faults together, so that processes that restart see each other as up. */
   private finish(ending: readonly Active[]): void {
     this.active = this.active.filter((each) => !ending.includes(each));
     const { simulation } = this;
@@ -291,13 +300,13 @@ class Injector implements FaultLog {
     simulation.bootAll([...booting].sort((a, b) => a - b));
   }
 
-  /** Those whom no other fault of the kind holds any more. */
+  /** Returns the processes that no other active fault of this kind affects. */
   private released(kind: "crash" | "pause", struck: readonly Address[]): Address[] {
     const active = this.activeOn(kind);
     return struck.filter((address) => active(address).length === 0);
   }
 
-  /** Of the faults of a kind that are active, those that strike a process. */
+  /** Returns a function that lists the active faults of a kind that affect a process. */
   private activeOn<K extends Fault["kind"]>(
     kind: K,
   ): (address: Address) => { readonly fault: Extract<Fault, { kind: K }>; readonly sinceNanos: Nanos }[] {

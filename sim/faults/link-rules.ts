@@ -1,10 +1,10 @@
 /**
- * What is wrong with the network at the moment: rules, each for the messages from some processes to others. All rules that
- * cover a message act on it together (docs/guides/kernel.md, "Faults").
+ * The active network faults, as rules for the messages from some processes to others. All rules that cover a
+ * message apply together (docs/reference/kernel.md).
  *
- * A rule draws for every message it covers, whatever the other rules do to it, and from a stream of its own for each pair
- * of processes. So the n-th message from one process to another meets the same fate under a rule whether or not there are
- * other rules and other traffic.
+ * A rule samples for every message that it covers, regardless of other rules, and has a separate stream for
+ * each pair of processes. Its effect on the n-th message of a pair therefore does not depend on other rules
+ * or other traffic.
  */
 
 import type { Address } from "../machine.ts";
@@ -14,13 +14,13 @@ import { type RandomState, type RandomStream, streamFor } from "../random/stream
 import type { Nanos } from "../units.ts";
 import type { LinkRule } from "./fault.ts";
 
-/** Which messages a rule is for. A message of a process to itself is never covered. */
+/** The messages that a rule covers. A message from a process to itself is never covered. */
 export interface Coverage {
   readonly from: readonly Address[];
   readonly to: readonly Address[];
-  /** Of those, only these pairs, each from and to; undefined: all. */
+  /** Restricts the rule to these directed pairs. Default: all pairs. */
   readonly pairs?: readonly (readonly [from: Address, to: Address])[];
-  /** Also messages that pass no network interface (`LinkProfile.local`): pipes and loopback. */
+  /** Also covers pipes and loopback, which bypass the network interface (`LinkProfile.local`). */
   readonly local?: boolean;
 }
 
@@ -35,28 +35,31 @@ interface ActiveRule {
   readonly extra: Sampler | undefined;
 }
 
-/** What all rules together do to one message. @internal */
+/** The combined effect of all rules on one message. @internal */
 export interface Fate {
   lost: boolean;
   reorder: boolean;
   slowdown: number;
   extraNanos: number;
-  /** The stream to draw the alteration from; undefined: the message arrives as it was sent. */
+  /** For a corrupted message, the stream from which to sample the corruption. */
   corruptedBy: RandomStream | undefined;
-  /** How much later than the message each further copy of it arrives. */
+  /** The delay of each duplicate after the original. */
   readonly copiesAfterNanos: Nanos[];
 }
 
-/** Addresses stay far below this. */
+/** Packs two addresses into one number. Addresses stay far below this. */
 const PAIR = 2 ** 26;
 
 /** @internal */
 export class LinkRules {
   private readonly seed: string;
   private readonly rules: ActiveRule[] = [];
-  /** By prefix and pair. They outlive their rules, so that a rule that comes back does not repeat its draws. */
+  /**
+   * Streams by prefix and pair. They outlive their rules, so that a recurring rule does not repeat its
+   * samples.
+   */
   private readonly streams = new Map<string, Map<number, { name: string; stream: RandomStream }>>();
-  /** The same object for every message: valid until the next is asked for. */
+  /** Reused for every message, so it is valid only until the next call of `fateOf`. */
   private readonly fate: Fate = {
     lost: false,
     reorder: false,
@@ -74,7 +77,7 @@ export class LinkRules {
     return this.rules.length;
   }
 
-  /** `streams`: what the names of the rule's random streams begin with; a pair's stream is `${streams} a>b`. */
+  /** `streams` is the prefix of the rule's stream names: the pair a, b uses `${streams} a>b`. */
   add(name: string, streams: string, coverage: Coverage, rule: LinkRule): void {
     const { from, to, pairs } = coverage;
     if (!this.streams.has(streams)) this.streams.set(streams, new Map());
@@ -95,7 +98,7 @@ export class LinkRules {
     if (at >= 0) this.rules.splice(at, 1);
   }
 
-  /** What happens to the next message on this link; undefined: nothing. */
+  /** Returns the effect on the next message of this link, or undefined if no rule covers it. */
   fateOf(link: Link, from: Endpoint, to: Endpoint): Fate | undefined {
     if (from.address === to.address) return undefined;
     let fate: Fate | undefined;
@@ -104,7 +107,7 @@ export class LinkRules {
       if (!active.from.has(from.address) || !active.to.has(to.address)) continue;
       if (active.pairs?.has(from.address * PAIR + to.address) === false) continue;
       fate ??= this.cleanFate();
-      this.suffer(fate, active, link, from, to);
+      this.applyRule(fate, active, link, from, to);
     }
     return fate;
   }
@@ -120,7 +123,7 @@ export class LinkRules {
     return fate;
   }
 
-  private suffer(
+  private applyRule(
     fate: Fate,
     { rule, streams, extra }: ActiveRule,
     link: Link,

@@ -1,4 +1,4 @@
-/** The shapes of partitions: which links are cut. */
+/** Computes which links each shape of partition cuts. */
 
 import type { Address } from "../machine.ts";
 import type { RandomStream } from "../random/streams.ts";
@@ -9,14 +9,14 @@ type Shape = Extract<Fault, { kind: "partition" }>["shape"];
 type Pair = readonly [from: Address, to: Address];
 
 /**
- * The links from some peers back to those who are struck, without those that the way there covers already: a message between two who
- * are both on both sides suffers once.
+ * Returns the links from `peers` back to the targets, except those that the forward direction already covers.
+ * A message between two processes that are in both groups is then affected only once.
  */
-export function wayBack(struck: readonly Address[], peers: readonly Address[]): Coverage {
-  const [these, those] = [new Set(struck), new Set(peers)];
-  const coverage: Coverage = { from: peers, to: struck };
+export function reverseCoverage(targets: readonly Address[], peers: readonly Address[]): Coverage {
+  const [these, those] = [new Set(targets), new Set(peers)];
+  const coverage: Coverage = { from: peers, to: targets };
   const isThere = (from: Address, to: Address) => these.has(from) && those.has(to);
-  const pairs = pairsBetween(peers, struck);
+  const pairs = pairsBetween(peers, targets);
   return pairs.some(([from, to]) => isThere(from, to))
     ? { ...coverage, pairs: pairs.filter(([from, to]) => !isThere(from, to)) }
     : coverage;
@@ -25,27 +25,27 @@ export function wayBack(struck: readonly Address[], peers: readonly Address[]): 
 /** The links that a partition cuts, as one or two coverages. */
 export function coverageOf(
   shape: Shape,
-  struck: readonly Address[],
+  targets: readonly Address[],
   peers: readonly Address[],
   stream: RandomStream,
 ): Coverage[] {
   switch (shape) {
     case "oneWay":
-      return [{ from: struck, to: peers }];
+      return [{ from: targets, to: peers }];
     case "symmetric":
       return [
-        { from: struck, to: peers },
-        { from: peers, to: struck },
+        { from: targets, to: peers },
+        { from: peers, to: targets },
       ];
     case "ring":
-      return [{ from: struck, to: struck, pairs: beyondNeighbours(struck) }];
+      return [{ from: targets, to: targets, pairs: beyondNeighbours(targets) }];
     case "partial": {
-      const [these, those] = [new Set(struck), new Set(peers)];
-      // Two who are both on both sides stand in a pair twice; it is one link.
+      const [these, those] = [new Set(targets), new Set(peers)];
+      // Two processes that are in both groups appear as two pairs, but have one link.
       const isOther = (a: Address, b: Address) => a > b && those.has(a) && these.has(b);
-      const links = pairsBetween(struck, peers).filter(([a, b]) => !isOther(a, b));
+      const links = pairsBetween(targets, peers).filter(([a, b]) => !isOther(a, b));
       const cut = links.filter(() => stream.uniform() < 0.5);
-      const everyone = [...struck, ...peers];
+      const everyone = [...targets, ...peers];
       return [
         { from: everyone, to: everyone, pairs: cut.flatMap(([a, b]) => [[a, b] as const, [b, a] as const]) },
       ];
@@ -53,7 +53,7 @@ export function coverageOf(
   }
 }
 
-/** Pairs that are not neighbours when these stand in a circle. */
+/** Returns the pairs that are not adjacent in the ring. */
 function beyondNeighbours(circle: readonly Address[]): Pair[] {
   const pairs: Pair[] = [];
   for (const [i, a] of circle.entries()) {

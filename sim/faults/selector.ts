@@ -1,4 +1,4 @@
-/** Whom a fault strikes: selectors, worked out at the moment at which it strikes. */
+/** Resolves the selectors of a fault to processes, at the time when the fault begins. */
 
 import type { Address } from "../machine.ts";
 import type { RandomStream } from "../random/streams.ts";
@@ -7,12 +7,11 @@ import type { Fault, Selector } from "./fault.ts";
 
 export interface Targets {
   readonly simulation: Simulation;
-  /** The processes that play a part at this moment. */
+  /** Returns the processes that currently hold a dynamic role. */
   readonly resolve: ((part: string, simulation: Simulation) => readonly Address[]) | undefined;
   readonly mayStrike: (address: Address) => boolean;
 }
 
-/** The selectors a fault has. */
 export function selectorsOf(fault: Fault): Selector[] {
   const both = [fault.of, counterpartOf(fault)];
   return both.filter((selector) => selector !== undefined);
@@ -31,15 +30,15 @@ function counterpartOf(fault: Fault): Selector | undefined {
   }
 }
 
-/** Throws for what will never select anything: a name that no process has, a part that nobody resolves. */
+/** Throws if a selector can never match: it has an unknown name, or a dynamic role without a resolver. */
 export function checkSelector({ names, part }: Selector, { simulation, resolve }: Targets): void {
   for (const name of names ?? []) simulation.addressOf(name);
   if (part !== undefined && resolve === undefined) {
-    throw new RangeError(`a fault strikes the part ${part}, but nothing says who plays which part`);
+    throw new RangeError(`a fault targets the part ${part}, but installFaults was given no resolve function`);
   }
 }
 
-/** The processes that a selector means, in the order of addresses, of those that are eligible. */
+/** Returns the eligible processes that match a selector, in address order. */
 export function choose(
   { simulation, resolve }: Targets,
   { names, role, part, count }: Selector,
@@ -63,7 +62,10 @@ export function choose(
   return drawn.sort((a, b) => a - b);
 }
 
-/** Who is at the other end of the links of those who were struck: whom the selector says, or everyone but some. */
+/**
+ * Returns the processes at the other end of the affected links: those of the selector, or else all but
+ * `except`.
+ */
 export function others(
   targets: Targets,
   selector: Selector | undefined,

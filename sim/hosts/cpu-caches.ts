@@ -11,7 +11,9 @@ import type { Nanos } from "../units.ts";
 /** Refilling takes this fraction of the time for which other threads evicted the data. */
 const REFILL_FRACTION = 1 / 8;
 
-/** Returns the refill time of a thread that last ran on `lastCore`, `idleNanos` ago, and now runs on `core`. */
+/**
+ * Returns the refill time of a thread that last ran on `lastCore`, `idleNanos` ago, and now runs on `core`.
+ */
 export function cacheRefillNanos(
   { cores, coldCachesNanos }: Host,
   core: number,

@@ -1,4 +1,4 @@
-/** What is on a disk: tables of values by number. Part of sim/hosts/disk.ts. */
+/** The contents of a disk (sim/hosts/disk.ts): named tables of values with integer keys. */
 
 import type { RandomStream } from "../random/streams.ts";
 
@@ -33,7 +33,10 @@ export class DiskTables {
     this.tables.clear();
   }
 
-  /** Another key of the table under which there is something, from a part of the table drawn at random; if there is one. */
+  /**
+   * Returns a random other key that has a value, for a misdirected write. Returns undefined if the sampled
+   * chunk has none.
+   */
   otherKey(table: string, key: number, stream: RandomStream): number | undefined {
     const chunks = [...(this.tables.get(table) ?? [])];
     if (chunks.length === 0) return undefined;

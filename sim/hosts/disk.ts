@@ -1,11 +1,11 @@
 /**
- * A host's disk: tables of numbered values in a write-back cache over a device (docs/guides/kernel.md, "Disks").
+ * A host's disk: tables of values in a write-back cache over a device (docs/guides/kernel.md).
  *
- * A write is readable at once and durable after the next sync, or once it is so old that the cache writes it back on its
- * own. Either way the device is busy for the transfer. A crash takes back what was not durable. Values are kept by
- * reference: they are records nobody changes.
+ * A write is readable immediately. It becomes durable with the next sync, or when the cache writes it back
+ * because of its age. Either way, the transfer occupies the device. A power loss undoes the writes that are
+ * not durable. Values are stored by reference, so they must not be modified.
  *
- * Writing back costs no events: it is booked when the disk is next used, for the moment at which it was due.
+ * Write-back needs no events: it is accounted for retroactively, the next time the disk is used.
  */
 
 import { DAMAGED } from "../faults/damage.ts";
@@ -17,40 +17,44 @@ import type { RandomStream } from "../random/streams.ts";
 import { type Bytes, FOREVER, type Nanos, SECOND, toNanos } from "../units.ts";
 import { DiskTables } from "./disk-tables.ts";
 
-/** A device and its cache: latencies in nanoseconds, without the transfer. */
+/** The timing of a disk. Latencies are in nanoseconds and exclude the transfer. */
 export interface DiskProfile {
   readonly readLatency: Distribution;
   readonly syncLatency: Distribution;
   readonly bytesPerSecond: number;
-  /** Age at which the cache writes a page back by itself. */
+  /** The age at which the cache writes data back without a sync. */
   readonly writeBackNanos?: Nanos;
 }
 
-/** Linux wakes its flusher every 5 s (vm.dirty_writeback_centisecs); a busy log passes the background limit by then. */
+/**
+ * Linux wakes its flusher every 5 s (vm.dirty_writeback_centisecs), and a busy log exceeds the background
+ * threshold by then.
+ */
 const WRITE_BACK_NANOS: Nanos = 5 * SECOND;
-/** In the place of the value of a write that the next loss of power undoes although it was reported as synced. */
+/** Wraps a written value that the next power loss undoes, even if it was reported as synced. */
 interface LostAtCrash {
   readonly table: string;
   readonly key: number;
   readonly value: unknown;
-  /** What was there before; may be one of these itself. */
+  /** The previous value, which may itself be a `LostAtCrash`. */
   readonly previous: unknown;
 }
 
-/** Writes of one moment to one table: a flush of many records is one of these. */
+/** A run of unsynced writes to one table at one instant, such as a flush of many records. */
 interface Unsynced {
-  /** Writes of a disk are numbered from 0; those of a run follow each other. */
+  /** The number of the run's first write. A disk numbers its writes consecutively from 0. */
   readonly firstWrite: number;
   readonly table: string;
   readonly keys: number[];
-  /** Parallel to `keys`; undefined as long as nothing was overwritten, which is the rule for a log. */
+  /** The overwritten value of each key. Undefined while nothing was overwritten, which is usual for a log. */
   previous: unknown[] | undefined;
   sizeBytes: Bytes;
   readonly writtenAtNanos: Nanos;
 }
 
 /**
- * The disk of a host (`Host.disk`): what it has done, what is on it, and faults by hand. Machines use `Effects.put` and `get`.
+ * The disk of a host (`Host.disk`): its counters, its contents, and manual fault injection. Machines use
+ * `Effects.put` and `get` instead.
  */
 export class Disk {
   private readonly profile: DiskProfile;
@@ -63,25 +67,25 @@ export class Disk {
   private unsyncedFrom = 0;
   private unsyncedBytes: Bytes = 0;
   private writesEver = 0;
-  /** Syncs not known to be over: when they are, and which writes they make durable. */
-  private syncsUnderWay: { readonly doneNanos: Nanos; readonly beforeWrite: number }[] = [];
-  /** Writes before this one have been transferred, or are about to be by a sync under way. */
+  /** The syncs in progress: when each completes, and which writes it makes durable. */
+  private syncsInProgress: { readonly doneNanos: Nanos; readonly beforeWrite: number }[] = [];
+  /** Writes before this number have been transferred, or are covered by a sync in progress. */
   private transferredBefore = 0;
-  /** The device is busy, without a pause, from the first to the second; both may lie ahead. */
+  /** The device's current or next period of uninterrupted work. */
   private deviceBusyFromNanos = 0;
   private deviceFreeAtNanos = 0;
   private bookedNanos = 0;
-  /** The device does nothing until then. */
+  /** The end of the current stall. */
   private stalledUntilNanos = 0;
   private readonly rules: DiskRules;
-  /** By identity: they stand in the tables. */
+  /** The `LostAtCrash` wrappers in the tables, recognised by identity. */
   private readonly lostAtCrash = new Set<unknown>();
   writtenBytes: Bytes = 0;
   writes = 0;
   reads = 0;
   syncs = 0;
 
-  /** `faultStream`: the random stream of this disk under a fault, by what the stream's name begins with. @internal */
+  /** `faultStream` returns this disk's random stream for a fault, given the prefix of its name. @internal */
   constructor(profile: DiskProfile, stream: RandomStream, faultStream: (prefix: string) => RandomStream) {
     this.profile = profile;
     this.stream = stream;
@@ -97,16 +101,16 @@ export class Disk {
     return faulty ? this.getFaulty(table, key, cell, nowNanos) : cell;
   }
 
-  /** What is there, for who observes a run: no fault has a say, and nothing is drawn. */
+  /** Reads a value for an observer. It applies no read fault and consumes no randomness. */
   peek(table: string, key: number): unknown {
     const cell = this.tables.get(table, key);
     return this.lostAtCrash.has(cell) ? (cell as LostAtCrash).value : cell;
   }
 
-  /** False: a fault has refused the write. @internal */
+  /** Returns false if a fault rejected the write. @internal */
   put(table: string, key: number, value: unknown, sizeBytes: Bytes, nowNanos: Nanos): boolean {
     if (!(key >= 0 && Number.isInteger(key))) {
-      throw new RangeError(`keys of a disk are integers from 0; table ${table} was given ${key}`);
+      throw new RangeError(`disk keys must be non-negative integers, but table ${table} got ${key}`);
     }
     if (this.rules.count > 0) return this.putFaulty(table, key, value, sizeBytes, nowNanos);
     this.write(table, key, value, sizeBytes, nowNanos);
@@ -122,12 +126,14 @@ export class Disk {
     this.settle(nowNanos);
   }
 
-  /** Puts there what the disk comes with: it takes no time, and no crash undoes it. */
+  /** Sets the disk's initial contents. This is instantaneous and durable. */
   setUp(table: string, key: number, value: unknown): void {
     this.tables.set(table, key, value);
   }
 
-  /** When everything written so far is durable, if a sync starts at `startNanos`, now or later. @internal */
+  /**
+   * Starts a sync at `startNanos`, now or later, and returns when all writes so far are durable. @internal
+   */
   syncDoneNanos(nowNanos: Nanos, startNanos: Nanos): Nanos {
     this.settle(nowNanos);
     const latencyNanos = this.syncSampler.draw(this.stream) * this.rules.slowdown;
@@ -135,21 +141,23 @@ export class Disk {
     this.unsyncedBytes = 0;
     this.transferredBefore = this.writesEver;
     this.syncs++;
-    this.syncsUnderWay.push({ doneNanos: done, beforeWrite: this.writesEver });
+    this.syncsInProgress.push({ doneNanos: done, beforeWrite: this.writesEver });
     return done;
   }
 
-  /** How long a read from `startNanos`, now or later, keeps its caller waiting, the queue at the device included. @internal */
+  /**
+   * Returns the duration of a read that starts at `startNanos`, including its wait for the device. @internal
+   */
   readNanos(nowNanos: Nanos, startNanos: Nanos, sizeBytes: Bytes): Nanos {
     this.settle(nowNanos);
-    // A device serves many reads at a time: only the transfer occupies it, the latency does not.
+    // The device serves reads concurrently, so only the transfer occupies it, not the latency.
     const latencyNanos = this.readSampler.draw(this.stream) * this.rules.slowdown;
     const done = this.occupy(startNanos, this.transferNanos(sizeBytes)) + latencyNanos;
     this.reads++;
     return toNanos(done - startNanos);
   }
 
-  /** The host lost power: writes that were not durable are undone. `keep: false`: the disk is lost as well. @internal */
+  /** A power loss: undoes the writes that are not durable. Without `keep`, it erases the disk. @internal */
   crash(nowNanos: Nanos, keep: boolean): void {
     this.settle(nowNanos);
     for (let i = this.unsynced.length - 1; i >= this.unsyncedFrom; i--) {
@@ -161,7 +169,7 @@ export class Disk {
     if (this.rules.count > 0) this.tear();
     this.unsynced = [];
     this.unsyncedFrom = 0;
-    this.syncsUnderWay = [];
+    this.syncsInProgress = [];
     this.unsyncedBytes = 0;
     this.transferredBefore = this.writesEver;
     this.bookedNanos -= this.aheadNanos(nowNanos);
@@ -170,7 +178,10 @@ export class Disk {
     if (!keep) this.tables.clear();
   }
 
-  /** Time the device was busy since the counts were last reset; what is booked for later does not count yet. @internal */
+  /**
+   * Returns the device's busy time since the counters were reset, excluding work that lies in the future.
+   * @internal
+   */
   busyNanos(nowNanos: Nanos): number {
     this.settle(nowNanos);
     return this.bookedNanos - this.aheadNanos(nowNanos);
@@ -186,9 +197,9 @@ export class Disk {
     this.syncs = 0;
   }
 
-  // ---- Faults, see sim/faults/ ---------------------------------------------------------------------------------------
+  // ---- Faults, see sim/faults/ ----------------------------------------------------------------------------
 
-  /** From now on a rule acts on the disk. `streams`: what the name of its random stream begins with. */
+  /** Activates a fault rule. `streams` is the prefix of the name of its random stream. */
   addRule(name: string, streams: string, rule: DiskRule, nowNanos: Nanos): void {
     this.settle(nowNanos);
     this.rules.add(name, streams, rule);
@@ -199,7 +210,10 @@ export class Disk {
     this.rules.remove(name);
   }
 
-  /** The device does nothing until then. Returns how much later the syncs that are under way are over. @internal */
+  /**
+   * Stalls the device until `untilNanos`. Returns the delay that this adds to the syncs in progress.
+   * @internal
+   */
   stall(nowNanos: Nanos, untilNanos: Nanos): Nanos {
     this.settle(nowNanos);
     const [fromNanos, resumesNanos] = [Math.max(nowNanos, this.stalledUntilNanos), untilNanos];
@@ -211,7 +225,7 @@ export class Disk {
       this.deviceBusyFromNanos = Math.max(this.deviceBusyFromNanos, resumesNanos);
       this.deviceFreeAtNanos = this.deviceBusyFromNanos + ahead;
     }
-    this.syncsUnderWay = this.syncsUnderWay.map(({ doneNanos, beforeWrite }) => ({
+    this.syncsInProgress = this.syncsInProgress.map(({ doneNanos, beforeWrite }) => ({
       doneNanos: Math.min(FOREVER, doneNanos + later),
       beforeWrite,
     }));
@@ -229,7 +243,7 @@ export class Disk {
     const { refused, lostAtCrash, corrupt, misdirectedBy } = this.rules.fateOfWrite();
     const lands = misdirectedBy === undefined ? key : this.tables.otherKey(table, key, misdirectedBy);
     if (refused) return false;
-    // On a table with no other key it lands where nothing is, and is gone.
+    // A misdirected write with no other key to hit is simply lost.
     if (lands === undefined) return true;
     let cell = corrupt ? DAMAGED.corrupt : value;
     if (lostAtCrash) {
@@ -245,7 +259,7 @@ export class Disk {
     return true;
   }
 
-  /** Whether the latest write to a key may not be on the device yet, so that it is read from memory. */
+  /** Whether the latest write to a key may still be only in the cache, from where it would be read. */
   private isUnsynced(table: string, key: number): boolean {
     for (let i = this.unsynced.length - 1; i >= this.unsyncedFrom; i--) {
       const run = this.unsynced[i]!;
@@ -254,7 +268,7 @@ export class Disk {
     return false;
   }
 
-  /** Undoes a write that the device had only promised, unless another has taken its place. */
+  /** Undoes a write that the device falsely reported as synced, unless it has been overwritten. */
   private undo(lost: LostAtCrash): void {
     if (this.tables.get(lost.table, lost.key) !== lost) return;
     let previous = lost.previous;
@@ -262,7 +276,7 @@ export class Disk {
     this.tables.set(lost.table, lost.key, previous);
   }
 
-  /** Of some of the writes that were not durable a part has reached the device. */
+  /** Marks some of the unsynced writes as torn. */
   private tear(): void {
     for (let i = this.unsyncedFrom; i < this.unsynced.length; i++) {
       const { table, keys } = this.unsynced[i]!;
@@ -270,18 +284,23 @@ export class Disk {
     }
   }
 
-  // ---- The device ----------------------------------------------------------------------------------------------------
+  // ---- The device -----------------------------------------------------------------------------------------
 
   private transferNanos(sizeBytes: Bytes): number {
     return (sizeBytes * SECOND * this.rules.slowdown) / this.profile.bytesPerSecond;
   }
 
-  /** A moment, or the end of the stall in which it lies: what was due before the stall is settled when it begins. */
+  /**
+   * Postpones a time to the end of the stall. Work that was due before the stall was settled when the stall
+   * began.
+   */
   private unstalled(nanos: Nanos): Nanos {
     return Math.max(nanos, this.stalledUntilNanos);
   }
 
-  /** Takes the device for so long, from a moment on or when it is free; returns when that is over. */
+  /**
+   * Occupies the device for `lengthNanos`, from `wantedNanos` or as soon as it is free. Returns the end time.
+   */
   private occupy(wantedNanos: Nanos, lengthNanos: number): number {
     const fromNanos = this.unstalled(wantedNanos);
     if (fromNanos > this.deviceFreeAtNanos) {
@@ -297,7 +316,10 @@ export class Disk {
     return Math.max(0, this.deviceFreeAtNanos - Math.max(nowNanos, this.deviceBusyFromNanos));
   }
 
-  /** Notes what a crash would undo. A sync that has begun covers whole runs, so it ends the one before it. */
+  /**
+   * Records a write in the undo log. A sync covers whole runs, so a write after the start of a sync begins a
+   * new run.
+   */
   private remember(table: string, key: number, previous: unknown, sizeBytes: Bytes, nowNanos: Nanos): void {
     let run = this.unsynced[this.unsynced.length - 1];
     if (
@@ -326,11 +348,11 @@ export class Disk {
     this.writesEver++;
   }
 
-  /** Drops from the list of what a crash would undo everything that is durable by now. */
+  /** Removes the writes that have become durable from the undo log, and accounts for write-back. */
   private settle(nowNanos: Nanos): void {
     let durableBefore = 0;
-    while (this.syncsUnderWay.length > 0 && this.syncsUnderWay[0]!.doneNanos <= nowNanos) {
-      durableBefore = this.syncsUnderWay.shift()!.beforeWrite;
+    while (this.syncsInProgress.length > 0 && this.syncsInProgress[0]!.doneNanos <= nowNanos) {
+      durableBefore = this.syncsInProgress.shift()!.beforeWrite;
     }
     const ageNanos = this.profile.writeBackNanos ?? WRITE_BACK_NANOS;
     for (; this.unsyncedFrom < this.unsynced.length; this.unsyncedFrom++) {
@@ -343,7 +365,7 @@ export class Disk {
       this.unsyncedBytes -= sizeBytes;
       this.transferredBefore = firstWrite + keys.length;
     }
-    // Compacted when mostly settled, so that the list stays proportional to what can be lost. A run may be of thousands of writes.
+    // Compact the log when most of it is durable, to bound its memory. One run can hold thousands of writes.
     if (this.unsyncedFrom > 32 && this.unsyncedFrom * 2 > this.unsynced.length) {
       this.unsynced = this.unsynced.slice(this.unsyncedFrom);
       this.unsyncedFrom = 0;
@@ -361,7 +383,7 @@ export class Disk {
       lostAtCrash: [...this.lostAtCrash],
       rules: this.rules.save(),
       stream: this.stream.save(),
-      syncsUnderWay: [...this.syncsUnderWay],
+      syncsInProgress: [...this.syncsInProgress],
       numbers: {
         unsyncedFrom,
         unsyncedBytes,
@@ -384,7 +406,7 @@ export class Disk {
     const state = saved as {
       tables: [string, [number, unknown[]][]][];
       unsynced: Unsynced[];
-      syncsUnderWay: { doneNanos: Nanos; beforeWrite: number }[];
+      syncsInProgress: { doneNanos: Nanos; beforeWrite: number }[];
       lostAtCrash: unknown[];
       rules: object;
       stream: never;
@@ -392,7 +414,7 @@ export class Disk {
     };
     this.tables.restore(state.tables);
     this.unsynced = state.unsynced.map(copyOf);
-    this.syncsUnderWay = [...state.syncsUnderWay];
+    this.syncsInProgress = [...state.syncsInProgress];
     this.lostAtCrash.clear();
     for (const lost of state.lostAtCrash) this.lostAtCrash.add(lost);
     this.rules.restore(state.rules);

@@ -1,14 +1,14 @@
 /**
- * Steps of processes with a cost model: a job first gets its thread, then a core of the host, then runs
- * (docs/guides/kernel.md, "Hosts").
+ * Executes the steps of processes that have a cost model. A job acquires its thread, then a core of the host,
+ * and then runs (docs/guides/kernel.md). The host model's effects on CPU time are in hyperthreads.ts,
+ * cpu-caches.ts, wake-ups.ts and neighbours.ts.
  *
- * The host model's effects on CPU time are in hyperthreads.ts, cpu-caches.ts, wake-ups.ts and neighbours.ts.
+ * A step is atomic: a crash happens before or after it. Its messages leave when its CPU time ends, even if
+ * the process crashes in between. A crash discards the jobs that wait for a thread or a core, and the
+ * contents of outboxes.
  *
- * Hot code, guarded by `npm run bench -- --only boki`. A job that finds thread and core free runs straight from the event
- * that brought it. Jobs that wait share one pending wake-up per station, at the moment its next server is free.
- *
- * A step is atomic: a crash comes before or after it. What a step sends leaves when its CPU time is over, also if its
- * process crashes meanwhile, and the core finishes the step. What waits for the thread, for a core or in an outbox is gone with the crash.
+ * Hot code, guarded by `npm run bench -- --only boki`. A job that finds its thread and a core free runs
+ * directly from the event that delivered it. Queued jobs share one pending wake-up event per station.
  */
 
 import type { EventQueue } from "../events/event-queue.ts";
@@ -34,19 +34,25 @@ import {
   wakeLatencyNanos,
 } from "./wake-ups.ts";
 
-/** A job is its kind, and above that the number by which a tracer knows its input, or 0. */
+/** A job is one integer: its kind in the low bits, and above them the tracer's ID of its input, or 0. */
 export const JOB_MESSAGE = 0;
 export const JOB_TIMER = 1;
 export const JOB_HAND_OFF = 2;
-/** No step: a reader takes in its payload, a `Reading`; or an event loop, without one, writes what is in its outbox. */
+/**
+ * I/O without a step: reading a message (the payload is a `Reading`), or writing an event loop's outbox (no
+ * payload).
+ */
 const JOB_IO = 3;
 const KIND_BITS = 2;
 const KIND_MASK = 3;
-/** In the place of a core: it is yet to be found. */
+/** Passed instead of a core if the job has none yet. */
 const ANY_CORE = -1;
 const TRACED_AS: readonly InputKind[] = ["message", "timer", "handOff"];
 
-/** What a reader takes in, and for which thread. The tracer knows the message by `trace`; the reader's job has no number. */
+/**
+ * A message that a reader thread reads, and its destination thread. The tracer follows the message, not the
+ * reader's job.
+ */
 interface Reading {
   readonly message: Tagged;
   readonly thread: number;
@@ -99,7 +105,7 @@ export class Executor {
     this.step = step;
   }
 
-  /** A message comes for a thread; where the process has readers one of them gets it first. */
+  /** Delivers a message to a thread, through a reader thread if the process has any. */
   deliver(process: Process, thread: number, job: number, source: Address, message: unknown): void {
     const hasReader = process.readers > 0 && thread < process.ioThreadCount;
     if (hasReader && process.costs!.skipsReader?.(message as Tagged) !== true)
@@ -107,7 +113,7 @@ export class Executor {
     else this.arrive(process, thread, job, source, message);
   }
 
-  /** Each connection has one reader, and so its messages stay in order. */
+  /** Queues a message for a reader. Each connection has a fixed reader, so its messages stay in order. */
   private read(process: Process, thread: number, job: number, source: Address, message: Tagged): void {
     const { tracer } = this;
     const trace = tracer === undefined ? 0 : traceOfJob(this.traced(tracer, process, job, source, message));
@@ -116,7 +122,7 @@ export class Executor {
     this.arrive(process, reader, JOB_IO, source, { message, thread, trace } satisfies Reading);
   }
 
-  /** A reader has taken a message in when its CPU time is over, and wakes the thread that it is for. */
+  /** Passes a message from its reader to its destination thread, when the reader's CPU time ends. */
   private passOn(process: Process, source: Address, reading: Reading, atNanos: Nanos): void {
     const { message, thread, trace } = reading;
     const meta = metaOf(READ, thread, this.incarnations[process.address]!, 0);
@@ -124,7 +130,7 @@ export class Executor {
     this.tracer?.mark(event, trace);
   }
 
-  /** A job reaches its thread. */
+  /** Runs a job on its thread, or queues it if the thread is busy. */
   arrive(process: Process, thread: number, job: number, source: Address, payload: unknown): void {
     const station = process.threads[thread]!;
     const now = this.clock.nowNanos;
@@ -138,7 +144,7 @@ export class Executor {
     this.ensureThreadWake(process, thread, station);
   }
 
-  /** A timer expires: periodic timers are armed on every thread of a pool in turn, so ticks alternate between them. */
+  /** Handles an expired timer. Successive timers run on the threads of their pool round-robin. */
   expire(process: Process, entry: TimerEntry): void {
     const pool = process.costs!.pool?.(undefined, entry.name) ?? 0;
     const size = process.poolStations[pool]!;
@@ -147,7 +153,7 @@ export class Executor {
     this.arrive(process, thread, jobOf(JOB_TIMER, entry.trace), 0, entry);
   }
 
-  /** The job with the number of its input, which may be a new one. */
+  /** Records the job's arrival with the tracer, and returns the job with its possibly new trace ID. */
   private traced(tracer: Tracer, process: Process, job: number, source: Address, payload: unknown): number {
     const kind = kindOfJob(job);
     if (kind === JOB_IO) return job;
@@ -169,7 +175,7 @@ export class Executor {
     const source = queue.headSource;
     const payload = queue.headPayload;
     const server = station.idleServer(now);
-    // Of a shared pool fewer threads may work than when this was scheduled.
+    // A shared pool's parallelism may have dropped since this wake-up was scheduled.
     if (server >= 0) {
       station.dequeue(queue, 0, now);
       this.execute(process, thread, server, ANY_CORE, job, source, payload);
@@ -199,7 +205,7 @@ export class Executor {
     this.ensureCoresWake(host);
   }
 
-  /** A crash: what waited for the process's threads, or with one of them for a core, is gone. */
+  /** Handles a crash: discards the process's jobs that wait for a thread or a core. */
   abandon(process: Process): void {
     const now = this.clock.nowNanos;
     for (const thread of process.threads) thread.clear(now);
@@ -208,7 +214,10 @@ export class Executor {
     for (const outbox of process.outboxes ?? []) outbox.length = 0;
   }
 
-  /** A pause: what waits for a core waits aside, and keeps its thread. What waits for a thread waits on. */
+  /**
+   * Handles a pause. Jobs that wait for a core are set aside and keep their threads. Jobs that wait for a
+   * thread stay queued.
+   */
   suspend(process: Process): void {
     const dropped = process.cores.drop(
       this.clock.nowNanos,
@@ -217,7 +226,9 @@ export class Executor {
     process.suspended.push(...dropped);
   }
 
-  /** The pause is over: what had its thread looks for a core again, and threads with jobs waiting take the next. */
+  /**
+   * Ends a pause. The jobs that were set aside look for a core again, and threads continue with their queues.
+   */
   resume(process: Process): void {
     for (const { kind, source, owner, payload } of process.suspended.splice(0)) {
       const thread = owner % THREADS_MAX;
@@ -228,7 +239,7 @@ export class Executor {
     }
   }
 
-  /** A core that a thread may run on now, or -1. */
+  /** Returns a core on which the thread can run now, or -1. */
   private freeCore(process: Process, station: Station, server: number, now: Nanos): number {
     const own = takeOwnSpinningCore(process, station, server, now);
     if (own >= 0) return own;
@@ -237,7 +248,7 @@ export class Executor {
     return cores.unclaimedServer(station.lastCore(server), now);
   }
 
-  /** The job keeps its thread and waits for a core. */
+  /** Queues a job for a core. The job keeps its thread meanwhile. */
   private awaitCore(
     process: Process,
     thread: number,
@@ -256,28 +267,28 @@ export class Executor {
   }
 
   /**
-   * A step has put messages into an outbox, behind `earlier` ones. They are written when the thread has done what waited for it as the first came
-   * in; so a turn ends also where jobs never do.
+   * Defers the write of an outbox that already had `earlier` messages. The write is queued behind the jobs
+   * that were waiting when the first message was added, so a turn ends even if jobs keep arriving.
    */
   private awaitWrite(process: Process, thread: number, outbox: Outbox, earlier: number, ends: Nanos): void {
     if (earlier === 0) process.threads[thread]!.enqueue(JOB_IO, 0, 0, this.clock.nowNanos, undefined);
     if (this.tracer !== undefined) outbox.traceWaits(this.tracer, process.address, earlier, ends);
   }
 
-  /** From now on so many threads of a shared pool work at a time. Who waits need not wait for one that is busy any more. */
+  /** Sets how many threads of a shared pool may run concurrently. */
   setParallelism(process: Process, thread: number, threads: number): void {
     const station = process.threads[thread]!;
     station.limitTo(threads, this.clock.nowNanos);
-    // What is scheduled comes when a thread ends its job; it is superseded.
+    // A higher limit may free a thread before the pending wake-up, which is then superseded.
     if (station.wakePending && station.nextFreeNanos() < station.wakeAtNanos) station.wakePending = false;
     this.ensureThreadWake(process, thread, station);
   }
 
-  /** Somebody waits for a thread: it is woken when one is free. */
+  /** Schedules a wake-up for the time when the thread becomes free, if jobs are queued for it. */
   private ensureThreadWake(process: Process, thread: number, station: Station): void {
     if (station.wakePending || station.waiting === 0) return;
     const freeAt = station.nextFreeNanos();
-    // A thread that waits for a core is woken by the core.
+    // The thread is waiting for a core, whose wake-up will restart it.
     if (freeAt === FOREVER) return;
     const at = Math.max(this.clock.nowNanos, freeAt);
     station.wakePending = true;
@@ -289,7 +300,8 @@ export class Executor {
   private ensureCoresWake(host: Host): void {
     const cores = host.cores;
     if (cores.waiting === 0) return;
-    // With one queue no core is free before the one that is waited for already; with several it may be another's turn.
+    // With one run queue, the pending wake-up is always the earliest. With several, another core may be free
+    // sooner.
     if (cores.wakePending && !cores.queueEach) return;
     const at = Math.max(this.clock.nowNanos, cores.nextFreeNanos());
     if (cores.wakePending && cores.wakeAtNanos <= at) return;
@@ -300,7 +312,8 @@ export class Executor {
 
   /**
    * Runs a job on a thread that is free, or that the job has held while it waited for a core. The job runs on
-   * the given core or on any free core, and otherwise waits for one. Its effects apply when its CPU time ends.
+   * the given core or on any free core, and otherwise waits for one. Its effects apply when its CPU time
+   * ends.
    */
   private execute(
     process: Process,
@@ -365,7 +378,7 @@ export class Executor {
     station.occupy(server, ends, ends - starts);
     station.ranOn(server, core);
     cores.occupy(core, ends - blocked + spin, ends - starts - blocked + spin);
-    if (process.idle?.shared === true) cores.endsLooking(core);
+    if (process.idle?.shared === true) cores.markSpinning(core);
   }
 
   /** Gives a message or timer to the state machine. Returns when the job ends. */
@@ -432,17 +445,22 @@ function nameOfInput(kind: number, payload: unknown): TimerName {
   }
 }
 
-/** Addresses of processes that are alike lie at equal distances: what is dealt by them must not follow that. */
+/**
+ * Hashes an address. Similar processes have evenly spaced addresses, which would otherwise all map to the
+ * same reader.
+ */
 function spread(address: Address): number {
   return Math.imul(address, 0x9e3779b1) >>> 16;
 }
 
-/** Whose job waits for a core: `owner` is the address and the thread in one number. */
+/**
+ * Extracts the address from `owner`, which packs the address and the thread of a job that waits for a core.
+ */
 function ownerAddress(owner: number): Address {
   return Math.floor(owner / THREADS_MAX);
 }
 
-/** What a step's nominal CPU time is multiplied by: one draw for all of the step. */
+/** Samples the factor on a step's nominal CPU time. One sample applies to the whole step. */
 export function cpuFactor(process: Process): number {
   const { jitterSampler, speed } = process;
   return jitterSampler === undefined ? 1 / speed : jitterSampler.draw(process.cpu) / speed;

@@ -1,6 +1,6 @@
 /**
- * Waiting jobs, first in, first out: a ring that holds what to do, from whom, whose job it is and since
- * when. Hot code, guarded by `npm run bench -- --only boki`. Most stations never queue: the arrays come with the first job.
+ * A FIFO ring buffer of waiting jobs. Hot code, guarded by `npm run bench -- --only boki`. Most stations
+ * never queue, so the arrays are allocated with the first job.
  */
 
 import type { Nanos } from "../units.ts";
@@ -16,7 +16,9 @@ export interface WaitingJob {
 
 const CAPACITY_MIN = 8;
 const NOTHING = new Float64Array(0);
-/** What the ring has of a job, beside its payload: as doubles, so that all of it lies together. */
+/**
+ * Offsets of a job's fields, apart from its payload. All are doubles, so that they are adjacent in memory.
+ */
 const KIND = 0;
 const SOURCE = 1;
 const OWNER = 2;
@@ -50,7 +52,7 @@ export class JobQueue {
   get headSource(): number {
     return this.fields[this.head * FIELDS + SOURCE]! | 0;
   }
-  /** What the station that queues here passed as `owner`: which process and thread wait for a core. */
+  /** For a job that waits for a core: its process and thread. */
   get headOwner(): number {
     return this.fields[this.head * FIELDS + OWNER]! | 0;
   }

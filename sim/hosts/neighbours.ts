@@ -1,8 +1,9 @@
 /**
- * Noisy neighbours: other virtual machines share a host's last cache, its memory and its clock rate, so that all its steps are slower for a while,
- * and then faster (docs/guides/kernel.md, "Hosts"). Jitter that each step draws for itself averages out over the hundred steps of a request; this does not.
+ * Noisy neighbours: other virtual machines share the host's last-level cache, memory bandwidth and clock
+ * rate, so all of its steps are slower or faster for a while (docs/guides/kernel.md). Per-step jitter
+ * averages out over the hundred steps of a request, but this correlated noise does not.
  *
- * Hot code: a comparison for each step.
+ * Hot code: one comparison per step.
  */
 
 import { exp } from "../random/deterministic-math.ts";
@@ -10,7 +11,7 @@ import type { RandomState, RandomStream } from "../random/streams.ts";
 import { exponential, normal } from "../random/ziggurat.ts";
 import { MILLISECOND, type Nanos } from "../units.ts";
 
-/** How long a speed holds on average. */
+/** The mean time for which a factor applies. */
 export const SPELL_NANOS: Nanos = 20 * MILLISECOND;
 
 interface Saved {
@@ -26,19 +27,21 @@ export class Neighbours {
   private factor = 1;
   private untilNanos = 0;
 
-  /** `sigma`: of the factor on CPU time, which is log-normal with a mean of 1. */
+  /** The factor on CPU time is log-normal with mean 1 and this `sigma`. */
   constructor(sigma: number, stream: RandomStream) {
     this.sigma = sigma;
     this.stream = stream;
   }
 
-  /** The factor on the CPU time of a step that begins now. Time never runs backwards between calls. */
+  /**
+   * Returns the factor on the CPU time of a step that begins now. `nowNanos` must not decrease between calls.
+   */
   factorAt(nowNanos: Nanos): number {
     if (nowNanos >= this.untilNanos) this.drawUpTo(nowNanos);
     return this.factor;
   }
 
-  /** Also the spells in which nothing has run: variants of a comparison then have the same neighbours at the same time. */
+  /** Samples idle periods too, so that the variants of a comparison see the same noise at the same times. */
   private drawUpTo(nowNanos: Nanos): void {
     const { sigma, stream } = this;
     while (nowNanos >= this.untilNanos) {

@@ -1,8 +1,9 @@
 /**
- * What an event loop has to send at the end of its turn (docs/guides/kernel.md, "Event loops"): steps put messages in, and one write for each peer
- * takes them out.
+ * The messages that an event loop sends at the end of its turn (docs/guides/kernel.md). Steps add messages,
+ * and the loop flushes them with one write per peer.
  *
- * Hot code, guarded by `npm run bench -- --only boki`. Places are used again, so that a message allocates nothing here.
+ * Hot code, guarded by `npm run bench -- --only boki`. Entries are reused, so adding a message allocates
+ * nothing.
  */
 
 import type { Address, Tagged } from "../machine.ts";
@@ -15,9 +16,9 @@ import { type Nanos, toNanos } from "../units.ts";
 export interface Unwritten {
   to: Address;
   message: Tagged;
-  /** `CostModel.writeNanos` of it. */
+  /** The message's `CostModel.writeNanos`. */
   writeNanos: Nanos;
-  /** The number by which a tracer knows its wait; 0: it has none. */
+  /** The tracer's ID of the wait, or 0. */
   trace: InputId;
 }
 
@@ -38,20 +39,20 @@ export interface Wire<Sender> {
 }
 
 /**
- * With so many messages a turn ends at once. A real one takes one read from each connection; without a limit an overloaded thread's turns would grow with
- * its backlog, and nothing would come of it for ever longer times.
+ * A turn ends immediately at this many messages. A real turn is bounded by one read per connection. Without a
+ * limit, the turns of a saturated thread would grow with its backlog and delay all output.
  */
 export const OUTBOX_MAX = 256;
 
 const NOT_WRITTEN = -1;
-/** By address: when the write to a peer ends, while an outbox is emptied. */
+/** Scratch space for `write`: the end of the write to each peer, by address. */
 let leaves = new Float64Array(0);
 
 /** @internal */
 export class Outbox {
-  /** How many messages wait; what lies beyond is from earlier turns. */
+  /** The number of waiting messages. Entries beyond it are left over from earlier turns. */
   length = 0;
-  private readonly places: Unwritten[] = [];
+  private readonly entries: Unwritten[] = [];
 
   get isFull(): boolean {
     return this.length >= OUTBOX_MAX;
@@ -59,22 +60,22 @@ export class Outbox {
 
   add(to: Address, message: Tagged, writeNanos: Nanos): void {
     if (to >= leaves.length) leaves = new Float64Array(2 * to + 1);
-    if (this.length === this.places.length) this.places.push({ to, message, writeNanos, trace: 0 });
-    const place = this.places[this.length++]!;
-    place.to = to;
-    place.message = message;
-    place.writeNanos = writeNanos;
-    place.trace = 0;
+    if (this.length === this.entries.length) this.entries.push({ to, message, writeNanos, trace: 0 });
+    const entry = this.entries[this.length++]!;
+    entry.to = to;
+    entry.message = message;
+    entry.writeNanos = writeNanos;
+    entry.trace = 0;
   }
 
-  /** The messages behind the first `earlier` wait from the end of their step on. */
+  /** Records with the tracer that the messages after the first `earlier` wait from `sentNanos`. */
   traceWaits(tracer: Tracer, process: Address, earlier: number, sentNanos: Nanos): void {
-    for (const place of this.places.slice(earlier, this.length)) {
-      place.trace = tracer.unwritten(place.message.kind, process, sentNanos);
+    for (const entry of this.entries.slice(earlier, this.length)) {
+      entry.trace = tracer.unwritten(entry.message.kind, process, sentNanos);
     }
   }
 
-  /** Writes to each peer in turn, beginning at `fromNanos`. Returns when the last write ends. */
+  /** Writes to each peer sequentially, starting at `fromNanos`. Returns when the last write ends. */
   write<Sender>(
     transport: Wire<Sender>,
     process: Sender,
@@ -83,7 +84,7 @@ export class Outbox {
     nowNanos: Nanos,
     fromNanos: Nanos,
   ): Nanos {
-    const { places, length } = this;
+    const { entries: places, length } = this;
     const { tracer } = transport;
     const step = tracer?.current ?? 0;
     for (let i = 0; i < length; i++) leaves[places[i]!.to] = NOT_WRITTEN;
@@ -105,7 +106,7 @@ export class Outbox {
   }
 
   save(): Unwritten[] {
-    return this.places.slice(0, this.length);
+    return this.entries.slice(0, this.length);
   }
 
   restore(saved: readonly Unwritten[]): void {

@@ -1,6 +1,4 @@
-/**
- * What stations did: rows for the results, the means that Little's law ties together, and the series of how busy they were.
- */
+/** Statistics of stations: totals for the results, means, and utilization over time. */
 
 import { THREADS_MAX } from "../events/events.ts";
 import type { Address } from "../machine.ts";
@@ -10,48 +8,51 @@ import { type Nanos, SECOND } from "../units.ts";
 import type { Station, StationCounts } from "./station.ts";
 
 /**
- * What the threads of a pool, or the cores of a host, did since the end of the warm-up; `stationMeans` makes means of it.
+ * The counters of a thread pool or of a host's cores since the end of the warm-up. `stationMeans` converts
+ * them to means.
  */
 export interface StationRow {
   /** `process/pool`, or `host/cores`. */
   readonly station: string;
   readonly role: string;
   readonly kind: "threads" | "cores";
-  /** Of a shared pool those that may work at the end, else all. */
+  /** The number of servers. For a shared pool, its parallelism at the end of the run. */
   readonly servers: number;
-  /** How long the servers together could have worked while this was counted: of a shared pool, by its parallelism at the time. */
+  /** The total service time that was available: the integral of the number of servers over time. */
   readonly capacityNanos: number;
   readonly counts: StationCounts;
 }
 
-/** How busy a station was over time, interval by interval (`SimulationOptions.seriesIntervalNanos`). */
+/** The utilization and queueing of a station in each interval (`SimulationOptions.seriesIntervalNanos`). */
 export interface SeriesOfStation {
   readonly station: string;
   readonly role: string;
-  /** Per interval: the share of its time that the station was busy, averaged over its servers. */
+  /** The utilization in each interval, averaged over the servers. */
   readonly busyShare: number[];
-  /** Per interval: how long jobs waited in it, all together. Divided by the interval this is the mean number that waited. */
+  /**
+   * The total waiting time of jobs in each interval. Divided by the interval, it is the mean queue length.
+   */
   readonly queueAreaNanos: number[];
 }
 
 /** The threads of a pool, or the cores of a host. */
 interface Servers {
-  /** By which they are in order: first those of processes, by address and pool. */
-  readonly place: number;
+  /** The sort key: thread pools by address and pool, then the cores of hosts. */
+  readonly sortKey: number;
   readonly station: string;
   readonly role: string;
   readonly kind: StationRow["kind"];
   readonly stations: readonly Station[];
-  /** Whether so many of several work at a time as their process says. */
+  /** Whether this is a shared pool, whose process sets how many threads may run concurrently. */
   readonly isShared: boolean;
-  /** Undefined: they have done nothing yet. */
-  followed: Followed | undefined;
+  /** Undefined until the station has done any work. */
+  followed: SeriesState | undefined;
 }
 
-/** Whether the reader adds a station up with those of the same pool of its process's likes. @internal */
+/** Whether the caller merges this station with the same pool of similar processes. @internal */
 export type IsPooled = (station: string, role: string) => boolean;
 
-/** Behind those of all processes. */
+/** Sorts hosts after all processes. */
 const FIRST_HOST = 2 ** 52;
 
 function serversOf(process: Process): Servers[] {
@@ -59,7 +60,7 @@ function serversOf(process: Process): Servers[] {
   return pools.map((pool, index) => {
     const start = poolStart[index]!;
     return {
-      place: address * THREADS_MAX + index,
+      sortKey: address * THREADS_MAX + index,
       station: `${name}/${pool.name}`,
       role,
       kind: "threads",
@@ -89,9 +90,9 @@ function sumCounts(all: readonly StationCounts[]): StationCounts {
 }
 
 /**
- * The share of its time that a station was busy, and the means that Little's law ties together: `stationMeans(row.counts, row.capacityNanos,
- * windowNanos)`, with the time since the end of the warm-up. Jobs that began under a higher parallelism of a shared pool can take the share
- * above 1.
+ * Returns a station's utilization, mean queue length, mean wait and throughput. Call it as
+ * `stationMeans(row.counts, row.capacityNanos, windowNanos)`, with the time since the end of the warm-up. The
+ * utilization of a shared pool can exceed 1 if its parallelism dropped while jobs were running.
  */
 export function stationMeans(counts: StationCounts, capacityNanos: number, windowNanos: Nanos) {
   return {
@@ -102,41 +103,40 @@ export function stationMeans(counts: StationCounts, capacityNanos: number, windo
   };
 }
 
-/** What a station did in each interval up to the last one in which it did something, and what its counters showed then. */
-interface Followed {
+/** A station's series up to its last active interval, and its counters at the end of that interval. */
+interface SeriesState {
   readonly busyShare: number[];
   readonly queueAreaNanos: number[];
   busyBefore: number;
   areaBefore: number;
-  /** Of a shared pool; other capacities follow from the time. */
+  /** Used only for a shared pool. Other capacities follow from the elapsed time. */
   capacityBefore: number;
 }
 
 /**
- * What every station did since the end of the warm-up, and how busy it was in each interval of a run. Most processes of a large deployment never
- * start, and most others never get a call: the first are known only while somebody asks, and an interval costs as much as there were stations
- * that did something in it.
- * @internal
+ * Collects the counters and the time series of all stations. In a large deployment most processes never
+ * start, and most others get no call. Stations of unstarted processes are therefore created only on request,
+ * and the cost of an interval is proportional to the number of active stations. @internal
  */
 export class StationReport {
   private readonly processes: readonly Process[];
-  /** Those of processes that have started, in the order in which that was noticed. */
+  /** The stations of started processes, in the order in which they were discovered. */
   private servers: Servers[] = [];
-  /** Those of them that may have done something in this interval. */
+  /** The stations that may have been active in the current interval. */
   private readonly active = new Set<Servers>();
   private readonly known = new Set<Host>();
-  /** Up to this address all processes have been looked at. */
+  /** Processes below this address have been scanned. */
   private looked = 0;
   private intervals = 0;
   private closedAtNanos: Nanos = 0;
-  /** By place: what a snapshot had of those that nobody has looked at since. */
-  private kept = new Map<number, Followed>();
+  /** Series restored from a snapshot, by sort key, for stations that have not been rediscovered yet. */
+  private kept = new Map<number, SeriesState>();
 
   constructor(processes: readonly Process[]) {
     this.processes = processes;
   }
 
-  private look(): readonly Servers[] {
+  private discover(): readonly Servers[] {
     for (; this.looked < this.processes.length; this.looked++) {
       const process = this.processes[this.looked]!;
       const { host, role, costs, asleep } = process;
@@ -147,7 +147,7 @@ export class StationReport {
         const station = `${host.name}/cores`;
         const stations = [host.cores];
         const isShared = false;
-        this.add({ place, station, role, kind: "cores", stations, isShared, followed: undefined });
+        this.add({ sortKey: place, station, role, kind: "cores", stations, isShared, followed: undefined });
       }
       if (!asleep) for (const each of serversOf(process)) this.add(each);
     }
@@ -155,15 +155,17 @@ export class StationReport {
   }
 
   private add(servers: Servers): void {
-    servers.followed = this.kept.get(servers.place);
+    servers.followed = this.kept.get(servers.sortKey);
     this.servers.push(servers);
     this.active.add(servers);
   }
 
-  /** A process has got its own threads and is about to start; it is still asleep where all are. */
+  /**
+   * Registers the threads of a lazy process that is about to start. The process is still marked as asleep.
+   */
   awaken(process: Process): void {
     if (process.costs === undefined) return;
-    this.look();
+    this.discover();
     for (const servers of serversOf(process)) {
       this.add(servers);
       if (servers.isShared && servers.followed === undefined)
@@ -172,12 +174,12 @@ export class StationReport {
   }
 
   /**
-   * All that there are, busy or not: processes by address, then hosts. Each with how many it stands for, which is more than itself only where it is
-   * pooled and those that follow sleep as it does.
+   * Yields all stations with a count: processes by address, then hosts. The count exceeds 1 only for a pooled
+   * station that stands for a run of identical unstarted processes.
    */
   private *all(isPooled: IsPooled | undefined): Generator<readonly [Servers, number]> {
     const { processes } = this;
-    const inOrder = this.look().toSorted((a, b) => a.place - b.place);
+    const inOrder = this.discover().toSorted((a, b) => a.sortKey - b.sortKey);
     let next = 0;
     for (let address = 0; address < processes.length; ) {
       const process = processes[address]!;
@@ -188,7 +190,7 @@ export class StationReport {
         for (const servers of pools) yield [servers, count];
       }
       address += count;
-      while (next < inOrder.length && inOrder[next]!.place < address * THREADS_MAX)
+      while (next < inOrder.length && inOrder[next]!.sortKey < address * THREADS_MAX)
         yield [inOrder[next++]!, 1];
     }
     for (const servers of inOrder.slice(next)) yield [servers, 1];
@@ -202,7 +204,7 @@ export class StationReport {
     return end - first;
   }
 
-  /** What each did since the end of the warm-up. Pools are summed over their threads. */
+  /** Yields each station's counters since the end of the warm-up. A pool is summed over its threads. */
   *rows(nowNanos: Nanos, isPooled?: IsPooled): Generator<readonly [StationRow, count: number]> {
     for (const [{ station, role, kind, stations, isShared }, count] of this.all(isPooled)) {
       const row = {
@@ -228,7 +230,7 @@ export class StationReport {
 
   closeInterval(nowNanos: Nanos): void {
     const { closedAtNanos, intervals } = this;
-    this.look();
+    this.discover();
     for (const servers of this.active) {
       const { stations, isShared } = servers;
       if (!isShared && isQuiet(stations, closedAtNanos, servers.followed?.areaBefore ?? 0)) {
@@ -257,9 +259,9 @@ export class StationReport {
     for (const station of servers.stations) station.onNextJob = wake;
   }
 
-  /** The counters are about to begin anew; what was done in this interval so far stays part of it. */
+  /** Called before the counters are reset, so that the current interval keeps the work done so far. */
   beforeReset(nowNanos: Nanos): void {
-    for (const servers of this.look()) {
+    for (const servers of this.discover()) {
       const { stations, isShared } = servers;
       if (!isShared && servers.followed === undefined && isQuiet(stations, 0, 0)) continue;
       const followed = follow(servers);
@@ -271,8 +273,8 @@ export class StationReport {
   }
 
   save(): object {
-    const followed = this.look().flatMap((each) =>
-      each.followed === undefined ? [] : [[each.place, copied(each.followed)]],
+    const followed = this.discover().flatMap((each) =>
+      each.followed === undefined ? [] : [[each.sortKey, copied(each.followed)]],
     );
     const { intervals, closedAtNanos } = this;
     return { followed, intervals, closedAtNanos };
@@ -280,7 +282,7 @@ export class StationReport {
 
   restore(saved: object): void {
     const { followed, intervals, closedAtNanos } = saved as {
-      followed: [number, Followed][];
+      followed: [number, SeriesState][];
       intervals: number;
       closedAtNanos: Nanos;
     };
@@ -294,7 +296,7 @@ export class StationReport {
   }
 }
 
-function follow(servers: Servers): Followed {
+function follow(servers: Servers): SeriesState {
   servers.followed ??= {
     busyShare: [],
     queueAreaNanos: [],
@@ -305,19 +307,19 @@ function follow(servers: Servers): Followed {
   return servers.followed;
 }
 
-/** Whether nothing has worked or waited since a moment. */
+/** Whether no job has run or waited since `sinceNanos`. */
 function isQuiet(stations: readonly Station[], sinceNanos: Nanos, areaBefore: number): boolean {
   let area = 0;
   for (const station of stations) {
     if (!station.isIdleSince(sinceNanos)) return false;
     area += station.queueAreaNanos;
   }
-  // What a crash dropped has waited and never worked.
+  // Jobs that a crash dropped have waited without running.
   return area === areaBefore;
 }
 
-/** Intervals in which nothing was done, up to this one. */
-function fillUp(followed: Pick<Followed, "busyShare" | "queueAreaNanos">, intervals: number) {
+/** Pads the series with zeros for idle intervals. */
+function fillUp(followed: Pick<SeriesState, "busyShare" | "queueAreaNanos">, intervals: number) {
   const { busyShare, queueAreaNanos } = followed;
   while (busyShare.length < intervals) {
     busyShare.push(0);
@@ -326,7 +328,7 @@ function fillUp(followed: Pick<Followed, "busyShare" | "queueAreaNanos">, interv
   return followed;
 }
 
-const copied = (followed: Followed): Followed => ({
+const copied = (followed: SeriesState): SeriesState => ({
   ...followed,
   busyShare: [...followed.busyShare],
   queueAreaNanos: [...followed.queueAreaNanos],

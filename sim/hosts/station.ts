@@ -1,26 +1,26 @@
 /**
- * Stations: the places where work queues (docs/guides/kernel.md, "Stations").
+ * Stations: queueing servers, such as a thread (one server) or the cores of a host (several). See
+ * docs/guides/kernel.md.
  *
- * Hot code, guarded by `npm run bench -- --only boki`. A thread is a station with one server, the cores of a host are one
- * with several. A job that finds its server free starts at once and needs no event of its own: the server just remembers
- * until when it is busy. Only a job that has to wait costs a second event, the one that wakes it.
- *
- * What an event costs is mostly how much memory it touches: so all times and sums of a station lie side by side (sim/structures/number-arena.ts).
+ * Hot code, guarded by `npm run bench -- --only boki`. A job that finds its server free starts immediately
+ * and needs no event, because the server just records when it becomes free. Only a queued job costs a wake-up
+ * event. Memory access dominates the cost of an event, so all numbers of a station are contiguous
+ * (sim/structures/number-arena.ts).
  */
 
-import { allot } from "../structures/number-arena.ts";
+import { allocate } from "../structures/number-arena.ts";
 import { FOREVER, type Nanos } from "../units.ts";
 import { JobQueue, type WaitingJob } from "./job-queue.ts";
 
-/** What a station has done since its counters were last reset. */
+/** A station's counters since they were last reset. */
 export interface StationCounts {
-  /** Service time given, over all servers; the part of a running job that lies ahead is not counted. */
+  /** The service time of all servers, excluding the future part of running jobs. */
   readonly busyNanos: number;
   /** Jobs that started. */
   readonly jobs: number;
   /**
-   * Sum of the time between arrival and start over these jobs: all of it, also where the counters were reset while a job
-   * waited. What left the queue otherwise (a crash, a cancelled timer) waited as well, so that this is the queue's area
+   * The total time that these jobs waited, including any part before the counters were reset. It also
+   * includes jobs that left the queue through a crash or a cancelled timer, so it equals `queueAreaNanos`
    * once the queue is empty.
    */
   readonly waitNanos: number;
@@ -30,10 +30,16 @@ export interface StationCounts {
 }
 
 /**
- * Where things lie from a station's `at` on; behind these, per server, until when it is busy, its service time and, of cores with a
- * queue each, how many jobs wait in it, or of threads on such cores, which of them it ran on last, and
- * of cores, until when a thread of a shared runtime looks for work there; at the end, from `rare`, the moment of the wake-up that is pending, and what the servers could have
- * worked up to when `limit` changed.
+ * The layout of a station's numbers, as offsets from `at`. Five counters come first. Four arrays with one
+ * entry per server follow from `FREE_AT`:
+ *
+ * 1. When the server becomes free.
+ * 2. The service time of its job.
+ * 3. For cores with separate run queues, the queue length. For threads on such cores, the last core used.
+ * 4. For cores, until when a thread of a shared runtime spins there.
+ *
+ * The last three numbers start at `rare`: the time of the pending wake-up, the capacity up to the last change
+ * of `limit`, and the time of that change.
  */
 const BUSY = 0;
 const JOBS = 1;
@@ -48,35 +54,34 @@ const CAPACITY_CHANGED_AT = 2;
 const RARE = 3;
 
 /**
- * A FIFO station with one or several servers, and one queue for all of them or one for each. Time never runs backwards between
- * calls.
- * @internal
+ * A FIFO station with one or more servers, which have either one shared queue or a queue each. Time must not
+ * decrease between calls. @internal
  */
 export class Station {
-  /** The station's numbers: `words` from `at` on. */
+  /** The station's numbers start at `words[at]`. */
   private readonly words: Float64Array;
   private readonly at: number;
   /** Number of waiting jobs. */
   waiting = 0;
   readonly servers: number;
   private limit: number;
-  /** Whether an event that will look at the queue is already scheduled. */
+  /** Whether a wake-up event for the queue is already scheduled. */
   wakePending = false;
-  /** Whether each server has a queue of its own: what waits for one does not go to another that is free. */
+  /** Whether each server has its own queue. Queued jobs do not migrate to another server. */
   readonly queueEach: boolean;
   /** The queue for all servers, or one for each. */
   readonly queues: readonly JobQueue[];
-  /** Jobs that go before those of the queue in the same place; undefined where there never are any. */
+  /** A high-priority queue for each entry of `queues`. Undefined if the station has no urgent jobs. */
   private urgentQueues: readonly JobQueue[] | undefined = undefined;
   private queueLengthMax = 0;
-  /** Called once, when the next job comes: for who has stopped looking at a station that does nothing. */
+  /** Called once, when the next job arrives. It lets the report stop polling an idle station. */
   onNextJob: (() => void) | undefined = undefined;
 
   constructor(servers: number, queueEach = false) {
     if (!(servers >= 1 && Number.isInteger(servers))) {
       throw new RangeError(`a station needs at least one server, not ${servers}`);
     }
-    const { words, at } = allot(FREE_AT + PER_SERVER * servers + RARE);
+    const { words, at } = allocate(FREE_AT + PER_SERVER * servers + RARE);
     this.words = words;
     this.at = at;
     this.servers = servers;
@@ -89,22 +94,22 @@ export class Station {
     return Array.from({ length: this.queueEach ? this.servers : 1 }, () => new JobQueue());
   }
 
-  /** From now on some jobs go first. */
+  /** Enables the high-priority queues. */
   takeUrgent(): void {
     this.urgentQueues ??= this.newQueues();
   }
 
-  /** Until when a server is busy; FOREVER while a job holds it that waits for something else. */
+  /** Returns when a server becomes free, or FOREVER while it is held by a job that waits for a core. */
   freeAtNanos(server: number): Nanos {
     return this.words[this.at + FREE_AT + server]!;
   }
 
-  /** A server that can start a job that arrives now, or -1: none is free, or others wait already. */
+  /** Returns a server for a job that arrives now, or -1 if none is free or other jobs are queued. */
   freeServer(nowNanos: Nanos): number {
     return this.waiting > 0 ? -1 : this.idleServer(nowNanos);
   }
 
-  /** A server that may start a job, or -1: the one that had work last, which may still be awake. */
+  /** Returns the most recently used idle server, which may still be awake, or -1. */
   idleServer(nowNanos: Nanos): number {
     const { words, at, servers, limit } = this;
     if (limit < servers && this.busyServers(nowNanos) >= limit) return -1;
@@ -120,7 +125,7 @@ export class Station {
     return found;
   }
 
-  /** With a queue for each server: one that is idle and that nobody waits for, the wanted one if it is, or -1. */
+  /** With a queue per server: returns an idle server with an empty queue, preferably `wanted`, or -1. */
   unclaimedServer(wanted: number, nowNanos: Nanos): number {
     const { words, at, servers } = this;
     for (let i = 0; i < servers; i++) {
@@ -130,13 +135,13 @@ export class Station {
     return -1;
   }
 
-  /** A server that may start what waits in the queue of this index, or -1. */
+  /** Returns a server that can start a job from the given queue, or -1. */
   serverFor(queue: number, nowNanos: Nanos): number {
     if (!this.queueEach) return this.idleServer(nowNanos);
     return this.freeAtNanos(queue) <= nowNanos ? queue : -1;
   }
 
-  /** Whether jobs wait in the queue of a server, where each has one. */
+  /** With a queue per server: whether jobs are queued for this one. */
   private isAwaited(server: number): boolean {
     return this.words[this.at + FREE_AT + 2 * this.servers + server]! > 0;
   }
@@ -146,7 +151,7 @@ export class Station {
     if (this.queueEach) this.words[this.at + FREE_AT + 2 * this.servers + server]! += jobs;
   }
 
-  /** Of a thread on cores that have a queue each: the one it ran on last. */
+  /** Returns the core on which a thread last ran. Valid only if the cores have separate run queues. */
   lastCore(thread: number): number {
     return this.words[this.at + FREE_AT + 2 * this.servers + thread]! | 0;
   }
@@ -155,14 +160,14 @@ export class Station {
     this.words[this.at + FREE_AT + 2 * this.servers + thread] = core;
   }
 
-  /** Of cores: the job that has just taken this one ends with a thread of a shared runtime that looks for work. */
-  endsLooking(core: number): void {
+  /** Records that the core's current job ends with a spinning thread of a shared runtime. */
+  markSpinning(core: number): void {
     const { words, at, servers } = this;
     words[at + FREE_AT + 3 * servers + core] = words[at + FREE_AT + core]!;
   }
 
-  /** A core on which such a thread looks now, which it does for `leaveNanos`; or -1. */
-  lookingServer(nowNanos: Nanos, leaveNanos: Nanos): number {
+  /** Returns a core on which such a thread is spinning now, or -1. A spin lasts `leaveNanos`. */
+  spinningServer(nowNanos: Nanos, leaveNanos: Nanos): number {
     const { words, at, servers } = this;
     for (let core = 0; core < servers; core++) {
       const until = words[at + FREE_AT + 3 * servers + core]!;
@@ -172,26 +177,28 @@ export class Station {
     return -1;
   }
 
-  /** Reads from all lines of memory that the next job will need. What it returns means nothing. */
+  /** Prefetches the cache lines that the next job needs. The return value has no meaning. */
   touch(): number {
     const { words, at } = this;
     return words[at + BUSY]! < words[at + FREE_AT + this.servers]! || words[at + this.rare]! > 0 ? 1 : 0;
   }
 
-  /** Servers that are at work. */
   busyServers(nowNanos: Nanos): number {
     const { words, at, servers } = this;
     const end = (at + FREE_AT + servers) | 0;
     let busy = 0;
-    // Without a branch: half of those would be foretold wrongly, which costs as much as all of the rest.
+    // Branch-free, because mispredictions here would cost as much as the rest of the step.
     for (let i = at + FREE_AT; i < end; i++) busy += Number(words[i]! > nowNanos);
     return busy;
   }
 
-  /** The moment from which a server may start a job; with a queue for each, one that waits. */
+  /**
+   * Returns the earliest time at which a server can start a job. With a queue per server, only servers with
+   * queued jobs count.
+   */
   nextFreeNanos(): Nanos {
     const { words, at, servers, limit, queueEach } = this;
-    // So many servers have to be free that, of all, fewer than the limit are busy.
+    // Wait until enough servers have finished that fewer than `limit` are busy.
     if (limit < servers) {
       const first = at + FREE_AT;
       return words.slice(first, first + servers).sort()[servers - limit]!;
@@ -203,7 +210,7 @@ export class Station {
     return earliest;
   }
 
-  /** When the pending wake-up comes. One that comes at another moment has been superseded by an earlier one. */
+  /** The time of the pending wake-up. A wake-up event for any other time has been superseded. */
   get wakeAtNanos(): Nanos {
     return this.words[this.at + this.rare + WAKE_AT]!;
   }
@@ -211,7 +218,7 @@ export class Station {
     this.words[this.at + this.rare + WAKE_AT] = atNanos;
   }
 
-  /** So many servers may be busy when another job starts; what runs is not interrupted when this falls. */
+  /** The maximum number of busy servers. Lowering it does not interrupt running jobs. */
   get parallelism(): number {
     return this.limit;
   }
@@ -222,7 +229,7 @@ export class Station {
     this.limit = servers;
   }
 
-  /** How long the servers together could have worked since the counters were reset: all of the time, those that may work. */
+  /** Returns the total service time that was available since the counters were reset. */
   capacityNanos(nowNanos: Nanos): number {
     const { words, at, rare, limit } = this;
     return words[at + rare + CAPACITY]! + limit * (nowNanos - words[at + rare + CAPACITY_CHANGED_AT]!);
@@ -236,21 +243,21 @@ export class Station {
     return this.rare + RARE;
   }
 
-  /** A server that a job holds; which of several does not matter, as they are alike. */
+  /** Returns any server that a job holds. The servers are interchangeable. */
   heldServer(): number {
     for (let server = 0; server < this.servers; server++) {
       if (this.words[this.at + FREE_AT + server] === FOREVER) return server;
     }
-    throw new Error("a job that has its thread finds none that is held");
+    throw new Error("a job that holds a thread found no held server");
   }
 
-  /** The queue whose head is served next, of those of this index; it may be empty. */
+  /** Returns the queue to serve next at this index: the urgent one unless it is empty. */
   nextQueue(index: number): JobQueue {
     const urgent = this.urgentQueues?.[index];
     return urgent !== undefined && urgent.length > 0 ? urgent : this.queues[index]!;
   }
 
-  /** `server`: which one the job waits for, where each has a queue. */
+  /** Queues a job. With a queue per server, `server` selects the queue. */
   enqueue(
     kind: number,
     source: number,
@@ -260,7 +267,7 @@ export class Station {
     urgent = false,
     server = 0,
   ): void {
-    if (this.onNextJob !== undefined) this.stir();
+    if (this.onNextJob !== undefined) this.notifyActive();
     this.settleQueueArea(nowNanos);
     const queues = urgent ? this.urgentQueues! : this.queues;
     queues[server]!.push(kind, source, owner, nowNanos, payload);
@@ -268,7 +275,7 @@ export class Station {
     if (this.waiting > this.queueLengthMax) this.queueLengthMax = this.waiting;
   }
 
-  /** Drops the job at the head of a queue of this index, whose fields the caller has read; its wait counts. */
+  /** Removes the head of a queue, after the caller has read its fields, and counts its wait. */
   dequeue(queue: JobQueue, index: number, nowNanos: Nanos): void {
     this.settleQueueArea(nowNanos);
     this.words[this.at + WAIT]! += nowNanos - queue.headArrivalNanos;
@@ -276,9 +283,9 @@ export class Station {
     this.countWaiting(index, -1);
   }
 
-  /** The server is taken from now until `endNanos`, of which the last `serviceNanos` are work. */
+  /** Occupies a server until `endNanos`. Only the last `serviceNanos` count as work. */
   occupy(server: number, endNanos: Nanos, serviceNanos: Nanos): void {
-    if (this.onNextJob !== undefined) this.stir();
+    if (this.onNextJob !== undefined) this.notifyActive();
     const { words, at } = this;
     words[at + FREE_AT + server] = endNanos;
     words[at + FREE_AT + this.servers + server] = serviceNanos;
@@ -286,39 +293,39 @@ export class Station {
     words[at + JOBS]!++;
   }
 
-  private stir(): void {
+  private notifyActive(): void {
     const { onNextJob } = this;
     this.onNextJob = undefined;
     onNextJob!();
   }
 
-  /** What the server works on ends now instead of later. */
+  /** Ends the server's current work early. */
   interrupt(server: number, nowNanos: Nanos): void {
     const { words, at } = this;
     words[at + BUSY]! -= words[at + FREE_AT + server]! - nowNanos;
     words[at + FREE_AT + server] = nowNanos;
   }
 
-  /** A job holds the server while it waits for something else; no work yet. */
+  /** Reserves a server for a job that is waiting for a core. The wait does not count as work. */
   hold(server: number): void {
     const { words, at, servers } = this;
     words[at + FREE_AT + servers + server] = words[at + FREE_AT + server]!;
     words[at + FREE_AT + server] = FOREVER;
   }
 
-  /** Since when the server has had no work, up to the job that it begins or that holds it. */
+  /** Returns when the server finished its previous job. */
   idleSinceNanos(server: number): Nanos {
     const { words, at, servers } = this;
     const freeAt = words[at + FREE_AT + server]!;
     return freeAt === FOREVER ? words[at + FREE_AT + servers + server]! : freeAt;
   }
 
-  /** The job that held the server has come to nothing. */
+  /** Frees a held server whose job was cancelled. */
   release(server: number, nowNanos: Nanos): void {
     this.words[this.at + FREE_AT + server] = nowNanos;
   }
 
-  /** Whether nothing waits, and nothing has worked since a moment. */
+  /** Whether the queue is empty and no server has worked since `nanos`. */
   isIdleSince(nanos: Nanos): boolean {
     const { words, at, servers, waiting } = this;
     if (waiting > 0) return false;
@@ -326,7 +333,7 @@ export class Station {
     return true;
   }
 
-  /** Of `counts`, up to the last change of the queue; all of it while nothing waits. */
+  /** The queue area up to the last change of the queue. It is complete while the queue is empty. */
   get queueAreaNanos(): number {
     return this.words[this.at + QUEUE_AREA]!;
   }
@@ -343,7 +350,7 @@ export class Station {
     };
   }
 
-  /** Forgets what was counted, at the end of the warm-up; work that lies ahead of now still counts. */
+  /** Resets the counters at the end of the warm-up. The future part of running jobs still counts. */
   resetCounts(nowNanos: Nanos): void {
     this.settleQueueArea(nowNanos);
     this.words[this.at + BUSY] = this.aheadNanos(nowNanos);
@@ -355,13 +362,13 @@ export class Station {
     this.queueLengthMax = this.waiting;
   }
 
-  /** Its counters were reset when those of another one were, of which nothing was asked since. */
+  /** Copies the time of the last counter reset from another station, which must have been unused since. */
   countWith({ words, at, rare }: Station): void {
     for (const place of [QUEUE_CHANGED_AT, rare + CAPACITY, rare + CAPACITY_CHANGED_AT])
       this.words[this.at + place] = words[at + place]!;
   }
 
-  /** A crash: everything that waited is gone and every server is free. */
+  /** Handles a crash: drops all queued jobs and frees every server. */
   clear(nowNanos: Nanos): void {
     this.words[this.at + BUSY]! -= this.aheadNanos(nowNanos);
     this.drop(nowNanos, () => true);
@@ -391,7 +398,10 @@ export class Station {
     return dropped;
   }
 
-  /** Work of running jobs that lies ahead. A server that was taken for a job that has yet to wake up works later. */
+  /**
+   * Returns the service time of running jobs that lies in the future. A job that is still waking up has all
+   * of it ahead.
+   */
   private aheadNanos(nowNanos: Nanos): number {
     let ahead = 0;
     for (let server = 0; server < this.servers; server++) {
@@ -441,7 +451,7 @@ export class Station {
   }
 }
 
-/** What a snapshot holds of a station, as far as it is looked into: what waits, queue by queue. @internal */
+/** The part of a station's snapshot that other code reads: the waiting jobs of each queue. @internal */
 export interface SavedStation {
   readonly waiting: readonly (readonly WaitingJob[])[];
   readonly urgent: readonly (readonly WaitingJob[])[];

@@ -20,7 +20,7 @@ export function spinNanos({ idle }: Process): Nanos {
 /** Interrupts any spinning thread of the host's shared runtime. Returns its core, or -1 if there is none. */
 export function takeSharedSpinningCore({ cores, idle }: Process, now: Nanos): number {
   if (idle?.shared !== true) return -1;
-  const core = cores.lookingServer(now, idle.leaveNanos);
+  const core = cores.spinningServer(now, idle.leaveNanos);
   if (core >= 0) cores.interrupt(core, now);
   return core;
 }

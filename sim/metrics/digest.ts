@@ -1,31 +1,32 @@
 /**
- * The digest of a run: a hash over its ordered events. Same scenario, seed and version: same digest, in both modes and on
- * any machine. Hot code: two multiplications an event, guarded by `npm run bench -- --only phold`.
+ * The digest of a run: a hash of its events in order. The same scenario, seed and version give the same
+ * digest, in both modes and on any machine. Hot code with two multiplications per event, guarded by
+ * `npm run bench -- --only phold`.
  */
 
 import type { Nanos } from "../units.ts";
 
 /**
- * The digest of a run (`Simulation.digest`): 16 hexadecimal digits that stand for all its events in their order. Two runs with the same digest
- * took the same course.
+ * A hash of all events of a run in order (`Simulation.digest`). Two runs with the same digest executed the
+ * same events.
  */
 export class Digest {
-  // Always 32-bit integers, so that they are kept in the object itself and not in boxes.
+  // Always 32-bit integers, so that V8 stores them unboxed.
   private a = 0x2545f491;
   private b = 0x9e3779b9 | 0;
 
-  /** Folds one event: when, what and where. @internal */
+  /** Adds an event to the hash. @internal */
   event(timeNanos: Nanos, meta: number, target: number, source: number): void {
     const low = timeNanos | 0;
     const high = (timeNanos / 4_294_967_296) | 0;
-    // Rotated, not shifted: the kind of the message is in the high bits of meta.
+    // Rotate rather than shift, because the message kind is in the high bits of `meta`.
     const details = (meta << 7) | (meta >>> 25);
     const a = (Math.imul(this.a ^ low ^ details, 0x85ebca6b) + this.b) | 0;
     this.a = a;
     this.b = Math.imul(this.b ^ target ^ (source << 13) ^ (high << 23), 0xc2b2ae35) ^ (a >>> 15);
   }
 
-  /** Folds any integer, for results that the events do not show. */
+  /** Adds an integer to the hash, for a result that the events do not determine. */
   number(value: number): void {
     this.event(value, 0x51, 0, 0);
   }

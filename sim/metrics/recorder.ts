@@ -1,6 +1,6 @@
 /**
- * What clients saw: latency histograms and series per operation, named counters, and, when asked for, the history of
- * invocations and completions that the checkers read (docs/guides/kernel.md, "What is recorded").
+ * Records the clients' view of a run: latency histograms and time series per operation, named counters, and
+ * optionally the history of invocations and completions for the checkers (docs/guides/kernel.md).
  */
 
 import { build, type Histogram, type JsHistogram } from "hdr-histogram-js";
@@ -8,7 +8,9 @@ import type { Address, OperationId, Outcome } from "../machine.ts";
 import { add, createInFlight, find, numbersOf, remove, removeAll } from "../structures/in-flight.ts";
 import type { Nanos } from "../units.ts";
 
-/** Three significant digits from 1 ns to 100 s: 0.1 % relative error. */
+/**
+ * Returns a histogram from 1 ns to 100 s with three significant digits, which is a relative error of 0.1%.
+ */
 function latencyHistogram(): Histogram {
   return build({
     lowestDiscernibleValue: 1,
@@ -21,8 +23,9 @@ function latencyHistogram(): Histogram {
 const LATENCY_NANOS_MAX: Nanos = 100_000_000_000;
 
 /**
- * One line of a history; an operation without a completion is pending. Lines are in the order of steps. Their times are not
- * quite: a step takes effect on clients when its input has been taken in, which costs one step more than another.
+ * An invocation or a completion in a history. An operation without a completion is pending. Events are in
+ * step order. Their times may be slightly out of order, because each includes the CPU time that its step had
+ * used by then.
  */
 export interface HistoryEvent {
   readonly type: "invoke" | Outcome;
@@ -33,37 +36,43 @@ export interface HistoryEvent {
   readonly value: unknown;
 }
 
-/** Latencies in nanoseconds with three significant digits: what may be asked of them. */
+/** A read-only histogram of latencies in nanoseconds, with three significant digits. */
 export interface LatencyHistogram {
   readonly totalCount: number;
   readonly maxValue: number;
   readonly minNonZeroValue: number;
   readonly mean: number;
   readonly stdDeviation: number;
-  /** The smallest value that so many percent (0 to 100) are not above. */
+  /** Returns the value at a percentile from 0 to 100. */
   getValueAtPercentile(percentile: number): number;
 }
 
-/** What is known of the operations of one name; counts, sums and the histogram are without those of the warm-up. */
+/** The statistics of all operations with one name. Counts, sums and the histogram exclude the warm-up. */
 export interface OperationStats {
   readonly name: string;
-  /** Of those that succeeded. */
+  /** The latencies of successful operations. */
   readonly latency: LatencyHistogram;
-  /** How many succeeded, failed, and ended with an unknown outcome. */
+  /** The number of successful operations. `failed` and `unknown` count the other outcomes. */
   count: number;
   failed: number;
   unknown: number;
   sumNanos: number;
   maxNanos: Nanos;
-  /** Latencies of the current interval of the series, and what became of the finished ones. */
+  /**
+   * The latencies of the series' current interval. `completed`, `p50Nanos` and `p99Nanos` summarise each
+   * finished interval.
+   */
   readonly windowNanos: Nanos[];
   readonly completed: number[];
   readonly p50Nanos: (number | null)[];
   readonly p99Nanos: (number | null)[];
-  /** When each operation completed with success and how long it took, parallel; empty unless asked for. */
+  /**
+   * The completion time of each successful operation, parallel to `latenciesNanos`. Empty without the
+   * `completions` option.
+   */
   readonly completedAtNanos: Nanos[];
   readonly latenciesNanos: Nanos[];
-  /** Those that failed or ended with an unknown outcome; empty unless completions are asked for. */
+  /** The operations that failed or have an unknown outcome. Empty without the `completions` option. */
   readonly failures: {
     readonly outcome: "failed" | "unknown";
     readonly startNanos: Nanos;
@@ -71,8 +80,8 @@ export interface OperationStats {
   }[];
 }
 
-/** What the recorder has of them: histograms that take more. */
-interface Kept extends OperationStats {
+/** The recorder's own view of the statistics, with a writable histogram. */
+interface RecordedStats extends OperationStats {
   readonly latency: Histogram;
 }
 
@@ -80,29 +89,34 @@ interface Running {
   name: string;
   process: Address;
   startNanos: Nanos;
-  /** When the step came that began it. Its start is later by that step's CPU time, or earlier if it was late. */
+  /**
+   * The time of the step that began the operation. `startNanos` is later by that step's CPU time, or earlier
+   * if the operation was overdue.
+   */
   stepNanos: Nanos;
 }
 
 export interface RecorderOptions {
-  /** Keep the history: every invocation and completion with its values. */
+  /** Whether to keep every invocation and completion, with its values. */
   readonly history: boolean;
-  /** Width of an interval of the series; 0: no series. */
+  /** The width of an interval of the time series. 0 disables the series. */
   readonly seriesIntervalNanos: Nanos;
-  /** Operations completed before this moment do not enter histograms and counts; the series shows them. */
+  /** Operations that complete before this time appear in the series, but not in histograms and counts. */
   readonly warmupNanos: Nanos;
-  /** Keep the moment and the latency of every completion, so that any stretch of time can be looked at afterwards. */
+  /**
+   * Whether to keep the time and latency of every completion, so that any period can be analysed afterwards.
+   */
   readonly completions?: boolean;
 }
 
 /**
- * What clients saw (`Simulation.recorder`): `results()` by operation, `history` if it was asked for, `counts()` of named counters, and what is
- * still `pending()`.
+ * The clients' view of a run (`Simulation.recorder`): `results()` per operation, the optional `history`, the
+ * named `counts()`, and the operations that are still `pending()`.
  */
 export class Recorder {
   readonly history: HistoryEvent[] = [];
   readonly options: RecorderOptions;
-  private readonly operations = new Map<string, Kept>();
+  private readonly operations = new Map<string, RecordedStats>();
   private readonly running = createInFlight<Running>();
   private readonly counters = new Map<string, number>();
   private nextOperation: OperationId = 0;
@@ -174,8 +188,8 @@ export class Recorder {
   }
   private intervals = 0;
 
-  private closeIntervalOf(stats: Kept): void {
-    // Few enough to be sorted; to look through a histogram's tens of thousands of buckets took longer.
+  private closeIntervalOf(stats: RecordedStats): void {
+    // Sorting an interval's few latencies is faster than scanning a histogram's tens of thousands of buckets.
     const ascending = Float64Array.from(stats.windowNanos).sort();
     stats.completed.push(ascending.length);
     stats.p50Nanos.push(percentileOf(ascending, 50));
@@ -183,12 +197,12 @@ export class Recorder {
     stats.windowNanos.length = 0;
   }
 
-  /** Counters begin anew at the end of the warm-up. @internal */
+  /** Resets the counters at the end of the warm-up. @internal */
   resetCounters(): void {
     this.counters.clear();
   }
 
-  /** Operations begun and not completed, oldest first, with what is known of them. */
+  /** Returns the operations in flight, oldest first. */
   pending(): {
     operation: OperationId;
     name: string;
@@ -199,7 +213,7 @@ export class Recorder {
     return numbersOf(this.running).map((operation) => ({ operation, ...find(this.running, operation)! }));
   }
 
-  /** Per operation, by name in the order of first use. */
+  /** Returns the statistics of each operation name, in order of first use. */
   results(): readonly OperationStats[] {
     return [...this.operations.values()];
   }
@@ -208,7 +222,7 @@ export class Recorder {
     return this.counters;
   }
 
-  private statsOf(name: string): Kept {
+  private statsOf(name: string): RecordedStats {
     let stats = this.operations.get(name);
     if (stats === undefined) {
       stats = {
@@ -258,7 +272,7 @@ export class Recorder {
   restore(saved: object): void {
     const state = saved as {
       history: HistoryEvent[];
-      operations: Kept[];
+      operations: RecordedStats[];
       running: ReturnType<Recorder["pending"]>;
       counters: [string, number][];
       nextOperation: number;
@@ -288,20 +302,22 @@ export class Recorder {
   }
 }
 
-/** The smallest value that so many percent are not above; null where there is nothing. */
+/** Returns the nearest-rank percentile, or null for an empty sample. */
 function percentileOf(ascending: Float64Array, percent: number): Nanos | null {
   return ascending[Math.ceil((percent * ascending.length) / 100) - 1] ?? null;
 }
 
-/** A whole distribution: ascending latencies in nanoseconds, those that occurred, and how many operations had each; parallel. */
+/**
+ * Returns the non-empty buckets of a histogram: ascending latencies in nanoseconds, and the count of each.
+ */
 export function latencyBuckets(histogram: LatencyHistogram): {
   readonly latencies: number[];
   readonly counts: number[];
 } {
   const latencies: number[] = [];
   const counts: number[] = [];
-  // `build` returns this class when it is told not to use WebAssembly. Its iterator works out the values of all buckets, of which nearly all are empty: in
-  // short runs that took as long as the run.
+  // Without WebAssembly, `build` returns this class. Its iterator is too slow for short runs, because it
+  // computes the value of every bucket and nearly all are empty.
   const buckets = histogram as JsHistogram;
   for (let i = 0, left = buckets.totalCount; left > 0; i++) {
     const count = buckets.getCountAtIndex(i);

@@ -1,19 +1,22 @@
 /**
- * From replications and series to what may be said about them: confidence intervals, batch means, time averages, and
- * where the warm-up of a series ends (Law, Simulation Modeling and Analysis, chapter 9).
+ * Output analysis: confidence intervals, batch means, time averages and warm-up detection (Law, Simulation
+ * Modeling and Analysis, chapter 9).
  */
 
 import jstat from "jstat";
 import type { Nanos } from "../units.ts";
 
-/** A mean with its 95 % confidence interval; without bounds where there is but one value. */
+/** A mean with its 95% confidence interval. The bounds are null if there is only one value. */
 export interface Estimate {
   readonly mean: number;
   readonly low: number | null;
   readonly high: number | null;
 }
 
-/** The mean of independent values (one per replication, or batch means) with its 95 % interval by Student's t. */
+/**
+ * Returns the mean of independent values, such as replications or batch means, with its 95% Student's t
+ * interval.
+ */
 export function estimate(values: readonly number[]): Estimate {
   const count = values.length;
   if (count === 0) throw new RangeError("an estimate needs at least one value");
@@ -24,9 +27,9 @@ export function estimate(values: readonly number[]): Estimate {
 }
 
 /**
- * How far the mean of values is from that of a reference, as a share of the latter, from pairs: the ratio of the means, and its interval by
- * what is left of each pair when that ratio is taken out (Cochran, Sampling Techniques, chapter 6). The mean of the pairs' own ratios
- * would be too high: chance makes a small reference count for more than a large one, so two equals that vary would seem to differ.
+ * Returns the relative difference between paired samples, using the ratio estimator: the ratio of the means,
+ * with an interval from the residuals of the pairs (Cochran, Sampling Techniques, chapter 6). The mean of the
+ * pairs' ratios would be biased upwards, so two equal but noisy systems would appear to differ.
  */
 export function relativeDifference(values: readonly number[], reference: readonly number[]): Estimate {
   const base = meanOfValues(reference);
@@ -39,31 +42,31 @@ export function relativeDifference(values: readonly number[], reference: readonl
 }
 
 /**
- * The 0.975 quantile of Student's t. jstat is accurate to 8 digits and built on Math.log; cut to 6 digits, which is far more
- * than an interval needs, the result does not depend on the runtime.
+ * Returns the 0.975 quantile of Student's t. jstat is accurate to 8 digits but uses `Math.log`. Rounding to 6
+ * digits makes the result independent of the JavaScript engine.
  */
 function studentQuantile(degreesOfFreedom: number): number {
   return Number(jstat.jStat.studentt.inv(0.975, degreesOfFreedom).toPrecision(6));
 }
 
 /**
- * The means of equally long consecutive batches of one long, autocorrelated series: where batches are long enough they are
- * nearly independent, and `estimate` applies to them. What does not fill the batches is left out at the beginning, where
- * a series is least settled.
+ * Returns the means of equal consecutive batches of an autocorrelated series. Long batches are nearly
+ * independent, so `estimate` applies to their means. Leftover values are dropped from the start, where the
+ * series is furthest from steady state.
  */
 export function batchMeans(values: readonly number[], batches: number): number[] {
   if (!(Number.isInteger(batches) && batches >= 1)) {
     throw new RangeError(`batches must be a positive integer; found ${batches}`);
   }
   const size = Math.floor(values.length / batches);
-  if (size === 0) throw new RangeError(`${values.length} values do not make ${batches} batches`);
+  if (size === 0) throw new RangeError(`${values.length} values are too few for ${batches} batches`);
   const start = values.length - size * batches;
   return Array.from({ length: batches }, (_, i) =>
     meanOfValues(values.slice(start + i * size, start + (i + 1) * size)),
   );
 }
 
-/** The average over virtual time of something that changes in steps: a queue length, busy cores. */
+/** The time-weighted average of a piecewise constant quantity, such as a queue length. */
 export class TimeAverage {
   private readonly startNanos: Nanos;
   private sinceNanos: Nanos;
@@ -76,7 +79,7 @@ export class TimeAverage {
     this.value = value;
   }
 
-  /** From this moment on the value is another one. Moments must not go back. */
+  /** Records a new value from `nowNanos` on. Times must not decrease. */
   change(nowNanos: Nanos, value: number): void {
     if (nowNanos < this.sinceNanos)
       throw new RangeError(`time went back from ${this.sinceNanos} to ${nowNanos}`);
@@ -85,7 +88,10 @@ export class TimeAverage {
     this.value = value;
   }
 
-  /** The average up to now, at or after the last change; the value itself when no time has passed. */
+  /**
+   * Returns the average up to `nowNanos`, which must not precede the last change. If no time has passed,
+   * returns the value.
+   */
   average(nowNanos: Nanos): number {
     const elapsed = nowNanos - this.startNanos;
     return elapsed === 0 ? this.value : (this.area + this.value * (nowNanos - this.sinceNanos)) / elapsed;
@@ -93,9 +99,10 @@ export class TimeAverage {
 }
 
 /**
- * Where the warm-up of a series ends, by MSER-5 (White 1997): of all beginnings one could leave out, in fives and up to the
- * half, the one after which the standard error of the mean is smallest. Returns the index of the first value to keep. It is an
- * answer for a series that becomes steady; whether this one did is another question. null: too short, fewer than 25 values.
+ * Finds the end of a series' warm-up with MSER-5 (White 1997): the truncation point, in steps of five and
+ * within the first half, that minimises the standard error of the mean. Returns the index of the first value
+ * to keep, or null for fewer than 25 values. It assumes that the series reaches steady state, and does not
+ * test that.
  */
 export function warmupEnd(series: readonly number[]): number | null {
   const groups = Math.floor(series.length / MSER_GROUP);
@@ -105,7 +112,7 @@ export function warmupEnd(series: readonly number[]): number | null {
   );
   let best = 0;
   let smallest = Infinity;
-  // From the end, so that mean and sum of squares grow by one group at a time (Welford) and nothing cancels.
+  // Iterate from the end with Welford's algorithm, which avoids cancellation.
   let mean = 0;
   let squares = 0;
   for (let start = groups - 1; start >= 0; start--) {
@@ -114,7 +121,7 @@ export function warmupEnd(series: readonly number[]): number | null {
     mean += deviation / kept;
     squares += deviation * (means[start]! - mean);
     const errorSquared = squares / (kept * kept);
-    // Tails of a few groups are nearly constant by chance: their tiny error says nothing.
+    // A tail of only a few groups can have a tiny error by coincidence.
     if (kept >= MSER_TAIL_GROUPS_MIN && start <= groups / 2 && errorSquared <= smallest) {
       smallest = errorSquared;
       best = start;

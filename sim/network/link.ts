@@ -6,40 +6,46 @@ import type { RandomStream } from "../random/streams.ts";
 import type { Nanos } from "../units.ts";
 import type { Nic } from "./nic.ts";
 
-/** One direction between two processes; or of a process that sends datagrams, to everyone. @internal */
+/**
+ * One direction between two processes. A process that sends datagrams has a single link for all destinations.
+ * @internal
+ */
 export interface Link {
   readonly sampler: Sampler;
   readonly stream: RandomStream;
   readonly connections: number;
   readonly pinned: boolean;
-  /** Whether a step of another thread than the owner hands over what it sends. */
+  /** Whether a thread that does not own the connection must hand its messages off to the owner. */
   readonly handsOver: boolean;
   readonly local: boolean;
-  /** Thread of the sender that owns the only pinned connection. */
+  /** With one pinned connection: the sender's thread that owns it. */
   readonly owner: number;
-  /** Of several pinned connections: the threads of the sender that own them in turn. */
+  /** With several pinned connections: the number of sender threads, which own them round-robin. */
   readonly owners: number;
   readonly shift: number;
   readonly keepAliveNanos: Nanos | undefined;
   /**
-   * Per sending thread, side by side: the last step that sent something, the connection it used, and for each connection
-   * the latest arrival, which nothing later on it may overtake. Empty for datagrams, which keep no order.
+   * The latest arrival time on each connection, which later messages must not overtake. For each sending
+   * thread it holds the last step that sent, the connection that step used, and then one arrival time per
+   * connection. It is empty for datagrams, which are unordered.
    *
-   * Of pinned connections there may be thousands, of which a pair uses one or a few: there are those between the lowest and the highest
-   * number that has been used.
+   * A link can have thousands of pinned connections but uses few, so only the range from the lowest to the
+   * highest used one is stored.
    */
   readonly lanes: number[];
 }
 
-/** One of two processes whose connection is asked for: to be told apart by its name, or its address. */
+/** A process as the network sees it. A routing function identifies it by name or address. */
 export interface Endpoint {
   readonly address: Address;
   readonly name: string;
-  /** Threads that share the process's connections among them: those of the first pool. @internal */
+  /** The number of threads in the first pool, which divide the process's connections among them. @internal */
   readonly ioThreadCount: number;
-  /** Whether the first pool is shared: connections then belong to none of its threads. @internal */
+  /** Whether the first pool is shared, so that no single thread owns a connection. @internal */
   readonly sharedIo: boolean;
-  /** All threads. Those of other pools open connections of their own when they send. @internal */
+  /**
+   * The total number of threads. Threads of other pools open their own connections when they send. @internal
+   */
   readonly threadCount: number;
   /** @internal */
   readonly nic: Nic;
@@ -47,6 +53,9 @@ export interface Endpoint {
   readonly links: Map<Address, Link>;
   /** Set for a process that sends datagrams. @internal */
   readonly datagrams: Link | undefined;
-  /** It starts late and has not started: what it has beside its name belongs to all that are like it. @internal */
+  /**
+   * Whether this is a lazy process that has not started. It shares all fields but its identity with similar
+   * processes. @internal
+   */
   readonly asleep: boolean;
 }

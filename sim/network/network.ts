@@ -1,11 +1,13 @@
 /**
- * The network: what happens to a message between the end of the step that sent it and its arrival
- * (docs/guides/kernel.md, "The network").
+ * The network model: the path of a message from the end of the sending step to its arrival
+ * (docs/guides/kernel.md).
  *
- * Hot code, guarded by `npm run bench -- --only phold` and `--only boki`. A message draws its delay when it is sent, so it
- * costs one event. Order is kept only within a connection: a pair of processes has several, and consecutive steps of a
- * thread use them in turn, as an event loop does that writes what one iteration produced to the next connection of its
- * pool (docs/models/boki.md, "Transport").
+ * Only messages on the same connection keep their order. A pair of processes has several connections, and
+ * consecutive steps of a thread use them round-robin, like an event loop that writes each iteration's output
+ * to the next connection of its pool (docs/models/boki.md).
+ *
+ * Hot code, guarded by `npm run bench -- --only phold` and `--only boki`. A message's delay is sampled when
+ * it is sent, so it costs one event.
  */
 
 import type { LinkRule } from "../faults/fault.ts";
@@ -17,74 +19,86 @@ import { type RandomStream, streamFor } from "../random/streams.ts";
 import { type Bytes, type Nanos, toNanos } from "../units.ts";
 import type { Endpoint, Link } from "./link.ts";
 
-/** How two processes are connected. */
+/** The properties of the link between two processes. */
 export interface LinkProfile {
   readonly name: string;
   /** One-way delay in nanoseconds, without serialisation and without the CPU time of either end. */
   readonly latency: Distribution;
   /**
-   * Connections per sending thread; messages of one step share one, and only messages on one connection keep their order.
-   * 0: every message travels alone (datagrams) and may overtake any other; those of one sender go to the same thread.
+   * The number of FIFO connections per sending thread. The messages of one step share a connection. With 0,
+   * messages are unordered datagrams, and all those of one sender go to the same thread.
    */
   readonly connections: number;
   /**
-   * Connections belong to one thread at each end, and a step of another thread that wants to send hands the message to the
-   * owner first. With one connection the pair's threads follow from their addresses; of several the sender names one, and
-   * connection c belongs to thread c modulo the number of I/O threads, at either end. At an end whose first pool is shared
-   * they belong to the pool, and nothing is handed over.
+   * Pins each connection to one thread at each end. Another thread must hand its messages off to the owner.
+   * With one connection, the owners follow from the two addresses. With several, the sender selects one, and
+   * connection c belongs to I/O thread c modulo their number at both ends. At an end whose first pool is
+   * shared, the pool owns the connections and no hand-off is needed.
    */
   readonly pinned?: boolean;
-  /** Of pinned connections: any thread of the sender writes them itself, only reading belongs to the owner. */
+  /** For pinned connections: any thread may write without a hand-off, and only reading is pinned. */
   readonly sharedWrites?: boolean;
   /**
-   * Of several pinned connections: connection c belongs to thread c + `shift` modulo their number, so that the first
-   * connections of many peers do not all meet on one thread. The same in both directions. Default: 0.
+   * For several pinned connections: connection c belongs to thread c + `shift`, modulo the number of threads,
+   * in both directions. This keeps the first connections of many peers from sharing one thread. Default: 0.
    */
   readonly shift?: number;
-  /** The message does not pass the network interfaces of the hosts: pipes and loopback. */
+  /** Messages bypass the hosts' network interfaces, as with pipes and loopback. */
   readonly local?: boolean;
-  /** After this long a process knows that a peer's host has lost power; undefined: it never learns. */
+  /** The time after which a process detects that a peer's host has lost power. Default: never. */
   readonly keepAliveNanos?: Nanos;
 }
 
-/** Where a thread's part of `lanes` holds what; behind these its connections. */
+/** Offsets within a thread's part of `lanes`. The arrival times of its connections start at `ARRIVALS`. */
 const STEP = 0;
 const CONNECTION = 1;
 const ARRIVALS = 2;
-/** Pinned connections belong to no thread's part: before them are the earliest arrival on one that has no place yet, and the number of the first. */
+/**
+ * For pinned connections, `lanes` starts with the earliest permitted arrival on an unused connection, and the
+ * number of the first stored connection.
+ */
 const FLOOR = 0;
 const FIRST = 1;
 
-/** In the place of a slot of `lanes`: the message keeps no order. */
+/** Used instead of an index into `lanes` for an unordered message. */
 const NO_SLOT = -1;
 
-/** Decides how two processes are connected; asked once per pair, at its first message. */
+/** Returns the link from one process to another. It is called once per pair, at the first message. */
 export type Routing = (from: Endpoint, to: Endpoint) => LinkProfile;
 
-/** How much longer a message takes from one process to another than their link says; asked once per pair. */
+/**
+ * Returns the extra latency from one process to another, in addition to their link's. It is called once per
+ * pair.
+ */
 export type Distance = (from: Endpoint, to: Endpoint) => Nanos;
 
 /** Returned for a message that will not arrive. @internal */
 export const LOST = -1;
 
 /**
- * The network of a simulation (`Simulation.network`): faults by hand. A plan (`installFaults`) is the better way where faults have
- * moments and lengths.
+ * The network of a simulation (`Simulation.network`), with methods for manual fault injection. Use
+ * `installFaults` for faults that have a time and a duration.
  */
 export class Network {
   private readonly seed: string;
   private readonly routing: Routing;
   private readonly wake: (sleeper: Address) => void;
   private readonly rules: LinkRules;
-  /** Whether any rule of a fault is in force, and whether any host has a limited line: where not, nobody is asked. @internal */
+  /**
+   * Whether any fault rule is active. While this and `limited` are false, messages take a fast path.
+   * @internal
+   */
   faulty = false;
-  /** Where a tracer wants to know when a message passes what lies on its way (`Tracer.link`). @internal */
+  /**
+   * If a tracer is attached, receives the time at which a message passes each stage (`Tracer.link`).
+   * @internal
+   */
   moments: Float64Array | undefined = undefined;
   private limited = false;
   private distance: Distance | undefined = undefined;
-  /** How often the connections from one process to another were reset; no entry: never. */
+  /** The number of connection resets, for each directed pair that has had any. */
   private readonly resets = new Map<string, number>();
-  /** The links to a process. */
+  /** The incoming links of each process. */
   private readonly incoming = new Map<Address, Link[]>();
 
   /** @internal */
@@ -106,7 +120,7 @@ export class Network {
     if (to.asleep) this.wake(to.address);
     const profile = this.profileOf(from, to);
     const stream = streamFor(this.seed, `link ${pairName(from, to)}`);
-    // Both ends of a pinned connection derive the same owner from the pair, whoever speaks first.
+    // Both ends derive the owner of a pinned connection from the pair, regardless of which sends first.
     const link = createLink(profile, stream, from, ownerThread(from, to));
     from.links.set(to.address, link);
     const incoming = this.incoming.get(to.address);
@@ -115,7 +129,7 @@ export class Network {
     return link;
   }
 
-  /** After how long a process knows that the host of another has lost power; undefined: never. @internal */
+  /** Returns the link's `keepAliveNanos` without creating the link. @internal */
   keepAliveNanos(from: Endpoint, to: Endpoint): Nanos | undefined {
     return (from.datagrams ?? from.links.get(to.address) ?? this.profileOf(from, to)).keepAliveNanos;
   }
@@ -127,19 +141,22 @@ export class Network {
   }
 
   /**
-   * Places some processes further apart than their links say. What stays on a host has no distance, nor have datagrams. To be called
-   * before the first message.
+   * Adds latency between some processes, except on local links and for datagrams. Call it before the first
+   * message.
    */
   setDistance(distance: Distance): void {
     this.distance = distance;
   }
 
-  /** A host of the network has a line of limited rate. @internal */
+  /** Records that some host has a limited line rate. @internal */
   limitLines(): void {
     this.limited = true;
   }
 
-  /** Sets or lifts (`undefined`) what is wrong with one direction between two processes, beside what other rules do. */
+  /**
+   * Sets the fault of one direction between two processes, or removes it if `rule` is undefined. Other rules
+   * still apply.
+   */
   setFault(from: Endpoint, to: Endpoint, rule: LinkRule | undefined): void {
     const name = pairName(from, to);
     this.removeRule(name);
@@ -148,8 +165,8 @@ export class Network {
   }
 
   /**
-   * From now on a rule acts on the messages it covers, when they are sent. `streams`: what the names of the random streams
-   * it draws from begin with.
+   * Activates a rule for messages that are sent from now on. `streams` is the prefix of the names of its
+   * random streams.
    */
   addRule(name: string, streams: string, coverage: Coverage, rule: LinkRule): void {
     this.rules.add(name, streams, coverage, rule);
@@ -162,9 +179,8 @@ export class Network {
   }
 
   /**
-   * The connections of a link break, and new ones owe no order to what was on the old ones. False: there is none that could
-   * break, as with pipes, datagrams and what a process sends to itself.
-   * @internal
+   * Resets a link's connections, so that later messages need not wait for earlier ones. Returns false if the
+   * link has no connection to reset: a pipe, datagrams, or a process's link to itself. @internal
    */
   reset(link: Link, from: Endpoint, to: Endpoint): boolean {
     if (link.connections === 0 || link.local || from.address === to.address) return false;
@@ -173,23 +189,26 @@ export class Network {
     return true;
   }
 
-  /** How often the connections from one process to another were reset. @internal */
+  /** Returns how often the connections from one process to another have been reset. @internal */
   resetsOf(from: Endpoint, to: Endpoint): number {
     return this.resets.size === 0 ? 0 : (this.resets.get(pairName(from, to)) ?? 0);
   }
 
-  /** A process has crashed: its connections are gone, and what is sent on new ones owes no order to what was on them. @internal */
+  /**
+   * Drops the connections of a crashed process, so that later messages need not wait for earlier ones.
+   * @internal
+   */
   disconnect(endpoint: Endpoint): void {
     for (const link of endpoint.links.values()) forgetArrivals(link);
     for (const link of this.incoming.get(endpoint.address) ?? []) forgetArrivals(link);
   }
 
-  /** Whether nothing happens to a message on this link but its delay, and what it must not overtake. @internal */
+  /** Whether messages on this link are affected only by its latency and its FIFO order. @internal */
   isPlain(link: Link): boolean {
     return !this.faulty && (link.local || !this.limited);
   }
 
-  /** The moment itself, or that of the latest arrival on the connection, which nothing may overtake. @internal */
+  /** Delays an arrival, if necessary, until the latest earlier arrival on the same connection. @internal */
   inOrder({ lanes }: Link, slot: number, arrivalNanos: Nanos): Nanos {
     if (slot === NO_SLOT) return arrivalNanos;
     const last = lanes[slot]!;
@@ -199,16 +218,15 @@ export class Network {
   }
 
   /**
-   * Where in `lanes` the connection that a message of this step uses keeps its latest arrival. Messages of one step share a
-   * connection; the next step of the thread takes the next.
-   * @internal
+   * Selects the connection for a message, and returns the index of its latest arrival in `lanes`. The
+   * messages of one step share a connection, and the thread's next step uses the next one. @internal
    */
   slot(link: Link, thread: number, step: number, connection: number): number {
     const { connections, lanes } = link;
     if (connections === 0) return NO_SLOT;
     if (link.pinned) {
       const place = ARRIVALS + connection - lanes[FIRST]!;
-      return place >= ARRIVALS && place < lanes.length ? place : placeFor(lanes, connection);
+      return place >= ARRIVALS && place < lanes.length ? place : extendLanes(lanes, connection);
     }
     const at = thread * (ARRIVALS + connections);
     if (lanes[at + STEP] !== step) {
@@ -219,14 +237,14 @@ export class Network {
     return at + ARRIVALS + lanes[at + CONNECTION]!;
   }
 
-  /** The connection of a slot, numbered within the link: those of its first thread, then of the next. @internal */
+  /** Returns the number of a slot's connection within the link, counting thread by thread. @internal */
   connectionOf(link: Link, thread: number, slot: number): number {
     if (slot === NO_SLOT) return 0;
     return link.pinned ? slot - ARRIVALS + link.lanes[FIRST]! : slot - ARRIVALS * (thread + 1);
   }
 
-  /** When what follows everything that is under way on a link may arrive at the earliest. @internal */
-  behindEverything(link: Link): Nanos {
+  /** Returns the latest arrival time of all messages in flight on a link. @internal */
+  latestArrival(link: Link): Nanos {
     const { lanes, pinned } = link;
     const size = partSize(link);
     let latest: Nanos = pinned ? lanes[FLOOR]! : 0;
@@ -236,7 +254,7 @@ export class Network {
     return latest;
   }
 
-  /** Nothing that is sent from now on arrives earlier, on any connection of the link. @internal */
+  /** Prevents later messages on any connection of the link from arriving before `untilNanos`. @internal */
   holdBack(link: Link, untilNanos: Nanos): void {
     const { lanes, pinned } = link;
     const size = partSize(link);
@@ -246,15 +264,18 @@ export class Network {
     }
   }
 
-  /** What the faults in force do to the next message; to be asked once a message, and only where `faulty`. @internal */
+  /**
+   * Returns the effect of the active faults on the next message. Call it once per message, and only while
+   * `faulty`. @internal
+   */
   fateOf(link: Link, from: Endpoint, to: Endpoint): Fate | undefined {
     return this.rules.fateOf(link, from, to);
   }
 
   /**
-   * When a message that is ready at `readyNanos` arrives, or LOST. The delay is drawn and the sender's line used even if
-   * the message is lost, so that a fault does not shift what later messages draw.
-   * @internal
+   * Returns the arrival time of a message that is ready at `readyNanos`, or LOST. A lost message still
+   * samples its delay and uses the sender's line, so that a fault does not shift the random numbers of later
+   * messages. @internal
    */
   arrivalNanos(
     link: Link,
@@ -287,7 +308,7 @@ export class Network {
     }
     if (moments !== undefined) moments[3] = arrival;
     if (remote && to.nic.in.nanosPerByte > 0) {
-      // It comes in as it goes out, bit by bit: on an idle line the last one arrives when it would have anyway.
+      // Transmission is cut-through, so an idle receiving line adds no delay.
       const lineNanos = sizeBytes * to.nic.in.nanosPerByte;
       arrival = to.nic.in.book(nowNanos, Math.max(nowNanos, arrival - lineNanos), lineNanos);
     }
@@ -379,16 +400,16 @@ function forgetArrivals(link: Link): void {
   for (let at = 0; at < lanes.length; at += size) lanes.fill(0, at + ARRIVALS, at + size);
 }
 
-/** How many numbers of `lanes` belong together: those of a thread, or all where connections are pinned. */
+/** Returns the length of one part of `lanes`: a thread's part, or the whole array for pinned connections. */
 function partSize({ lanes, pinned, connections }: Link): number {
   return pinned ? lanes.length : ARRIVALS + connections;
 }
 
 /**
- * Makes room for the latest arrival on a pinned connection that has not been used, and returns where that is. Below the first it makes as much again as there
- * is, so that many connections cost no more each than few, whatever their order.
+ * Extends `lanes` to include a pinned connection, and returns its index. Extending downwards at least doubles
+ * the range, so the amortised cost per connection is constant.
  */
-function placeFor(lanes: number[], connection: number): number {
+function extendLanes(lanes: number[], connection: number): number {
   const floor = lanes[FLOOR]!;
   const count = lanes.length - ARRIVALS;
   if (count === 0) lanes[FIRST] = connection;
@@ -405,7 +426,10 @@ function placeFor(lanes: number[], connection: number): number {
   return place;
 }
 
-/** The thread of `of` that owns its pinned connection to `peer`: connections are dealt to threads in turn. @internal */
+/**
+ * Returns the thread of `of` that owns its pinned connection to `peer`. Connections are assigned round-robin
+ * by address. @internal
+ */
 export function ownerThread(of: Endpoint, peer: Endpoint): number {
   return peer.address % of.ioThreadCount;
 }

@@ -1,16 +1,21 @@
 /**
- * A network interface: two lines, one out and one in, that carry so many bits per second.
+ * A network interface: an outgoing and an incoming line, each with a fixed bit rate.
  *
- * Hot code, guarded by `npm run bench -- --only boki`. A message is booked when it is sent, for the moment at which it is
- * ready; steps end in another order than they begin, so bookings come out of order. A line therefore remembers what is
- * booked from now on, as intervals, and a message takes the capacity that is free from its moment on. It never
- * waits for one that is ready later unless that one was booked first, and no capacity is given twice or lost.
+ * A message books the line when it is sent, for the time at which it will be ready. Steps do not end in the
+ * order in which they begin, so bookings arrive out of order. A line therefore stores its future bookings as
+ * intervals, and a message fills the free gaps from its ready time on. It waits for a message that is ready
+ * later only if that one was booked first. No capacity is lost or booked twice.
+ *
+ * Hot code, guarded by `npm run bench -- --only boki`.
  */
 
-import { allot } from "../structures/number-arena.ts";
+import { allocate } from "../structures/number-arena.ts";
 import type { Nanos } from "../units.ts";
 
-/** Where things lie from a line's `at` on; behind these what is booked: starts and ends in turn, ascending, disjoint. */
+/**
+ * Offsets of a line's counters from `at`. The booked intervals follow as ascending, disjoint pairs of start
+ * and end.
+ */
 const WAIT = 0;
 const BOOKED = 1;
 const FRAMES = 2;
@@ -18,51 +23,54 @@ const INTERVALS = 3;
 const LENGTH_MIN = 33;
 
 export class Line {
-  /** 0: unlimited, nothing is booked. */
+  /** 0 means an unlimited line, which is never booked. */
   readonly nanosPerByte: number;
-  /** The line's numbers: `words` from `at` on, `length` of them. */
+  /** The line's `length` numbers start at `words[at]`. */
   private words: Float64Array;
   private at: number;
   private length = LENGTH_MIN;
-  /** The intervals not known to be over: from the index of the first start up to, not including, that behind the last end. */
+  /** The intervals that may not have ended yet are `words[head]` up to, but excluding, `words[tail]`. */
   private head: number;
   private tail: number;
 
   constructor(bitsPerSecond: number) {
     this.nanosPerByte = bitsPerSecond > 0 ? 8e9 / bitsPerSecond : 0;
-    const { words, at } = allot(LENGTH_MIN);
+    const { words, at } = allocate(LENGTH_MIN);
     this.words = words;
     this.at = at;
     this.head = at + INTERVALS;
     this.tail = at + INTERVALS;
   }
 
-  /** Reads what the next message will need, for who wants it in the cache. What it returns means nothing. */
+  /** Prefetches the data that the next message needs. The return value has no meaning. */
   touch(): number {
     return this.words[this.head]! > 0 ? 1 : 0;
   }
 
-  /** Messages that have been booked. */
+  /** The number of messages booked. */
   get frames(): number {
     return this.words[this.at + FRAMES]!;
   }
 
-  /** Time messages spent waiting for the line, over all of them. */
+  /** The total time that messages have waited for the line. */
   get waitNanos(): number {
     return this.words[this.at + WAIT]!;
   }
 
-  /** Books `lineNanos` of the line from `readyNanos` on, which is not before now; returns when the last bit has passed. */
+  /**
+   * Books the line for `lineNanos` from `readyNanos`, which must not be in the past. Returns when the last
+   * bit has passed.
+   */
   book(nowNanos: Nanos, readyNanos: number, lineNanos: number): number {
     const { words, at } = this;
     words[at + FRAMES]!++;
     words[at + BOOKED]! += lineNanos;
-    // One that is over a message: as many go as come.
+    // Drop one finished interval per message, which keeps pace with new bookings.
     if (this.head < this.tail && words[this.head + 1]! <= nowNanos) this.head += 2;
     if (this.head === this.tail) this.head = this.tail = at + INTERVALS;
     const { tail } = this;
     if (this.head < tail && words[tail - 1]! >= readyNanos) return this.squeeze(readyNanos, lineNanos);
-    // Behind all that is booked, as most are.
+    // The common case: the message is ready after all earlier bookings have ended.
     if (tail + 2 > at + this.length) return this.squeeze(readyNanos, lineNanos);
     const end = readyNanos + lineNanos;
     words[tail] = readyNanos;
@@ -71,12 +79,13 @@ export class Line {
     return end;
   }
 
-  /** Books a message that is ready before the line has carried all that is booked: it takes what is free from then on. */
+  /** Books a message that is ready before the earlier bookings end, by filling the gaps between them. */
   private squeeze(readyNanos: number, lineNanos: number): number {
     const { words, head, tail } = this;
     let first = tail;
     while (first > head && words[first - 1]! >= readyNanos) first -= 2;
-    // Intervals from `first` on end at or after the message is ready; it fills the gaps between them until it is through.
+    // Intervals from `first` end at or after the ready time. The message fills the gaps between them until it
+    // is complete.
     const start = first < tail && words[first]! < readyNanos ? words[first]! : readyNanos;
     let at = readyNanos;
     let left = lineNanos;
@@ -86,13 +95,13 @@ export class Line {
       at = words[next + 1]!;
     }
     const end = at + left;
-    // Not below nothing, as the last digits of a sum may be.
+    // Rounding could make the wait slightly negative.
     words[this.at + WAIT]! += Math.max(0, end - readyNanos - lineNanos);
     this.replace(first, next, start, end);
     return end;
   }
 
-  /** Time the line was busy since the counts were last reset; what is booked for later does not count yet. */
+  /** Returns the line's busy time since the counters were reset, excluding future bookings. */
   busyNanos(nowNanos: Nanos): number {
     return this.words[this.at + BOOKED]! - this.aheadNanos(nowNanos);
   }
@@ -118,13 +127,13 @@ export class Line {
     this.tail = this.head + booked.length;
   }
 
-  /** Puts one interval in the place of those from `first` up to, not including, `next`. */
+  /** Replaces the intervals from `first` up to, but excluding, `next` with one interval. */
   private replace(first: number, next: number, start: number, end: number): void {
     let place = first;
     if (next === first) {
       if (this.tail + 2 > this.at + this.length) place += this.makeRoom();
       const { words } = this;
-      // By hand: most often nothing or one interval moves, and a call costs more than that.
+      // Usually at most one interval moves, so a loop is faster than `copyWithin`.
       for (let i = this.tail - 1; i >= place; i--) words[i + 2] = words[i]!;
       this.tail += 2;
     } else if (next > first + 2) {
@@ -135,12 +144,15 @@ export class Line {
     this.words[place + 1] = end;
   }
 
-  /** Moves the intervals to the front, of a longer stretch if they fill half of this one; returns how far they moved. */
+  /**
+   * Moves the intervals to the front, doubling the space if they fill half of it. Returns the change of their
+   * index.
+   */
   private makeRoom(): number {
     const { words, at, head, tail } = this;
     if ((tail - head) * 2 >= this.length - INTERVALS || head === at + INTERVALS) {
       this.length = INTERVALS + 2 * (this.length - INTERVALS);
-      const place = allot(this.length);
+      const place = allocate(this.length);
       this.words = place.words;
       this.at = place.at;
       this.words.set(words.subarray(at, at + INTERVALS), this.at);

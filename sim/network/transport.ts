@@ -1,5 +1,5 @@
 /**
- * Sending: from the end of a step to the event of the message's arrival, and the counts of messages by kind.
+ * Sends messages: schedules the arrival event of each message that a step emits, and counts messages by kind.
  *
  * Hot code, guarded by `npm run bench -- --only phold` and `--only boki`.
  */
@@ -15,28 +15,28 @@ import type { Link } from "./link.ts";
 import { connectionOwner, LOST, type Network, ownerThread } from "./network.ts";
 import type { Watches } from "./watches.ts";
 
-/** Messages of one kind: how many were sent, and their bytes. */
+/** The number and the total size of the sent messages of one kind. */
 export interface MessageCount {
   readonly kind: string;
   readonly count: number;
   readonly bytes: Bytes;
 }
 
-/** A message on its way to the thread that owns the connection to its receiver. @internal */
+/** A message that is being handed off to the thread that owns its connection. @internal */
 export interface HandOff {
   readonly to: Address;
   readonly message: Tagged;
   readonly connection: number;
-  /** How often that connection had been reset by then. */
+  /** The connection's reset count at the time of the hand-off. */
   readonly resets: number;
 }
 
-/** What a receiver gets for a message that was altered on its way; see `SimulationOptions.corrupt`. */
+/** Returns the corrupted form of a message; see `SimulationOptions.corrupt`. */
 export type Corrupt = (message: Tagged, below: (n: number) => number) => Tagged | undefined;
 
 /** @internal */
 export class Transport {
-  /** Messages that found their receiver crashed or restarted, or that a fault swallowed. */
+  /** The number of messages that a fault dropped, or whose receiver had crashed or restarted. */
   lostMessages = 0;
   /** Number of the current step: sends of one step share a connection. */
   stepNumber = 0;
@@ -53,7 +53,7 @@ export class Transport {
   private readonly kindNames: string[] = [];
   private readonly counts = new Float64Array(KINDS_MAX);
   private readonly bytes = new Float64Array(KINDS_MAX);
-  /** The kind looked up last: runs of one kind are common. */
+  /** Caches the last lookup, because consecutive messages often have the same kind. */
   private lastKind = "";
   private lastKindIndex = 0;
 
@@ -76,14 +76,18 @@ export class Transport {
     this.kindOf("");
   }
 
-  /** The link from a process to an address; an address nobody has is a bug of the machine. */
+  /** Returns the link from a process to an address. Throws if no process has that address. */
   linkTo(from: Process, to: Address): Link {
     const target = this.processes[to];
-    if (target === undefined) throw new RangeError(`${from.name} sends to address ${to}, which nobody has`);
+    if (target === undefined)
+      throw new RangeError(`${from.name} sends to address ${to}, but no process has that address`);
     return this.network.link(from, target);
   }
 
-  /** Puts a message on the wire at `readyNanos`, sent by `thread`; `named`: the connection, where the sender names one. */
+  /**
+   * Transmits a message from `thread` at `readyNanos`. `named` is the pinned connection that the sender
+   * selected.
+   */
   transmit(
     link: Link,
     from: Process,
@@ -94,7 +98,7 @@ export class Transport {
     nowNanos: Nanos,
     readyNanos: Nanos,
   ): void {
-    // Asked once: messages are of so many forms that V8 looks the field up each time.
+    // Read `kind` only once: messages have many shapes, so each access is megamorphic.
     const name = message.kind;
     const kind = name === this.lastKind ? this.lastKindIndex : this.kindOf(name);
     const sizeBytes = from.costs === undefined ? 0 : from.costs.sizeBytes(message);
@@ -140,7 +144,7 @@ export class Transport {
     this.tracer?.sent(event, message, from.address, to, readyNanos, arrival);
   }
 
-  /** Faults act on the message, but it is not lost, or not yet: it may be altered, and there may be more copies of it. */
+  /** Delivers a message that faults affect but have not dropped. It may be corrupted or duplicated. */
   private deliverFaulty(
     link: Link,
     from: Process,
@@ -167,7 +171,7 @@ export class Transport {
     }
   }
 
-  /** Gives a message to the thread that owns the connection. */
+  /** Hands a message off to the thread that owns its connection. */
   handOff(
     link: Link,
     from: Process,
@@ -184,7 +188,7 @@ export class Transport {
     this.tracer?.handedOver(event, message.kind, from.address, readyNanos);
   }
 
-  /** Naming a connection that there is not is a bug of the machine. */
+  /** Throws unless the link has this pinned connection. */
   checkConnection(link: Link, from: Process, to: Address, connection: number): void {
     if (link.pinned && Number.isInteger(connection) && connection >= 0 && connection < link.connections)
       return;
@@ -194,7 +198,10 @@ export class Transport {
     );
   }
 
-  /** Whoever watches hears, behind all that the peer has sent, that the connection to it is gone. Returns when, or LOST. */
+  /**
+   * Sends `closed` to a watcher, after all messages of the peer that are in flight. Returns the arrival time,
+   * or LOST.
+   */
   close(peer: Process, watcher: Process, nowNanos: Nanos, afterNanos: Nanos): Nanos {
     const { network } = this;
     const link = network.link(peer, watcher);
@@ -204,7 +211,7 @@ export class Transport {
       this.lostMessages++;
       return LOST;
     }
-    const arrival = Math.max(toNanos(nowNanos + afterNanos + delay), network.behindEverything(link));
+    const arrival = Math.max(toNanos(nowNanos + afterNanos + delay), network.latestArrival(link));
     const takes = watcher.costs === undefined ? 0 : receivingThread(link, 0, peer, watcher, CLOSED);
     const meta = metaOf(DELIVER, takes, this.incarnations[watcher.address]!, this.kindOf(CLOSED.kind));
     const event = this.queue.push(arrival, watcher.address, peer.address, meta, CLOSED);
@@ -213,7 +220,10 @@ export class Transport {
     return arrival;
   }
 
-  /** Whether the connection that a message was handed over for has been reset since; it is lost then. */
+  /**
+   * Whether the connection of a handed-off message has been reset since. If so, the message is counted as
+   * lost.
+   */
   isStale(from: Process, { to, resets }: HandOff): boolean {
     if (resets === this.network.resetsOf(from, this.processes[to]!)) return false;
     this.lostMessages++;
@@ -221,8 +231,8 @@ export class Transport {
   }
 
   /**
-   * The connections between processes of one group and of another break: what is under way on them, in both directions, is
-   * lost, also what waits in a sender for the thread that owns the connection.
+   * Resets the connections between two groups of processes. Messages in flight in both directions are lost,
+   * including those that wait for a hand-off in the sender.
    */
   reset(group: ReadonlySet<Address>, other: ReadonlySet<Address>, nowNanos: Nanos): void {
     const { queue, network } = this;
@@ -230,7 +240,8 @@ export class Transport {
     const isMeant = (one: Address, two: Address) =>
       (group.has(one) && other.has(two)) || (other.has(one) && group.has(two));
     for (const [address, each] of this.processes.entries()) {
-      // Who watches has a connection, also if nothing has been sent. Most of many processes are watched and never send anything.
+      // A watch implies a connection, even if no message has been sent on it. Most watched lazy processes
+      // never send one.
       const watching = this.watches.of(address).filter((watcher) => isMeant(address, watcher));
       const from = watching.length > 0 ? this.wake(address) : each;
       for (const watcher of watching) network.link(from, this.processes[watcher]!);
@@ -243,7 +254,8 @@ export class Transport {
     const lost: number[] = [];
     queue.forEachInOrder((slot) => {
       if (typeOf(queue.metas[slot]!) !== DELIVER) return;
-      // Word of an end comes from the system that has closed the connection: there is nothing left to break.
+      // A `closed` notification belongs to a connection that is already gone, so the reset does not affect
+      // it.
       if ((queue.payloads[slot] as Tagged).kind === CLOSED.kind) return;
       if (broken.has(queue.sources[slot]! * this.processes.length + queue.targets[slot]!)) lost.push(slot);
     });
@@ -255,7 +267,7 @@ export class Transport {
     this.closeBroken(broken, nowNanos);
   }
 
-  /** Both ends of a connection that has been reset hear of it, if they watch. */
+  /** Notifies each end of a reset connection that watches the other end. */
   private closeBroken(broken: ReadonlySet<number>, nowNanos: Nanos): void {
     const { processes } = this;
     for (const peer of processes) {
@@ -281,7 +293,7 @@ export class Transport {
     this.bytes.fill(0);
   }
 
-  /** The number of a kind of message, given at its first use. */
+  /** Returns the number of a message kind. Numbers are assigned in order of first use. */
   kindOf(name: string): number {
     let index = this.kindIndex.get(name);
     if (index === undefined) {
@@ -314,7 +326,7 @@ export class Transport {
   }
 }
 
-/** How much later a message is that a worker of the kernel writes. */
+/** Returns the extra delay of a message that a Linux kernel thread writes. */
 function writerDelay({ costs, wakeSampler, cpu }: Process, message: Tagged): Nanos {
   const writerNanos = costs?.writerNanos === undefined ? 0 : costs.writerNanos(message);
   return writerNanos === 0 || wakeSampler === undefined
@@ -322,7 +334,10 @@ function writerDelay({ costs, wakeSampler, cpu }: Process, message: Tagged): Nan
     : writerNanos + toNanos(wakeSampler.draw(cpu));
 }
 
-/** Receivers deal incoming connections to the threads of a pool in turn; a pinned one belongs to its owner for good. */
+/**
+ * Returns the thread that receives a message. Incoming connections are assigned to a pool's threads
+ * round-robin, and a pinned connection always goes to its owner.
+ */
 function receivingThread(
   link: Link,
   connection: number,

@@ -1,28 +1,29 @@
 /**
- * Who wants to know when which process is gone. Of many processes most have one who does, and none ever ends: each costs a number, and an end as
- * much as there are processes that have to do with it.
+ * Records which process watches which. In a large deployment most processes have exactly one watcher and
+ * never crash, so that case costs one number. A crash costs time proportional to the watches that involve the
+ * process.
  */
 
 import type { Address } from "../machine.ts";
 
-const NOBODY = -1;
-/** They are in `several`. */
+const UNWATCHED = -1;
+/** The process has several watchers, which are in `several`. */
 const SEVERAL = -2;
 
 /** @internal */
 export class Watches {
-  /** By who is watched: the only one who does, or one of the above. */
+  /** For each watched process: its only watcher, `UNWATCHED` or `SEVERAL`. */
   private readonly only: Address[] = [];
-  /** In the order in which they began. */
+  /** The watchers, in the order in which they began watching. */
   private readonly several = new Map<Address, Set<Address>>();
-  /** By who watches: all that it may still watch. */
+  /** For each watcher: the processes that it may still be watching. */
   private readonly watched = new Map<Address, Set<Address>>();
 
   add(watcher: Address, peer: Address): void {
-    while (this.only.length <= peer) this.only.push(NOBODY);
+    while (this.only.length <= peer) this.only.push(UNWATCHED);
     const only = this.only[peer]!;
     if (only === SEVERAL) this.several.get(peer)!.add(watcher);
-    else if (only === NOBODY) this.only[peer] = watcher;
+    else if (only === UNWATCHED) this.only[peer] = watcher;
     else if (only !== watcher) {
       this.only[peer] = SEVERAL;
       this.several.set(peer, new Set([only, watcher]));
@@ -32,23 +33,23 @@ export class Watches {
     else watched.add(peer);
   }
 
-  /** Who watches a process, in the order in which they began. */
+  /** Returns the watchers of a process, in the order in which they began watching. */
   of(peer: Address): readonly Address[] {
-    const only = this.only[peer] ?? NOBODY;
-    if (only === NOBODY) return [];
+    const only = this.only[peer] ?? UNWATCHED;
+    if (only === UNWATCHED) return [];
     return only === SEVERAL ? [...this.several.get(peer)!] : [only];
   }
 
   delete(watcher: Address, peer: Address): void {
-    if (this.only[peer] === watcher) this.only[peer] = NOBODY;
+    if (this.only[peer] === watcher) this.only[peer] = UNWATCHED;
     else this.several.get(peer)?.delete(watcher);
     this.watched.get(watcher)?.delete(peer);
   }
 
-  /** A process has ended: nobody watches it any more, and it watches nobody. */
+  /** Removes all watches by and of a crashed process. */
   end(address: Address): void {
     for (const watcher of this.of(address)) this.watched.get(watcher)?.delete(address);
-    if (address < this.only.length) this.only[address] = NOBODY;
+    if (address < this.only.length) this.only[address] = UNWATCHED;
     this.several.delete(address);
     for (const peer of this.watched.get(address) ?? []) this.delete(address, peer);
     this.watched.delete(address);

@@ -1,9 +1,9 @@
 /**
- * What a step can do, implemented twice: for processes without a cost model effects happen at once; for processes on
- * hosts they are collected and take place when the step's CPU time, which they help to determine, is over.
+ * The two implementations of `Effects`. Without a cost model, effects happen immediately. With one, they are
+ * collected, add to the step's CPU time, and take effect when that time ends.
  *
- * Hot code, guarded by `npm run bench -- --only phold` (instant) and `--only boki` (collected). One object of each kind
- * serves all processes.
+ * Hot code, guarded by `npm run bench -- --only phold` (immediate) and `--only boki` (collected). One
+ * instance of each class serves all processes.
  */
 
 import { isDraft, original } from "immer";
@@ -33,7 +33,7 @@ import type { Tracer } from "../trace/tracer.ts";
 import { type Bytes, FOREVER, type Nanos, toNanos } from "../units.ts";
 import type { Process } from "./process.ts";
 
-/** What effects need of the simulation. */
+/** The parts of the simulation that effects use. */
 export interface World {
   readonly nowNanos: Nanos;
   readonly checked: boolean;
@@ -48,7 +48,7 @@ export interface World {
   setParallelism(process: Process, pool: number, threads: number): void;
 }
 
-/** Work of this kind waits for the host's disk: the amount is the bytes to read. */
+/** The kind of `work` that blocks on the host's disk. Its amount is the number of bytes to read. */
 export const DISK_READ = "diskRead";
 
 function samplerOf(distribution: Distribution): Sampler {
@@ -63,7 +63,7 @@ abstract class BaseEffects implements Effects {
   self: Address = 0;
   thread = 0;
   programs!: ProgramCache;
-  /** When the step takes effect on clients: its input has been taken in, what it sends is still to be paid for. */
+  /** The time at which the step has received its input but not yet paid for sending. */
   protected momentNanos: Nanos = 0;
 
   constructor(world: World) {
@@ -118,7 +118,8 @@ abstract class BaseEffects implements Effects {
     const tick = toNanos(phaseNanos + ticks * periodNanos);
     const at = clock === undefined ? tick : momentOf(clock, now, tick);
     const known = this.world.timers.find(this.process, timer);
-    // Armed for this tick already; or a tick has come and waits for its thread: it stands for the later ones as well.
+    // The timer is already set for this tick, or an earlier tick is queued for its thread and absorbs this
+    // one.
     if (known !== undefined && (known.atNanos === at || known.atNanos <= now)) return;
     this.world.timers.arm(this.process, timer, at);
   }
@@ -149,7 +150,7 @@ abstract class BaseEffects implements Effects {
     const kept = this.checked ? settled(input) : input;
     const { nowNanos } = this.world;
     const present = this.presentNanos;
-    // Late by its own clock, recorded by the true one.
+    // `dueNanos` is on the process's clock, but the recorder uses the true time.
     const started = dueNanos === undefined ? present : Math.min(present, nowNanos - (this.now - dueNanos));
     const id = this.world.recorder.begin(operation, this.self, started, kept, nowNanos);
     this.world.tracer?.begun(id, operation, this.self, started, this.momentNanos);
@@ -164,7 +165,7 @@ abstract class BaseEffects implements Effects {
     this.world.tracer?.completed(operation, present, outcome);
   }
 
-  /** What the step has computed so far is over, for operations that begin or end with it. */
+  /** The time at which an operation begins or completes: after the work that the step has reported so far. */
   private get presentNanos(): Nanos {
     return Math.max(this.momentNanos, this.world.nowNanos + this.spentNanos);
   }
@@ -180,7 +181,7 @@ abstract class BaseEffects implements Effects {
   }
 }
 
-/** Steps of processes without a cost model: everything happens at the moment of the step. */
+/** The effects of a process without a cost model, which all happen at the time of the step. */
 export class InstantEffects extends BaseEffects {
   override enter(process: Process, momentNanos: Nanos): void {
     super.enter(process, momentNanos);
@@ -216,24 +217,31 @@ export class InstantEffects extends BaseEffects {
   work(): void {}
 }
 
-/** In the place of a timer's delay: it expires when the disk has synced; or the sync goes on, but the timer was cancelled. */
+/**
+ * Special values of a timer's delay: the timer fires when the disk has synced, or it was cancelled but the
+ * sync still runs.
+ */
 const WHEN_SYNCED = -1;
 const SYNC_ONLY = -2;
 
-/** Steps on a thread: sends, timers and syncs are collected until the cost of the step is known. */
+/**
+ * The effects of a step on a thread. Sends, timers and syncs are collected until the step's cost is known.
+ */
 export class StepEffects extends BaseEffects {
-  /** Time the thread spent waiting for the disk during the step last flushed. */
+  /** The time that the last flushed step spent blocked on the disk. */
   blockedNanos: Nanos = 0;
-  /** What the CPU time of the step is multiplied by. */
+  /** The factor on the step's CPU time. */
   factor = 1;
-  /** How many messages the step has sent so far; what lies beyond is from earlier steps. */
+  /**
+   * The number of messages that this step has sent. Array entries beyond it are left over from earlier steps.
+   */
   private sends = 0;
   private readonly sendTo: Address[] = [];
   private readonly sendMessage: Tagged[] = [];
   private readonly sendLink: Link[] = [];
   private readonly sendConnection: number[] = [];
   private readonly isUnwritten: boolean[] = [];
-  /** Timers that the step has set so far, likewise. */
+  /** The number of timers that this step has set. */
   private timersSet = 0;
   private readonly timerNames: TimerName[] = [];
   private readonly timerAfterNanos: Nanos[] = [];
@@ -290,8 +298,8 @@ export class StepEffects extends BaseEffects {
   }
 
   /**
-   * Ends the step: adds the cost of what it asked for, and lets it happen, but for what goes into the thread's `outbox`. Returns when the thread is free
-   * again.
+   * Ends the step: adds the cost of its effects and applies them, except for messages that go to the thread's
+   * `outbox`. Returns when the thread is free again.
    */
   flush(thread: number, outbox: Outbox | undefined): Nanos {
     const { process, world, factor, sends, sendTo, sendMessage, sendLink, sendConnection, isUnwritten } =
@@ -326,7 +334,7 @@ export class StepEffects extends BaseEffects {
     return end;
   }
 
-  /** One read after the other; the thread waits. */
+  /** Performs the step's disk reads sequentially, blocking the thread. */
   private readDisk(fromNanos: Nanos): Nanos {
     const disk = this.disk();
     const sizeBytes = this.readBytes / this.readCount;
@@ -337,7 +345,7 @@ export class StepEffects extends BaseEffects {
     return end;
   }
 
-  /** In the order of the step's calls, so that the last one about a name holds. */
+  /** Arms the timers in call order, so that the last call for a name wins. */
   private armTimers(endNanos: Nanos): void {
     const { process, world, timersSet, timerNames, timerAfterNanos } = this;
     for (let i = 0; i < timersSet; i++) {
@@ -350,7 +358,7 @@ export class StepEffects extends BaseEffects {
     this.timersSet = 0;
   }
 
-  /** Takes back what this step asked for about a timer. */
+  /** Discards this step's earlier calls for a timer. */
   private forget(timer: TimerName): void {
     for (let i = this.timersSet - 1; i >= 0; i--) {
       if (this.timerNames[i] !== timer) continue;

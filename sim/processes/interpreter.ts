@@ -1,34 +1,39 @@
 /**
- * The two interpreters of a step (docs/guides/kernel.md, "Two modes").
+ * The two interpreters of a step (docs/guides/kernel.md).
  *
- * Fast: the recipe changes the state in place. Checked: the recipe runs on an Immer draft of a frozen state, messages are
- * frozen when they leave, and generators are rebuilt from their recorded results at every resumption. Both give the same
- * run; what depends on a mutation that the contract forbids fails in checked mode with a TypeError at its place.
+ * Fast mode mutates the state in place. Checked mode runs the step on an Immer draft of a frozen state,
+ * freezes outgoing messages, and rebuilds generators from their recorded results at every resumption. Both
+ * modes produce the same run. In checked mode, a mutation that the contract forbids throws a `TypeError` at
+ * the offending line.
  */
 
 import { enableMapSet, produce, setAutoFreeze } from "immer";
 import type { Address, Effects, Machine, Tagged, TimerName } from "../machine.ts";
 
-// biome-ignore lint/suspicious/noExplicitAny: the kernel holds machines of every kind side by side.
+// biome-ignore lint/suspicious/noExplicitAny: the kernel holds machines of different types.
 export type AnyMachine = Machine<any, any, any, any>;
 
-/** A process's steps bound to an interpreter. `state` is the process's cell: index 0 holds the state. @internal */
+/** A machine's steps bound to an interpreter. `cell[0]` holds the process's state. @internal */
 export interface BoundMachine {
   receive(cell: unknown[], from: Address, message: Tagged, out: Effects): void;
   timeout(cell: unknown[], timer: TimerName, out: Effects): void;
 }
 
 /**
- * How steps are executed. `fast`: they change the state in place, for measuring. `checked`: on immutable states, some twenty times slower; a
- * step that breaks the contract is a `TypeError` at its place. Both give the same run.
+ * The interpreter of steps. `fast` mutates states in place and is meant for measurements. `checked` uses
+ * immutable states and is about 20 times slower; a step that breaks the contract throws a `TypeError`. Both
+ * produce the same run.
  */
 export type Mode = "fast" | "checked";
 
-/** Bound once for all processes that run the same machine: the fewer objects an event touches, the better. @internal */
+/**
+ * Binds a machine to an interpreter. All its processes share the result, so that events touch fewer objects.
+ * @internal
+ */
 export function bind(machine: AnyMachine, mode: Mode): BoundMachine {
   const known = BOUND[mode].get(machine);
   if (known !== undefined) return known;
-  const bound = bindAnew(machine, mode);
+  const bound = createBinding(machine, mode);
   BOUND[mode].set(machine, bound);
   return bound;
 }
@@ -37,7 +42,7 @@ const BOUND = {
   checked: new WeakMap<AnyMachine, BoundMachine>(),
 };
 
-function bindAnew(machine: AnyMachine, mode: Mode): BoundMachine {
+function createBinding(machine: AnyMachine, mode: Mode): BoundMachine {
   if (mode === "fast") {
     return {
       receive: (cell, from, message, out) => machine.receive(cell[0], from, message, out),

@@ -1,25 +1,28 @@
-/** Processes that start late (`ProcessOptions.startsLate`): until something is sent to them they are next to nothing. */
+/** Lazy processes (`ProcessOptions.startsLate`), which use almost no memory until they receive a message. */
 
 import type { Clock } from "../faults/clock.ts";
 import type { Address } from "../machine.ts";
 import type { Mode } from "./interpreter.ts";
 import { createProcess, type Host, type Process, type ProcessOptions } from "./process.ts";
 
-/** What a process has of its own while it sleeps. For all else it answers with what `alike` has. */
-class Sleeper {
-  /** One that never runs and was made of the same options, but for the name. */
-  readonly alike: Process;
+/**
+ * A lazy process that has not started. It stores only its identity and fault state, and delegates all other
+ * fields to `template`.
+ */
+class LazyProcess {
+  /** A template process that never runs. It has the same options except for the name. */
+  readonly template: Process;
   readonly address: Address;
   private readonly stem: string;
-  /** What follows the stem in its name; 0: nothing. */
+  /** The numeric suffix of the name, or 0 for none. */
   private readonly number: number;
   up = false;
   boots = 0;
   speed = 1;
   clock: Clock | undefined = undefined;
 
-  constructor(alike: Process, address: Address, stem: string, number: number) {
-    this.alike = alike;
+  constructor(template: Process, address: Address, stem: string, number: number) {
+    this.template = template;
     this.address = address;
     this.stem = stem;
     this.number = number;
@@ -34,8 +37,8 @@ class Sleeper {
   }
 }
 
-/** The compiler sees to it that none is forgotten. */
-const SHARED: Record<Exclude<keyof Process, keyof Sleeper>, true> = {
+/** The delegated fields. The type makes the compiler check that the list is complete. */
+const SHARED: Record<Exclude<keyof Process, keyof LazyProcess>, true> = {
   role: true,
   options: true,
   host: true,
@@ -70,40 +73,44 @@ const SHARED: Record<Exclude<keyof Process, keyof Sleeper>, true> = {
   outboxes: true,
 };
 for (const key of Object.keys(SHARED) as (keyof Process)[]) {
-  Object.defineProperty(Sleeper.prototype, key, {
-    get(this: Sleeper) {
-      return this.alike[key];
+  Object.defineProperty(LazyProcess.prototype, key, {
+    get(this: LazyProcess) {
+      return this.template[key];
     },
   });
 }
 
-/** What stands for a process and for all that sleep and are like it; of one that is awake, itself. @internal */
+/** Returns the template of an unstarted lazy process, or else the process itself. @internal */
 export const standInFor = (process: Process): Process =>
-  process instanceof Sleeper ? process.alike : process;
+  process instanceof LazyProcess ? process.template : process;
 
 /** @internal */
-export class Sleepers {
+export class LazyProcesses {
   private readonly seed: string;
   private readonly mode: Mode;
-  /** By configuration. */
-  private readonly alike = new Map<unknown, Process>();
+  /** The templates, by configuration object. */
+  private readonly templates = new Map<unknown, Process>();
 
   constructor(seed: string, mode: Mode) {
     this.seed = seed;
     this.mode = mode;
   }
 
-  /** Its name is that of the options, followed by `number` unless that is 0. */
+  /** Creates a lazy process. Its name is `options.name`, followed by `number` unless that is 0. */
   create(options: ProcessOptions, address: Address, host: Host, number = 0): Process {
-    let alike = this.alike.get(options.config);
-    if (alike?.host !== host || alike.options.machine !== options.machine || alike.costs !== options.costs) {
-      alike = createProcess(options, address, host, this.seed, this.mode);
-      this.alike.set(options.config, alike);
+    let templates = this.templates.get(options.config);
+    if (
+      templates?.host !== host ||
+      templates.options.machine !== options.machine ||
+      templates.costs !== options.costs
+    ) {
+      templates = createProcess(options, address, host, this.seed, this.mode);
+      this.templates.set(options.config, templates);
     }
-    return new Sleeper(alike, address, options.name, number) as unknown as Process;
+    return new LazyProcess(templates, address, options.name, number) as unknown as Process;
   }
 
-  /** The process that a sleeper becomes, with all that has happened to it in its sleep. */
+  /** Returns the full process for a lazy one, with the fault state that it has accumulated. */
   awaken(sleeper: Process): Process {
     const { options, name, address, host, up, boots, speed, clock } = sleeper;
     const process = createProcess({ ...options, name }, address, host, this.seed, this.mode);

@@ -1,8 +1,9 @@
 /**
- * Whether processes are up: booting, crashing, pausing (docs/guides/kernel.md, "Faults").
+ * The lifecycle of processes: booting, crashing and pausing (docs/reference/kernel.md).
  *
- * An event belongs to one incarnation of its process. A crash changes the process's incarnation, and all events for the
- * old one are void. A pause marks it, so that events for it are noticed to miss and are held, in order, until it goes on.
+ * An event belongs to one incarnation of its process. A crash changes the incarnation, which invalidates all
+ * events for the old one. A pause flags the incarnation, so that events do not match it and are held in order
+ * until the process resumes.
  */
 
 import {
@@ -39,15 +40,18 @@ import type { Nanos } from "../units.ts";
 import type { InstantEffects, StepEffects } from "./effects.ts";
 import type { HeldInput, Process } from "./process.ts";
 
-/** What a crash takes beside the process. */
+/** The scope of a crash. */
 export interface CrashOptions {
-  /** With every process of its host, and with the writes that were not durable. Else the operating system keeps those. */
+  /**
+   * Crashes every process of the host and loses unsynced writes. Otherwise the operating system keeps those
+   * writes.
+   */
   readonly wholeHost?: boolean;
-  /** `lost`: the host's disk comes back empty; implies `wholeHost`. */
+  /** With `lost`, the host restarts with an empty disk. This implies `wholeHost`. */
   readonly disk?: "kept" | "lost";
 }
 
-/** What lives need of the simulation. */
+/** The parts of the simulation that the lifecycle uses. */
 interface World {
   readonly nowNanos: Nanos;
   readonly checked: boolean;
@@ -61,16 +65,16 @@ interface World {
 }
 
 /** @internal */
-export class Lives {
+export class Lifecycle {
   private readonly world: World;
   private readonly incarnations: number[];
   private readonly executor: Executor;
   private readonly instant: InstantEffects;
   private readonly step: StepEffects;
-  /** For processes that start in the middle of another one's step. */
+  /** Separate effects for a lazy process that starts in the middle of another process's step. */
   private readonly late: { readonly instant: InstantEffects; readonly step: StepEffects };
 
-  /** `incarnations`: by address, the number of the process's current life, or DOWN. */
+  /** `incarnations` holds each process's current incarnation, or `DOWN`, by address. */
   constructor(
     world: World,
     incarnations: number[],
@@ -91,7 +95,7 @@ export class Lives {
     for (const process of processes) {
       if (process.up) throw new Error(`${process.name} is already up`);
     }
-    // All of them are there before the first one speaks, or what it sends to a later one would be lost.
+    // Mark all processes as up before any starts, or its messages to the others would be lost.
     for (const process of processes) {
       process.up = true;
       this.incarnations[process.address] = process.boots++ % INCARNATIONS;
@@ -99,7 +103,7 @@ export class Lives {
     for (const process of processes) {
       const { nowNanos, tracer, transport } = this.world;
       if (process.asleep) {
-        // As the start of the others is: what messages of one step share depends on it.
+        // Count the step as an eager start would, because step numbers determine the choice of connections.
         if (process.costs === undefined) transport.stepNumber++;
         continue;
       }
@@ -110,13 +114,14 @@ export class Lives {
   }
 
   /**
-   * In the middle of the step that needs it, of which what it does is a part to a tracer. Lives that it has slept through drew how long their
-   * start takes, like those of others.
+   * Starts a lazy process during the step that needs it; a tracer attributes its effects to that step. Each
+   * incarnation that it slept through consumes the random number that its start would have used.
    */
   startLate(process: Process): void {
     const { transport } = this.world;
     const slept = process.up ? process.boots - 1 : process.boots;
-    if (process.costs !== undefined) for (let life = 0; life < slept; life++) cpuFactor(process);
+    if (process.costs !== undefined)
+      for (let incarnation = 0; incarnation < slept; incarnation++) cpuFactor(process);
     if (!process.up) return;
     const { stepNumber } = transport;
     this.runStart(process, this.late.instant, this.late.step);
@@ -124,7 +129,8 @@ export class Lives {
   }
 
   /**
-   * Booting occupies no thread; what a machine with costs sends from `start` leaves when it has been paid for. Returns when that is.
+   * Runs `start`, which occupies no thread. With a cost model, its messages leave after its CPU time. Returns
+   * that time.
    */
   private runStart(process: Process, instant: InstantEffects, step: StepEffects): Nanos {
     const { machine, config } = process.options;
@@ -154,7 +160,7 @@ export class Lives {
     host.disk?.crash(this.world.nowNanos, disk === "kept");
   }
 
-  /** Whether a process that loses power is one that others find gone. */
+  /** Whether any watcher would detect this process's power loss. */
   private isMissed(process: Process): boolean {
     const { processes, watches, network } = this.world;
     return watches
@@ -162,7 +168,7 @@ export class Lives {
       .some((watcher) => network.keepAliveNanos(process, processes[watcher]!) !== undefined);
   }
 
-  /** It need not start to end: it has nothing that could be lost. */
+  /** Crashes a lazy process without starting it, since it has no state to lose. */
   private stopAsleep(process: Process): void {
     if (!process.up) return;
     process.up = false;
@@ -174,12 +180,12 @@ export class Lives {
     if (!process.up) return;
     const { timers, network } = this.world;
     process.up = false;
-    const told = this.tellWatchers(process, withHost);
+    const notified = this.notifyWatchers(process, withHost);
     this.incarnations[process.address] = DOWN;
     timers.cancelAll(process);
     this.executor.abandon(process);
     network.disconnect(process);
-    for (const [watcher, atNanos] of told) network.holdBack(network.link(process, watcher), atNanos);
+    for (const [watcher, atNanos] of notified) network.holdBack(network.link(process, watcher), atNanos);
     process.generators.clear();
     process.cell[0] = undefined;
     this.world.transport.lostMessages += process.held.filter(
@@ -189,36 +195,36 @@ export class Lives {
   }
 
   /**
-   * The operating system closes the connections of a process that ends. One that has lost power tells nobody: a peer finds
-   * out when its keep-alive remains without an answer. Returns who hears when of an end by a system that is still there: what a
-   * next life sends comes behind that.
+   * Notifies the watchers of a crashed process. The operating system closes its connections immediately, but
+   * after a power loss a peer notices only when its keep-alive times out. Returns the arrival times of the
+   * immediate notifications, which messages of the next incarnation must not overtake.
    */
-  private tellWatchers(process: Process, withHost: boolean): [Process, Nanos][] {
+  private notifyWatchers(process: Process, withHost: boolean): [Process, Nanos][] {
     const { processes, watches, nowNanos, transport, network } = this.world;
-    const told: [Process, Nanos][] = [];
+    const notified: [Process, Nanos][] = [];
     for (const address of watches.of(process.address)) {
       const watcher = processes[address]!;
       const afterNanos = withHost ? network.link(process, watcher).keepAliveNanos : 0;
       if (afterNanos === undefined) continue;
       const atNanos = transport.close(process, watcher, nowNanos, afterNanos);
-      if (!withHost) told.push([watcher, atNanos]);
+      if (!withHost) notified.push([watcher, atNanos]);
     }
     watches.end(process.address);
-    return told;
+    return notified;
   }
 
   watch(watcher: Process, peer: Address): void {
     const { processes, watches, nowNanos, transport, network } = this.world;
     const watched = processes[peer];
     if (watched === undefined) {
-      throw new RangeError(`${watcher.name} watches address ${peer}, which nobody has`);
+      throw new RangeError(`${watcher.name} watches address ${peer}, but no process has that address`);
     }
     if (watched.up) {
       watches.add(watcher.address, peer);
       return;
     }
     const gone = this.world.wake(peer);
-    // LOST is earlier than any moment, and holds nothing back.
+    // LOST is negative, so a lost notification delays nothing.
     network.holdBack(network.link(gone, watcher), transport.close(gone, watcher, nowNanos, 0));
   }
 
@@ -242,13 +248,16 @@ export class Lives {
     return this.incarnations[address]! >= PAUSED;
   }
 
-  /** An event is not for the process as it is now: held if that is only paused, else lost. */
+  /**
+   * Handles an event that does not match its process's incarnation. It is held if the process is paused, and
+   * otherwise lost.
+   */
   miss(meta: number, target: Address, source: Address, payload: unknown, trace: InputId): void {
-    const life = this.incarnations[target]!;
+    const incarnation = this.incarnations[target]!;
     const process = this.world.processes[target]!;
     const type = typeOf(meta);
     const thread = threadOf(meta);
-    if (life >= PAUSED && (life & INCARNATIONS) === incarnationOf(meta)) {
+    if (incarnation >= PAUSED && (incarnation & INCARNATIONS) === incarnationOf(meta)) {
       if (type === WAKE_THREAD) process.threads[thread]!.wakePending = false;
       else {
         const job = jobOf(type === HAND_OFF ? JOB_HAND_OFF : JOB_MESSAGE, trace);
@@ -259,7 +268,7 @@ export class Lives {
     }
   }
 
-  /** A timer of a paused process expires. */
+  /** Holds an expired timer of a paused process. */
   holdTimer(process: Process, entry: TimerEntry): void {
     entry.waits = true;
     process.held.push({ job: JOB_TIMER, isUnread: false, thread: 0, source: 0, payload: entry });
@@ -280,7 +289,7 @@ export class Lives {
   }
 
   private expire(process: Process, entry: TimerEntry): void {
-    // What was held before it may have cancelled it or set it again.
+    // An earlier held input may have cancelled or reset the timer.
     if (!entry.live) return;
     if (process.costs === undefined) {
       const { nowNanos, timers, tracer } = this.world;

@@ -1,16 +1,16 @@
-/** The addresses of processes by their names. Of a row of them that are numbered, one entry knows all. */
+/** Maps process names to addresses. A numbered row of processes needs only one entry. */
 
 import type { Address } from "../machine.ts";
 
-/** A stem and a number from 1 on. */
+/** Splits a name into a stem and a positive number. */
 const NUMBERED = /^(.*\D)([1-9]\d*)$/;
 
 /** @internal */
 export class Names {
   private readonly single = new Map<string, Address>();
-  /** By stem. */
+  /** The rows, by stem. */
   private readonly rows = new Map<string, { readonly first: Address; readonly count: number }>();
-  /** By stem: the lowest number that a single process has behind it. */
+  /** For each stem, the lowest number that an individually added process uses. */
   private readonly lowest = new Map<string, number>();
 
   add(name: string, address: Address): void {
@@ -21,7 +21,7 @@ export class Names {
     if (stem !== undefined && !(this.lowest.get(stem)! < number)) this.lowest.set(stem, number);
   }
 
-  /** The stem followed by 1 to `count`; it does not end in a digit itself. */
+  /** Adds the names from `stem` + 1 to `stem` + `count`. The stem must not end in a digit. */
   addRow(stem: string, count: number, first: Address): void {
     const taken = this.rows.has(stem) ? 1 : this.lowest.get(stem);
     if (taken !== undefined && taken <= count) throw twice(stem + taken);

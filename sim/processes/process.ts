@@ -1,4 +1,4 @@
-/** Hosts and the processes on them: how they are described, and what the kernel keeps for each. */
+/** Hosts and processes: their options, and the kernel's data for each. */
 
 import { THREADS_MAX } from "../events/events.ts";
 import type { TimerEntry } from "../events/timer-entry.ts";
@@ -19,134 +19,144 @@ import { type RandomStream, streamFor } from "../random/streams.ts";
 import { type Nanos, toNanos } from "../units.ts";
 import { type BoundMachine, bind, type Mode } from "./interpreter.ts";
 
-/** A machine that processes run on: its processor, its network interface and perhaps a disk. */
+/** A simulated host: its CPU, its network interface and an optional disk. */
 export interface HostOptions {
   readonly name: string;
   readonly cores: number;
   /**
-   * The cores are hyperthreads, two of which share a physical core: a step takes so many times as long while both are busy. 1 or
-   * undefined: they are cores of their own. Work is spread over physical cores as far as they go.
+   * Makes the cores hyperthreads, in pairs that share a physical core. A step takes this many times as long
+   * while both are busy. Threads spread over the physical cores first. Default: 1, for independent cores.
    */
   readonly siblingSlowdown?: number;
   /**
-   * Each core has a queue of its own, as Linux has run queues: a thread that is to run goes to the core that it last ran on if that is
-   * idle, else to the next idle one; if none is, it waits for the core it last ran on, also when another becomes idle first. Default:
-   * one queue for all cores.
+   * Gives each core its own run queue, as in Linux. A runnable thread takes the core that it last ran on if
+   * that is idle, or else the next idle one. If none is idle, it waits for its last core, even if another
+   * becomes idle first. Default: one queue for all cores.
    */
   readonly runQueues?: boolean;
   /**
-   * CPU time that a thread takes more when it goes on with another core, where each has a queue of its own. On the same core it takes an eighth of the
-   * time since it last worked, times the share of cores that are busy now, and this at most. Default: none.
+   * The extra CPU time of a thread that resumes on another core, with `runQueues`. On the same core the cost
+   * is 1/8 of the thread's idle time, times the fraction of busy cores, up to this value. Default: 0.
    */
   readonly coldCachesNanos?: Nanos;
   /**
-   * Other virtual machines make all steps of the host slower or faster, for 20 ms at a time on average: the sigma of a log-normal factor on CPU time,
-   * whose mean is 1. Default: 0.
+   * Interference from other virtual machines: the sigma of a log-normal factor, with mean 1, on all CPU time
+   * of the host. The factor changes every 20 ms on average. Default: 0.
    */
   readonly neighbourNoise?: number;
-  /** Line rate of the network interface, each way; 0: unlimited. */
+  /** The line rate of the network interface in each direction. 0 means unlimited. */
   readonly bitsPerSecond?: number;
   readonly disk?: DiskProfile;
 }
 
-/** Threads of a process that share its work of one kind. */
+/** A thread pool of a process. */
 export interface Pool {
   readonly name: string;
   readonly threads: number;
   /**
-   * Any idle thread takes the next job, as with Go's scheduler or a pool of handlers: one station with several servers.
-   * Connections belong to the pool as a whole. Otherwise each thread has its connections, and a queue of its own.
+   * Any idle thread takes the next job, as with Go's scheduler, so the pool is one station with several
+   * servers and owns the connections as a whole. Otherwise each thread has its own connections and queue.
    */
   readonly shared?: boolean;
   /**
-   * These threads read the messages for the first pool, each those of its connections (`CostModel.readNanos`), and pass them on: as a kernel's workers do
-   * where reads are asynchronous. A message so wakes two threads. They do nothing else.
+   * Makes these threads readers. Each reads the messages of its connections (`CostModel.readNanos`) and
+   * passes them to the first pool, as Linux kernel threads do for asynchronous reads. A message then wakes
+   * two threads.
    */
   readonly reads?: boolean;
 }
 
-/** A process: a machine, what its `start` is given, where it runs and what its steps cost. */
-// biome-ignore lint/suspicious/noExplicitAny: the kernel holds machines of every kind side by side.
+/** The options of a process: its machine, its configuration, its host and its costs. */
+// biome-ignore lint/suspicious/noExplicitAny: the kernel holds machines of different types.
 export interface ProcessOptions<Config = any> {
   readonly name: string;
-  /** What the process is, to group results by. */
+  /** The role, by which results group processes and faults select them. */
   readonly role: string;
   // biome-ignore lint/suspicious/noExplicitAny: as above.
   readonly machine: Machine<Config, any, any, any>;
-  /** What `start` is given, at every boot. */
+  /** The argument of `start`, at every boot. */
   readonly config: NoInfer<Config>;
-  /** Programs that its machine may run by their names (`out.programs.known`): code, and so no part of its state. */
+  /**
+   * The programs that the machine can run by name (`out.programs.known`). They are code, so they are not part
+   * of the state.
+   */
   readonly programs?: Programs | undefined;
   readonly host?: Host;
-  /** Without a cost model a step takes no time and needs no thread. */
+  /** Without a cost model, steps are instantaneous and need no thread. */
   readonly costs?: CostModel;
-  /** Thread pools, the first of which takes what the cost model does not place. Default: one thread named `main`. */
+  /**
+   * The thread pools. The first handles every input that `CostModel.pool` does not assign. Default: one
+   * thread named `main`.
+   */
   readonly pools?: readonly Pool[];
   /**
-   * From a message or timer reaching an idle thread until it runs: the kernel's wake-up. The thread and its core are taken
-   * meanwhile, but do no work. A thread that had to wait for a core is awake when it gets one.
+   * The delay from an input reaching an idle thread until the thread runs. The thread and its core are
+   * occupied meanwhile, but not counted as busy. A thread that had to wait for a core needs no wake-up.
    */
   readonly wakeLatency?: Distribution;
-  /** Multiplies each step's CPU time: caches, interrupts, clock changes. Mean should be 1. */
+  /** A factor on each step's CPU time, for caches, interrupts and frequency changes. Its mean should be 1. */
   readonly cpuJitter?: Distribution;
-  /**
-   * Where its jobs and others wait for a core of the host, its jobs go first: a raised share of the processor. What runs is
-   * not interrupted.
-   */
+  /** Gives this process's jobs priority when they wait for a core. It does not preempt running jobs. */
   readonly urgent?: boolean;
-  /** Handing a message to another thread of the process: CPU time on the giver; the taker pays the send. */
+  /**
+   * The CPU time that a thread spends handing a message off to another thread, which then pays for the send.
+   */
   readonly handOffNanos?: Nanos;
-  /** Sends everything through this profile without state per destination; for very many peers. */
+  /**
+   * Sends all messages as datagrams with this profile. It needs no state per destination, which suits very
+   * many peers.
+   */
   readonly datagrams?: LinkProfile;
   /**
-   * Starts when somebody first sends something to it, and until then costs next to nothing: for processes of which most will never be
-   * needed. Those that are given the same `config` object are alike in all but their names.
+   * Makes the process lazy: it starts when the first message is sent to it, and costs almost nothing before.
+   * Use it if most processes will never be needed. Lazy processes with the same `config` object must differ
+   * only in their names.
    */
   readonly startsLate?: boolean;
 }
 
-/** A host of a simulation, as `Simulation.addHost` returns it: to be given to processes (`ProcessOptions.host`). */
+/** A host, as returned by `Simulation.addHost`. Pass it as `ProcessOptions.host`. */
 export interface Host {
   readonly name: string;
   readonly index: number;
   /** @internal */
   readonly cores: Station;
-  /** Undefined: steps take as long however many cores are busy. @internal */
+  /** Undefined if the cores are independent. @internal */
   readonly siblingSlowdown: number | undefined;
   /** @internal */
   readonly coldCachesNanos: Nanos;
-  /** Undefined: the host is always as fast. @internal */
+  /** Undefined if the host has no noisy neighbours. @internal */
   readonly neighbours: Neighbours | undefined;
   /** @internal */
   readonly nic: Nic;
   readonly disk: Disk | undefined;
 }
 
-/** A process of a simulation (`Simulation.processes`, by address), to be read only. */
+/** A process of a simulation (`Simulation.processes`, by address). Do not modify it. */
 export interface Process extends Endpoint {
   readonly role: string;
   readonly options: ProcessOptions;
   readonly host: Host;
-  /** Those of the host. @internal */
+  /** The host's cores. @internal */
   readonly cores: Station;
   /** @internal */
   readonly costs: CostModel | undefined;
   /** @internal */
   readonly handOffNanos: Nanos;
   readonly pools: readonly Pool[];
-  /** How many threads read for the others, and the first of them in `threads`. @internal */
+  /** The number of reader threads. `firstReader` is the index of the first in `threads`. @internal */
   readonly readers: number;
   /** @internal */
   readonly firstReader: number;
   /** First station of each pool in `threads`. @internal */
   readonly poolStart: readonly number[];
-  /** How many stations each pool is: one for each thread, or one for all where they are shared. @internal */
+  /** The number of stations of each pool: one per thread, or one for a shared pool. @internal */
   readonly poolStations: readonly number[];
   /** @internal */
   readonly threads: readonly Station[];
-  /** Of the first threads, where they are event loops. @internal */
+  /** The outbox of each thread of the first pool, if they are event loops. @internal */
   readonly outboxes: readonly Outbox[] | undefined;
-  /** As the interpreter binds them; or what somebody put around them (`Simulation.followSteps`). @internal */
+  /** The machine bound to its interpreter, possibly wrapped by `Simulation.followSteps`. @internal */
   bound: BoundMachine;
   /** Index 0: the state. @internal */
   readonly cell: unknown[];
@@ -160,31 +170,31 @@ export interface Process extends Endpoint {
   readonly choices: RandomStream;
   /** @internal */
   readonly cpu: RandomStream;
-  /** Those of its cost model. @internal */
+  /** The cost model's `idle`. @internal */
   readonly idle: IdleCosts | undefined;
   /** @internal */
   readonly wakeSampler: Sampler | undefined;
   /** @internal */
   readonly jitterSampler: Sampler | undefined;
   up: boolean;
-  /** How often it was started. */
+  /** The number of times that the process has booted. */
   boots: number;
-  /** Share of its normal speed; a slow CPU fault lowers it. */
+  /** The CPU speed as a fraction of normal. A `slowCpu` fault lowers it. */
   speed: number;
-  /** Undefined: the true time. @internal */
+  /** Undefined unless a fault skews the clock. @internal */
   clock: Clock | undefined;
-  /** Of a paused process: what has come for it since, in order. @internal */
+  /** The inputs that have arrived during a pause, in order. @internal */
   readonly held: HeldInput[];
-  /** Of a paused process: jobs that have their thread and wait for the pause to end to get a core. @internal */
+  /** During a pause: the jobs that hold a thread and need a core. @internal */
   readonly suspended: WaitingJob[];
-  /** The thread of a pool that takes the next timer. @internal */
+  /** A counter that assigns timers to a pool's threads round-robin. @internal */
   timerTurn: number;
 }
 
-/** A message, timer or hand-off that has come for a paused process. @internal */
+/** A message, timer or hand-off that arrived while its process was paused. @internal */
 export interface HeldInput {
   readonly job: number;
-  /** A message that a reader of the process, if it has any, is still to take in. */
+  /** Whether the message still has to pass through a reader thread, if the process has any. */
   readonly isUnread: boolean;
   readonly thread: number;
   readonly source: Address;
@@ -204,7 +214,7 @@ export function createHost(options: HostOptions, index: number, seed: string): H
     name: options.name,
     index,
     cores: new Station(options.cores, options.runQueues),
-    // The other hyperthread of a single processor is somebody else's.
+    // With a single hyperthread, the sibling belongs to another virtual machine.
     siblingSlowdown: siblingSlowdown === 1 || options.cores === 1 ? undefined : siblingSlowdown,
     coldCachesNanos: options.coldCachesNanos ?? 0,
     neighbours:
@@ -242,12 +252,12 @@ export function createProcess(
     throw new RangeError(`${name} has ${threads.length} threads, more than ${THREADS_MAX}`);
   }
   const threadCount = costs === undefined ? 1 : threads.length;
-  if (reading === 0) throw new RangeError(`the first threads of ${name} cannot read for themselves`);
+  if (reading === 0) throw new RangeError(`the first pool of ${name} cannot be a pool of readers`);
   const loops = costs?.writeNanos !== undefined;
   if (loops && pools[0]!.shared === true) {
-    throw new RangeError(`the first threads of ${name} are shared, and so cannot be event loops`);
+    throw new RangeError(`the first pool of ${name} is shared, so its threads cannot be event loops`);
   }
-  // What every event reads comes first and so lies together.
+  // The fields that every event reads come first, so that they are adjacent in memory.
   return {
     address,
     costs,
@@ -291,13 +301,16 @@ export function createProcess(
   };
 }
 
-/** Of a process whose threads read for themselves. */
+/** Adds `readNanos` to `receiveNanos`, for a process without reader threads. */
 function withReading(costs: CostModel | undefined): CostModel | undefined {
   if (costs?.readNanos === undefined) return costs;
   return { ...costs, receiveNanos: (message) => costs.receiveNanos(message) + costs.readNanos!(message) };
 }
 
-/** Where the stations of each pool are among a process's threads. Processes with alike pools share one, and so its memory. */
+/**
+ * Returns the position of each pool's stations among a process's threads. Processes with the same pools share
+ * the result.
+ */
 function layoutOf(
   pools: readonly Pool[],
   hasThreads: boolean,
@@ -324,8 +337,8 @@ function stationsOf({ threads, shared = false }: Pool): Station[] {
 }
 
 /**
- * Where threads have run before they ever ran: one beside the other, and the first of each block of processes beside that of the block
- * before. Pools of as many workers as there are cores would otherwise all begin on the same one.
+ * Assigns each thread an initial core, round-robin. The offset shifts with each block of addresses; otherwise
+ * pools with as many workers as cores would all start on the same core.
  */
 function spreadOver({ servers }: Station, threads: readonly Station[], address: Address): void {
   let next = address + Math.floor(address / servers);

@@ -1,10 +1,12 @@
 /**
- * Logarithm, exponential and power that give the same bits on every machine and every version of the runtime.
+ * Logarithm, exponential and power functions that return the same bits on every machine and JavaScript
+ * engine.
  *
- * JavaScript leaves the last bits of Math.log, Math.exp, Math.pow and Math.sin to the implementation, so results would
- * change with the engine. These use only operations that IEEE 754 defines exactly (+, -, *, /, comparisons); Math.sqrt,
- * Math.floor and Math.abs are exact as well and may be used beside them. The method is that of fdlibm (Sun Microsystems,
- * 1993): argument reduction to a small interval, then a minimax polynomial. Errors are below 1 unit in the last place.
+ * JavaScript leaves the last bits of Math.log, Math.exp, Math.pow and Math.sin to the implementation. These
+ * functions use only operations that IEEE 754 defines exactly (+, -, *, /, comparisons). Math.sqrt,
+ * Math.floor and Math.abs are exact too, so models may use them. The method is that of fdlibm (Sun
+ * Microsystems, 1993): argument reduction to a small interval, then a minimax polynomial. Errors are below 1
+ * unit in the last place.
  */
 
 const view = new DataView(new ArrayBuffer(8));
@@ -14,7 +16,10 @@ const LN2_HIGH = 0.6931471803691238;
 const LN2_LOW = 1.9082149292705877e-10;
 const TWO_54 = 2 ** 54;
 
-/** The natural logarithm, the same on every machine, as `Math.log` is not. NaN below zero, -Infinity at zero. */
+/**
+ * The natural logarithm. Unlike `Math.log`, it is identical on every machine. Returns NaN below zero and
+ * -Infinity at zero.
+ */
 export function log(x: number): number {
   if (!(x > 0)) return x === 0 ? -Infinity : NaN;
   if (x === Infinity) return Infinity;
@@ -44,21 +49,25 @@ export function log(x: number): number {
   return exponent * LN2_HIGH - (half - (s * (half + odd + even) + exponent * LN2_LOW) - f);
 }
 
-/** An exponent in steps of 1/64 of a power of two, so that what is left of it is small and a short polynomial will do. */
+/** `exp` reduces its argument by multiples of ln(2)/64, so that a short polynomial covers the remainder. */
 const STEPS = 64;
 const STEP_BITS = 6;
 const STEPS_PER_E = STEPS * Math.LOG2E;
 const LN2_STEP_HIGH = LN2_HIGH / STEPS;
 const LN2_STEP_LOW = LN2_LOW / STEPS;
-/** Makes every count of steps positive, where cutting off is rounding down. */
+/** Makes every step count positive, so that truncation rounds down. */
 const STEPS_OFFSET = 1 << 17;
 /** 2^(i / 64), and 2^(i - 1022). */
 const ROOTS_OF_TWO = Float64Array.from({ length: STEPS }, (_, i) => series((i * Math.LN2) / STEPS));
 const POWERS_OF_TWO = powersOfTwo();
 
-/** e to the power x, the same on every machine, as `Math.exp` is not. Infinity above 709.78, 0 below -745.13. */
+/**
+ * e to the power x. Unlike `Math.exp`, it is identical on every machine. Returns Infinity above 709.78 and 0
+ * below -745.13.
+ */
 export function exp(x: number): number {
-  // Hot code, with `normal` most of what a log-normal draw costs: tables instead of the division and the bit patterns of fdlibm halve it.
+  // Hot code: with `normal`, it dominates a log-normal sample. Tables make it twice as fast as fdlibm's
+  // division and bit manipulation.
   if (!(x > -708 && x < 709)) return expAtEnd(x);
   const steps = ((x * STEPS_PER_E + (STEPS_OFFSET + 0.5)) | 0) - STEPS_OFFSET;
   const r = x - steps * LN2_STEP_HIGH - steps * LN2_STEP_LOW;
@@ -68,17 +77,17 @@ export function exp(x: number): number {
   return (root + root * rest) * POWERS_OF_TWO[(steps >> STEP_BITS) + 1022]!;
 }
 
-/** Where the result may leave the range of normal numbers. */
+/** Handles arguments whose result may overflow or be subnormal. */
 function expAtEnd(x: number): number {
   if (Number.isNaN(x)) return NaN;
   if (x > 709.782712893384) return Infinity;
   if (x < -745.1332191019411) return 0;
-  // Half of x on either side of the product: both factors are normal numbers.
+  // Square exp(x / 2), which is a normal number.
   const half = exp(x / 2);
   return half * half;
 }
 
-/** e to the power x by its series, for x in [0, 1). */
+/** e to the power x by its Taylor series, for x in [0, 1). */
 function series(x: number): number {
   let sum = 1;
   for (let i = 24; i > 0; i--) sum = 1 + (sum * x) / i;
@@ -92,7 +101,10 @@ function powersOfTwo(): Float64Array {
   return powers;
 }
 
-/** base to the power exponent, for base >= 0. The relative error is about 1e-16 * (1 + |exponent * log(base)|). */
+/**
+ * base to the power exponent, for base >= 0. The relative error is about 1e-16 * (1 + |exponent *
+ * log(base)|).
+ */
 export function pow(base: number, exponent: number): number {
   if (exponent === 0) return 1;
   if (base === 0) return exponent > 0 ? 0 : Infinity;

@@ -3,14 +3,15 @@
 import type { Nanos } from "../units.ts";
 
 /**
- * How delays, sizes and choices are drawn, as plain data. Parameters are in the unit of what is drawn: nanoseconds for delays, bytes for sizes.
+ * A probability distribution, as plain data. Parameters have the unit of the samples: nanoseconds for delays,
+ * bytes for sizes.
  */
 export type Distribution =
   | { readonly kind: "constant"; readonly value: number }
   | { readonly kind: "uniform"; readonly low: number; readonly high: number }
   /** `floor` is added to the exponential part; `mean` is the mean of that part. */
   | { readonly kind: "exponential"; readonly mean: number; readonly floor?: number }
-  /** By its median and the standard deviation of the logarithm; `floor` is added. */
+  /** `sigma` is the standard deviation of the logarithm. `floor` is added to each sample. */
   | { readonly kind: "lognormal"; readonly median: number; readonly sigma: number; readonly floor?: number }
   /** Empirical quantiles: probabilities ascending from 0 to 1, values ascending; linear in between. */
   | {
@@ -18,7 +19,7 @@ export type Distribution =
       readonly probabilities: readonly number[];
       readonly values: readonly number[];
     }
-  /** One of several distributions, by weight: a common case and a rare slow one. */
+  /** A weighted mixture, such as a common fast case and a rare slow one. */
   | {
       readonly kind: "mixture";
       readonly weights: readonly number[];
@@ -27,7 +28,7 @@ export type Distribution =
   /** Ranks from 0 to count - 1; rank r with a weight of (r + 1)^-exponent. */
   | { readonly kind: "zipf"; readonly count: number; readonly exponent: number };
 
-/** The same delay, and always so much more. @internal */
+/** Returns the distribution shifted by a constant. @internal */
 export function later(delay: Distribution, nanos: Nanos): Distribution {
   switch (delay.kind) {
     case "constant":
@@ -42,11 +43,11 @@ export function later(delay: Distribution, nanos: Nanos): Distribution {
     case "mixture":
       return { ...delay, parts: delay.parts.map((part) => later(part, nanos)) };
     case "zipf":
-      throw new Error("a delay is no rank");
+      throw new Error("a Zipf distribution cannot be used as a delay");
   }
 }
 
-/** The largest value a distribution can draw; Infinity for those with a tail. */
+/** Returns the upper bound of a distribution, or Infinity if it is unbounded. */
 export function largest(distribution: Distribution): number {
   switch (distribution.kind) {
     case "constant":

@@ -1,8 +1,8 @@
 /**
- * Drawing from the distributions of sim/random/distribution.ts. A distribution is compiled once into a sampler; draws are real numbers, the
- * caller rounds.
+ * Samples the distributions of sim/random/distribution.ts. Each distribution is compiled once into a sampler.
+ * Samples are real numbers, which the caller rounds.
  *
- * Hot code: three or four draws for every message between hosts.
+ * Hot code: every message between hosts needs three or four samples.
  */
 
 import { exp } from "./deterministic-math.ts";
@@ -12,28 +12,32 @@ import { exponential, normal } from "./ziggurat.ts";
 import type { Draw } from "./zipf.ts";
 import { zipf, zipfMean } from "./zipf.ts";
 
-/** Draws from the part of a mixture that `choice`, a number in [0, 1), falls to. */
+/** Samples the part of a mixture that `choice`, a number in [0, 1), selects. */
 type DrawPart = (choice: number, stream: RandomStream) => number;
 
 const CONSTANT = 0;
 const EXPONENTIAL = 1;
 const OTHER = 2;
-/** From here on log-normal, and last a mixture whose first part is. */
+/** The log-normal kinds come last: a plain one, and a mixture whose first part is log-normal. */
 const LOGNORMAL = 3;
 const MOSTLY_LOGNORMAL = 4;
 
 /**
- * A distribution to draw from: `samplerOf(distribution).draw(stream)`. Draws are real numbers, in the unit of the distribution.
+ * A compiled distribution: `samplerOf(distribution).draw(stream)`. Samples are real numbers in the
+ * distribution's unit.
  */
 export class Sampler {
-  // One class for all: nearly all delays and factors of a run follow one of three laws, and a function for each distribution would be a
-  // call that no compiler can see through, with its result in a box.
+  // One class covers all kinds, since nearly all samples come from three of them. A closure per distribution
+  // would prevent inlining and box every result.
   private readonly kind: number;
-  /** The value; or the floor, the median or mean above it and the sigma. */
+  /** The constant value or the floor. `scale` is the median or mean above the floor. */
   private readonly floor: number;
   private readonly scale: number;
   private readonly sigma: number;
-  /** Of a mixture: the share of its first part, whose numbers are those above, and what draws from the others. */
+  /**
+   * For a mixture whose first part has the parameters above: that part's probability. `rest` samples the
+   * other parts.
+   */
   private readonly share: number;
   private readonly rest: DrawPart | undefined;
   private readonly other: Draw | undefined;
@@ -70,14 +74,14 @@ export class Sampler {
     } else this.other = drawOf(distribution);
   }
 
-  /** Small, so that a delay that is always the same costs no call. */
+  /** Small enough to be inlined, so that a constant costs no call. */
   draw(stream: RandomStream): number {
-    return this.kind === CONSTANT ? this.floor : this.drawAnew(stream);
+    return this.kind === CONSTANT ? this.floor : this.drawRandom(stream);
   }
 
-  private drawAnew(stream: RandomStream): number {
+  private drawRandom(stream: RandomStream): number {
     const { kind, floor } = this;
-    // One place for both, so that all of it is compiled into one piece.
+    // Both log-normal kinds share one call site, so that V8 inlines `exp` and `normal` once.
     if (kind >= LOGNORMAL) {
       if (kind === MOSTLY_LOGNORMAL) {
         const choice = stream.uniform();
@@ -90,11 +94,12 @@ export class Sampler {
 }
 
 /**
- * The sampler of a distribution. All who give the same object share one. Throws a `RangeError` for numbers that are no distribution, such as weights
- * that add up to 0.
+ * Returns the sampler of a distribution, cached by the identity of the object. Throws `RangeError` for
+ * invalid parameters, such as weights that sum to 0.
  */
 export function compile(distribution: Distribution): Sampler {
-  // A large deployment would else draw from tens of thousands of equal tables, none of which is in the processor's caches.
+  // Without the cache, a large deployment would have tens of thousands of equal samplers and miss the CPU
+  // caches.
   let sampler = compiled.get(distribution);
   if (sampler === undefined) {
     sampler = new Sampler(distribution);
@@ -124,7 +129,7 @@ function drawOf(
   }
 }
 
-/** The exact mean of a distribution, in its unit: what load it offers. */
+/** Returns the exact mean of a distribution. */
 export function meanOf(distribution: Distribution): number {
   switch (distribution.kind) {
     case "constant":
@@ -156,7 +161,7 @@ export function meanOf(distribution: Distribution): number {
   }
 }
 
-/** The largest number that no draw is below: how far ahead a link is known to be quiet. */
+/** Returns the lower bound of a distribution. */
 export function minOf(distribution: Distribution): number {
   switch (distribution.kind) {
     case "constant":
@@ -176,8 +181,8 @@ export function minOf(distribution: Distribution): number {
 }
 
 /**
- * The quantile function through the given points, linear in between: from a probability in [0, 1) to a value. Equal
- * values make an atom; of equal probabilities with different values the result is never strictly between the values.
+ * Returns the piecewise linear quantile function through the given points, which maps a probability in [0, 1)
+ * to a value. Equal values create a point mass. Equal probabilities create a gap that no result falls in.
  */
 export function quantileFunction(
   probabilities: readonly number[],
@@ -201,7 +206,8 @@ export function quantileFunction(
 
   const from = Float64Array.from(probabilities);
   const start = Float64Array.from(values);
-  // For each of equal parts of [0, 1), the segment its beginning lies in: the search starts there and seldom moves.
+  // A guide table: for each equal cell of [0, 1), the segment in which it starts. The search rarely moves
+  // further.
   const guide = new Int32Array(GUIDE_CELLS);
   for (let cell = 0, segment = 0; cell < GUIDE_CELLS; cell++) {
     while (from[segment + 1]! <= cell / GUIDE_CELLS) segment++;
@@ -210,7 +216,7 @@ export function quantileFunction(
   return (probability) => {
     let segment = guide[Math.floor(probability * GUIDE_CELLS)]!;
     while (from[segment + 1]! <= probability) segment++;
-    // A share first: a slope would overflow over a very narrow segment.
+    // Compute the fraction first, because a slope would overflow on a very narrow segment.
     const share = (probability - from[segment]!) / (from[segment + 1]! - from[segment]!);
     const value = start[segment]! + share * (start[segment + 1]! - start[segment]!);
     // Rounding must not carry a value past the next point, or the function would not be monotone.
@@ -219,7 +225,7 @@ export function quantileFunction(
 }
 const GUIDE_CELLS = 256;
 
-/** `share`: of the first part. */
+/** Compiles a mixture. The returned `share` is the probability of its first part. */
 function mixture({ weights, parts }: Extract<Distribution, { kind: "mixture" }>): {
   readonly share: number;
   readonly draw: DrawPart;
@@ -240,7 +246,8 @@ function mixture({ weights, parts }: Extract<Distribution, { kind: "mixture" }>)
   const until: number[] = [];
   let sum = 0;
   for (const weight of weights) until.push((sum += weight) / total);
-  // What rounding leaves above the last sum belongs to the last part that has a weight.
+  // Rounding can leave the last cumulative weight below 1. The remainder goes to the last part with a
+  // positive weight.
   const lastPart = weights.findLastIndex((weight) => weight > 0);
   const draw: DrawPart = (choice, stream) => {
     let part = 0;
@@ -264,7 +271,7 @@ function notNegative(distribution: Distribution, field: string, value: number): 
   return value;
 }
 
-/** Scenario files are checked where they are read; what is wrong here comes from code. */
+/** Scenario files are validated when they are read, so a failure here comes from code. */
 function assert(holds: boolean, expected: string, found: unknown): asserts holds {
   if (!holds)
     throw new RangeError(`distribution ${expected}; found ${JSON.stringify(found) ?? String(found)}`);

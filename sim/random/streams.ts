@@ -1,18 +1,21 @@
 /**
- * Named random streams, split from the seed of a run by name alone: a new stream never shifts another, and two variants
- * of a scenario draw the same numbers on every link they share (docs/guides/kernel.md, "Randomness").
+ * Named random streams. A stream depends only on the run's seed and its own name. Adding a stream therefore
+ * never shifts another, and two variants of a scenario use common random numbers on every link that they
+ * share (docs/guides/kernel.md).
  *
- * The generator is Alea (a multiply-with-carry over 96 bits, period about 2^116) from seedrandom. Of that package's fast
- * algorithms it is the only one that is not linear over bits: xor128 and xorshift7 fail rank and linear complexity tests,
- * and as they also mix their seed linearly, streams with similar names would be correlated.
+ * The generator is seedrandom's Alea, a multiply-with-carry generator over 96 bits with a period of about
+ * 2^116. It is the only fast algorithm of that package that is not linear over bits. xor128 and xorshift7
+ * fail rank and linear complexity tests, and they mix their seed linearly, so streams with similar names
+ * would be correlated.
  *
- * Hot code: 7 ns a draw. Seeding costs 3 µs and is left to the first draw: most streams of a large deployment, and of a short run, never have one.
+ * Hot code: 7 ns per sample. Seeding costs 3 µs and is deferred to the first sample, because most streams of
+ * a large deployment or a short run are never used.
  */
 
 import alea from "seedrandom/lib/alea.js";
-import { allot } from "../structures/number-arena.ts";
+import { allocate } from "../structures/number-arena.ts";
 
-/** Where a stream stands, as plain data. */
+/** The state of a random stream, as plain data. */
 export interface RandomState {
   readonly c: number;
   readonly s0: number;
@@ -22,28 +25,28 @@ export interface RandomState {
 
 const DRAWS_DISCARDED = 16;
 /**
- * Numbers of a stream's state: s0, s1, s2, c. They begin at a multiple of this, so that `at | 1` is the next: an addition would be
- * checked for overflow.
+ * The size of a stream's state: s0, s1, s2 and c. The state is aligned to this size, so that `at | 1` can
+ * replace `at + 1`, which V8 would check for overflow.
  */
 const WORDS = 4;
 const TWO_POW_MINUS_32 = 2 ** -32;
 const TWO_POW_MINUS_53 = 2 ** -53;
 
 /**
- * A random stream of a run (`streamFor`), for what surrounds a model. Machines draw with `Effects.choose` and `sample`.
+ * A random stream (`streamFor`), for code outside machines. Machines use `Effects.choose` and
+ * `Effects.sample`.
  */
 export class RandomStream {
-  // The package seeds the generator and says where it stands; the steps are taken here, on numbers in an array, because the package
-  // keeps them in objects and closures that cost an allocation a draw and five lines of memory a stream. A test holds both against each
-  // other bit for bit.
+  // seedrandom only seeds the generator. This class advances it in a typed array, because the package's
+  // closures cost an allocation per sample and five cache lines per stream. A test compares both bit for bit.
   private readonly words: Float64Array;
   private readonly at: number;
-  /** Until the stream is seeded. */
+  /** Defined until the stream is seeded. */
   private seed: string | undefined;
 
-  /** Use `streamFor`, which keeps the seeds of different streams apart. */
+  /** Use `streamFor`, which gives each stream a distinct seed. */
   constructor(seed: string) {
-    const { words, at } = allot(WORDS, WORDS);
+    const { words, at } = allocate(WORDS, WORDS);
     this.words = words;
     this.at = at;
     this.seed = seed;
@@ -51,12 +54,12 @@ export class RandomStream {
 
   private begin(): void {
     this.restore(alea(this.seed!, { state: true }).state());
-    // The first draws after seeding are correlated between similar seeds (measured: chi-squared 6 sigma off for the
-    // first draws of "link 1", "link 2", ...; none left after 8 draws, over a million names).
+    // The first samples of similar seeds are correlated: for "link 1", "link 2" and so on, chi-squared is 6
+    // sigma off. Over a million names, no correlation is measurable after 8 samples.
     for (let i = 0; i < DRAWS_DISCARDED; i++) this.uniform();
   }
 
-  /** Reads the state, for who wants it in the cache. What it returns means nothing. @internal */
+  /** Prefetches the state. The return value has no meaning. @internal */
   touch(): number {
     return this.words[this.at]! < 0.5 ? 1 : 0;
   }
@@ -67,8 +70,8 @@ export class RandomStream {
   }
 
   /**
-   * In [0, 1), a multiple of 2^-32: fine enough for delays and choices at half the price of 53 bits. What would show the
-   * grain (a value below 2^-32, a range above 2^32) needs `uniform53`.
+   * Returns a multiple of 2^-32 in [0, 1). That is fine enough for delays and choices, at half the cost of 53
+   * bits. Use `uniform53` for probabilities below 2^-32 or ranges above 2^32.
    */
   uniform(): number {
     const { words, at } = this;
@@ -89,8 +92,8 @@ export class RandomStream {
   }
 
   /**
-   * An integer in [0, n), for n from 1 to 2^53. No value is more likely than another by more than 1 in 65,000 of its
-   * probability: beyond 2^16 values 53 bits are drawn.
+   * Returns an integer in [0, n), for n from 1 to 2^53. Above 2^16 values it uses 53 bits, to keep the
+   * relative bias below 1/65,000.
    */
   below(n: number): number {
     return Math.floor((n <= 65_536 ? this.uniform() : this.uniform53()) * n);
@@ -102,7 +105,7 @@ export class RandomStream {
     return { s0: words[at]!, s1: words[at + 1]!, s2: words[at + 2]!, c: words[at + 3]! };
   }
 
-  /** Continues exactly where the stream stood when `saved` was taken. */
+  /** Restores the state that `save` returned. */
   restore({ s0, s1, s2, c }: RandomState): void {
     const { words, at } = this;
     this.seed = undefined;
@@ -114,11 +117,11 @@ export class RandomStream {
 }
 
 /**
- * The stream of a name in a run, at its beginning. Its numbers depend on the seed and the name and on nothing else; a seed given as a number or as
- * its decimal digits is the same seed.
+ * Returns a new stream whose numbers depend only on the seed and the name. A numeric seed equals its decimal
+ * string.
  */
 export function streamFor(runSeed: number | string, name: string): RandomStream {
-  // With its length in front, no seed and name can be read as another seed and name.
+  // The length prefix makes the combination of seed and name unambiguous.
   const seed = String(runSeed);
   return new RandomStream(`${seed.length}:${seed}:${name}`);
 }

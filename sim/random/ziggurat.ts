@@ -1,10 +1,12 @@
 /**
- * Standard exponential and normal variates by the ziggurat method (Marsaglia and Tsang 2000): the density is covered by
- * layers of equal area, and 98 draws in 100 need one random number, one comparison and one multiplication. As Doornik
- * (2005) asks, the bits that choose the layer are not used again for the position in it.
+ * Standard exponential and normal variates by the ziggurat method (Marsaglia and Tsang 2000). Layers of equal
+ * area cover the density, and 98% of samples need only one random number, one comparison and one
+ * multiplication. Following Doornik (2005), the bits that select the layer are not reused for the position
+ * within it.
  *
- * Hot code: 7 ns a variate against 24 ns for the logarithm of a uniform. The tables come from sim/random/deterministic-math.ts,
- * so the variates are the same bits everywhere. A variate is a multiple of 2^-25 of its layer's width.
+ * Hot code: 7 ns per variate, against 24 ns for the logarithm of a uniform. The tables use
+ * sim/random/deterministic-math.ts, so variates are identical everywhere. A variate is a multiple of 2^-25 of
+ * its layer's width.
  */
 
 import { exp, log } from "./deterministic-math.ts";
@@ -13,15 +15,18 @@ import type { RandomStream } from "./streams.ts";
 const POSITIONS = 2 ** 24;
 
 interface Layers {
-  /** Position to coordinate. */
+  /** For each layer, the factor that converts an integer position to a coordinate. */
   readonly width: Float64Array;
-  /** Positions below this lie under the density whatever the height. */
+  /** For each layer, the position below which a point is always under the density. */
   readonly inside: Int32Array;
   /** The density at the outer edge of each layer; one more entry for the top. */
   readonly density: Float64Array;
 }
 
-/** Layers from the tail inwards: layer 0 is the base strip with the tail, drawn as a rectangle of the same area. */
+/**
+ * Builds the layers from the tail inwards. Layer 0 is the base strip plus the tail, treated as a rectangle of
+ * the same area.
+ */
 function layers(
   count: number,
   tailStart: number,
@@ -60,7 +65,7 @@ const NORMAL = layers(
   (y) => Math.sqrt(-2 * log(y)),
 );
 
-/** A draw with mean 1, always positive. */
+/** Returns a positive exponential variate with mean 1. */
 export function exponential(stream: RandomStream): number {
   const bits = stream.next32();
   const layer = bits & 255;
@@ -70,15 +75,18 @@ export function exponential(stream: RandomStream): number {
 }
 
 function exponentialAtEdge(stream: RandomStream, layer: number, x: number): number {
-  // Without memory: what lies beyond the start of the tail is exponential again.
+  // The distribution is memoryless, so its tail is exponential too.
   if (layer === 0) return EXPONENTIAL_TAIL + exponential(stream);
   return under(EXPONENTIAL.density, layer, stream.uniform(), exp(-x)) ? x : exponential(stream);
 }
 
-/** The widths by layer and, above those, negated: bit 7 is the sign. A branch on it would be mispredicted every other time. */
+/**
+ * The layers' widths followed by their negatives, so that bit 7 selects the sign. A branch would be
+ * mispredicted half the time.
+ */
 const NORMAL_SIGNED_WIDTH = Float64Array.of(...NORMAL.width, ...NORMAL.width.map((width) => -width));
 
-/** A draw with mean 0 and standard deviation 1. */
+/** Returns a normal variate with mean 0 and standard deviation 1. */
 export function normal(stream: RandomStream): number {
   const bits = stream.next32();
   const position = bits >>> 8;
@@ -91,7 +99,7 @@ function normalAtEdge(stream: RandomStream, layer: number, x: number): number {
   return under(NORMAL.density, layer, stream.uniform(), exp(-0.5 * x * x)) ? x : normal(stream);
 }
 
-/** Beyond the start of the tail: an exponential proposal, accepted in proportion to the density (Marsaglia 1964). */
+/** Samples the tail by rejection from an exponential proposal (Marsaglia 1964). */
 function normalTail(stream: RandomStream): number {
   for (;;) {
     const beyond = exponential(stream) / NORMAL_TAIL;
@@ -99,7 +107,7 @@ function normalTail(stream: RandomStream): number {
   }
 }
 
-/** Whether a point of the layer at this share of its height lies under the density, which is `density` at its place. */
+/** Whether the point at the fraction `share` of a layer's height lies below `density`. */
 function under(edgeDensity: Float64Array, layer: number, share: number, density: number): boolean {
   const outer = edgeDensity[layer]!;
   return outer + share * (edgeDensity[layer + 1]! - outer) < density;

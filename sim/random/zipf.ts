@@ -1,22 +1,22 @@
 /**
- * Zipf's law: which of many things a client asks for when few of them are popular. Rank r (from 0) has a probability
- * proportional to (r + 1)^-exponent.
+ * Samples Zipf distributions. Rank r, counted from 0, has a probability proportional to (r + 1)^-exponent.
  *
- * Up to a million things by an alias table (Walker 1977, built as Vose 1991): 20 ns a draw, 12 bytes a thing, 90 ms
- * to build a million. Beyond that by rejection-inversion (Hörmann and Derflinger 1996): 70 ns a draw, no memory.
+ * Up to a million ranks, it uses an alias table (Walker 1977, built as in Vose 1991): 20 ns per sample, 12
+ * bytes per rank, and 90 ms to build a million. Above that it uses rejection-inversion (Hörmann and
+ * Derflinger 1996): 70 ns per sample and no memory.
  */
 
 import { exp, log, pow } from "./deterministic-math.ts";
 import type { RandomStream } from "./streams.ts";
 
-/** Draws from a law other than those that samplers know themselves. */
+/** A sampling function, for distributions that `Sampler` does not implement inline. */
 export type Draw = (stream: RandomStream) => number;
 
 export const ALIAS_TABLE_COUNT_MAX = 1_048_576;
 
 /**
- * A sampler of ranks in [0, count); rank 0 is the most popular. An exponent of 0 is uniform, 0.99 the custom of YCSB. The
- * table belongs to the sampler: share one between clients of the same law.
+ * Returns a sampler of ranks in [0, count), where 0 is the most popular. Exponent 0 is uniform, and YCSB uses
+ * 0.99. Each sampler owns its table, so share one between clients.
  */
 export function zipf(count: number, exponent: number): Draw {
   if (!(Number.isSafeInteger(count) && count >= 1))
@@ -26,7 +26,7 @@ export function zipf(count: number, exponent: number): Draw {
   return count <= ALIAS_TABLE_COUNT_MAX ? zipfByTable(count, exponent) : zipfByRejection(count, exponent);
 }
 
-/** The mean rank, summed in full. */
+/** Returns the exact mean rank. */
 export function zipfMean(count: number, exponent: number): number {
   let [weights, ranks] = [0, 0];
   for (let rank = count - 1; rank >= 0; rank--) {
@@ -37,26 +37,26 @@ export function zipfMean(count: number, exponent: number): number {
   return ranks / weights;
 }
 
-/** Exported for the test that compares both ways; use `zipf`. */
+/** Exported only for the test that compares both methods; use `zipf`. */
 export function zipfByTable(count: number, exponent: number): Draw {
   const weights = new Float64Array(count);
   for (let rank = 0; rank < count; rank++) weights[rank] = pow(rank + 1, -exponent);
   return aliasTable(weights);
 }
 
-/** A sampler of indexes in proportion to their weights, O(1) a draw. `weights` is used up. */
+/** Returns an O(1) sampler of indexes in proportion to their weights. It overwrites `weights`. */
 function aliasTable(weights: Float64Array): Draw {
   const count = weights.length;
   let total = 0;
-  // Smallest last in rank, so summing from the end loses least.
+  // The weights decrease with rank, so summing from the end minimises rounding error.
   for (let i = count - 1; i >= 0; i--) total += weights[i]!;
   const share = weights;
   for (let i = 0; i < count; i++) share[i] = (weights[i]! / total) * count;
 
-  /** In column i: stay below the threshold, else go to the alias. */
+  /** Column i returns i below its threshold, and otherwise its alias. */
   const threshold = new Float64Array(count).fill(1);
   const alias = new Int32Array(count);
-  // One array holds both work lists: columns with room from the front, columns with a surplus from the back.
+  // One array holds both work lists: underfull columns from the front, and overfull ones from the back.
   const work = new Int32Array(count);
   let poor = 0;
   let rich = count;
@@ -76,16 +76,18 @@ function aliasTable(weights: Float64Array): Draw {
     }
   }
   return (stream: RandomStream) => {
-    // The 53 bits of one number choose the column and the place in it: with at most 2^20 columns 33 bits are left.
+    // One 53-bit number selects both the column and the position in it. With at most 2^20 columns, 33 bits
+    // remain.
     const place = stream.uniform53() * count;
     const column = Math.floor(place);
     return place - column < threshold[column]! ? column : alias[column]!;
   };
 }
 
-/** Exported for the test that compares both ways; use `zipf`. */
+/** Exported only for the test that compares both methods; use `zipf`. */
 export function zipfByRejection(count: number, exponent: number): Draw {
-  // The hat is the integral of x^-exponent; around 1 the exact antiderivative is replaced by its limit, the logarithm.
+  // The hat function is x^-exponent. Near exponent 1, its antiderivative is replaced by the limit, the
+  // logarithm.
   const slope = 1 - exponent;
   const logarithmic = Math.abs(slope) < 1e-7;
   const integral = (x: number): number => (logarithmic ? log(x) : (pow(x, slope) - 1) / slope);

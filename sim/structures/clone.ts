@@ -1,12 +1,12 @@
 /**
- * What the kernel does with whole states, whatever is in them: copying (snapshots), comparing (fast against checked mode,
- * replay) and hashing (exploration).
+ * Generic operations on states: copying for snapshots, comparing for checked mode and replay, and hashing.
  *
- * States are plain data: primitives, plain objects, arrays, Map, Set, typed arrays and the lists of this folder. Anything
- * else is a bug of a model, and named.
+ * A state is plain data: primitives, plain objects, arrays, Map, Set, typed arrays and the lists of this
+ * folder. Anything else throws.
  *
- * The order of a Map or Set counts in both comparison and digest, as a step may iterate over it; the order of an object's
- * fields does not. -0 equals 0 and NaN equals NaN. A field that is undefined differs from one that is absent.
+ * The order of a Map or Set matters for both comparing and hashing, because a step may iterate over it. The
+ * order of an object's fields does not. -0 equals 0 and NaN equals NaN. A field that is undefined differs
+ * from an absent one.
  */
 
 import { type IntList, IntStore, SharedLists } from "./int-list.ts";
@@ -15,9 +15,8 @@ import { type List, ListStore } from "./list.ts";
 type TypedArray = Uint8Array | Int32Array | Uint32Array | Float64Array;
 
 /**
- * A deep copy that shares nothing that can change. What was shared within the value is shared within the copy. Frozen
- * parts are copied like others, so that the copy of a checked state can run in fast mode. The elements of lists are
- * shared: they never change, and the handles of original and copy grow apart by themselves.
+ * Returns a deep, unfrozen copy of a state. References that are shared within the value are shared within the
+ * copy. The elements of lists are immutable, so they are not copied.
  */
 export function cloneState<T>(value: T): T {
   return cloneOf(value, new Map()) as T;
@@ -59,14 +58,17 @@ function cloneOf(value: unknown, copies: Map<object, object>): unknown {
 }
 
 /**
- * Whether two states are the same. The order of a Map's or a Set's entries counts, that of an object's fields does not; -0 equals 0 and NaN equals
- * NaN. A `TypeError` for anything that is no plain data.
+ * Whether two states are equal. The order of a Map's or Set's entries matters, but that of an object's fields
+ * does not. -0 equals 0 and NaN equals NaN. Throws `TypeError` for anything but plain data.
  */
 export function stateEquals(a: unknown, b: unknown): boolean {
   return stateDifference(a, b) === undefined;
 }
 
-/** Where two states differ first, for a message: ".entries[3].position: 4 is not 5". Undefined if they are equal. */
+/**
+ * Describes the first difference between two states, such as ".entries[3].position: 4 is not 5". Returns
+ * undefined if they are equal.
+ */
 export function stateDifference(a: unknown, b: unknown): string | undefined {
   return differenceAt("", a, b);
 }
@@ -79,7 +81,7 @@ function differenceAt(path: string, a: unknown, b: unknown): string | undefined 
   if (Array.isArray(a)) {
     return Array.isArray(b) ? differenceOfSequences(path, a.length, a, b.length, b) : difference(path, a, b);
   }
-  // Memory that replicas share, not state.
+  // `SharedLists` is a storage optimisation, not part of the state.
   if (a instanceof SharedLists && b instanceof SharedLists) return undefined;
   if (a instanceof Map) return b instanceof Map ? differenceOfMaps(path, a, b) : difference(path, a, b);
   if (a instanceof Set) {
@@ -98,12 +100,12 @@ function differenceAt(path: string, a: unknown, b: unknown): string | undefined 
   if (isCollection(b)) return difference(path, a, b);
   const [left, right] = [fieldsOf(a), fieldsOf(b)];
   for (const key of Object.keys(left)) {
-    if (!(key in right)) return `${path}.${key}: ${brief(left[key])} is not there`;
+    if (!(key in right)) return `${path}.${key}: ${brief(left[key])} is only on the left`;
     const found = differenceAt(`${path}.${key}`, left[key], right[key]);
     if (found !== undefined) return found;
   }
   const more = Object.keys(right).find((key) => !(key in left));
-  return more === undefined ? undefined : `${path}.${more}: not there is not ${brief(right[more])}`;
+  return more === undefined ? undefined : `${path}.${more}: ${brief(right[more])} is only on the right`;
 }
 
 function differenceOfSequences(
@@ -164,8 +166,8 @@ function brief(value: unknown): string {
 }
 
 /**
- * A 32-bit hash of a state: equal states have equal digests. Different seeds give independent hashes, of which two tell
- * apart what one of 32 bits would confuse (a chance of 1 in 1,000 among 3,000 states).
+ * Returns a 32-bit hash of a state. Equal states have equal hashes. Among 3,000 states the probability of a
+ * collision is about 0.1%; combine the independent hashes of two seeds to lower it.
  */
 export function stateDigest(value: unknown, seed = 0): number {
   return finished(digestOf(value, mixed(0x9e3779b9, seed)));
@@ -199,7 +201,7 @@ function digestOfObject(value: object, hash: number): number {
   if (ArrayBuffer.isView(value)) return digestOfSequence(value as TypedArray, mixed(hash, 29));
   if (isList(value)) return digestOfSequence(elements(value), mixed(hash, 31));
   if (value instanceof SharedLists) return mixed(hash, 43);
-  // A sum over the fields, each hashed on its own, does not depend on their order.
+  // Summing the hashes of the fields makes the result independent of their order.
   const fields = fieldsOf(value);
   let sum = 37;
   for (const key of Object.keys(fields))

@@ -1,4 +1,4 @@
-/** `Map.groupBy`, which Node 20 lacks: groups and their members are in the order of the items. */
+/** `Map.groupBy`, which Node 20 lacks. Groups and their members keep the order of the items. */
 export function groupBy<Item, Key>(
   items: readonly Item[],
   keyOf: (item: Item, index: number) => Key,

@@ -1,18 +1,19 @@
 /**
- * A map that may reach millions of entries in a state. Immer copies a whole native Map on the first write of a step;
- * here it copies one leaf of at most 512 entries and, of a million, two arrays of 64.
+ * A map for states with up to millions of entries. Immer copies a whole native Map on a step's first write.
+ * With this structure it copies one leaf of at most 512 entries and, at a million entries, two arrays of 64.
  *
- * A tree over the hash of the key, 6 bits a level, with native Maps as leaves. It begins as a single Map, and a leaf
- * splits when it outgrows its bound. Plain data: values may be objects that later steps change. Leaves are never joined
- * again, as maps that were large tend to become so again.
+ * It is a hash trie with 6 bits per level and native Maps as leaves. It starts as a single Map, and a leaf
+ * splits when it is full. Leaves are never merged, because a map that was large tends to grow again. Later
+ * steps may modify the values. The iteration order is deterministic and the same in both modes, but is not
+ * the insertion order.
  *
- * Iteration is a function of the operations done, the same in both modes, but not in the order of insertion.
- *
- * Hot code: get and set 25 ns among a thousand entries, 300 at random among a million (a native Map: 25, 150), in a step of
- * their own in checked mode 8 and 30 µs. 40 bytes an entry.
+ * Hot code: get and set take 25 ns with a thousand entries and 300 ns with a million (a native Map takes 25
+ * and 150), or 8 and 30 µs per step in checked mode. An entry needs 40 bytes.
  */
 
-/** A map for states that may reach millions of entries. Used through its functions; `size` may be read. */
+/**
+ * A map for states with up to millions of entries. Use it through its functions; `size` may be read directly.
+ */
 export interface GrowMap<K extends number | string, V> {
   size: number;
   root: Node<K, V>;
@@ -25,10 +26,10 @@ const FANOUT = 1 << LEVEL_BITS;
 const LEVEL_MASK = FANOUT - 1;
 const LEVELS_MAX = 5;
 const LEAF_SIZE_MAX = 512;
-/** So many numbers in a row share a leaf: positions of records come one after the other, and find their leaf in the processor's cache. */
+/** 64 consecutive numeric keys share a leaf, so that sequential log positions find it in the CPU cache. */
 const NEIGHBOUR_BITS = 6;
 
-/** An empty map, or one of the given entries. */
+/** Creates a map, optionally with entries. */
 export function growMap<K extends number | string, V>(
   entriesOf: Iterable<readonly [K, V]> = [],
 ): GrowMap<K, V> {
@@ -37,17 +38,17 @@ export function growMap<K extends number | string, V>(
   return map;
 }
 
-/** What the map holds for a key; undefined: nothing. */
+/** Returns the value of a key, or undefined. */
 export function get<K extends number | string, V>(map: GrowMap<K, V>, key: K): V | undefined {
   return leafOf(map.root, key).get(key);
 }
 
-/** Whether the map holds something for a key. */
+/** Whether the map contains a key. */
 export function has<K extends number | string, V>(map: GrowMap<K, V>, key: K): boolean {
   return leafOf(map.root, key).has(key);
 }
 
-/** Puts a value for a key, in the place of what was there. */
+/** Sets or replaces the value of a key. */
 export function set<K extends number | string, V>(map: GrowMap<K, V>, key: K, value: V): void {
   const leaf = leafOf(map.root, key);
   const before = leaf.size;
@@ -57,14 +58,14 @@ export function set<K extends number | string, V>(map: GrowMap<K, V>, key: K, va
   if (before === LEAF_SIZE_MAX) split(map, key, leaf);
 }
 
-/** Removes a key and tells whether it was there. */
+/** Removes a key. Returns whether it was present. */
 export function remove<K extends number | string, V>(map: GrowMap<K, V>, key: K): boolean {
   if (!leafOf(map.root, key).delete(key)) return false;
   map.size--;
   return true;
 }
 
-/** All entries, in an order that the operations so far determine. The map must not change meanwhile. */
+/** Iterates over the entries in a deterministic order. The map must not change during the iteration. */
 export function entries<K extends number | string, V>(map: GrowMap<K, V>): Generator<[K, V]> {
   return entriesBelow(map.root);
 }
@@ -85,7 +86,7 @@ function leafOf<K extends number | string, V>(root: Node<K, V>, key: K): Map<K, 
   return node;
 }
 
-/** Puts a node of smaller leaves in the place of the leaf that holds the key. */
+/** Replaces the leaf that holds the key with a node of smaller leaves. */
 function split<K extends number | string, V>(map: GrowMap<K, V>, key: K, leaf: Map<K, V>): void {
   let hash = hashOf(key);
   let level = 0;
@@ -97,7 +98,7 @@ function split<K extends number | string, V>(map: GrowMap<K, V>, key: K, leaf: M
     hash >>>= LEVEL_BITS;
     level++;
   }
-  // Keys whose hashes agree in all levels stay together; only a chosen set of keys gets there.
+  // Keys whose hashes collide on all levels stay in one leaf. Only an adversarial set of keys gets here.
   if (level === LEVELS_MAX) return;
   const leaves = Array.from({ length: FANOUT }, () => new Map<K, V>());
   for (const [each, value] of leaf)
@@ -115,7 +116,7 @@ function hashOf(key: number | string): number {
     hash = 0x811c9dc5;
     for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
   }
-  // The final mix of MurmurHash3, as the levels take the low bits first.
+  // MurmurHash3's finaliser, because the levels use the low bits first.
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return (hash ^ (hash >>> 16)) >>> 0;

@@ -1,17 +1,19 @@
 /**
- * A list of integers from 0 to 2^32 - 1 that only grows: the index vectors of logs and tags.
+ * An append-only list of unsigned 32-bit integers, used for the index vectors of logs and tags.
  *
- * The state holds a small handle, a length and a reference to a store. Immer drafts and freezes the handle; the store is
- * a class and passes through. Handles are versions of one list: each sees the first `length` elements of a store that
- * several may share, and as elements never change, appending to the newest is a plain append in both modes. Appending to
- * an older version copies the last chunk at most (16 KiB) and the table of chunks, and leaves the others alone.
+ * The state holds a small handle: a length and a reference to a store. Immer drafts and freezes the handle,
+ * but ignores the store because it is a class instance. Several handles can share a store, and each sees its
+ * first `length` elements. Elements never change, so appending to the newest version is a plain append in
+ * both modes. Appending to an older version forks it, which copies the chunk table and at most one chunk (16
+ * KiB).
  *
- * Hot code: append 6 ns fast and 1.2 µs on a draft (all but 0.2 of it is Immer's own), at 2 ns, lowerBound 30 ns of 1,000.
- * 4 bytes an element, and 280 bytes for a list of a few.
+ * Hot code: `append` takes 6 ns in fast mode and 1.2 µs on a draft (1 µs of that in Immer), `at` 2 ns, and
+ * `lowerBound` 30 ns among 1,000 elements. An element needs 4 bytes, and a short list 280 bytes.
  */
 
 /**
- * A list of integers from 0 to 2^32 - 1 that only grows, for states. Used through its functions; `length` may be read. 4 bytes an element.
+ * An append-only list of unsigned 32-bit integers for states, with 4 bytes per element. Use it through its
+ * functions; `length` may be read directly.
  */
 export interface IntList {
   length: number;
@@ -21,15 +23,15 @@ export interface IntList {
 const CHUNK_BITS = 12;
 const CHUNK_LENGTH = 1 << CHUNK_BITS;
 const CHUNK_MASK = CHUNK_LENGTH - 1;
-/** A typed array costs 260 bytes before its first element: until there are as many, a plain array is smaller. */
+/** A typed array has 260 bytes of overhead, so up to this length a plain array is smaller. */
 const SMALL_LENGTH_MAX = 64;
 
-/** The elements, shared by versions. Append-only; a class so that Immer leaves it alone. Used through the functions. */
+/** The append-only elements that the versions of a list share. It is a class so that Immer ignores it. */
 export class IntStore {
   length = 0;
-  /** All elements while they are few, then null. */
+  /** All elements while the list is short, and then null. */
   small: number[] | null = [];
-  /** Of CHUNK_LENGTH elements each; the first doubles until it has that length. */
+  /** Chunks of `CHUNK_LENGTH` elements. The first one doubles until it reaches that length. */
   chunks: Uint32Array[] | null = null;
 
   push(value: number): void {
@@ -56,7 +58,7 @@ export class IntStore {
     return small !== null ? small[index]! : this.chunks![index >>> CHUNK_BITS]![index & CHUNK_MASK]!;
   }
 
-  /** A store of the first `length` elements. Full chunks never change and are shared. */
+  /** Returns a store with the first `length` elements. Full chunks are immutable, so they are shared. */
   prefix(length: number): IntStore {
     const copy = new IntStore();
     copy.length = length;
@@ -77,28 +79,30 @@ function grown(chunk: Uint32Array, length: number): Uint32Array {
   return longer;
 }
 
-/** An empty list, or one of the given elements. */
+/** Creates a list, optionally with elements. */
 export function intList(values: Iterable<number> = []): IntList {
   const list: IntList = { length: 0, store: new IntStore() };
   for (const value of values) append(list, value);
   return list;
 }
 
-/** Another handle on the same elements, O(1): from here on the two grow apart. For a copy in a message or a snapshot. */
+/**
+ * Returns an independent copy in O(1), for example for a message. Appends to one list do not affect the
+ * other.
+ */
 export function copy(list: IntList): IntList {
   return { length: list.length, store: list.store };
 }
 
 /**
- * Empty lists by name that share their elements as long as they agree. Replicas of one structure append the same values in
- * the same order; each has handles of its own, but the elements are there once. A replica that differs gets its own copy
- * at that moment, like any version that forks. A class so that Immer leaves it alone: it is memory, not state.
- * @internal
+ * Creates lists that share their storage while their contents agree. Replicas append the same values in the
+ * same order, so their elements are stored only once. A replica that diverges forks, like any other version.
+ * This is a storage optimisation, not state, and it is a class so that Immer ignores it. @internal
  */
 export class SharedLists {
   private readonly stores = new Map<number, Map<number, IntStore>>();
 
-  /** A new handle, of length 0, on the elements with this two-part name. */
+  /** Returns an empty list on the store with this two-part name. */
   handle(first: number, second: number): IntList {
     let inner = this.stores.get(first);
     if (inner === undefined) {
@@ -114,43 +118,47 @@ export class SharedLists {
   }
 }
 
-/** Adds an integer at the end; a `RangeError` for anything else than one from 0 to 2^32 - 1. */
+/** Appends a value. Throws `RangeError` unless it is an integer from 0 to 2^32 - 1. */
 export function append(list: IntList, value: number): void {
   if (value >>> 0 !== value)
     throw new RangeError(`an IntList holds integers from 0 to 2^32 - 1; found ${value}`);
   const { length, store } = list;
-  // First the handle: if it is frozen, this throws before anything has changed.
+  // Update the handle first, so that a frozen one throws before the store changes.
   list.length = length + 1;
   if (store.length === length) {
     store.push(value);
   } else if (store.at(length) !== value) {
-    // Another version went on from here. Where it went on with the same value (a step done again), the two still share.
+    // Another version has appended a different value here, so fork. With the same value, both keep sharing
+    // the store.
     const fork = store.prefix(length);
     fork.push(value);
     list.store = fork;
   }
 }
 
-/** The element at an index; a `RangeError` beyond the list. */
+/** Returns the element at an index. Throws `RangeError` if the index is out of bounds. */
 export function at(list: IntList, index: number): number {
   const { length, store } = list;
   if (!(index >= 0 && index < length)) throw new RangeError(`index ${index} of a list of ${length}`);
   return store.at(index);
 }
 
-/** The last element; undefined: there is none. */
+/** Returns the last element, or undefined if the list is empty. */
 export function last(list: IntList): number | undefined {
   const { length, store } = list;
   return length === 0 ? undefined : store.at(length - 1);
 }
 
-/** In an ascending list: the index of the first element >= value; the length if there is none. */
+/**
+ * Binary search in an ascending list: returns the index of the first element >= value, or the length if there
+ * is none.
+ */
 export function lowerBound(list: IntList, value: number): number {
   const { length, store } = list;
   if (length === 0) return 0;
   if (store.small !== null) return searchIn(store.small, length, value);
   const chunks = store.chunks!;
-  // The last chunk that begins below the value; the answer is in it or right behind it.
+  // Find the last chunk that starts below the value. The result is in that chunk or directly after it.
   let low = 0;
   let high = (length - 1) >>> CHUNK_BITS;
   while (low < high) {
@@ -162,8 +170,8 @@ export function lowerBound(list: IntList, value: number): number {
   return start + searchInChunk(chunks[low]!, Math.min(CHUNK_LENGTH, length - start), value);
 }
 
-// Twice the same: V8 compiles an access to plain arrays and to typed arrays well, to either in one place badly. Without a
-// branch on the elements, which would be mispredicted every other time.
+// The two functions are identical, because V8 optimises an access only if it sees one kind of array. The
+// search is branch-free to avoid mispredictions.
 function searchIn(elements: readonly number[], length: number, value: number): number {
   let base = 0;
   let rest = length;
@@ -186,7 +194,7 @@ function searchInChunk(elements: Uint32Array, length: number, value: number): nu
   return base + Number(rest === 1 && elements[base]! < value);
 }
 
-/** The elements from index `from` up to, not including, `to`. */
+/** Returns the elements from index `from` up to, but excluding, `to`. */
 export function slice(list: IntList, from = 0, to: number = list.length): number[] {
   const { length, store } = list;
   const result: number[] = [];
@@ -194,7 +202,7 @@ export function slice(list: IntList, from = 0, to: number = list.length): number
   return result;
 }
 
-/** Iterates over the elements that are there when the iteration begins. */
+/** Iterates over the elements that exist when the iteration begins. */
 export function* values(list: IntList): Generator<number> {
   const { length, store } = list;
   for (let i = 0; i < length; i++) yield store.at(i);

@@ -1,18 +1,19 @@
 /**
- * A list that grows at its end: log entries, records, results. As sim/structures/int-list.ts, for elements of any kind.
+ * An append-only list of log entries, records or results. It works like sim/structures/int-list.ts, for any
+ * element type.
  *
- * An element is a value: once appended it never changes. In checked mode it is frozen when it is appended to a list of
- * the state, and a later change fails there. An element that must change belongs into a GrowMap.
+ * Elements must not change after they are appended. Checked mode freezes them, so a later change throws
+ * there. Use a GrowMap for mutable elements.
  *
- * Hot code: append 10 ns fast and 1.5 µs on a draft (all but 0.5 of it is Immer's own), at 3 ns.
+ * Hot code: `append` takes 10 ns in fast mode and 1.5 µs on a draft (1 µs of that in Immer), and `at` 3 ns.
  */
 
 import { isDraft } from "immer";
 import { settled } from "./settled.ts";
 
 /**
- * A list for states that grows at its end: log entries, records, results. Elements never change once they are in it. Used through its functions; `length`
- * may be read.
+ * An append-only list of immutable elements for states. Use it through its functions; `length` may be read
+ * directly.
  */
 export interface List<T> {
   length: number;
@@ -23,10 +24,10 @@ const CHUNK_BITS = 10;
 const CHUNK_LENGTH = 1 << CHUNK_BITS;
 const CHUNK_MASK = CHUNK_LENGTH - 1;
 
-/** The elements, shared by versions. Append-only; a class so that Immer leaves it alone. Used through the functions. */
+/** The append-only elements that the versions of a list share. It is a class so that Immer ignores it. */
 export class ListStore<T> {
   length = 0;
-  /** Of CHUNK_LENGTH elements each, but for the last. */
+  /** Every chunk but the last has `CHUNK_LENGTH` elements. */
   chunks: T[][] = [[]];
 
   push(value: T): void {
@@ -39,7 +40,7 @@ export class ListStore<T> {
     return this.chunks[index >>> CHUNK_BITS]![index & CHUNK_MASK]!;
   }
 
-  /** A store of the first `length` elements. Full chunks never change and are shared. */
+  /** Returns a store with the first `length` elements. Full chunks are immutable, so they are shared. */
   prefix(length: number): ListStore<T> {
     const copy = new ListStore<T>();
     if (length === 0) return copy;
@@ -50,22 +51,25 @@ export class ListStore<T> {
   }
 }
 
-/** An empty list, or one of the given elements. */
+/** Creates a list, optionally with elements. */
 export function list<T>(values: Iterable<T> = []): List<T> {
   const result: List<T> = { length: 0, store: new ListStore<T>() };
   for (const value of values) append(result, value);
   return result;
 }
 
-/** Another handle on the same elements, O(1): from here on the two grow apart. For a copy in a message or a snapshot. */
+/**
+ * Returns an independent copy in O(1), for example for a message. Appends to one list do not affect the
+ * other.
+ */
 export function copy<T>(original: List<T>): List<T> {
   return { length: original.length, store: original.store };
 }
 
-/** Adds an element at the end. In checked mode it is frozen. */
+/** Appends an element. Checked mode freezes it. */
 export function append<T>(target: List<T>, value: T): void {
   const { length, store } = target;
-  // First the handle: if it is frozen, this throws before anything has changed.
+  // Update the handle first, so that a frozen one throws before the store changes.
   target.length = length + 1;
   const element =
     typeof value === "object" && value !== null && (isDraft(target) || isDraft(value))
@@ -74,39 +78,40 @@ export function append<T>(target: List<T>, value: T): void {
   if (store.length === length) {
     store.push(element);
   } else if (store.at(length) !== element) {
-    // Another version went on from here. Where it went on with the very same value, the two still share.
+    // Another version has appended a different value here, so fork. With the identical value, both keep
+    // sharing the store.
     const fork = store.prefix(length);
     fork.push(element);
     target.store = fork;
   }
 }
 
-/** Takes elements away from the end, so that `length` are left. Other versions of the list keep them. */
+/** Truncates the list to `length` elements. Copies of the list are not affected. */
 export function shorten<T>(target: List<T>, length: number): void {
   if (!(length >= 0 && length <= target.length))
     throw new RangeError(`${length} of ${target.length} elements`);
   target.length = length;
 }
 
-/** The element at an index; a `RangeError` beyond the list. */
+/** Returns the element at an index. Throws `RangeError` if the index is out of bounds. */
 export function at<T>({ length, store }: List<T>, index: number): T {
   if (!(index >= 0 && index < length)) throw new RangeError(`index ${index} of a list of ${length}`);
   return store.at(index);
 }
 
-/** The last element; undefined: there is none. */
+/** Returns the last element, or undefined if the list is empty. */
 export function last<T>({ length, store }: List<T>): T | undefined {
   return length === 0 ? undefined : store.at(length - 1);
 }
 
-/** The elements from index `from` up to, not including, `to`. */
+/** Returns the elements from index `from` up to, but excluding, `to`. */
 export function slice<T>({ length, store }: List<T>, from = 0, to: number = length): T[] {
   const result: T[] = [];
   for (let i = Math.max(0, from); i < Math.min(to, length); i++) result.push(store.at(i));
   return result;
 }
 
-/** Iterates over the elements that are there when the iteration begins. */
+/** Iterates over the elements that exist when the iteration begins. */
 export function* values<T>({ length, store }: List<T>): Generator<T> {
   for (let i = 0; i < length; i++) yield store.at(i);
 }

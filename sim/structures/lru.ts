@@ -1,26 +1,27 @@
 /**
- * A cache of bounded size in bytes, and in entries if need be, that gives up what was not used for longest.
+ * An LRU cache with a limit in bytes and an optional limit on entries.
  *
- * Entries have numbered places, and their links are numbers of places: an object an entry, and links that are keys (which lie
- * beyond what V8 keeps without a box), were 56 bytes more of each, and a lookup for each neighbour. Plain data; places come in
- * chunks, so that a step in checked mode, which changes at most four entries, copies a few short arrays.
+ * Entries live in numbered slots of parallel arrays and are linked by slot number. That saves 56 bytes per
+ * entry over objects linked by key, and a lookup per neighbour. Slots come in chunks, so a step in checked
+ * mode, which changes at most four entries, copies only a few short arrays.
  *
- * Hot code: 90 bytes an entry.
+ * Hot code: 90 bytes per entry.
  */
 
 import { type GrowMap, get, growMap, remove, set } from "./grow-map.ts";
 
 /**
- * A cache for states that holds so many bytes and gives up what was not used for longest. Used through its functions; `usedBytes` may be read.
+ * An LRU cache for states, with a capacity in bytes. Use it through its functions; `usedBytes` may be read
+ * directly.
  */
 export interface Lru<K extends number | string, V> {
   readonly capacityBytes: number;
   readonly entriesMax: number;
   usedBytes: number;
-  /** Places, or NONE. */
+  /** The slots at the two ends of the recency list, or `NONE`. */
   newest: number;
   oldest: number;
-  /** The first place that is free; each holds the next in `older`. */
+  /** The head of the free list, which is linked through `older`. */
   free: number;
   places: GrowMap<K, number>;
   chunks: LruChunk<K, V>[];
@@ -29,7 +30,7 @@ export interface Lru<K extends number | string, V> {
 /** Parallel arrays. */
 interface LruChunk<K, V> {
   keys: K[];
-  /** Undefined in a place that is free. */
+  /** Undefined in a free slot. */
   values: (V | undefined)[];
   sizesBytes: number[];
   newer: number[];
@@ -41,12 +42,12 @@ const CHUNK_BITS = 7;
 const CHUNK_LENGTH = 1 << CHUNK_BITS;
 const CHUNK_MASK = CHUNK_LENGTH - 1;
 
-/** An empty cache. `entriesMax`: it holds no more than so many, however small they are. */
+/** Creates an empty cache. `entriesMax` also limits the number of entries. */
 export function lru<K extends number | string, V>(
   capacityBytes: number,
   entriesMax: number = Number.MAX_SAFE_INTEGER,
 ): Lru<K, V> {
-  if (!(entriesMax >= 1)) throw new RangeError(`a cache holds one entry at least, not ${entriesMax}`);
+  if (!(entriesMax >= 1)) throw new RangeError(`a cache must hold at least one entry, not ${entriesMax}`);
   return {
     capacityBytes,
     entriesMax,
@@ -59,23 +60,24 @@ export function lru<K extends number | string, V>(
   };
 }
 
-/** The value of a key, which is now the most recently used; undefined if it is not held. */
+/** Returns the value of a key and marks it as most recently used. Returns undefined on a miss. */
 export function lruGet<K extends number | string, V>(cache: Lru<K, V>, key: K): V | undefined {
-  const place = get(cache.places, key);
-  if (place === undefined) return undefined;
-  touch(cache, place);
-  return chunkOf(cache, place).values[place & CHUNK_MASK];
+  const slot = get(cache.places, key);
+  if (slot === undefined) return undefined;
+  touch(cache, slot);
+  return chunkOf(cache, slot).values[slot & CHUNK_MASK];
 }
 
-/** The value of a key, without counting as a use. */
+/** Returns the value of a key without marking it as used. */
 export function lruPeek<K extends number | string, V>(cache: Lru<K, V>, key: K): V | undefined {
-  const place = get(cache.places, key);
-  return place === undefined ? undefined : chunkOf(cache, place).values[place & CHUNK_MASK];
+  const slot = get(cache.places, key);
+  return slot === undefined ? undefined : chunkOf(cache, slot).values[slot & CHUNK_MASK];
 }
 
 /**
- * Holds a value as the most recently used and gives up the oldest until all fits; returns how many were given up. A value
- * larger than the cache is not held, and what its key held before is dropped.
+ * Inserts a value as the most recently used, and evicts the oldest entries until the cache is within its
+ * limits. Returns the number of evictions. A value larger than the cache is not stored, and its key is
+ * removed.
  */
 export function lruPut<K extends number | string, V>(
   cache: Lru<K, V>,
@@ -89,21 +91,21 @@ export function lruPut<K extends number | string, V>(
     lruRemove(cache, key);
     return 0;
   }
-  const place = get(cache.places, key);
-  if (place !== undefined) {
-    const { values, sizesBytes } = chunkOf(cache, place);
-    cache.usedBytes += sizeBytes - sizesBytes[place & CHUNK_MASK]!;
-    values[place & CHUNK_MASK] = value;
-    sizesBytes[place & CHUNK_MASK] = sizeBytes;
-    touch(cache, place);
+  const slot = get(cache.places, key);
+  if (slot !== undefined) {
+    const { values, sizesBytes } = chunkOf(cache, slot);
+    cache.usedBytes += sizeBytes - sizesBytes[slot & CHUNK_MASK]!;
+    values[slot & CHUNK_MASK] = value;
+    sizesBytes[slot & CHUNK_MASK] = sizeBytes;
+    touch(cache, slot);
   } else {
     cache.usedBytes += sizeBytes;
-    const taken = takePlace(cache, key, value, sizeBytes);
+    const taken = takeSlot(cache, key, value, sizeBytes);
     set(cache.places, key, taken);
     lead(cache, taken);
   }
   let evicted = 0;
-  // The entry just put fits alone, so it is never the oldest here.
+  // The new entry fits on its own, so it is never evicted here.
   while (cache.usedBytes > cache.capacityBytes || cache.places.size > cache.entriesMax) {
     lruRemove(cache, lruOldest(cache)!);
     evicted++;
@@ -111,36 +113,36 @@ export function lruPut<K extends number | string, V>(
   return evicted;
 }
 
-/** Drops a key and tells whether it was held. */
+/** Removes a key. Returns whether it was present. */
 export function lruRemove<K extends number | string, V>(cache: Lru<K, V>, key: K): boolean {
-  const place = get(cache.places, key);
-  if (place === undefined) return false;
-  unlink(cache, place);
-  const chunk = chunkOf(cache, place);
-  cache.usedBytes -= chunk.sizesBytes[place & CHUNK_MASK]!;
-  chunk.values[place & CHUNK_MASK] = undefined;
-  chunk.older[place & CHUNK_MASK] = cache.free;
-  cache.free = place;
+  const slot = get(cache.places, key);
+  if (slot === undefined) return false;
+  unlink(cache, slot);
+  const chunk = chunkOf(cache, slot);
+  cache.usedBytes -= chunk.sizesBytes[slot & CHUNK_MASK]!;
+  chunk.values[slot & CHUNK_MASK] = undefined;
+  chunk.older[slot & CHUNK_MASK] = cache.free;
+  cache.free = slot;
   return remove(cache.places, key);
 }
 
-/** How many entries are held. */
+/** Returns the number of entries. */
 export function lruSize<K extends number | string, V>(cache: Lru<K, V>): number {
   return cache.places.size;
 }
 
-/** The key that was not used for longest, which is given up next; undefined if nothing is held. */
+/** Returns the least recently used key, or undefined if the cache is empty. */
 export function lruOldest<K extends number | string, V>(cache: Lru<K, V>): K | undefined {
   const { oldest } = cache;
   return oldest === NONE ? undefined : chunkOf(cache, oldest).keys[oldest & CHUNK_MASK];
 }
 
-function chunkOf<K extends number | string, V>({ chunks }: Lru<K, V>, place: number): LruChunk<K, V> {
-  return chunks[place >>> CHUNK_BITS]!;
+function chunkOf<K extends number | string, V>({ chunks }: Lru<K, V>, slot: number): LruChunk<K, V> {
+  return chunks[slot >>> CHUNK_BITS]!;
 }
 
-/** A place that was given up, or a new one, with everything but its links. */
-function takePlace<K extends number | string, V>(
+/** Stores an entry in a free or new slot, without linking it. Returns the slot. */
+function takeSlot<K extends number | string, V>(
   cache: Lru<K, V>,
   key: K,
   value: V,
@@ -159,36 +161,36 @@ function takePlace<K extends number | string, V>(
   if (chunks.length === 0 || chunks.at(-1)!.keys.length === CHUNK_LENGTH)
     chunks.push({ keys: [], values: [], sizesBytes: [], newer: [], older: [] });
   const chunk = chunks.at(-1)!;
-  const place = (chunks.length - 1) * CHUNK_LENGTH + chunk.keys.length;
+  const slot = (chunks.length - 1) * CHUNK_LENGTH + chunk.keys.length;
   chunk.keys.push(key);
   chunk.values.push(value);
   chunk.sizesBytes.push(sizeBytes);
   chunk.newer.push(NONE);
   chunk.older.push(NONE);
-  return place;
+  return slot;
 }
 
-function touch<K extends number | string, V>(cache: Lru<K, V>, place: number): void {
-  if (cache.newest === place) return;
-  unlink(cache, place);
-  lead(cache, place);
+function touch<K extends number | string, V>(cache: Lru<K, V>, slot: number): void {
+  if (cache.newest === slot) return;
+  unlink(cache, slot);
+  lead(cache, slot);
 }
 
-/** Makes a place that is in no list the newest. */
-function lead<K extends number | string, V>(cache: Lru<K, V>, place: number): void {
+/** Links an unlinked slot as the most recently used. */
+function lead<K extends number | string, V>(cache: Lru<K, V>, slot: number): void {
   const { newest } = cache;
-  const { newer, older } = chunkOf(cache, place);
-  newer[place & CHUNK_MASK] = NONE;
-  older[place & CHUNK_MASK] = newest;
-  if (newest === NONE) cache.oldest = place;
-  else chunkOf(cache, newest).newer[newest & CHUNK_MASK] = place;
-  cache.newest = place;
+  const { newer, older } = chunkOf(cache, slot);
+  newer[slot & CHUNK_MASK] = NONE;
+  older[slot & CHUNK_MASK] = newest;
+  if (newest === NONE) cache.oldest = slot;
+  else chunkOf(cache, newest).newer[newest & CHUNK_MASK] = slot;
+  cache.newest = slot;
 }
 
-function unlink<K extends number | string, V>(cache: Lru<K, V>, place: number): void {
-  const chunk = chunkOf(cache, place);
-  const newer = chunk.newer[place & CHUNK_MASK]!;
-  const older = chunk.older[place & CHUNK_MASK]!;
+function unlink<K extends number | string, V>(cache: Lru<K, V>, slot: number): void {
+  const chunk = chunkOf(cache, slot);
+  const newer = chunk.newer[slot & CHUNK_MASK]!;
+  const older = chunk.older[slot & CHUNK_MASK]!;
   if (newer === NONE) cache.newest = older;
   else chunkOf(cache, newer).older[newer & CHUNK_MASK] = older;
   if (older === NONE) cache.oldest = newer;

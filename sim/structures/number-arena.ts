@@ -1,24 +1,24 @@
 /**
- * Numbers that the kernel keeps for a station, a line, a link or a random stream, side by side in large arrays.
+ * An arena allocator for the numbers of stations, lines, links and random streams.
  *
- * An array of its own for each would cost two more lines of memory at every use: its object and the object of its buffer. What an event
- * costs is mostly how many lines it touches. Who is made together lies together, so a process's threads and streams share lines.
+ * The cost of an event is dominated by the cache lines that it touches, and a separate typed array per object
+ * would add two. Consecutive allocations are adjacent, so a process's threads and streams share cache lines.
  */
 
-/** Where somebody's numbers are: `words[at]` is the first. */
-export interface Place {
+/** An allocation, which starts at `words[at]`. */
+export interface Allocation {
   readonly words: Float64Array;
   readonly at: number;
 }
 
 const WORDS_PER_CHUNK = 8_192;
 
-/** Where the next numbers are put. A chunk lives as long as one of those who have numbers in it. */
+/** The chunk that serves the next allocation. A chunk is garbage-collected once all its allocations are. */
 let chunk = new Float64Array(WORDS_PER_CHUNK);
 let used = 0;
 
-/** So many numbers, all 0, the first at a multiple of `multiple`. */
-export function allot(count: number, multiple = 1): Place {
+/** Allocates `count` zeroed numbers, aligned to `multiple`. */
+export function allocate(count: number, multiple = 1): Allocation {
   if (count > WORDS_PER_CHUNK) return { words: new Float64Array(count), at: 0 };
   used = Math.ceil(used / multiple) * multiple;
   if (used + count > WORDS_PER_CHUNK) {

@@ -1,3 +1,3 @@
-/** What a record has by a name that somebody chose: `constructor` and the like are in every object. */
+/** Looks up a user-chosen key, ignoring inherited properties such as `constructor`. */
 export const ownOf = <Value>(record: Readonly<Record<string, Value>>, name: string): Value | undefined =>
   Object.hasOwn(record, name) ? record[name] : undefined;

@@ -1,11 +1,14 @@
 /**
- * Handing a value out of Immer's sight. A draft dies when its step ends, so what a store keeps must hold none; and as
- * nothing else would freeze it there, it is frozen here, so that a later change fails in checked mode.
+ * Converts a value that leaves a step in checked mode. Immer revokes drafts when the step ends, so the value
+ * must contain none. It is also frozen, so that a later mutation throws.
  */
 
 import { current, freeze, isDraft, isDraftable } from "immer";
 
-/** The value without drafts in it, frozen. New objects are changed in place, drafts replaced by what they stand for. */
+/**
+ * Returns the value, deeply frozen, with each draft replaced by its current value. Other objects are modified
+ * in place.
+ */
 export function settled<T>(value: T): T {
   return value === null || typeof value !== "object" ? value : freeze(withoutDrafts(value), true);
 }

@@ -1,12 +1,13 @@
 /**
- * The critical path of an operation: what it was waiting for at every moment between its begin and its end, found by walking back
- * from the step that completed it over what caused what (docs/guides/kernel.md, "Causes"). The pieces follow each other without gaps and
- * their sum is the operation's latency, to the nanosecond.
+ * The critical path of an operation: what it was waiting for at every moment. The path is found by following
+ * causes backwards from the step that completed the operation (docs/guides/kernel.md). Its pieces are
+ * contiguous and sum to the latency exactly.
  *
- * Causes alone lead astray where a process works on many operations together. A timer that gathers was set by whoever came first; a
- * call that waits is begun by the end of somebody else's. So a model says which steps take up what (`TakesUp`), and there the path
- * goes on with the latest step of the same process that this operation led to: the time between the two was waited for the step.
- * Only where neither leads back to the begin is the path that of somebody else all the way, cut off at the begin.
+ * Direct causes mislead where a process batches operations. A batching timer was set by the first operation
+ * of the batch, and a queued call starts because another one ended. A model therefore declares which steps
+ * consume earlier inputs (`CausalDependency`). At such a step, the path continues at the process's latest
+ * earlier step that this operation caused, and the time between them counts as waiting. If neither rule leads
+ * back to the operation's start, the path follows direct causes and is cut off there.
  */
 
 import type { Nanos } from "../units.ts";
@@ -14,60 +15,66 @@ import { type InputId, type InputKind, MOMENTS, type TracedOperation } from "./r
 import { type CausalDependencyOf, type Hop, wayBack } from "./search.ts";
 import type { Tracer } from "./tracer.ts";
 
-/** What time goes by with. */
+/** The kinds of delay on a critical path. */
 export const PARTS = [
-  /** Waiting for the sender's network interface, and for the receiver's. */
+  /** Queueing at the sender's network interface. `receiverQueue` is the same at the receiver. */
   "nicQueue",
   "receiverQueue",
-  /** Bits on the line. */
+  /** Serialisation onto the line. */
   "transmission",
   "propagation",
-  /** What a fault of the network adds. */
+  /** Extra latency from a network fault. */
   "faultDelay",
-  /** Waiting for what was sent before on the same connection. */
+  /** Head-of-line blocking behind earlier messages on the same connection. */
   "order",
   "timer",
   "sync",
-  /** Its process is paused by a fault. */
+  /** The receiver is paused by a fault. */
   "paused",
-  /** A reader of the process takes it in for the thread that it is for: wake-up, waits and all. */
+  /** Passing through a reader thread, including its wake-up and queueing. */
   "reading",
   "thread",
   "core",
   "wakeUp",
   "cpu",
   "diskRead",
-  /** Of something that is there: waiting for a step that takes it up. */
+  /** The input has been received, and waits for a later step to consume it. */
   "waiting",
-  /** The rest of the step that begins the operation, up to what it sends; its input is the one that it sends. */
+  /**
+   * The rest of the step that begins the operation, until it sends. The piece's input is the message that it
+   * sends.
+   */
   "begin",
-  /** The client began later than it should have. */
+  /** The client began the operation after it was due. */
   "late",
-  /** Before the oldest cause that is known. */
+  /** The time before the oldest recorded cause. */
   "unknown",
 ] as const;
-/** What a piece of a critical path went by with; each is said at `PARTS`. */
+/** The kind of delay of a piece of a critical path; see `PARTS`. */
 export type Part = (typeof PARTS)[number];
 
-/** A stretch of a path: what was going on with an input. */
+/** A segment of a critical path: one kind of delay of one input. */
 export interface Piece {
   readonly input: InputId;
   readonly part: Part;
-  /** Of a wait for a step: what the process had taken in, which waited; 0: of other parts. */
+  /** For a wait: the earlier input that was being held. Otherwise 0. */
   readonly waiting: InputId;
   readonly fromNanos: Nanos;
   readonly toNanos: Nanos;
 }
 
-/** The critical path of an operation: what it was waiting for, at every moment from its begin to its end. */
+/** The critical path of an operation: what it was waiting for at every moment from its start to its end. */
 export interface Path {
-  /** In the order of time; the first begins with the operation, the last ends with it. */
+  /** In time order, covering the whole operation. */
   readonly pieces: readonly Piece[];
-  /** Whether it leads back to the step that began the operation. */
+  /** Whether the path leads back to the step that began the operation. */
   readonly complete: boolean;
 }
 
-/** The part of the time from each moment of an input to the next; of the last before its arrival `ARRIVES` says more. */
+/**
+ * The kind of delay between each moment of an input and the next. `ARRIVES` refines the last one before the
+ * arrival.
+ */
 const PART_FROM: readonly Part[] = [
   "nicQueue",
   "transmission",
@@ -98,14 +105,18 @@ const ARRIVES: Readonly<Record<InputKind, Part>> = {
 };
 
 /**
- * The critical path of an operation that has just completed: its pieces add up to the latency, to the nanosecond. To be called in
- * `TraceOptions.onOperation`, when the records are still there. `takesUpOf`: which steps take up what had come before; `() => undefined` where each
- * step works for one operation only.
+ * Returns the critical path of an operation that has just completed. Its pieces sum to the latency exactly.
+ * Call it in `TraceOptions.onOperation`, while the records still exist. `dependencyOf` declares which steps
+ * consume earlier inputs; pass `() => undefined` if each step serves only one operation.
  */
-export function followPath(tracer: Tracer, operation: TracedOperation, takesUpOf: CausalDependencyOf): Path {
+export function followPath(
+  tracer: Tracer,
+  operation: TracedOperation,
+  dependencyOf: CausalDependencyOf,
+): Path {
   const { startNanos, endNanos, completedBy } = operation;
   const { begunNanos, begunBy } = beginOf(tracer, operation);
-  const way = wayBack(tracer, takesUpOf, completedBy, 0, begunBy, begunNanos);
+  const way = wayBack(tracer, dependencyOf, completedBy, 0, begunBy, begunNanos);
   const hops = way ?? causesOf(tracer, operation);
   const pieces: Piece[] = [];
   let at = endNanos;
@@ -117,7 +128,7 @@ export function followPath(tracer: Tracer, operation: TracedOperation, takesUpOf
     }
   };
   hops.forEach(({ id, joined }, i) => {
-    // The step that the path goes on with may have been under way still when this one arrived, or even began.
+    // The previous step on the path may still have been running when this input arrived, or even began.
     const next = hops[i + 1]?.id ?? begunBy;
     const free = joined ? freeFrom(tracer, next, id) : startNanos;
     for (let moment = ENDED - 1; moment >= ARRIVED; moment--) {
@@ -125,7 +136,7 @@ export function followPath(tracer: Tracer, operation: TracedOperation, takesUpOf
       if (!Number.isNaN(from)) take(id, PART_FROM[moment]!, Math.max(from, free));
     }
     if (joined) {
-      // It may have come while the disk was busy with what had come before it.
+      // The input may have arrived while the disk was already syncing earlier writes.
       if (tracer.kindOf(id) === "sync") take(id, "sync", Math.max(free, tracer.momentAt(id, SENT)), next);
       take(id, "waiting", free, next);
       return;
@@ -145,7 +156,10 @@ export function followPath(tracer: Tracer, operation: TracedOperation, takesUpOf
   return { pieces: pieces.reverse(), complete };
 }
 
-/** What began and ended in one step, and had started before, was measured afterwards: it began where its process was then. */
+/**
+ * Returns where an operation began. One that was recorded retroactively, within a single step, began at the
+ * step that its process ran at its start time.
+ */
 function beginOf(
   tracer: Tracer,
   operation: TracedOperation,
@@ -157,7 +171,7 @@ function beginOf(
   return { begunNanos: startNanos, begunBy: step };
 }
 
-/** The causes of the step that completed an operation, back to before its begin. */
+/** Returns the chain of direct causes from the step that completed an operation back to before its start. */
 function causesOf(tracer: Tracer, { startNanos, completedBy }: TracedOperation): Hop[] {
   const hops: Hop[] = [];
   for (let id = completedBy; tracer.has(id); id = tracer.causeOf(id)) {
@@ -167,7 +181,7 @@ function causesOf(tracer: Tracer, { startNanos, completedBy }: TracedOperation):
   return hops;
 }
 
-/** From when on a step was waited for with what an earlier one had taken in. */
+/** Returns when the input of the step `earlier` began to wait for `step`. */
 function freeFrom(tracer: Tracer, earlier: InputId, step: InputId): Nanos {
   const ended = tracer.momentAt(earlier, ENDED);
   return Math.min(Number.isNaN(ended) ? Number.POSITIVE_INFINITY : ended, tracer.momentAt(step, ON_CORE));

@@ -1,77 +1,93 @@
-/** What the tracer (sim/trace/tracer.ts) records: inputs with the moments they pass, and operations of clients. */
+/** The records of the tracer (sim/trace/tracer.ts): inputs with their timestamps, and client operations. */
 
 import type { Address, OperationId, Outcome, Tagged, TimerName } from "../machine.ts";
 import type { Nanos } from "../units.ts";
 
-/** Moments of an input and of the step that takes it in, in order. Those of the link are of messages only. */
+/**
+ * The timestamps of an input and of the step that handles it, in order. Those of the link apply only to
+ * messages.
+ */
 export const MOMENTS = [
-  /** It leaves the step that caused it: at the end of its CPU time; timers that tick are set during the step. */
+  /**
+   * The input leaves the step that caused it, at the end of that step's CPU time. Tick timers are set during
+   * the step.
+   */
   "sent",
-  /** The sender's network interface begins with it, */
+  /** The sender's network interface starts transmitting. */
   "lineFree",
-  /** and has put its last bit on the line. */
+  /** The last bit has left the sender. */
   "lineLeft",
-  /** The delay of the link is over, */
+  /** The link's latency has passed. */
   "propagated",
-  /** and what a fault adds to it. */
+  /** Any extra latency from a fault has passed. */
   "delayed",
-  /** The receiver's network interface has taken it in. */
+  /** The receiver's network interface has received it. */
   "received",
-  /** What came before it on its connection is there as well; a timer expires, a sync is over. */
+  /**
+   * All earlier messages on its connection have arrived too. For a timer or sync: it has expired or
+   * completed.
+   */
   "arrived",
-  /** A reader of its process is to take it in first; of few inputs. */
+  /** It is queued for a reader thread. Most inputs skip this. */
   "toRead",
-  /** It queues for a thread: later than it arrived if its process was paused, or if it had to be read first. */
+  /** It is queued for its thread. This is later than `arrived` after a pause or a reader thread. */
   "reached",
   "onThread",
   "onCore",
-  /** The thread has woken up, and runs. */
+  /** The thread has woken up and runs. */
   "started",
-  /** The input has been taken in: operations of clients begin and complete here. */
+  /** The step has received the input. Client operations begin and complete here. */
   "taken",
-  /** The core is free again; from here to the end the step waits for what it reads from the disk. */
+  /** The step releases its core, and from here on only waits for disk reads. */
   "cpuOver",
-  /** What the step sends leaves. */
+  /** The step ends and its messages leave. */
   "ended",
 ] as const;
-/** A moment that an input passes; each is said at `MOMENTS`. */
+/** The name of a timestamp of an input; see `MOMENTS`. */
 export type Moment = (typeof MOMENTS)[number];
 
-/** What an input is. `start`: of a process; it has no cause but the run, or the fault that is over. */
+/** The kinds of input. A `start` has no recorded cause: the run began or a fault ended. */
 export const INPUT_KINDS = ["message", "timer", "sync", "handOff", "start"] as const;
 /**
- * What a record is of: a message, a timer, the end of a sync, a message handed to another thread, or the start of a process.
+ * The kind of an input: a message, a timer, a completed sync, a hand-off between threads, or the start of a
+ * process.
  */
 export type InputKind = (typeof INPUT_KINDS)[number];
 
-/** Numbers an input, from 1 in the order in which they were sent or set. 0: nothing that was recorded. */
+/** The ID of an input, counted from 1 in the order of sending or setting. 0 means no recorded input. */
 export type InputId = number;
 
-/** An input as a plain object; moments that it did not come to are undefined, as of a message that was lost. */
+/** A recorded input. Moments that it did not reach are undefined, as for a lost message. */
 export interface TracedInput {
   readonly id: InputId;
-  /** The input of the step that sent or set it; 0: it was not recorded, or a fault or the start of the run did it. */
+  /**
+   * The input of the step that sent or set this one. 0 if that was not recorded, or was a fault or the start
+   * of the run.
+   */
   readonly cause: InputId;
   readonly kind: InputKind;
-  /** Of a message its kind, otherwise the timer; `start`. */
+  /** The message kind, the timer's name, or `start`. */
   readonly name: TimerName;
   readonly from: Address;
-  /** Whose step takes it in. */
+  /** The process that handles the input. */
   readonly process: Address;
-  /** Which of the process's stations (`Process.threads`), and which thread of it; -1 before it got one. */
+  /**
+   * The index of the station in `Process.threads`; `server` is the thread within it. Both are -1 until the
+   * input runs.
+   */
   readonly thread: number;
   readonly server: number;
   readonly nanos: { readonly [moment in Moment]: Nanos | undefined };
 }
 
-/** An operation of a client that has completed. */
+/** A completed client operation. */
 export interface TracedOperation {
   readonly operation: OperationId;
   readonly name: string;
   readonly process: Address;
-  /** When its latency begins. Before `begunNanos` if it was begun late. */
+  /** The start of its latency, which is before `begunNanos` if the operation was overdue. */
   readonly startNanos: Nanos;
-  /** When the step of `begunBy` began it. */
+  /** When the step of `begunBy` began the operation. */
   readonly begunNanos: Nanos;
   readonly endNanos: Nanos;
   readonly begunBy: InputId;
@@ -79,20 +95,22 @@ export interface TracedOperation {
   readonly outcome: Outcome;
 }
 
-/** How much is recorded, and who hears of operations. */
+/** The limits of a trace, and its callbacks. */
 export interface TraceOptions {
-  /** Records that are kept: rounded up to a power of two; 150 bytes each. Default: 262,144. */
+  /** The number of records kept, rounded up to a power of two. Each needs 150 bytes. Default: 262,144. */
   readonly recordsMax?: number;
-  /** When `recordsMax` of them have been recorded nothing more is: instead of the newest the first are kept. */
+  /** Stops recording after `recordsMax` records, which keeps the first ones instead of the newest. */
   readonly untilFull?: boolean;
-  /** Nothing is recorded before and after. Default: from the start to the end. */
+  /** The time window to record. Default: the whole run. */
   readonly fromNanos?: Nanos;
   readonly untilNanos?: Nanos;
   /**
-   * A number that a message and what comes of it have in common, where there is one (sim/trace/critical-path.ts). Numbers of different kinds have
-   * different signs.
+   * Returns a correlation key that a message shares with the messages that result from it, if there is one
+   * (sim/trace/critical-path.ts). Use opposite signs for two unrelated kinds of key.
    */
   readonly keyOf?: (message: Tagged) => number | undefined;
-  /** Is told of every operation that completes, during the step that completes it: its records are there then. */
+  /**
+   * Called for every completed operation, during the step that completes it, while its records still exist.
+   */
   readonly onOperation?: (operation: TracedOperation) => void;
 }

@@ -1,6 +1,6 @@
 /**
- * The search for the way from a step back to an earlier one that it needed (sim/trace/critical-path.ts): along what caused what, and where a
- * process works on many operations together along what a step took up.
+ * Searches for a causal path from a step back to an earlier one (sim/trace/critical-path.ts). The search
+ * follows direct causes and, where a process batches operations, the dependencies that the model declares.
  */
 
 import type { Address, TimerName } from "../machine.ts";
@@ -8,62 +8,69 @@ import type { Nanos } from "../units.ts";
 import { type InputId, type InputKind, MOMENTS } from "./records.ts";
 import type { Tracer } from "./tracer.ts";
 
-/** What a step may take up of what its process has taken in before. */
+/**
+ * Declares which earlier inputs of its process a step may consume, as a batching timer consumes the requests
+ * of its batch.
+ */
 export interface CausalDependency {
-  /** Kinds of messages and names of timers. */
+  /** The message kinds and timer names that the step may consume. */
   readonly of: ReadonlySet<TimerName>;
   /**
-   * Where the way goes on with a message of one of these kinds, something that had come before was taken up. Undefined: wherever it
-   * goes on.
+   * The dependency applies only if the path continues with a message of one of these kinds. Default: any
+   * message.
    */
   readonly sends?: ReadonlySet<TimerName>;
   /**
-   * Where it goes on with one of these, it is the answer to what its receiver had asked for, which was taken up if it is one `of`; and
-   * otherwise went ways of its own, that lead here.
+   * Message kinds that are replies. If the path continues with one, it leads back to the receiver's request:
+   * directly if the request's kind is in `of`, and otherwise through the steps that the request caused.
    */
   readonly answers?: ReadonlySet<TimerName>;
 }
 
-/** What the model says of a step with this input. Undefined: it takes up nothing but its input. */
+/** Returns the dependency of a step with this input, or undefined if the step consumes only its own input. */
 export type CausalDependencyOf = (
   process: Address,
   kind: InputKind,
   name: TimerName,
 ) => CausalDependency | undefined;
 
-/** A step on the way back, and whether it took up what the next one, an earlier step of its process, had taken in. */
+/**
+ * A step on the path. `joined` means that it consumed the input of the next hop, which is an earlier step of
+ * the same process.
+ */
 export interface Hop {
   readonly id: InputId;
   readonly joined: boolean;
 }
 
-/** A stretch of the way, from a step to the one before `to`; the way goes on there. */
-interface Link {
+/** A section of the path. The path continues backwards at `to`. */
+interface Section {
   readonly hops: readonly Hop[];
   readonly to: InputId;
 }
 
-/** The way is known not to lead to the target. */
-const NOWHERE: Link = { hops: [], to: 0 };
+/** Marks an input that is known not to lead to the target. */
+const NOWHERE: Section = { hops: [], to: 0 };
 
-/** A search that looks at more inputs than this gives up. */
+/** The search is abandoned after visiting this many inputs. */
 const LOOKS_MAX = 200_000;
-/** Searches within searches. */
+/** The maximum depth of nested searches. */
 const DEPTH_MAX = 500;
 const ON_CORE = MOMENTS.indexOf("onCore");
 const ADDRESSES = 2 ** 24;
 
-/** What searches within each other share. */
+/** The state that nested searches share. */
 interface Shared {
   looks: number;
   depth: number;
-  /** By answer, as `known`: the way from it to what had been asked for. */
+  /** Memoises the path from each reply back to its request. It is keyed like `Search.known`. */
   readonly answers: Map<number, readonly Hop[] | undefined>;
 }
 
 /**
- * The way back from a step to `target`, which has not run before `sinceNanos`: the steps, the latest first and without the target.
- * Undefined: nothing leads there. `behind`: what the step went on with; 0: nothing.
+ * Returns the path from the step `from` back to `target`, latest step first and without the target, or
+ * undefined if there is none. The target did not run before `sinceNanos`. `successor` is the input that
+ * follows `from` on the path, or 0.
  */
 export function wayBack(
   tracer: Tracer,
@@ -87,35 +94,40 @@ class Search {
   private readonly takesUpOf: CausalDependencyOf;
   private readonly target: InputId;
   private readonly sinceNanos: Nanos;
-  /** Less is asked for: see `fit`, `latest`, `answered` and `takesUpOtherwise`. */
+  /**
+   * Relaxes the matching rules, for a second attempt: see `fit`, `latest`, `answered` and `consumesLoosely`.
+   */
   private readonly loose: boolean;
   private readonly shared: Shared;
-  /** Of what has been looked at, by input and where the way goes on from it: how it leads to the target, or `NOWHERE`. */
-  private readonly known = new Map<number, Link>();
+  /**
+   * Memoises each visited pair of an input and its successor: the section that leads towards the target, or
+   * `NOWHERE`.
+   */
+  private readonly known = new Map<number, Section>();
 
   constructor(
     tracer: Tracer,
-    takesUpOf: CausalDependencyOf,
+    dependencyOf: CausalDependencyOf,
     target: InputId,
     sinceNanos: Nanos,
     loose: boolean,
     shared: Shared,
   ) {
     this.tracer = tracer;
-    this.takesUpOf = takesUpOf;
+    this.takesUpOf = dependencyOf;
     this.target = target;
     this.sinceNanos = sinceNanos;
     this.loose = loose;
     this.shared = shared;
   }
 
-  way(from: InputId, behind: InputId): Hop[] | undefined {
-    if (!this.leads(from, behind, true)) return undefined;
+  way(from: InputId, successor: InputId): Hop[] | undefined {
+    if (!this.leads(from, successor, true)) return undefined;
     const way: Hop[] = [];
-    let [id, last] = [from, behind];
+    let [id, last] = [from, successor];
     while (id !== this.target) {
       const link = this.known.get(this.keyOf(id, last));
-      // A search that has given up for being too long may have forgotten a part of the way that it had found.
+      // A search that hit its limit may have overwritten part of a path that it had found.
       if (link === undefined || link === NOWHERE) return undefined;
       way.push(...link.hops);
       last = this.lastOf(link.hops, last);
@@ -124,7 +136,10 @@ class Search {
     return way;
   }
 
-  /** Whether the same timer as the target's has expired once more: each time it sets the next one, and what each begins has nothing to do with the others. */
+  /**
+   * Whether this is a later expiry of the target's timer. Each expiry sets the next, but starts unrelated
+   * work.
+   */
   private beginsAnother(id: InputId): boolean {
     const { tracer, target } = this;
     return (
@@ -135,12 +150,18 @@ class Search {
     );
   }
 
-  /** One step may go on as several: of an input and where the way goes on from it. */
-  private keyOf(id: InputId, behind: InputId): number {
-    return id * ADDRESSES + (behind === 0 ? 0 : 1 + this.tracer.processOf(behind));
+  /**
+   * Returns the memoisation key. It includes the successor's process, because one step can lie on several
+   * paths.
+   */
+  private keyOf(id: InputId, successor: InputId): number {
+    return id * ADDRESSES + (successor === 0 ? 0 : 1 + this.tracer.processOf(successor));
   }
 
-  /** Whether an input leads back to the target. `main`: no timer has gathered what is behind it. */
+  /**
+   * Whether an input leads back to the target. `main` means that the path has not passed through a batching
+   * timer yet.
+   */
   private leads(first: InputId, firstBehind: InputId, main: boolean): boolean {
     const { tracer, target, shared } = this;
     const passed: InputId[] = [];
@@ -156,60 +177,66 @@ class Search {
         break;
       if (this.beginsAnother(id)) break;
       const key = this.keyOf(id, behind);
-      const link = this.known.get(key) ?? this.takenUp(id, behind, main);
+      const link = this.known.get(key) ?? this.viaDependency(id, behind, main);
       if (link !== undefined) {
         this.known.set(key, link);
         found = link !== NOWHERE;
         break;
       }
       passed.push(id);
-      behind = this.goesOnWith(id, behind);
+      behind = this.successorAtCause(id, behind);
       id = tracer.causeOf(id);
     }
     let end = passed.length;
     if (!found && this.loose && main) {
-      end = passed.findIndex((each) => this.takesUpOtherwise(each));
+      end = passed.findIndex((each) => this.consumesLoosely(each));
       found = end >= 0;
     }
     behind = firstBehind;
     for (const [i, each] of passed.entries()) {
-      let link: Link = { hops: [{ id: each, joined: false }], to: tracer.causeOf(each) };
+      let link: Section = { hops: [{ id: each, joined: false }], to: tracer.causeOf(each) };
       if (!found || i > end) link = NOWHERE;
       else if (i === end)
         link = { hops: [{ id: each, joined: true }], to: this.latest(each, 0, this.rulesOf(each)!.of, true) };
       this.known.set(this.keyOf(each, behind), link);
-      behind = this.goesOnWith(each, behind);
+      behind = this.successorAtCause(each, behind);
     }
     return found;
   }
 
-  /** What the way goes on with behind a stretch of it. */
-  private lastOf(hops: readonly Hop[], behind: InputId): InputId {
-    return hops.reduce((last, { id, joined }) => (joined ? id : this.goesOnWith(id, last)), behind);
+  /** Returns the successor that applies at the earliest end of a section. */
+  private lastOf(hops: readonly Hop[], successor: InputId): InputId {
+    return hops.reduce((last, { id, joined }) => (joined ? id : this.successorAtCause(id, last)), successor);
   }
 
-  /** What the way goes on with from the cause of an input: with what it hands over, if it does that. */
-  private goesOnWith(id: InputId, behind: InputId): InputId {
-    return this.tracer.kindOf(id) === "handOff" ? behind : id;
+  /** Returns the successor that applies at the cause of an input. A hand-off is transparent. */
+  private successorAtCause(id: InputId, successor: InputId): InputId {
+    return this.tracer.kindOf(id) === "handOff" ? successor : id;
   }
 
-  /** Whether a step that somebody else caused took up something of this operation all the same, where the rules do not see it. */
-  private takesUpOtherwise(id: InputId): boolean {
-    const takesUp = this.rulesOf(id);
-    return takesUp !== undefined && this.latest(id, 0, takesUp.of, true) !== 0;
+  /**
+   * Whether a step that another operation caused nevertheless consumed an input of this one, which the strict
+   * rules miss.
+   */
+  private consumesLoosely(id: InputId): boolean {
+    const dependency = this.rulesOf(id);
+    return dependency !== undefined && this.latest(id, 0, dependency.of, true) !== 0;
   }
 
-  /** How the way goes on where a step takes up something that has come before; undefined: with its cause. */
-  private takenUp(id: InputId, behind: InputId, main: boolean): Link | undefined {
-    const takesUp = this.rulesOf(id);
-    if (takesUp === undefined || this.shared.depth >= DEPTH_MAX) return undefined;
-    const { of, sends, answers } = takesUp;
-    const next = behind === 0 ? undefined : this.tracer.nameOf(behind);
+  /**
+   * Returns the section by which a step depends on an earlier input, or undefined if the path follows its
+   * direct cause.
+   */
+  private viaDependency(id: InputId, successor: InputId, main: boolean): Section | undefined {
+    const dependency = this.rulesOf(id);
+    if (dependency === undefined || this.shared.depth >= DEPTH_MAX) return undefined;
+    const { of, sends, answers } = dependency;
+    const next = successor === 0 ? undefined : this.tracer.nameOf(successor);
     this.shared.depth++;
     try {
-      if (next !== undefined && answers?.has(next) === true) return this.answered(id, behind, of, main);
+      if (next !== undefined && answers?.has(next) === true) return this.answered(id, successor, of, main);
       const goesOn = sends === undefined ? answers === undefined : next !== undefined && sends.has(next);
-      const to = goesOn ? this.latest(id, behind, of, main) : 0;
+      const to = goesOn ? this.latest(id, successor, of, main) : 0;
       return to === 0 ? undefined : { hops: [{ id, joined: true }], to };
     } finally {
       this.shared.depth--;
@@ -221,16 +248,19 @@ class Search {
     return this.takesUpOf(tracer.processOf(id), tracer.kindOf(id), tracer.nameOf(id));
   }
 
-  /** The latest earlier step of the process that took in one of these and leads to the target; 0: there is none. */
-  private latest(id: InputId, behind: InputId, of: ReadonlySet<TimerName>, main: boolean): InputId {
+  /**
+   * Returns the process's latest earlier step that handled one of the kinds `of` and leads to the target, or
+   * 0.
+   */
+  private latest(id: InputId, successor: InputId, of: ReadonlySet<TimerName>, main: boolean): InputId {
     const { tracer } = this;
     const name = tracer.nameOf(id);
     const gathers = isTimer(tracer.kindOf(id));
-    // Away from the way itself, what a timer gathers came since it expired before: the rest was gathered then.
+    // Off the main path, a batching timer consumes only the inputs since its previous expiry.
     const sinceLast = gathers && !main && !this.loose;
     for (const step of this.stepsBefore(id)) {
       const its = tracer.nameOf(step);
-      if (of.has(its) && this.fit(step, behind, main) && this.leads(step, id, main && !gathers)) {
+      if (of.has(its) && this.fit(step, successor, main) && this.leads(step, id, main && !gathers)) {
         return this.firstAlike(step, id, main && !gathers);
       }
       if (sinceLast && its === name) return 0;
@@ -238,7 +268,7 @@ class Search {
     return 0;
   }
 
-  /** What was sent again changes nothing where it has come before: the first message of its kind and key that leads to the target. */
+  /** Skips retransmissions: returns the first message with the same kind and key that leads to the target. */
   private firstAlike(latest: InputId, id: InputId, main: boolean): InputId {
     const { tracer } = this;
     const key = tracer.keyOf(latest);
@@ -251,34 +281,37 @@ class Search {
     return first;
   }
 
-  /** The way to what a process had asked for when it was answered, and on from there. */
+  /** Returns the section from a reply back to its request, if that request leads to the target. */
   private answered(
     id: InputId,
     answer: InputId,
     of: ReadonlySet<TimerName>,
     main: boolean,
-  ): Link | undefined {
+  ): Section | undefined {
     const { tracer } = this;
     const asked = this.asked(id, answer, main);
-    // It had asked before this operation began.
+    // The request predates this operation.
     if (asked === 0) return this.loose ? undefined : NOWHERE;
     if (of.has(tracer.nameOf(asked))) {
       return this.leads(asked, id, main) ? { hops: [{ id, joined: true }], to: asked } : NOWHERE;
     }
-    const hops = this.wayToAsked(id, answer, asked);
+    const hops = this.pathToRequest(id, answer, asked);
     if (hops === undefined) return this.loose ? undefined : NOWHERE;
     return this.leads(asked, this.lastOf(hops, answer), main) ? { hops, to: asked } : NOWHERE;
   }
 
-  /** From an answer to what had been asked for: it does not depend on what this search is for. */
-  private wayToAsked(id: InputId, answer: InputId, asked: InputId): readonly Hop[] | undefined {
+  /**
+   * Returns the path from a reply back to its request. It does not depend on the target, so searches share
+   * it.
+   */
+  private pathToRequest(id: InputId, answer: InputId, asked: InputId): readonly Hop[] | undefined {
     const { tracer, takesUpOf, loose, shared } = this;
     const key = this.keyOf(id, answer);
     const known = shared.answers.get(key);
     if (known !== undefined || shared.answers.has(key)) return known;
     const sinceNanos = tracer.momentAt(asked, ON_CORE);
     const within = new Search(tracer, takesUpOf, asked, sinceNanos, loose, shared);
-    const hops = within.way(tracer.causeOf(id), this.goesOnWith(id, answer));
+    const hops = within.way(tracer.causeOf(id), this.successorAtCause(id, answer));
     const found = hops && [{ id, joined: false }, ...hops];
     shared.answers.set(key, found);
     return found;
@@ -293,8 +326,8 @@ class Search {
   }
 
   /**
-   * Whether what was taken in can be what goes on as another message. Keys of one sign must be the same; those of different kinds, which
-   * have different signs, tell nothing, which is good enough on the way itself and in a loose search.
+   * Whether a step's input can be the origin of a later message. Keys of the same sign must be equal. Keys of
+   * opposite signs are unrelated, which is accepted on the main path and in a loose search.
    */
   private fit(step: InputId, goesOnAs: InputId, main: boolean): boolean {
     if (goesOnAs === 0) return true;
@@ -303,7 +336,7 @@ class Search {
     return one < 0 === other < 0 ? one === other : main || this.loose;
   }
 
-  /** Earlier steps of a step's process, the latest first, back to the target. */
+  /** Yields the earlier steps of a step's process, latest first, back to the target. */
   private *stepsBefore(id: InputId): Generator<InputId> {
     const { tracer, target, sinceNanos } = this;
     for (let step = tracer.stepBefore(id); tracer.has(step); step = tracer.stepBefore(step)) {
@@ -313,7 +346,7 @@ class Search {
   }
 }
 
-/** Timers wait for nobody: what they find is what has come. */
+/** Timers and syncs consume whatever has arrived by the time they fire. */
 function isTimer(kind: InputKind): boolean {
   return kind === "timer" || kind === "sync";
 }

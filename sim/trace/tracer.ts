@@ -1,12 +1,12 @@
 /**
- * The tracer: for every step of a run, which step caused it and where its time went (docs/guides/kernel.md, "Causes").
+ * The tracer records the cause and the timing of every step (docs/guides/kernel.md).
  *
- * An *input* is what a step takes in: a message, a timer, the end of a sync, a message handed over between threads, a start. It is
- * recorded when it is sent or set, together with the step that did so, and its moments are filled in as it moves on. They follow
- * each other without gaps, so that the time between any two is split exactly: the tests say so.
+ * An *input* is what a step handles: a message, a timer, a completed sync, a hand-off between threads, or a
+ * start. It is recorded when it is sent or set, together with the step that caused it, and its timestamps are
+ * filled in as it progresses. The timestamps are contiguous, so they split any interval exactly.
  *
- * Records lie in a ring of typed arrays: the oldest are overwritten, whatever is written down of them elsewhere stays. A run
- * without a tracer asks once a step and once an effect whether there is one; its digest is the same with and without.
+ * Records are stored in a ring of typed arrays, and the oldest are overwritten. Without a tracer, a run pays
+ * one check per step and per effect. The digest is the same with and without it.
  */
 
 import type { TimerEntry } from "../events/timer-entry.ts";
@@ -39,7 +39,7 @@ const CPU_OVER = indexOf("cpuOver");
 const ENDED = indexOf("ended");
 const INSTANT = [ON_THREAD, TAKEN, CPU_OVER, ENDED];
 
-/** Where things lie among the integers of a record. */
+/** Offsets of a record's integer fields. */
 const CAUSE = 0;
 const KIND = 1;
 const NAME = 2;
@@ -50,33 +50,36 @@ const SERVER = 6;
 const BEFORE = 7;
 const INTEGERS = 8;
 
-/** Ids share an integer with the kind of a job (sim/hosts/executor.ts). */
+/** An ID must fit in one integer together with the kind of a job (sim/hosts/executor.ts). */
 const IDS_MAX = 2 ** 29;
 const RECORDS_DEFAULT = 2 ** 18;
 
 type Begun = Pick<TracedOperation, "name" | "process" | "startNanos" | "begunNanos" | "begunBy">;
 
 /**
- * What caused what (`Simulation.trace`): records of every message, timer and sync with the moments that they passed.
+ * A causal trace (`Simulation.trace`): a record of every message, timer and sync, with its cause and
+ * timestamps.
  */
 export class Tracer {
   readonly options: TraceOptions;
-  /** Inputs recorded so far; the newest id. */
+  /** The number of inputs recorded so far, which is also the newest ID. */
   count = 0;
-  /** The input of the step that runs, or 0. @internal */
+  /** The input of the running step, or 0. @internal */
   current: InputId = 0;
-  /** When what the step that runs does takes place. @internal */
+  /** When the effects of the running step happen. @internal */
   effectNanos: Nanos = 0;
-  /** The network says here when a message passes what lies on its way: from `lineFree` to `received`, not rounded. @internal */
+  /**
+   * The network writes the unrounded timestamps of a message here, from `lineFree` to `received`. @internal
+   */
   readonly link = new Float64Array(ARRIVED - LINE_FREE);
 
   private readonly capacity: number;
   private readonly moments: Float64Array;
   private readonly integers: Int32Array;
-  /** Of messages, by `TraceOptions.keyOf`; NaN: none. */
+  /** The correlation key of each message (`TraceOptions.keyOf`), or NaN. */
   private readonly keys: Float64Array;
   private recording: boolean;
-  /** Ids of messages by the slot of their event in the queue. */
+  /** The ID of each message, by its slot in the event queue. */
   private bySlot = new Int32Array(1_024);
   /** The latest step of each process. */
   private readonly latest: InputId[] = [];
@@ -96,24 +99,26 @@ export class Tracer {
     this.recording = fromNanos <= 0;
   }
 
-  // ---- Reading -----------------------------------------------------------------------------------------------------
+  // ---- Reading --------------------------------------------------------------------------------------------
 
-  /** Whether the record of an input is still there. */
+  /** Whether the record of an input exists and has not been overwritten. */
   has(id: InputId): boolean {
     return id > 0 && id <= this.count && id > this.count - this.capacity;
   }
 
-  /** Whether as many records as there is room for have been made; see `TraceOptions.untilFull`. */
+  /** Whether the ring is full; see `TraceOptions.untilFull`. */
   get isFull(): boolean {
     return this.count >= this.capacity - 1;
   }
 
-  /** The oldest record that is still there. */
+  /** The ID of the oldest record that has not been overwritten. */
   get oldest(): InputId {
     return Math.max(1, this.count - this.capacity + 1);
   }
 
-  /** A moment of an input whose record is there, by its index in `MOMENTS`; NaN: it has not come to it. */
+  /**
+   * Returns a timestamp of a recorded input, by its index in `MOMENTS`, or NaN if the input did not reach it.
+   */
   momentAt(id: InputId, moment: number): number {
     return this.moments[this.at(id) * M + moment]!;
   }
@@ -132,11 +137,11 @@ export class Tracer {
   nameOf(id: InputId): TimerName {
     return this.names[this.integers[this.at(id) * INTEGERS + NAME]!]!;
   }
-  /** Its key; NaN: it has none. */
+  /** Returns the correlation key of an input, or NaN. */
   keyOf(id: InputId): number {
     return this.keys[this.at(id)]!;
   }
-  /** The step of the same process that began before this one; 0: there is none in the records. */
+  /** Returns the previous step of the same process, or 0 if none is recorded. */
   stepBefore(id: InputId): InputId {
     return this.integers[this.at(id) * INTEGERS + BEFORE]!;
   }
@@ -162,14 +167,14 @@ export class Tracer {
     };
   }
 
-  /** What is recorded, oldest first. */
+  /** Iterates over the records, oldest first. */
   *inputs(): Generator<TracedInput> {
     for (let id = this.oldest; id <= this.count; id++) yield this.input(id);
   }
 
-  // ---- For the kernel ------------------------------------------------------------------------------------------------
+  // ---- For the kernel -------------------------------------------------------------------------------------
 
-  /** An event comes. Returns the id of the message in its slot, if it is one that was recorded. @internal */
+  /** Called for each event. Returns the ID of the message in its slot, or 0. @internal */
   comes(slot: number, nowNanos: Nanos): InputId {
     const { fromNanos = 0, untilNanos = FOREVER, untilFull = false } = this.options;
     this.current = 0;
@@ -178,7 +183,7 @@ export class Tracer {
     return slot < this.bySlot.length ? this.bySlot[slot]! : 0;
   }
 
-  /** A message is on its way, in a slot of the queue. `link` says how far it was when. @internal */
+  /** Records a message that is in flight in a slot of the queue. `link` holds its timestamps. @internal */
   sent(
     slot: number,
     message: Tagged,
@@ -192,12 +197,12 @@ export class Tracer {
     if (id !== 0) this.keys[this.at(id)] = this.options.keyOf?.(message) ?? Number.NaN;
   }
 
-  /** A message that nobody will get. @internal */
+  /** Records a message that was dropped when it was sent. @internal */
   lost(name: string, from: Address, to: Address, sentNanos: Nanos): void {
     this.add("message", name, to, from, sentNanos, Number.NaN, true);
   }
 
-  /** What was in a slot of the queue is lost on its way. @internal */
+  /** Marks the message in a slot of the queue as lost in flight. @internal */
   lostOnTheWay(slot: number): void {
     const id = slot < this.bySlot.length ? this.bySlot[slot]! : 0;
     if (this.has(id)) this.set(id, ARRIVED, Number.NaN);
@@ -208,14 +213,20 @@ export class Tracer {
     this.mark(slot, this.add("handOff", name, process, process, sentNanos, sentNanos, false));
   }
 
-  /** A message of the step that runs waits in an outbox: it is handed to the end of the turn. @internal */
+  /**
+   * Records that a message of the running step waits in an outbox, as a hand-off to the end of the turn.
+   * @internal
+   */
   unwritten(name: string, process: Address, sentNanos: Nanos): InputId {
     const id = this.add("handOff", name, process, process, sentNanos, sentNanos, false);
     if (id !== 0) this.set(id, REACHED, sentNanos);
     return id;
   }
 
-  /** A message of an outbox is written: it is caused by its wait, or by `step` where it had none. @internal */
+  /**
+   * Records the write of a message from an outbox. Its cause is its wait, or `step` if it did not wait.
+   * @internal
+   */
   written(wait: InputId, step: InputId, thread: number, fromNanos: Nanos, endsNanos: Nanos): void {
     this.current = step;
     if (!this.has(wait)) return;
@@ -223,7 +234,7 @@ export class Tracer {
     const process = this.processOf(wait);
     const latest = this.latest[process] ?? 0;
     this.begins(wait, thread, 0, fromNanos, fromNanos);
-    // A write takes nothing in that a later step could take up.
+    // A write is not an input that a later step could consume.
     this.latest[process] = latest;
     this.ends(endsNanos, endsNanos, endsNanos);
     this.current = wait;
@@ -235,15 +246,14 @@ export class Tracer {
     entry.trace = this.add(kind, entry.name, address, address, this.effectNanos, entry.atNanos, false);
   }
 
-  /** A sync under way is over later than it seemed. @internal */
+  /** Records that a sync in progress was delayed. @internal */
   timerPostponed({ trace, atNanos }: TimerEntry): void {
     if (this.has(trace)) this.set(trace, ARRIVED, atNanos);
   }
 
   /**
-   * An input reaches the queue of a thread. One of which there is no record, because it was sent before the window or so long ago that
-   * it was overwritten, gets one without a cause.
-   * @internal
+   * Records that an input is queued for its thread. An input that was sent before the window, or whose record
+   * has been overwritten, gets a new record without a cause. @internal
    */
   reaches(
     id: InputId,
@@ -259,7 +269,7 @@ export class Tracer {
     return known;
   }
 
-  /** An input that has reached its process is to be read first. @internal */
+  /** Records that an input is queued for a reader thread. @internal */
   toRead(id: InputId, nowNanos: Nanos): void {
     if (this.has(id)) this.set(id, TO_READ, nowNanos);
   }
@@ -269,7 +279,7 @@ export class Tracer {
     if (this.has(id)) this.set(id, ON_THREAD, nowNanos);
   }
 
-  /** The step of an input begins. @internal */
+  /** Records the start of an input's step. @internal */
   begins(id: InputId, thread: number, server: number, nowNanos: Nanos, startsNanos: Nanos): void {
     this.effectNanos = nowNanos;
     this.current = this.has(id) ? id : 0;
@@ -284,7 +294,7 @@ export class Tracer {
     this.latest[process] = id;
   }
 
-  /** The step that runs has ended, and with it what it causes. @internal */
+  /** Records the end of the running step. @internal */
   ends(takenNanos: Nanos, cpuOverNanos: Nanos, endedNanos: Nanos): void {
     const id = this.current;
     this.current = 0;
@@ -294,7 +304,7 @@ export class Tracer {
     this.set(id, ENDED, endedNanos);
   }
 
-  /** A step that takes no time: of a process without a cost model, or a start. @internal */
+  /** Records an instantaneous step: a start, or a step of a process without a cost model. @internal */
   instant(
     id: InputId,
     kind: InputKind,
@@ -323,12 +333,12 @@ export class Tracer {
     this.options.onOperation?.({ operation, ...begun, endNanos, completedBy: this.current, outcome });
   }
 
-  /** The events of the queue are others now: nothing is known of them. @internal */
+  /** Forgets the messages in the queue, after a restore has replaced them. @internal */
   forgetEvents(): void {
     this.bySlot.fill(0);
   }
 
-  /** The id of the message in a slot, which leaves the queue for a while. @internal */
+  /** Returns the ID of the message in a slot, before that event leaves the queue temporarily. @internal */
   takeFrom(slot: number): InputId {
     return slot < this.bySlot.length ? this.bySlot[slot]! : 0;
   }
@@ -344,7 +354,7 @@ export class Tracer {
     this.bySlot[slot] = id;
   }
 
-  // ---- Writing -----------------------------------------------------------------------------------------------------
+  // ---- Writing --------------------------------------------------------------------------------------------
 
   private add(
     kind: InputKind,
@@ -357,7 +367,7 @@ export class Tracer {
   ): InputId {
     if (!this.recording || (this.options.untilFull === true && this.isFull)) return 0;
     if (this.count + 1 >= IDS_MAX)
-      throw new RangeError(`a trace of more than ${IDS_MAX} inputs; choose a window`);
+      throw new RangeError(`the trace has more than ${IDS_MAX} inputs; restrict it to a time window`);
     const id = ++this.count;
     const at = this.at(id) * INTEGERS;
     const { integers, moments } = this;

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { EventQueue } from "../../../sim/events/event-queue.ts";
-import { LookAhead, PROCESSES_MIN } from "../../../sim/events/prefetch.ts";
+import { PROCESSES_MIN, Prefetcher } from "../../../sim/events/prefetch.ts";
 import type { Machine } from "../../../sim/machine.ts";
 import { Simulation } from "../../../sim/simulation.ts";
 import { stateDifference } from "../../../sim/structures/clone.ts";
@@ -51,7 +51,7 @@ describe("looking ahead", () => {
         const simulation = build(system, "fast");
         simulation.start();
         simulation.run(cut);
-        expect(new LookAhead(simulation.queue, simulation.processes).look()).toBeGreaterThanOrEqual(1);
+        expect(new Prefetcher(simulation.queue, simulation.processes).prefetch()).toBeGreaterThanOrEqual(1);
         simulation.run(TOY_NANOS);
         const whole = build(system, "fast");
         whole.start();

@@ -133,8 +133,6 @@ describe("a run with faults", () => {
   test("cannot be restored where no faults were installed", () => {
     const simulation = simulate();
     suffer(simulation, [], 10);
-    expect(() => restoreSimulation(simulate(), saveSimulation(simulation))).toThrow(
-      "the snapshot keeps [faults], the simulation []",
-    );
+    expect(() => restoreSimulation(simulate(), saveSimulation(simulation))).toThrow("has state for [faults]");
   });
 });

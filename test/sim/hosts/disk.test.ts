@@ -28,7 +28,7 @@ describe("a disk", () => {
   });
 
   test.each([-1, 0.5, Number.NaN])("has no key %s", (key) => {
-    expect(() => disk().put("a", key, "x", 1, 0)).toThrow("integers from 0");
+    expect(() => disk().put("a", key, "x", 1, 0)).toThrow("non-negative integers");
   });
 
   test("syncs what is unsynced, one sync after the other", () => {

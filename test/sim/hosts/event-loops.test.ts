@@ -160,7 +160,7 @@ describe("an event loop", () => {
 
   test("cannot be a pool of shared threads", () => {
     const pools = [{ name: "io", threads: 2, shared: true }];
-    expect(() => relay({}, {}, { pools })).toThrow(/shared, and so cannot be event loops/);
+    expect(() => relay({}, {}, { pools })).toThrow(/cannot be event loops/);
   });
 });
 

@@ -256,7 +256,7 @@ describe("a shared pool", () => {
       simulation.start();
       return () => simulation.run(10);
     };
-    expect(refusing(3)).toThrow("pool cannot let 3 threads work of pool 0 (handlers, shared, 2 threads)");
+    expect(refusing(3)).toThrow("parallelism of 3 for pool 0");
     for (const threads of [0, 1.5, Number.NaN]) expect(refusing(threads)).toThrow(RangeError);
   });
 

@@ -180,7 +180,7 @@ describe("a process with readers", () => {
 
   test("needs other threads to read for", () => {
     expect(() => server({ pools: [{ name: "io", threads: 1, reads: true }] })).toThrow(
-      "the first threads of server cannot read for themselves",
+      "cannot be a pool of readers",
     );
   });
 });

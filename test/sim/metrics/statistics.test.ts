@@ -84,7 +84,7 @@ describe("batchMeans", () => {
   });
 
   test("refuses batches that cannot be", () => {
-    expect(() => batchMeans([1], 2)).toThrow("1 values do not make 2 batches");
+    expect(() => batchMeans([1], 2)).toThrow("too few for 2 batches");
     expect(() => batchMeans([1], 0)).toThrow("batches must be a positive integer; found 0");
   });
 });

@@ -100,8 +100,8 @@ describe("cloneState", () => {
 describe("stateDifference", () => {
   test.each<[unknown, unknown, string]>([
     [{ a: [1, { b: 2 }] }, { a: [1, { b: 3 }] }, ".a[1].b: 2 is not 3"],
-    [{ a: 1 }, { a: 1, b: undefined }, ".b: not there is not undefined"],
-    [{ a: 1, c: "x" }, { a: 1 }, '.c: "x" is not there'],
+    [{ a: 1 }, { a: 1, b: undefined }, ".b: undefined is only on the right"],
+    [{ a: 1, c: "x" }, { a: 1 }, '.c: "x" is only on the left'],
     [[1, 2], [1], ".length: 2 is not 1"],
     [1, "1", 'the state: 1 is not "1"'],
     [{ a: [] }, { a: new Map() }, ".a: an array of 0 is not a Map of 0"],

@@ -87,7 +87,7 @@ describe("Lru", () => {
   });
 
   test("refuses a negative size, and to hold nothing at all", () => {
-    expect(() => lru(1, 0)).toThrow("one entry at least, not 0");
+    expect(() => lru(1, 0)).toThrow("at least one entry");
     expect(() => lruPut(lru(1), 1, 1, -1)).toThrow("must not be negative; found -1");
   });
 });

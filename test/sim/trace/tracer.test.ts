@@ -508,7 +508,7 @@ describe("a traced run", () => {
     restored.run(4 * MILLISECOND);
     expect(restored.digest.toString()).toBe(whole.digest.toString());
     expect(tracer.count).toBeGreaterThan(100);
-    expect(() => saveSimulation(restored)).toThrow("it is not saved");
+    expect(() => saveSimulation(restored)).toThrow("cannot be saved");
   });
 });
 
