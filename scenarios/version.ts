@@ -1,4 +1,4 @@
-/** The version that results carry: digests are comparable within one. */
+/** The version that results record. Digests are comparable within one minor version. */
 import manifest from "../package.json" with { type: "json" };
 
 export const BOKISIM_VERSION: string = manifest.version;

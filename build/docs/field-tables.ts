@@ -161,7 +161,7 @@ class Rows {
     const { kind, minimum, maximum, items, enum: words } = field;
     if (field.$ref !== undefined) return this.typeOfReference(field);
     if (kind === "word") return words!.map((word) => `\`${word}\``).join(" or ");
-    if (kind === "whole number") return `${kind}${range(minimum, maximum)}`;
+    if (kind === "integer") return `${kind}${range(minimum, maximum)}`;
     if (kind !== undefined) return kind;
     if (typeof items === "object") {
       if (items.$ref !== undefined) return `list of ${this.typeOf(items)}`;

@@ -1,4 +1,7 @@
-/** What cases of all systems have in their files: plain data as the simulator has it, times in nanoseconds. */
+/**
+ * The case file fields that all systems share. Cases use the simulator's own representation, with times in
+ * nanoseconds.
+ */
 
 import { z } from "zod";
 import type { Setting, Settings } from "../../models/system/settings.ts";
@@ -18,9 +21,12 @@ export interface CaseSyntax {
 
 export const nanos = z.int().min(0);
 export const count = z.int().min(0);
-/** Of which a run makes so many before it begins. Campaigns draw a few; people edit cases, and a slip should not fill the memory. */
+/**
+ * The number of processes, threads or connections, all of which a run allocates up front. The limit keeps a
+ * typo in an edited case from exhausting memory.
+ */
 export const population = z.int().min(0).max(1_000);
-/** Settings that say how many of something there are. */
+/** Matches the settings that are subject to the `population` limit. */
 const POPULATION = /Threads$|^connections|Replicas$|^physicalLogs$|^hashTokens$|SlotsPerThread$/;
 const share = z.number().min(0).max(1);
 
@@ -48,7 +54,7 @@ export const distribution: z.ZodType = z.lazy(() =>
   ]),
 );
 
-/** Settings of a model, by the names that it has for them. What is left out is as always. */
+/** Returns an optional field for each of a model's settings, under its internal name. */
 export const settingsOf = (settings: Settings): Record<string, z.ZodType> =>
   Object.fromEntries(
     Object.entries(settings).map(([name, each]) => [
@@ -149,7 +155,7 @@ const faultPlan = z.strictObject({
   healAtNanos: nanos.optional(),
 });
 
-/** A case of a system: what is left out is as in a case of nothing. */
+/** Returns the schema of a system's cases. Omitted fields take their values from the empty case. */
 export const caseFields = ({ mutations }: FuzzTarget, { fields }: CaseSyntax) =>
   z
     .strictObject({

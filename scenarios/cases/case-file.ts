@@ -1,6 +1,7 @@
 /**
- * Cases as files, of whatever system: YAML with a `case` block, what it came to, and above it in words what was found. Only what differs from a case
- * of nothing is written, and reading it back gives the same case, hence the same run.
+ * Reads and writes case files for any system. A case file is YAML with a comment that describes the failure,
+ * a `case` block and the expected outcome. It lists only the values that differ from the defaults, and
+ * reading it back reproduces the run.
  */
 
 import { z } from "zod";
@@ -24,16 +25,19 @@ import { placeBefore, upgraded } from "./layout.ts";
 
 const FORMAT = "bokisim-case-2";
 
-/** What a run came to when its case was written; with another version of bokisim it may differ. */
+/** The outcome of a case at the time it was saved. Another version of bokisim may give a different one. */
 export interface Expected {
   readonly version: string;
   readonly digest: string;
   readonly failures: readonly string[];
-  /** A hash of the program that described the system. */
+  /** The hash of the user program that defined the system. */
   readonly program?: string | undefined;
 }
 
-/** The text of a case file. Without a verdict nobody knows what it comes to. `heading`: lines of prose for its top. @internal */
+/**
+ * Returns the text of a case file. Without a verdict, `expected` is omitted. `heading` is the header comment.
+ * @internal
+ */
 export function formatCase<Subject extends Case>(
   { fuzz: { empty }, programHash }: FuzzTarget<Subject>,
   { system, ...subject }: Subject,
@@ -64,20 +68,23 @@ export interface CaseFile {
   readonly expected: Expected | undefined;
 }
 
-/** What cases are of: a system by its name, and the names of all that there are. @internal */
+/** The systems that a case file may name. @internal */
 export interface Systems {
   find(name: string): FuzzTarget | undefined;
   syntaxOf(system: FuzzTarget): CaseSyntax;
   readonly names: readonly string[];
 }
 
-/** Reads a case of whatever system, in whatever layout it was written; throws a `ScenarioError` with every mistake that was found. @internal */
+/**
+ * Parses a case in the current or an earlier layout. Throws a `ScenarioError` that lists every error found.
+ * @internal
+ */
 export function readCase(text: string, file: string, systems: Systems): CaseFile {
   const { source, problems } = readSource(text, file);
   if (problems.length > 0) throw new ScenarioError(problems);
   const { format, case: written, ...rest } = (source.value ?? {}) as Readonly<Record<string, unknown>>;
   const found = typeof written === "object" && written !== null ? (written as { system?: unknown }) : {};
-  // The first releases had one system, which their cases did not name.
+  // Cases from the first releases do not name their system.
   const name = format === undefined && found.system === undefined ? DEFAULT_SYSTEM : String(found.system);
   const system = systems.find(name);
   const layout =
@@ -97,7 +104,7 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
     const near = suggestion(name, systems.names, "there are");
     throw mistake(
       ["case", "system"],
-      `there is no system "${name}"${near}; --load takes the file of one of your own`,
+      `there is no system "${name}"${near}; load a custom system with --load`,
     );
   }
   const given =
@@ -132,7 +139,7 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
   }
 }
 
-/** A fault that names a process which there is not. */
+/** Returns an error for the first fault that targets an unknown process. */
 function strangerIn({ faults }: Case, there: readonly string[]): Mistake | undefined {
   for (const list of ["timed", "repeated"] as const) {
     for (const [i, { fault }] of (faults[list] ?? []).entries()) {

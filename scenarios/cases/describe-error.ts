@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import { oneLine } from "../../models/system/user-code-error.ts";
 
-/** What was thrown, in words: programs of users may throw anything. */
+/** Returns a message for a thrown value. User code can throw values that are not errors. */
 export function wordsOf(thrown: unknown): string {
   if (thrown instanceof Error) return thrown.message;
   return typeof thrown === "string"
@@ -9,7 +9,10 @@ export function wordsOf(thrown: unknown): string {
     : inspect(thrown, { breakLength: Number.POSITIVE_INFINITY });
 }
 
-/** What was thrown and where; without folders, which differ from machine to machine. */
+/**
+ * Returns a one-line message with the file and line. Directories are omitted, because they differ between
+ * machines.
+ */
 export function describeError(error: unknown): string {
   if (!(error instanceof Error)) return oneLine(wordsOf(error));
   const [, place] = /\(?(?:file:\/\/)?[^\s(]*\/([\w.-]+\.[cm]?[jt]s:\d+)/.exec(error.stack ?? "") ?? [];

@@ -1,4 +1,4 @@
-/** The run of a case as a space-time diagram: what went between processes up to the moment at which something was broken. */
+/** Builds the space-time diagram of a case: the messages that lead up to its first failure. */
 
 import { basename } from "node:path";
 import type { Case } from "../../models/system/fuzz/case.ts";
@@ -15,16 +15,16 @@ import { BOKISIM_VERSION } from "../version.ts";
 import { wholeAt } from "./run-case.ts";
 import { tellCase } from "./timeline.ts";
 
-/** As many as can be told apart. */
+/** More messages make the diagram unreadable. */
 const MESSAGES_SHOWN = 120;
 const MARGIN_NANOS: Nanos = 50 * MICROSECOND;
-/** Between processes and those who only watch over them: many, and not what a case is about. */
+/** Heartbeats, which are frequent and rarely relevant to a failure. */
 const BACKGROUND = new Set(["zkPing"]);
 
-/** A record of a log, as messages and timelines name it: sixteen hexadecimal digits. */
+/** Matches a record's sequence number in failure messages and timelines: 16 hexadecimal digits. */
 const RECORD = /\b[0-9a-f]{16}\b/g;
 
-/** Undefined where no message was sent. `file`: the case's, which the diagram names. */
+/** Returns undefined if the run sent no message. `file` is the case's file name, which the diagram shows. */
 export function caseDiagram<Subject extends Case>(
   system: FuzzTarget<Subject>,
   subject: Subject,
@@ -46,7 +46,7 @@ export function caseDiagram<Subject extends Case>(
     .pending()
     .filter(({ operation }) => unended.has(operation))
     .map(({ startNanos, ...rest }) => ({ ...rest, startNanos: startNanos - startUpNanos }));
-  // An answer that did not come is found long after it should have.
+  // A liveness failure is detected long after its cause.
   const isLate = failure === undefined || (open.length > 0 && failure.atNanos >= wholeAt(system, subject));
   const processes = processesOf({ simulation });
   const steps = stepsOf(tracer!, startUpNanos, simulation.nowNanos).filter(
@@ -60,7 +60,7 @@ export function caseDiagram<Subject extends Case>(
       processes,
       ...window,
       open,
-      // The window is where enough of them are; what else reaches into it would be too much.
+      // Steps that only overlap the window are excluded, to stay within the message limit.
       steps: chosen(steps, window),
       operations: operations.map(({ startNanos, endNanos, begunNanos: _, ...rest }) => ({
         ...rest,
@@ -100,7 +100,10 @@ export function caseDiagram<Subject extends Case>(
   };
 }
 
-/** Operations that ended at the moment of the failure, or that are about a record which its message names. */
+/**
+ * Returns the operations to highlight: those that ended at the moment of the failure or involve a record that
+ * its message names.
+ */
 function showing(timeline: readonly Happening[], failure: Failure | undefined): OperationId[] {
   const records: readonly string[] = failure?.message.match(RECORD) ?? [];
   return timeline.flatMap(({ operation, untilNanos, what, result }) => {
@@ -116,7 +119,10 @@ interface Window {
 
 const sentAt = ({ nanos }: TraceStep): Nanos => nanos.sent ?? nanos.arrived ?? 0;
 
-/** Up to what was broken; what never came is found long after, so there the beginning is shown (`failure` undefined). */
+/**
+ * Returns the interval to show: the last messages before `failure`, or the first messages of the run if
+ * `failure` is undefined.
+ */
 function windowOf(steps: readonly TraceStep[], failure: Failure | undefined): Window | undefined {
   const sent = steps
     .filter(({ kind }) => kind === "message")
@@ -128,7 +134,7 @@ function windowOf(steps: readonly TraceStep[], failure: Failure | undefined): Wi
   const fromNanos = inside[0]!.atNanos;
   const last = inside.at(-1)!.atNanos;
   const arrived = Math.max(...inside.map(({ arrivesNanos }) => arrivesNanos));
-  // What is only found when all is quiet lies far behind the messages that matter.
+  // A violation found by the final checks can be long after the last relevant message.
   const untilNanos =
     failure === undefined
       ? last
@@ -136,6 +142,6 @@ function windowOf(steps: readonly TraceStep[], failure: Failure | undefined): Wi
   return { fromNanos: Math.max(0, fromNanos - MARGIN_NANOS), untilNanos: untilNanos + MARGIN_NANOS };
 }
 
-/** Messages that are sent in the window, and the steps of it. */
+/** Returns the steps whose input was sent within the window. */
 const chosen = (steps: readonly TraceStep[], { fromNanos, untilNanos }: Window): TraceStep[] =>
   steps.filter((step) => sentAt(step) >= fromNanos && sentAt(step) <= untilNanos);

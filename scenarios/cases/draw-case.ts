@@ -1,9 +1,10 @@
 /**
- * Draws cases of any system. Run i of campaign seed s is the same wherever and whenever it is drawn: everything comes from streams that are named
- * after both, and nothing from the runs before. Each part has a stream of its own: what one draws, or is given, changes nothing in the others.
+ * Generates fuzz cases for any system. A case depends only on the campaign's seed and the run's index, not on
+ * earlier runs. Each part of a case has its own random stream, so changing or fixing one part does not affect
+ * the others.
  *
- * Swarm testing (Groce et al., ISSTA 2012): each run leaves out a random part of what its clients ask for and of the kinds of faults, because a run with
- * a bit of everything seldom has much of anything.
+ * Each case uses only a random subset of the operations and fault kinds, because a case with a little of
+ * everything rarely has enough of anything (swarm testing, Groce et al., ISSTA 2012).
  */
 
 import { type Campaign, type Case, EMPTY, hasFaults } from "../../models/system/fuzz/case.ts";
@@ -16,13 +17,13 @@ import { streamFor } from "../../sim/random/streams.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { askedUntil } from "./run-case.ts";
 
-/** Share of the runs in which something goes wrong: what breaks in the others needs no fault. */
+/** The fraction of cases that have faults. The others show which failures need no fault. */
 const FAULTY = 0.65;
-/** Share of the runs in which steps take CPU time: processors and lines can be slow only there. */
+/** The fraction of cases that model CPU time. Slow-CPU and bandwidth faults have an effect only in those. */
 const COSTED = 0.15;
 const LONGEST_FAULT_NANOS: Nanos = 100 * MILLISECOND;
 
-/** Run `index` of a campaign, from 0 on. @internal */
+/** Generates the case for a campaign's run, given its 0-based index. @internal */
 export function drawCase<Subject extends Case>(
   system: FuzzTarget<Subject>,
   { system: name, seed, mutation, calm, given }: Campaign,
@@ -48,7 +49,7 @@ export function drawCase<Subject extends Case>(
   const draw = streamOf("faults");
   const { leastNanos, ...faults } = drawFaults(draw, system.fuzz.risks(draw, subject), spanNanos);
   const staysDown = system.fuzz.lose?.(streamOf("lost"), subject, faults) ?? [];
-  // What was to last longer is cut short: liveness begins here.
+  // All faults end at this time, and the liveness checks start.
   const healNanos = spanNanos + streamOf("heal").spread(MILLISECOND, LONGEST_FAULT_NANOS);
   return {
     ...subject,

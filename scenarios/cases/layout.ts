@@ -1,20 +1,20 @@
 /**
- * Earlier layouts of cases. Each `CaseSyntax` says where its fields have gone: so an old file is read as a present one, a mistake in it is still
- * shown at its place, and programs that know a case by its old fields are given those.
+ * Converts between the current and the first layout of cases. This lets old case files load with errors at
+ * the right positions, and keeps the old field names in the public API.
  */
 
 import type { Path } from "../format/findings.ts";
 
 export interface Layout {
-  /** Where the fields have gone, by their old names: `nodes` is now `population.nodes`. */
+  /** The current path of each moved field, by its old name: `nodes` is now `population.nodes`. */
   readonly moved: Readonly<Record<string, string>>;
-  /** What has no name in it. */
+  /** The current fields that the old layout does not have. */
   readonly unsaid: readonly string[];
 }
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** The present layout of what was written in an earlier one. */
+/** Converts fields from the old layout to the current one. */
 export function upgraded(fields: Fields, { moved }: Layout): Fields {
   const now: Record<string, unknown> = {};
   for (const [field, value] of Object.entries(fields)) {
@@ -24,7 +24,7 @@ export function upgraded(fields: Fields, { moved }: Layout): Fields {
   return now;
 }
 
-/** A case, or some of its parts, in an earlier layout. */
+/** Converts a full or partial case from the current layout to the old one. */
 export function asBefore(fields: object, { moved, unsaid }: Layout): Fields {
   const before: Record<string, unknown> = Object.fromEntries(
     Object.entries(fields).filter(([field]) => !unsaid.includes(field)),
@@ -38,7 +38,7 @@ export function asBefore(fields: object, { moved, unsaid }: Layout): Fields {
   return before;
 }
 
-/** Where something of the present layout stands in a file of an earlier one. */
+/** Converts a path from the current layout to the old one. */
 export function placeBefore(path: Path, { moved }: Layout): Path {
   for (const [old, now] of Object.entries(moved)) {
     const steps = now.split(".");

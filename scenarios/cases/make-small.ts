@@ -1,9 +1,9 @@
 /**
- * Makes a failing case small: tries ever simpler ones, as long as the same kind of failure stays (delta debugging, Zeller and Hildebrandt, TSE 2002).
- * What is simpler is for the passes of its system to say.
+ * The generic shrinking loop: it tries simpler candidates and keeps each one that still fails in the same way
+ * (delta debugging, Zeller and Hildebrandt, TSE 2002). The caller's passes generate the candidates.
  *
- * A failure that needs a rare order of messages is easily lost with anything that shifts the random delays. So a smaller case is also tried under
- * other seeds before it is given up: under a few, and where nothing else helps under ever more.
+ * A failure that needs a rare message order disappears if a change shifts the random delays. Each candidate
+ * is therefore also tried with other seeds: a few at first, and more once shrinking stalls.
  */
 
 import type { Pass } from "./pass.ts";
@@ -11,11 +11,11 @@ import type { Pass } from "./pass.ts";
 export interface SmallerCase<Subject, Judged> {
   readonly case: Subject;
   readonly verdict: Judged;
-  /** Runs that were spent. */
+  /** The number of runs used. */
   readonly attempts: number;
 }
 
-/** Other seeds that a candidate is tried with when it does not fail with its own. */
+/** The additional seeds for a candidate that passes with its own seed. */
 const SEEDS = [1, 2];
 const MANY_SEEDS = Array.from({ length: 30 }, (_, i) => i + 1);
 const HUNDREDS = Array.from({ length: 300 }, (_, i) => i + 1);
@@ -24,13 +24,13 @@ interface Making<Subject, Judged> {
   readonly subject: Subject;
   readonly run: (subject: Subject) => Judged;
   readonly hasFailed: (verdict: Judged) => boolean;
-  /** From the coarsest to the finest. */
+  /** Ordered from coarsest to finest. */
   readonly passes: readonly Pass<Subject>[];
-  /** Runs that may be spent. */
+  /** The maximum number of runs. */
   readonly attempts: number;
-  /** Ever more other seeds that candidates are tried with; default: two, thirty, three hundred. */
+  /** The additional seeds for each successive stage. By default the stages have 2, 30 and 300 seeds. */
   readonly seeds?: readonly (readonly number[])[];
-  /** Whether a candidate proves anything; default: all do. */
+  /** Rejects candidates whose failure would prove nothing. By default, all are accepted. */
   readonly isMeaningful?: (subject: Subject) => boolean;
 }
 
@@ -46,12 +46,12 @@ export function makeSmall<Subject extends { readonly seed: number }, Judged>({
   let best = subject;
   let verdict = run(subject);
   let spent = 1;
-  /** Candidates that were tried, as text: passes come again, and what did not fail then does not fail now. */
+  /** The candidates already tried, as JSON. Passes repeat, and runs are deterministic. */
   const tried = new Set<string>([JSON.stringify(subject)]);
   let seeds: readonly number[] = [];
-  /** Takes the candidate if it still fails. */
+  /** Makes the candidate the new best case if it still fails. */
   const accept = (candidate: Subject): boolean => {
-    // Another seed alone makes nothing smaller.
+    // Changing only the seed does not shrink a case.
     if (JSON.stringify(candidate) === JSON.stringify(best) || !isMeaningful(candidate)) return false;
     for (const seed of [undefined, ...seeds]) {
       if (spent >= attempts) return false;
@@ -68,7 +68,7 @@ export function makeSmall<Subject extends { readonly seed: number }, Judged>({
     }
     return false;
   };
-  /** Whether going through all passes got anywhere. */
+  /** Runs every pass once, and returns whether the case shrank and attempts remain. */
   const go = (others: readonly number[]): boolean => {
     const before = best;
     seeds = others;

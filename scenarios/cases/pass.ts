@@ -1,11 +1,11 @@
 /**
- * A pass over a case that is to be made smaller: it yields candidates and is told of each whether it was taken; then it goes on from
- * there, else from what it had.
+ * A shrinking pass. It yields candidates, and each `yield` returns whether the candidate was accepted. The
+ * pass continues from the last accepted case.
  */
 
 export type Pass<Subject> = (subject: Subject) => Generator<Subject, void, boolean>;
 
-/** Leaves out parts of a list: halves first, then ever smaller runs, then single items. */
+/** Removes chunks of a list, halving the chunk size down to single items. */
 export function* shorter<Subject, T>(
   subject: Subject,
   list: (of: Subject) => readonly T[],
@@ -22,7 +22,7 @@ export function* shorter<Subject, T>(
   }
 }
 
-/** Tries each change of a case on what the changes before it left. */
+/** Tries each change in order, on top of the changes accepted so far. */
 export function* oneByOne<Subject>(
   subject: Subject,
   changes: readonly ((of: Subject) => Subject | undefined)[],

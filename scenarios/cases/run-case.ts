@@ -1,6 +1,7 @@
 /**
- * Runs a case under every check of its system and says what came of it. Safety is watched throughout. Liveness is judged at the end: from the moment
- * that faults are over and everything was asked for, everything has to end within the time that the system says.
+ * Runs a case under all of its system's checks and returns the verdict. Safety is checked throughout.
+ * Liveness is checked at the end: once faults have healed and the last request has started, every operation
+ * must finish within the system's settling time.
  */
 
 import type { Case } from "../../models/system/fuzz/case.ts";
@@ -78,7 +79,9 @@ export function runCase<Subject extends Case>(
   };
 }
 
-/** From the moment the deployment is up: when faults are over and everything has been asked for. @internal */
+/**
+ * Returns the time, after start-up, at which all faults have healed and all requests have started. @internal
+ */
 export const wholeAt = <Subject extends Case>(system: FuzzTarget<Subject>, subject: Subject): Nanos =>
   Math.max(
     subject.healNanos,
@@ -86,22 +89,22 @@ export const wholeAt = <Subject extends Case>(system: FuzzTarget<Subject>, subje
     ...(system.fuzz.ordersIn?.(subject) ?? []).map(({ fromNanos }) => fromNanos),
   );
 
-/** @internal */
+/** Returns the time, after start-up, at which the last request starts. @internal */
 export const askedUntil = <Subject extends Case>(
   { fuzz: { lengthOf } }: FuzzTarget<Subject>,
   { requests }: Subject,
 ): Nanos => Math.max(0, ...requests.map((each) => each.atNanos + (lengthOf?.(each) ?? 0)));
 
 /**
- * The case's plan on the clock of the simulation, which includes the start-up. What has no end ends at the healing; who stays down has no end at
- * all.
+ * Converts a case's fault plan to simulation time, which includes start-up. Every fault ends by `healNanos`,
+ * except for the crashes of processes in `staysDown`.
  */
 function planOf({ faults, healNanos, staysDown }: Case, startUpNanos: Nanos): FaultPlan {
   const forGood = ({ fault }: TimedFault): boolean =>
     fault.kind === "crash" && (fault.of.names ?? []).some((name) => staysDown.includes(name));
   const timed = faults.timed.map((each): TimedFault => {
     const { forNanos, ...rest } = { ...each, atNanos: startUpNanos + each.atNanos };
-    // What runs beside a process that never returns would wait for it for ever: their host goes with it.
+    // Crash the whole host, because other processes on it would wait forever for the one that never restarts.
     if (forGood(each)) return { ...rest, fault: { ...rest.fault, wholeHost: true } as Fault };
     const leftNanos = Math.max(0, healNanos - each.atNanos);
     return each.fault.kind === "reset"
@@ -113,13 +116,13 @@ function planOf({ faults, healNanos, staysDown }: Case, startUpNanos: Nanos): Fa
     fromNanos: startUpNanos + each.fromNanos,
     untilNanos: startUpNanos + Math.min(each.untilNanos ?? healNanos, healNanos),
   }));
-  // Those that come again and again have drawn lengths, which nothing but a healing cuts short.
+  // Recurring faults have random durations, so only `healAtNanos` can end them in time.
   return staysDown.length > 0 && repeated.length === 0
     ? { timed }
     : { timed, repeated, healAtNanos: startUpNanos + healNanos };
 }
 
-/** What has not ended, the first of it in detail. */
+/** Returns the message for a liveness failure, which lists the first pending operations. */
 function describeOpen(
   simulation: Simulation,
   periods: readonly FaultPeriod[],
@@ -130,14 +133,14 @@ function describeOpen(
     const sinceMillis = (simulation.nowNanos - startNanos) / 1e6;
     return `${name} of ${simulation.processes[process]!.name} for ${sinceMillis.toFixed(1)} ms`;
   });
-  const doing = first.length === 0 ? "no operation is open" : `open: ${first.join(", ")}`;
+  const doing = first.length === 0 ? "no operation is pending" : `pending: ${first.join(", ")}`;
   const more = open.length > first.length ? `, and ${open.length - first.length} more` : "";
-  return `not everything has an answer ${settleNanos / 1e6} ms after everything was whole; ${doing}${more}`;
+  return `the system had not settled ${settleNanos / 1e6} ms after all faults healed; ${doing}${more}`;
 }
 
 function requestsOf({ recorder }: Simulation): Ended {
   const results = recorder.results();
-  // Where requests have names as well, each is measured twice.
+  // Applications record each request twice: as "request" and under its own name.
   const counted = results.filter(({ name }) => name === "request");
   const sum = { ok: 0, failed: 0, unknown: 0 };
   for (const { count, failed, unknown } of counted.length > 0 ? counted : results) {

@@ -1,6 +1,7 @@
 /**
- * Makes a failing case small, as long as it fails in the same way: leaves out faults, requests, processes and settings, and tries simpler values. A
- * case is plain data, so all of that is done to lists and fields by their names; a system says which of its own there are (`Simpler`).
+ * Shrinks a failing case while it keeps failing in the same way. The passes remove faults, requests,
+ * processes and settings, and try simpler values. Cases are plain data, so the passes work generically on
+ * field names, and each system declares its own fields (`Simpler`).
  */
 
 import { type Case, hasFaults } from "../../models/system/fuzz/case.ts";
@@ -17,11 +18,11 @@ import { oneByOne, type Pass, shorter } from "./pass.ts";
 import { runCase } from "./run-case.ts";
 
 export interface ShrinkOptions {
-  /** Runs that may be spent. */
+  /** The maximum number of runs. */
   readonly attempts: number;
 }
 
-/** `kind`: what has to stay among the failures (`kindOf`). @internal */
+/** `kind` is the failure that the shrunk case must still have (`kindOf`). @internal */
 export function shrinkCase<Subject extends Case>(
   system: FuzzTarget<Subject>,
   subject: Subject,
@@ -36,14 +37,17 @@ export function shrinkCase<Subject extends Case>(
     hasFailed: ({ failures }) => failures.some((failure) => kindOf(failure) === kind),
     passes: passesFor(system.fuzz),
     attempts,
-    // Fewer processes may survive less: what is impossible to survive proves nothing.
+    // A smaller deployment tolerates fewer faults, and a failure beyond the fault budget proves nothing.
     isMeaningful: (of) => system.fuzz.validate(of) === undefined && (!withinBudget || survives(of)),
   });
 }
 
-/** From the coarsest to the finest. @internal */
+/** Returns the shrinking passes, from coarsest to finest. @internal */
 export function passesFor<Subject extends Case>(system: Simpler<Subject>): readonly Pass<Subject>[] {
-  /** With everything that something was changed in fitting again; undefined: it cannot be changed so. */
+  /**
+   * Repairs the parts of a case that a change made inconsistent. Returns undefined if the change is
+   * impossible.
+   */
   const fitting = (changed: Subject, before: Subject): Subject | undefined => {
     const mended = system.mended === undefined ? changed : system.mended(changed, before);
     return mended && aimedAt(mended, system.namesIn(mended));
@@ -86,11 +90,12 @@ export function passesFor<Subject extends Case>(system: Simpler<Subject>): reado
         (of, kept) => ({ [name]: keepOnly(itemsOf(of, name), new Set(kept)) }),
       ),
     ),
-    // With other settings fewer requests may do: so these are tried first, and left out last.
+    // Simplify settings before removing them, because other values may let fewer requests trigger the
+    // failure.
     ...["settings", ...lists].map(simpler(system.simpler)),
     (subject) => oneByOne(subject, fewerProcesses(subject, system, fitting)),
     (subject) => oneByOne(subject, fewerSettings(subject, system, fitting)),
-    // From the last to the first, so that those still to come keep their places.
+    // Go from last to first, so that the remaining indices stay valid.
     (subject) =>
       oneByOne(
         subject,
@@ -121,13 +126,13 @@ type Change<Subject> = (of: Subject) => Subject | undefined;
 
 const itemsOf = (of: Case, name: string) => of[name as keyof Case] as unknown as readonly object[];
 
-/** Lists of things to do that an item has in it, by their fields. */
+/** Returns the non-empty lists of objects in an item, such as nested operations, by field name. */
 const innerLists = (item: object): [string, readonly object[]][] =>
   Object.entries(item).filter(
     ([, value]) => Array.isArray(value) && value.length > 0 && typeof value[0] === "object",
   );
 
-/** Everything in the lists of items, by the places that lead to it. */
+/** Returns the path of every nested item. */
 function innerPaths(items: readonly object[], before = ""): string[] {
   return items.flatMap((item, i) =>
     innerLists(item).flatMap(([field, inner]) => {
@@ -137,7 +142,10 @@ function innerPaths(items: readonly object[], before = ""): string[] {
   );
 }
 
-/** What has lost all that was in it goes as well, but for the outermost. */
+/**
+ * Removes the nested items whose paths are not in `kept`. A nested item is also removed if one of its lists
+ * becomes empty.
+ */
 function keepOnly(items: readonly object[], kept: ReadonlySet<string>, before = ""): object[] {
   return items.flatMap((item, i) => {
     if (before !== "" && !kept.has(`${before}${i}`)) return [];
@@ -166,7 +174,10 @@ function fewerProcesses<Subject extends Case>(
   });
 }
 
-/** What is not said is as always, which may be more processes than there were. */
+/**
+ * Returns changes that reset settings to their defaults. A change is skipped if the default would add
+ * processes.
+ */
 function fewerSettings<Subject extends Case>(
   subject: Subject,
   { population }: Simpler<Subject>,
@@ -193,7 +204,7 @@ function fewerSettings<Subject extends Case>(
 
 // ---- Times and other values ------------------------------------------------------------------------------------------
 
-/** Simpler values to try, by the names of fields that cases of all systems have. */
+/** The simpler values to try for the fields that all systems' cases share. */
 const SIMPLER: Simpler["simpler"] = {
   atNanos: (nanos: Nanos) => [0, halved(nanos)],
   forNanos: (nanos: Nanos) => [halved(nanos)],
@@ -204,7 +215,7 @@ const SIMPLER: Simpler["simpler"] = {
   bothWays: () => [false],
 };
 
-/** Tries simpler values in the place of each that there is in a part of the case. */
+/** Tries simpler values for every field in one part of the case. */
 function* simplerValues<Subject extends Case>(
   subject: Subject,
   part: string,
@@ -212,11 +223,11 @@ function* simplerValues<Subject extends Case>(
   fitting: Fitting<Subject>,
 ): Generator<Subject, void, boolean> {
   let best = subject;
-  /** Whether one of the simpler values does. */
+  /** Returns whether one of the field's simpler values was accepted. */
   function* tried(path: readonly string[]): Generator<Subject, boolean, boolean> {
     const value = valueAt(best, path);
     const field = path.at(-1)!;
-    // All messages or writes are simpler than a share of them that is drawn.
+    // A fault that affects every message or write is simpler than one that affects a random fraction.
     const values = simpler[field]?.(value as never, best) ?? (field.endsWith("Share") ? [1] : []);
     for (const each of values) {
       if (JSON.stringify(each) === JSON.stringify(value)) continue;
@@ -247,7 +258,10 @@ const withTimes = <Subject extends Case>(of: Subject, change: (nanos: Nanos) => 
   requests: of.requests.map((each) => ({ ...each, atNanos: change(each.atNanos) })),
 });
 
-/** What comes again and again strikes once, when it would first do so about. Its number stays, so it draws what it drew. */
+/**
+ * Replaces a recurring fault with one occurrence at about the time of its first. The fault keeps its number,
+ * and therefore its random stream.
+ */
 function once<Subject extends Case>(of: Subject, i: number): Subject {
   const { timed, repeated = [] } = of.faults;
   const { fromNanos, everyNanos, lengthNanos, untilNanos: _, ...rest } = repeated[i]!;
@@ -259,7 +273,7 @@ function once<Subject extends Case>(of: Subject, i: number): Subject {
   return { ...of, faults: planWith(of.faults, [...timed, single], repeated.toSpliced(i, 1)) };
 }
 
-/** A value that a drawn time may well have. */
+/** Returns a typical value of a distribution, such as its mean or median. */
 function typicalOf(distribution: Distribution): Nanos {
   switch (distribution.kind) {
     case "constant":

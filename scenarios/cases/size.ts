@@ -1,7 +1,7 @@
 import type { Case } from "../../models/system/fuzz/case.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 
-/** What people compare cases by: faults and orders, and what its system counts. */
+/** Returns the size of a case: its faults and reconfigurations, plus the system's own counts. */
 export const sizeOf = <Subject extends Case>(
   { fuzz: { sizeOf: countedIn, ordersIn } }: FuzzTarget<Subject>,
   subject: Subject,
@@ -11,7 +11,7 @@ export const sizeOf = <Subject extends Case>(
   ...countedIn(subject),
 });
 
-/** `2 faults, 7 operations, 1 node` */
+/** Formats a size as `2 faults, 7 operations, 1 node`. */
 export const describeSize = (size: Readonly<Record<string, number>>): string =>
   Object.entries(size)
     .map(([what, count]) => `${count} ${count === 1 ? what.slice(0, -1) : what}`)

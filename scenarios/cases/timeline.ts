@@ -1,4 +1,4 @@
-/** What happened in the run of a case, as a person follows it: operations, faults and orders, in order of time. */
+/** Builds the timeline of a case's run: its operations, faults and reconfigurations in time order. */
 
 import type { Case } from "../../models/system/fuzz/case.ts";
 import type { CaseWatcher, Happening } from "../../models/system/fuzz/happening.ts";
@@ -12,7 +12,7 @@ import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { runCase } from "./run-case.ts";
 
-/** A run with all that happened in it. */
+/** A finished run with its timeline. */
 export interface ToldRun {
   readonly verdict: Verdict;
   readonly timeline: readonly Happening[];

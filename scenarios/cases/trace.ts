@@ -1,4 +1,4 @@
-/** A trace of a case's run, as of a scenario's; times count from the moment that the deployment is up. */
+/** Traces the run of a case. Times count from the end of start-up. */
 
 import type { Case } from "../../models/system/fuzz/case.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
@@ -7,7 +7,7 @@ import type { Simulation } from "../../sim/simulation.ts";
 import { FOREVER } from "../../sim/units.ts";
 import { type TraceRequest, traceRecorder } from "../tracing/trace.ts";
 
-/** `onBuilt` is for before the run, `onEnd` for after it, and then there is a trace. */
+/** Call `onBuilt` before the run and `onEnd` after it. `trace` then returns the trace. */
 export function traceCase(
   { fuzz: { startUpOf }, phases }: FuzzTarget,
   subject: Case,
@@ -15,7 +15,7 @@ export function traceCase(
   request: TraceRequest,
 ) {
   const startUpNanos = startUpOf(subject);
-  // What comes before a fault is in a case for its sake: all of it is traced.
+  // A case has no warm-up: the events before a fault are part of the failure, so everything is traced.
   const run = {
     name,
     warmupNanos: 0,

@@ -1,7 +1,7 @@
-/** Tells applications from scenarios without reading either. */
+/** Distinguishes application files from scenario files without validating them. */
 
 import { hasTopField } from "./files/top-fields.ts";
 
-/** Whether a text is an application rather than a scenario that names one. */
+/** Whether the text is an application, as opposed to a scenario that refers to one. */
 export const isApplicationText = (text: string): boolean =>
   hasTopField(text, "functions") && !hasTopField(text, "workload", "application", "duration");

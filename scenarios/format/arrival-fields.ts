@@ -1,4 +1,4 @@
-/** When clients begin their operations, as scenarios of systems say it that no applications run on. */
+/** The `arrival` field of a workload, for systems that do not host applications. */
 
 import { z } from "zod";
 import { TIMETABLE_THREADS } from "../../models/system/timetable.ts";
@@ -9,67 +9,67 @@ import { RATE, TIME } from "./quantity.ts";
 const CLIENTS_MAX = 1_000_000;
 
 export const clients = count(
-  { description: "Clients. Each is one long function call and occupies a worker." },
+  { description: "Number of clients. On Boki, each client is one long-running function call and occupies a worker." },
   1,
   CLIENTS_MAX,
 );
 
 export const rate = quantity(
   RATE,
-  { description: "Calls that begin in a second, of all clients together." },
+  { description: "Calls started per second, in total." },
   { positive: true },
 );
 
 export const timetableThreads = count(
   {
-    description: "Threads the connections are divided between.",
-    otherwise: `${TIMETABLE_THREADS}, or as many as there are connections`,
+    description: "Number of load generator threads that share the connections.",
+    otherwise: `${TIMETABLE_THREADS}, or the number of connections if that is smaller`,
   },
   1,
   10_000,
 ).optional();
 
-/** When operations begin; where functions loop for their clients `clients` says that each occupies a worker. */
+/** The arrival process of a workload. */
 export const arrivalFields = choice(
   {
     closedLoop: z
       .strictObject({
         clients,
-        think: TIMES.meta({ description: "Pause between the end of an operation and the next." }).prefault(
+        think: TIMES.meta({ description: "Think time between the end of one operation and the start of the next." }).prefault(
           "0us",
         ),
       })
       .meta({
-        description: "Each client begins its next operation when the last has ended and a pause has passed.",
+        description: "Closed loop: each client starts its next operation after the previous one has finished and the think time has passed.",
       }),
     paced: z
       .strictObject({
         clients,
         interval: quantity(
           TIME,
-          { description: "From the start of an operation to the start of the next." },
+          { description: "Time from the start of one operation to the start of the next." },
           { positive: true, example: "6ms" },
         ),
         together: onOff({
           description:
-            "Clients of one host begin at the same moment, and so their operations meet. Off: each has moments of its own.",
+            "Clients on the same host start their operations at the same moment. Off: each client has its own offset.",
         }).prefault("off"),
       })
       .meta({
         description:
-          "Each client begins an operation at every interval, or at once when the last took longer.",
+          "Each client starts one operation per interval, or immediately if the previous one took longer than the interval.",
       }),
     poisson: z
       .strictObject({ rate })
-      .meta({ description: "Independent calls at random moments; one operation each." }),
+      .meta({ description: "Open loop with Poisson arrivals. Each call performs one operation." }),
     constantRate: z
       .strictObject({ rate })
-      .meta({ description: "Independent calls at equal distances; one operation each." }),
+      .meta({ description: "Open loop with evenly spaced arrivals. Each call performs one operation." }),
     timetable: z
       .strictObject({
         rate,
         connections: count(
-          { description: "Connections, each with one call under way at most." },
+          { description: "Number of connections. Each has at most one call in flight." },
           1,
           CLIENTS_MAX,
         ),
@@ -77,8 +77,8 @@ export const arrivalFields = choice(
       })
       .meta({
         description:
-          "The load generator of the published experiments: each connection has a timetable, and one that is late catches up at 1.2 times its pace.",
+          "The load generator of the papers' experiments. Each connection follows a fixed schedule, and catches up at 1.2 times its rate if it falls behind.",
       }),
   },
-  { description: "When operations begin." },
+  { description: "The arrival process, which determines when operations start." },
 );

@@ -1,4 +1,4 @@
-/** The scenarios that come with bokisim. */
+/** Lists the scenarios that ship with bokisim. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -6,20 +6,20 @@ import { parse } from "yaml";
 
 export interface CatalogueEntry {
   readonly name: string;
-  /** One line. */
+  /** A one-line description. */
   readonly summary: string;
-  /** Path of its file. */
+  /** The path of the scenario file. */
   readonly file: string;
 }
 
 const DIRECTORY = fileURLToPath(new URL("..", import.meta.url));
 
-/** Where the first field begins that is not of a file's head. */
+/** Matches the first top-level field after the file's header (`name` and `summary`). */
 const REST = /^(?!name:|summary:)\w+:/m;
 
 /**
- * All scenario files of a directory, in the order of their names. Only their heads are read, because all of them in whole would take
- * longer than many a run; what is wrong with the rest of a file is found when it is loaded.
+ * Returns the scenarios of a directory, sorted by file name. Only the headers are parsed, because parsing
+ * every file in full takes longer than many runs. The rest of a file is validated when it is loaded.
  */
 export function catalogue(directory: string = DIRECTORY): CatalogueEntry[] {
   return readdirSync(directory)

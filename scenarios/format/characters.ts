@@ -1,20 +1,20 @@
-/** Texts of people as reports can show them. */
+/** Sanitises user-supplied text for display in terminals and reports. */
 
 /**
- * Characters that change what a terminal does or in which direction it writes, and those that no SVG may have. Tabs and line ends are shown as a
- * space where there is one line; a carriage return alone would have a terminal write over the line.
+ * Control characters, bidirectional overrides, and characters that are invalid in SVG. Tabs and line ends are
+ * allowed, but a lone carriage return is not, because it makes a terminal overwrite the line.
  */
 const UNSHOWN = /(?![\t\n]|\r\n)[\p{Cc}\p{Cs}\u2028-\u202e\u2066-\u2069\ufffe\uffff]/gu;
-/** Where Unicode has pictures of the first 32 characters. */
+/** The start of Unicode's Control Pictures block, which has a symbol for each of the first 32 characters. */
 const PICTURES = 0x2400;
 const PICTURES_MAX = 0x20;
 const UNKNOWN = "\ufffd";
 
-/** JSON that says the same, and has none of those characters: `JSON.stringify` leaves most of them as they are. */
+/** Escapes those characters in JSON text, since `JSON.stringify` leaves most of them unescaped. */
 export const showableJson = (json: string): string =>
   json.replaceAll(UNSHOWN, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, "0")}`);
 
-/** The text with a picture in the place of each character that cannot be shown: files that have one must open all the same. */
+/** Replaces each unsafe character with a visible symbol, so that reports that contain the text still open. */
 export function showable(text: string): string {
   return text.replaceAll(UNSHOWN, (found) => {
     const code = found.charCodeAt(0);

@@ -1,4 +1,4 @@
-/** From fields that scenarios of all systems have, which are right, to what models take. */
+/** Translates validated fields that all scenarios share into the values that models receive. */
 
 import type { z } from "zod";
 import type { Arrival } from "../../models/system/arrivals.ts";
@@ -29,14 +29,14 @@ export function resolveArrival(arrival: z.output<typeof arrivalFields>): Arrival
     const { rate, connections, threads = Math.min(TIMETABLE_THREADS, connections) } = timetable;
     return { kind: "timetable", perSecond: rate, connections, threads };
   }
-  throw new Error("an arrival that the format accepted has no kind");
+  throw new Error("a validated arrival process has no kind");
 }
 
-/** The expectations of a file, which are right. */
+/** Parses expectations that have already been validated. */
 export function resolveExpectations(expect: readonly string[], operations: readonly string[]): Expectation[] {
   return expect.map((expression) => {
     const parsed = parseExpectation(expression, operations);
-    if (!parsed.ok) throw new Error(`an expectation that the rules accepted ${parsed.reason}`);
+    if (!parsed.ok) throw new Error(`a validated expectation cannot be parsed: ${parsed.reason}`);
     return parsed.value;
   });
 }

@@ -1,4 +1,4 @@
-/** Rules between fields that scenarios of all systems have. */
+/** Cross-field validation rules that apply to scenarios of every system. */
 
 import { isFaultMetric, parseExpectation } from "./expectation-text.ts";
 import type { Finding, Path } from "./findings.ts";
@@ -11,7 +11,10 @@ interface TimedFields {
   readonly workload: readonly { readonly start?: number | undefined; readonly stop?: number | undefined }[];
 }
 
-/** Times count from the start of the warm-up: where its length is yet to be found nobody knows what they mean. */
+/**
+ * Rejects `warmup: auto` together with any timed event. Such times count from the start of the warm-up, so
+ * they need a warm-up of known length.
+ */
 export function timesNeedWarmup({ warmup, faults, reconfigure = [], workload }: TimedFields): Finding[] {
   if (warmup !== WARMUP_AUTO) return [];
   const timed: Path[] = [
@@ -25,7 +28,7 @@ export function timesNeedWarmup({ warmup, faults, reconfigure = [], workload }: 
   return timed.map((path) => ({
     path: ["warmup"],
     related: [path],
-    message: `auto can't be combined with ${path.map((part) => (typeof part === "number" ? `#${part + 1}` : part)).join(" ")}, whose times count from the start of the warm-up; set its length`,
+    message: `auto can't be combined with ${path.map((part) => (typeof part === "number" ? `#${part + 1}` : part)).join(" ")}, because times count from the start of the warm-up; give warmup a fixed length`,
   }));
 }
 
@@ -41,12 +44,12 @@ export function workloadNamesDiffer({
       return [];
     }
     return [
-      { path: ["workload", i, "name"], message: `found "${name}", which another workload is named too` },
+      { path: ["workload", i, "name"], message: `found "${name}", which is already the name of another workload` },
     ];
   });
 }
 
-/** `mixes`: the fields that decide which operations there are. */
+/** Validates `expect`. `mixes` are the paths of the fields that determine which operations exist. */
 export function expectationsBroken(
   expect: readonly string[],
   operations: readonly string[],
@@ -59,10 +62,10 @@ export function expectationsBroken(
       const { metric } = parsed.value;
       const nothing = !disturbed.faults && (!disturbed.reconfigurations || metric === "recovery");
       if (!nothing || !isFaultMetric(metric)) return [];
-      const message = `found "${expression}"; the scenario has no faults that this could be measured of`;
+      const message = `found "${expression}"; this metric measures the effect of faults, and the scenario has no faults`;
       return [{ path: ["expect", i], related: [["faults"]], message }];
     }
-    // An operation that does not exist may be missing from a mix as well.
+    // If only the operation is unknown, the cause may be a mix that omits it.
     const related = parseExpectation(expression).ok ? mixes : [];
     return [{ path: ["expect", i], related, message: `found "${expression}"; ${parsed.reason}` }];
   });

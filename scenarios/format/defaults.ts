@@ -1,15 +1,24 @@
-/** What commands and programs do when they are not told otherwise. */
+/** Defaults shared by the commands and the programmatic API. */
 
-/** Half the width of an interval that is narrow enough, as a share; and how closely a capacity is searched. */
+/**
+ * The target half-width of a confidence interval, as a fraction of the mean. Also the precision of a capacity
+ * search.
+ */
 export const PRECISION = 0.02;
-/** Runs of each point of a sweep, and searches for a capacity, with seeds of their own. */
+/** The number of seeds per sweep point and per capacity search. */
 export const SEEDS = 3;
-/** Of each variant that is compared. */
+/** The range of replications per variant in a comparison. */
 export const REPLICATIONS = { replicationsMin: 5, replicationsMax: 30 } as const;
-/** Of a sweep over constants: how much less and more of each, and runs of each. */
+/**
+ * For a sensitivity analysis: the fraction by which each constant is varied up and down, and the seeds per
+ * value.
+ */
 export const SENSITIVITY = { share: 0.2, seeds: 2 } as const;
 
-/** Runs that are in a queue at a time. More wait with who asks for them, and take memory there once they are handed over. */
+/**
+ * The maximum number of runs in a distributed queue. Further runs wait in the submitting process, because
+ * each submitted run uses memory there.
+ */
 export const QUEUED = 400;
 
 /** The system of a scenario, case or campaign that names none. */

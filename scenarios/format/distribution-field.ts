@@ -1,4 +1,4 @@
-/** Distributions as people write them: a bare quantity, or one of the kinds of sim/random/distribution.ts by its name. */
+/** The syntax of distributions: a plain quantity, or one of the kinds in sim/random/distribution.ts. */
 
 import { z } from "zod";
 import type { Distribution } from "../../sim/random/distribution.ts";
@@ -12,11 +12,11 @@ import {
   type QuantityKind,
 } from "./quantity.ts";
 
-/** Beyond it draws are no numbers any more. */
+/** With a larger sigma, samples overflow. */
 const SIGMA_MAX = 50;
 const PERCENT = /^\s*(\d+(?:\.\d+)?)\s*%\s*$/;
 
-/** A distribution of quantities of one kind; `id` names it in the JSON Schema. */
+/** Returns the schema for a distribution of one kind of quantity. `id` is its name in the JSON Schema. */
 export function distributionOf(kind: QuantityKind, id: string) {
   const mapping = choice(distributionKinds(kind), { description: `A distribution of ${plural(kind)}.` });
   return z
@@ -26,39 +26,41 @@ export function distributionOf(kind: QuantityKind, id: string) {
     ])
     .meta({
       id,
-      description: `${capital(kind.noun)}, always the same, or a distribution of ${plural(kind)}.`,
+      description: `${capital(kind.noun)}, or a distribution of ${plural(kind)}.`,
     });
 }
 
-/** The kinds of distributions as fields, of which a mapping has one: `distributionFrom` takes that. */
+/**
+ * Returns one field per kind of distribution. A file sets exactly one, and `distributionFrom` converts it.
+ */
 export function distributionKinds(kind: QuantityKind) {
-  // What is drawn is rounded where it is used, so that parameters may be finer than the unit.
+  // Samples are rounded where they are used, so parameters may be fractions of the unit.
   const fine: QuantityKind = { ...kind, whole: false };
   const value = (description: string) => quantity(fine, { description });
-  const floor = value("Added to every draw.").optional();
+  const floor = value("Added to every sample.").optional();
   const kinds = {
-    constant: value("Always this value.").optional(),
+    constant: value("A constant value.").optional(),
     uniform: z
-      .strictObject({ low: value("Lowest value."), high: value("Highest value.") })
+      .strictObject({ low: value("Minimum."), high: value("Maximum.") })
       .check(({ value: { low, high }, issues }) => {
-        if (low > high) issues.push({ code: "custom", input: low, message: "low must not be above high" });
+        if (low > high) issues.push({ code: "custom", input: low, message: "low must not be greater than high" });
       })
       .meta({ description: "Uniform between low and high." })
       .optional(),
     exponential: z
-      .strictObject({ mean: value("Mean, the floor not counted."), floor })
-      .meta({ description: "Memoryless." })
+      .strictObject({ mean: value("Mean, excluding the floor."), floor })
+      .meta({ description: "Exponential distribution." })
       .optional(),
     lognormal: z
       .strictObject({
-        median: value("Median, the floor not counted."),
+        median: value("Median, excluding the floor."),
         sigma: decimal(
           { description: "Standard deviation of the logarithm: 0.2 is narrow, 1 has a long tail." },
           SIGMA_MAX,
         ),
         floor,
       })
-      .meta({ description: "Lognormal, as most delays are." })
+      .meta({ description: "Lognormal distribution, a good fit for most delays." })
       .optional(),
     quantiles: z
       .record(z.string(), value("The value at this quantile."))
@@ -66,7 +68,7 @@ export function distributionKinds(kind: QuantityKind) {
         quantilesOf(table, (message) => context.addIssue({ code: "custom", message })),
       )
       .meta({
-        description: "Measured quantiles, straight between them. The first is 0%, the last 100%.",
+        description: "Empirical quantiles with linear interpolation. The first must be 0% and the last 100%.",
         propertyNames: { pattern: PERCENT.source },
       })
       .optional(),
@@ -74,22 +76,22 @@ export function distributionKinds(kind: QuantityKind) {
   const mixture = z
     .array(
       choiceAnd(
-        { weight: weight({ description: "How often this part is drawn, beside the others." }) },
+        { weight: weight({ description: "Relative weight of this component." }) },
         kinds,
       ),
     )
-    .min(1, { error: "a mixture needs a part" })
+    .min(1, { error: "a mixture needs at least one component" })
     .check(({ value: parts, issues }) => {
       if (parts.length > 0 && parts.every((part) => part.weight === 0)) {
-        issues.push({ code: "custom", input: parts, message: "one weight must be more than 0" });
+        issues.push({ code: "custom", input: parts, message: "at least one weight must be greater than 0" });
       }
     })
-    .meta({ description: "One of several distributions, by weight." })
+    .meta({ description: "A weighted mixture of distributions." })
     .optional();
   return { ...kinds, mixture };
 }
 
-/** What `distributionKinds` has read. */
+/** The parsed fields of `distributionKinds`. */
 export type WrittenDistribution = SimpleDistribution & {
   readonly mixture?: readonly (SimpleDistribution & { readonly weight: number })[] | undefined;
 };
@@ -101,14 +103,14 @@ export function distributionFrom(written: WrittenDistribution): Distribution {
 }
 
 /**
- * A quantity, or the two commonest distributions in one line: `uniform 5ms 50ms`, `exponential 500ms`. `parseConstant` reads what is
- * always the same, where more is asked of that than of parameters.
+ * Returns the schema for the one-line forms: a quantity, `uniform 5ms 50ms` or `exponential 500ms`.
+ * `parseConstant` replaces the parser for constants, if they have stricter rules than parameters.
  */
 export function plainDistribution(given: QuantityKind, parseConstant?: (text: string) => Parsed<number>) {
   const kind: QuantityKind = { ...given, whole: false };
   const bare = quantityPattern(kind).slice(1, -1);
   const json = {
-    description: `Always this ${kind.noun.replace(/^an? /, "")}, or drawn: \`uniform LOW HIGH\`, \`exponential MEAN\`.`,
+    description: `A constant ${kind.noun.replace(/^an? /, "")}, \`uniform LOW HIGH\` or \`exponential MEAN\`.`,
     kind: kind.noun.replace(/^an? /, ""),
     type: isUnitless(kind) ? ["number", "string"] : "string",
     pattern: `^(${bare}|\\s*uniform ${bare} ${bare}|\\s*exponential ${bare})$`,
@@ -128,8 +130,8 @@ export function plainDistribution(given: QuantityKind, parseConstant?: (text: st
     const wanted = name === "uniform" ? 2 : 1;
     const unit = `${kind.noun}, such as ${kind.example}`;
     if (words.length !== wanted) {
-      const what = wanted === 2 ? `the least and the greatest, each ${unit}` : `a mean, ${unit}`;
-      return wrong(`must have ${what}, behind the word ${name}`);
+      const what = wanted === 2 ? `a minimum and a maximum, each ${unit}` : `a mean, ${unit}`;
+      return wrong(`must have ${what}, after the word ${name}`);
     }
     const values: number[] = [];
     for (const word of words) {
@@ -139,12 +141,12 @@ export function plainDistribution(given: QuantityKind, parseConstant?: (text: st
     }
     const [first, second = 0] = values as [number, number?];
     if (name === "exponential") return { ok: true, value: { kind: "exponential", mean: first } };
-    if (first > second) return wrong("has a least value above the greatest");
+    if (first > second) return wrong("has a minimum that is greater than its maximum");
     return { ok: true, value: { kind: "uniform", low: first, high: second } };
   });
 }
 
-/** The kinds of a choice with fields beside the one that is chosen. */
+/** Like `choice`, with `extra` fields that are allowed in addition to the chosen one. */
 function choiceAnd<Extra extends z.ZodRawShape, Shape extends z.ZodRawShape>(extra: Extra, shape: Shape) {
   const names = Object.keys(shape);
   return z.strictObject({ ...extra, ...shape }).check((context) => {
@@ -154,12 +156,12 @@ function choiceAnd<Extra extends z.ZodRawShape, Shape extends z.ZodRawShape>(ext
     context.issues.push({
       code: "custom",
       input: context.value,
-      message: `found ${found}; exactly one of ${names.join(", ")} is needed beside the weight`,
+      message: `found ${found}; exactly one of ${names.join(", ")} is needed in addition to the weight`,
     });
   });
 }
 
-/** A distribution that is no mixture, parsed. */
+/** A parsed distribution other than a mixture. */
 interface SimpleDistribution {
   readonly constant?: number | undefined;
   readonly uniform?: { readonly low: number; readonly high: number } | undefined;
@@ -202,7 +204,7 @@ function quantilesOf(
     const names = `${before.probability * 100}% and ${point.probability * 100}%`;
     if (before.probability === point.probability)
       complain(`the quantile ${names.split(" ")[0]} is given twice`);
-    if (before.value > point.value) complain(`values must not descend, as between ${names}`);
+    if (before.value > point.value) complain(`values must not decrease, but they do between ${names}`);
   }
   return {
     probabilities: points.map(({ probability }) => probability),
@@ -210,7 +212,7 @@ function quantilesOf(
   };
 }
 
-/** A distribution as it may be written in a file. */
+/** Converts a distribution back to its file syntax. */
 export function writtenDistribution(kind: QuantityKind, distribution: Distribution): unknown {
   const text = (value: number) =>
     isUnitless(kind) ? value : formatQuantity({ ...kind, whole: false }, value);

@@ -1,9 +1,8 @@
-/** Quantities that are always the same or drawn. */
+/** Schemas for quantities that may be a constant or a distribution. */
 
 import { distributionOf } from "./distribution-field.ts";
 import { FACTOR, SIZE, TIME } from "./quantity.ts";
 
-/** A time, always the same or drawn. */
 export const TIMES = distributionOf(TIME, "timeDistribution");
 
 export const SIZES = distributionOf(SIZE, "sizeDistribution");

@@ -1,4 +1,4 @@
-/** Reads what a scenario expects: `append.p50 < 2ms`. */
+/** Parses an entry of `expect`, such as `append.p50 < 2ms`. */
 
 import { shownMetric, withPlainMetric } from "./metric-names.ts";
 import { suggestion } from "./problems.ts";
@@ -15,7 +15,7 @@ import {
 const EXPRESSION = /^\s*(?:(\S(?:.*\S)?)\.)?(\w+)\s*(<=|>=|==|<|>|=)\s*(\S.*?)\s*$/;
 const EXAMPLE = '"append.p50 < 2ms"';
 
-/** Without a list of operations any name is taken for one. */
+/** If `operations` is omitted, any operation name is accepted. */
 export function parseExpectation(expression: string, operations?: readonly string[]): Parsed<Expectation> {
   const match = EXPRESSION.exec(withPlainMetric(expression));
   if (match === null) {
@@ -45,7 +45,7 @@ function parseLimit(metric: Metric, limit: string): Parsed<number> {
     case "failed":
     case "unknown":
     case "count":
-      return /^\d{1,15}$/.test(limit) ? { ok: true, value: Number(limit) } : wrong("is not a whole number");
+      return /^\d{1,15}$/.test(limit) ? { ok: true, value: Number(limit) } : wrong("is not an integer");
     case "throughput":
       return parseQuantity(RATE, limit);
     default:
@@ -53,7 +53,7 @@ function parseLimit(metric: Metric, limit: string): Parsed<number> {
   }
 }
 
-const METRIC_ALONE = `only ${FAULT_METRICS.join(" and ")} can stand alone, for all operations`;
+const METRIC_ALONE = `only ${FAULT_METRICS.join(" and ")} can be used without an operation`;
 export const isFaultMetric = (name: string): boolean => (FAULT_METRICS as readonly string[]).includes(name);
 const isMetric = (name: string): name is Metric => (METRICS as readonly string[]).includes(name);
 const wrong = (reason: string): { readonly ok: false; readonly reason: string } => ({ ok: false, reason });

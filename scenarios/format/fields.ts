@@ -1,6 +1,6 @@
 /**
- * The kinds of fields a scenario is made of, as zod schemas. Each reads what people write, says what is wrong with it in
- * words that stand behind "found ...", and describes itself for the JSON Schema and the reference page.
+ * Zod schemas for the basic field types. Each parses the file syntax, reports errors in a form that follows
+ * "found ...", and carries metadata for the JSON Schema and the reference page.
  */
 
 import { z } from "zod";
@@ -14,12 +14,12 @@ import {
   type QuantityKind,
 } from "./quantity.ts";
 
-/** What the reference page says of a field beside its name, type and default. */
+/** A field's documentation in the JSON Schema and the reference page. */
 export interface FieldDoc {
   readonly description: string;
-  /** Where the default comes from, such as the flag of the released system. */
+  /** The origin of the default, such as a flag of the released system. */
   readonly source?: string;
-  /** The default, where it is not a value that could be written. */
+  /** Describes the default in words, if it is not a literal value. */
   readonly otherwise?: string;
   /** A deprecated name that files may still use for this field (deprecated-names.ts). */
   readonly formerName?: string;
@@ -36,15 +36,15 @@ export const formerNamesOf = ({
   ...(formerValues !== undefined && { formerValues }),
 });
 
-/** Keywords of a scalar for the JSON Schema; `kind` is its column in the reference. */
+/** A scalar's JSON Schema keywords. `kind` is shown in the reference's "type" column. */
 interface ScalarDoc extends FieldDoc {
   readonly kind: string;
   readonly [keyword: string]: unknown;
 }
 
 /**
- * A field that is one value. `undefined`, a field that is missing, is an error here: give it a default or make it optional.
- * The example is shown to a person who left the field out.
+ * Returns the schema of a single-valued field. The field is required unless the caller adds a default or
+ * makes it optional. `example` appears in the error for a missing field.
  */
 export function scalar<T>(doc: ScalarDoc, example: unknown, parse: (found: unknown) => Parsed<T>) {
   return z
@@ -53,14 +53,14 @@ export function scalar<T>(doc: ScalarDoc, example: unknown, parse: (found: unkno
       const parsed = found === undefined ? undefined : parse(found);
       if (parsed?.ok) return parsed.value;
       const message =
-        parsed === undefined ? `is missing; an example: ${example}` : complaint(found, parsed.reason);
+        parsed === undefined ? `is missing; for example: ${example}` : complaint(found, parsed.reason);
       context.addIssue({ code: "custom", message });
       return z.NEVER;
     })
     .meta(doc.enum === undefined ? { ...doc, example } : doc);
 }
 
-/** `found "x", which is not a time`. */
+/** Builds a message such as `found "x", which is not a time`. */
 export function complaint(found: unknown, reason: string): string {
   return `found ${shown(found)}, ${reason.startsWith("must") ? "but it" : "which"} ${reason}`;
 }
@@ -71,14 +71,14 @@ export const wrong = (reason: string): { readonly ok: false; readonly reason: st
 });
 
 interface QuantityRange {
-  /** Zero makes no sense here. */
+  /** Rejects zero. */
   readonly positive?: boolean;
-  /** In the unit of the parsed number, and as written. */
+  /** Each bound as a parsed number and as text for messages. */
   readonly most?: readonly [number, string];
   readonly least?: readonly [number, string];
-  /** Instead of the kind's. */
+  /** Replaces the example of the quantity's kind. */
   readonly example?: string;
-  /** A word that may stand instead, and the number it is. */
+  /** A keyword that is also accepted, and the number that it maps to. */
   readonly word?: readonly [string, number];
 }
 
@@ -95,7 +95,7 @@ export function quantity(kind: QuantityKind, doc: FieldDoc, range: QuantityRange
   return scalar(json, isUnitless(kind) ? Number(example) : example, (found) => {
     if (word !== undefined && found === word[0]) return { ok: true, value: word[1] };
     const parsed = parseQuantity(kind, typeof found === "number" ? String(found) : asText(found));
-    // Who is asked "did you mean ...?" needs no other choice.
+    // A "did you mean" hint is enough, without also offering the keyword.
     if (!parsed.ok)
       return word === undefined || parsed.reason.endsWith("?")
         ? parsed
@@ -129,21 +129,21 @@ export function quantityPattern(kind: QuantityKind, word?: string): string {
   return word === undefined ? `^${number}$` : `^(${number}|${word})$`;
 }
 
-/** What is not a text has no unit either way. */
+/** Returns a string unchanged. Any other value becomes the empty string, which fails to parse. */
 export const asText = (found: unknown): string => (typeof found === "string" ? found : "");
 
-/** A whole number. */
+/** An integer within a range. */
 export function count(doc: FieldDoc, least: number, most: number = Number.MAX_SAFE_INTEGER) {
-  const json = { ...doc, kind: "whole number", type: "integer", minimum: least, maximum: most };
+  const json = { ...doc, kind: "integer", type: "integer", minimum: least, maximum: most };
   return scalar(json, Math.max(1, least), (found) => {
-    if (typeof found !== "number" || !Number.isInteger(found)) return wrong("is not a whole number");
+    if (typeof found !== "number" || !Number.isInteger(found)) return wrong("is not an integer");
     if (found < least) return wrong(`must be at least ${least}`);
     if (found > most) return wrong(`must be at most ${most}`);
     return { ok: true, value: found };
   });
 }
 
-/** A number without a unit, not negative unless `least` says otherwise. */
+/** A unitless number. By default it must not be negative. */
 export function decimal(doc: FieldDoc, most = Number.MAX_VALUE, least = 0) {
   const range = {
     ...(least === -Number.MAX_VALUE ? {} : { minimum: least }),
@@ -159,11 +159,11 @@ export function decimal(doc: FieldDoc, most = Number.MAX_VALUE, least = 0) {
 
 const PERCENTAGE = "^\\s*\\+?\\d+(\\.\\d+)?\\s*%\\s*$";
 
-/** From 0 to 1: `95%` or 0.95. */
+/** A fraction from 0 to 1, written as `95%` or 0.95. */
 export function share(doc: FieldDoc) {
   const json = {
     ...doc,
-    kind: "share",
+    kind: "fraction",
     type: ["string", "number"],
     pattern: PERCENTAGE,
     minimum: 0,
@@ -172,12 +172,12 @@ export function share(doc: FieldDoc) {
   return scalar(json, "95%", parseShare);
 }
 
-/** How much of something beside others: `95%`, 0.95 or 3. */
+/** A relative weight, written as `95%`, 0.95 or 3. */
 export function weight(doc: FieldDoc) {
-  const json = { ...doc, kind: "share", type: ["string", "number"], pattern: PERCENTAGE, minimum: 0 };
+  const json = { ...doc, kind: "weight", type: ["string", "number"], pattern: PERCENTAGE, minimum: 0 };
   return scalar(json, "50%", (found) => {
     const parsed = parseNumber(found);
-    if (!parsed.ok) return wrong('is not a share, such as "50%", or a weight, such as 3');
+    if (!parsed.ok) return wrong('is not a percentage, such as "50%", or a weight, such as 3');
     return parsed.value < 0 ? wrong("must not be negative") : parsed;
   });
 }
@@ -192,27 +192,27 @@ export function onOff(doc: FieldDoc) {
   });
 }
 
-/** One of several words. `others`: what may stand instead of a word, as it is written. */
+/** One of several words. `others` are further accepted forms, which the error message also lists. */
 export function word<T extends string>(doc: FieldDoc, words: readonly T[], others: readonly string[] = []) {
   return scalar({ ...doc, kind: "word", enum: [...words] }, words[0]!, (found): Parsed<T> => {
     const match = words.find((each) => each === found);
     if (match !== undefined) return { ok: true, value: match };
-    if (words.length === 1) return wrong(`is not "${words[0]}", the only one there is`);
-    return wrong(`is none of ${[...words, ...others].join(", ")}${guess(String(found), words)}`);
+    if (words.length === 1) return wrong(`is not "${words[0]}", the only valid value`);
+    return wrong(`is not one of ${[...words, ...others].join(", ")}${guess(String(found), words)}`);
   });
 }
 
-/** Text of one line. */
+/** A string that matches `pattern`. `wanted` is the error's reason if it does not. */
 export function text(doc: FieldDoc, pattern: RegExp, example: string, wanted: string) {
   const json = { ...doc, kind: "text", type: "string", pattern: pattern.source };
   return scalar(json, example, (found) => {
-    // A name such as 100 is read as a number; what was meant is clear.
+    // YAML parses a name such as 100 as a number.
     const value = typeof found === "number" || typeof found === "boolean" ? String(found) : found;
     return typeof value === "string" && pattern.test(value) ? { ok: true, value } : wrong(wanted);
   });
 }
 
-/** A mapping of which exactly one field is given: which one says what kind of thing it is. */
+/** A tagged union: a mapping in which exactly one field must be set. */
 export function choice<Shape extends z.ZodRawShape>(shape: Shape, doc: FieldDoc & { readonly id?: string }) {
   const names = Object.keys(shape);
   return z
@@ -220,7 +220,7 @@ export function choice<Shape extends z.ZodRawShape>(shape: Shape, doc: FieldDoc 
     .partial()
     .check((context) => {
       const given = names.filter((name) => (context.value as Record<string, unknown>)[name] !== undefined);
-      // Where a name is unknown that has been said, and it may be the one that is missing.
+      // An unknown field has already been reported, and may be a misspelling of the missing one.
       if (given.length === 1 || (given.length === 0 && context.issues.length > 0)) return;
       const found = given.length === 0 ? "none" : given.join(" and ");
       context.issues.push({

@@ -1,21 +1,21 @@
-/** What is wrong with the content of a file, by the paths of its fields; loaders tie it to places in the text. */
+/** Validation errors identified by field path. Loaders map them to positions in the file. */
 
 import type { z } from "zod";
 import { shown, suggestion } from "./problems.ts";
 
 export type Path = readonly (string | number)[];
 
-/** A mistake in the content, not yet tied to a place in the file. */
+/** A validation error or warning that has not been mapped to a file position yet. */
 export interface Finding {
   readonly path: Path;
-  /** Other fields that the mistake depends on; it is shown at the one that was set last. */
+  /** Other fields that contribute to the error. It is reported at whichever field was set last. */
   readonly related?: readonly Path[];
-  /** What to point at, where that is the name of the field and not its value. */
+  /** Points to the field's name instead of its value. */
   readonly at?: "key";
   readonly message: string;
 }
 
-/** Whether one path leads to or into the other. */
+/** Whether one path is a prefix of the other. */
 export function overlap(a: Path, b: Path): boolean {
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) if (a[i] !== b[i]) return false;
@@ -32,12 +32,12 @@ export function valueAt(content: unknown, path: Path): unknown {
 }
 
 type Issue = z.core.$ZodIssue;
-/** Names of the fields that the mapping at a path may have. */
+/** Returns the field names that are valid in the mapping at a path. */
 type FieldNames = (path: Path) => readonly string[];
 
 /**
- * Names that are no fields, among those of fields that were left empty: a format sees nothing of these, but `{ engines: 1,000 }`
- * is YAML for 1 engine and an empty field "000".
+ * Reports the unknown names among fields that have no value. The schema never sees those fields, but they
+ * matter: YAML reads `{ engines: 1,000 }` as 1 engine and an empty field "000".
  */
 export function unknownAmong(empty: readonly Path[], names: FieldNames): Finding[] {
   return empty.flatMap((path) => {
@@ -51,14 +51,17 @@ function unknownField(path: Path, name: string, known: readonly string[]): Findi
   return { path, at: "key", message: `unknown field${suggestion(name, known)}` };
 }
 
-/** What a format finds wrong with content, in our own words. */
+/** Translates zod's issues into findings. */
 export function findingsOf(issues: readonly Issue[], content: unknown, names: FieldNames): Finding[] {
   const all = issues.flatMap((issue) => findingsOfIssue(issue, [], content, names));
   const meant = all.map((each) => misspeltOf(each, content)).filter((each) => each !== undefined);
   return all.filter(({ path }) => !meant.some((each) => each.length === path.length && overlap(each, path)));
 }
 
-/** The absent field that an unknown one is taken for; nothing is said of that one as well. */
+/**
+ * Returns the absent field that an unknown field is probably a misspelling of, so that it is not also
+ * reported as missing.
+ */
 export function misspeltOf({ path, at, message }: Finding, content: unknown): Path | undefined {
   const name = at === "key" ? /did you mean "(\w+)"\?$/.exec(message)?.[1] : undefined;
   const meant = name === undefined ? undefined : [...path.slice(0, -1), name];
@@ -76,13 +79,13 @@ function findingsOfIssue(issue: Issue, base: Path, content: unknown, names: Fiel
       const found = valueAt(content, path);
       const isList = issue.expected === "array";
       const wanted = isList ? "a list" : "a mapping of fields";
-      if (found === undefined) return [{ path, message: `is missing; it is ${wanted}` }];
+      if (found === undefined) return [{ path, message: `is missing; expected ${wanted}` }];
       const fields = names(path);
       const form = isList
         ? '; each entry of a list begins with "- "'
         : fields.length === 0
           ? ""
-          : `; allowed in it: ${fields.join(", ")}`;
+          : `; valid fields: ${fields.join(", ")}`;
       return [{ path, message: `found ${shown(found)}, which is not ${wanted}${form}` }];
     }
     default:
@@ -90,7 +93,9 @@ function findingsOfIssue(issue: Issue, base: Path, content: unknown, names: Fiel
   }
 }
 
-/** Speaks of the alternative that was meant: the mapping where a mapping was found. */
+/**
+ * Reports only the errors of the alternative that the user most likely meant, judging by the value's type.
+ */
 function findingsOfUnion(
   branches: readonly Issue[][],
   path: Path,

@@ -7,7 +7,7 @@ import { sectionOf } from "./setting-fields.ts";
 
 /** A `network` section: the system's own settings, and zones. */
 export const networkOf = <S extends Settings>(settings: S) =>
-  sectionOf(settings, "Delays of links, pipes and schedulers, and where machines are.", {
+  sectionOf(settings, "Delays of network links, pipes and schedulers, and the placement of hosts in zones.", {
     beside: { zones: zonesFields.optional() },
   });
 

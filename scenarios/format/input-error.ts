@@ -1,23 +1,23 @@
-/** One mistake. */
+/** One error or warning in a user's input, with its position. */
 export interface Problem {
-  /** The file, or the setting of the command line that is wrong: `--set boki.localCut=1`. */
+  /** The file name, or the command-line option, such as `--set boki.localCut=1`. */
   readonly where: string;
-  /** From 1; undefined for a setting of the command line. */
+  /** 1-based. Undefined for a command-line option. */
   readonly line?: number;
   readonly column?: number;
-  /** The text of that line, and how many of its characters are meant. */
+  /** The text of the line. `length` is the number of characters to underline. */
   readonly source?: string;
   readonly length?: number;
-  /** The field: `workload.0.recordSize`; empty for the file as a whole. */
+  /** The field's path, such as `workload.0.recordSize`. Empty if the problem concerns the whole file. */
   readonly path: string;
-  /** What was found and what would be right. */
+  /** Describes what was found and what was expected. */
   readonly message: string;
 }
 
-/** Something that who asked can put right: its message says how, and is all that a command shows. Errors of other classes are defects. */
+/** An error that the user can fix. Commands print only its message. Any other error class indicates a bug. */
 export class InputError extends Error {
   override readonly name: string = "InputError";
-  /** Of a file, the mistakes one by one; the message has them all. */
+  /** The individual problems, if the input is a file. The message also lists them. */
   readonly problems: readonly Problem[];
 
   constructor(message: string, problems: readonly Problem[] = []) {

@@ -1,9 +1,9 @@
-/** File formats as JSON Schema: for editors, and as the description that loaders and the reference walk through. */
+/** Describes file formats as JSON Schema, which editors, loaders and the reference generator all use. */
 
 import { isDeepStrictEqual } from "node:util";
 import type { Path } from "./findings.ts";
 
-/** The part of JSON Schema that describes the format, with our own keywords for the reference. */
+/** The subset of JSON Schema that the formats use, plus custom keywords. */
 export interface FieldSchema {
   readonly $ref?: string;
   readonly $defs?: Readonly<Record<string, FieldSchema>>;
@@ -15,11 +15,11 @@ export interface FieldSchema {
   readonly maximum?: number;
   readonly properties?: Readonly<Record<string, FieldSchema>>;
   readonly required?: readonly string[];
-  /** False where `prefixItems` says everything. */
+  /** False for a tuple that `prefixItems` describes completely. */
   readonly items?: FieldSchema | false;
   readonly additionalProperties?: boolean | FieldSchema;
   readonly anyOf?: readonly FieldSchema[];
-  /** Column "type" of the reference. */
+  /** Shown in the reference's "type" column. */
   readonly kind?: string;
   readonly example?: unknown;
   readonly source?: string;
@@ -29,25 +29,28 @@ export interface FieldSchema {
   readonly formerValues?: Readonly<Record<string, string>>;
 }
 
-/** A file format, described: what can stand where. */
+/** Answers queries about the fields of a file format. */
 export interface Format {
-  /** With everything the reference wants to know. */
+  /** Returns the full schema, including the custom keywords. */
   described(): FieldSchema;
-  /** The schema itself where another one only refers to it. */
+  /** Resolves a `$ref`. */
   resolved(schema: FieldSchema): FieldSchema;
   /** Returns the alternative schemas for the value at a path. Empty if the format has no such field. */
   schemasAt(path: Path): readonly FieldSchema[];
   /** Returns the alternative schemas for one field or list entry of a value that has `schemas`. */
   schemasIn(schemas: readonly FieldSchema[], step: string | number): readonly FieldSchema[];
-  /** What can stand in a field that was wrong; undefined for none: it has a default, or there is no simple value. */
+  /**
+   * Returns a valid placeholder for an invalid field, or undefined if the field has a default or no simple
+   * value.
+   */
   substituteAt(path: Path): unknown;
-  /** Names of the fields that the mapping at `path` may have; empty where any name is right. */
+  /** Returns the field names of the mapping at `path`. Empty if any name is allowed. */
   fieldNamesAt(path: Path): string[];
-  /** A file's content with every default that it leaves to be understood. */
+  /** Returns a file's content with all defaults filled in. */
   withDefaults(value: unknown): unknown;
 }
 
-/** `describe` makes the JSON Schema; asked for only once. */
+/** `describe` builds the JSON Schema. It is called lazily and at most once. */
 export function createFormat(describe: () => unknown): Format {
   let known: FieldSchema | undefined;
 
@@ -120,7 +123,10 @@ export function createFormat(describe: () => unknown): Format {
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
-/** As editors want it: standard keywords only, and no hidden fields. */
+/**
+ * Returns the schema for editors: standard keywords only, no hidden fields, and deprecated names marked as
+ * such.
+ */
 export const editorSchema = (format: Format): JsonSchema => forEditors(format.described()) as JsonSchema;
 
 const OWN_KEYWORDS = new Set(["kind", "example", "source", "otherwise", "hidden", "formerName"]);

@@ -1,4 +1,7 @@
-/** Published measurements that a scenario names, such as `append.p50: 0.884ms`: results are held against them. */
+/**
+ * The `measured` field: measurements of the real system, such as `append.p50: 0.884ms`, to compare results
+ * with.
+ */
 
 import { ownOf } from "../../sim/structures/own-property.ts";
 import type { Finding } from "./findings.ts";
@@ -10,7 +13,7 @@ const METRICS = ["p50", "p75", "p90", "p95", "p99", "p999", "mean"] as const;
 
 type MeasuredFields = Readonly<Record<"measured" | "clockError", Readonly<Record<string, number>>>>;
 
-/** The measurements of a file, which are right. */
+/** Translates validated `measured` and `clockError` fields. */
 export function resolveMeasured({ measured, clockError }: MeasuredFields): Measurement[] {
   return Object.entries(measured).map(([path, nanos]) => {
     const read = readMeasured(path)!;
@@ -19,7 +22,7 @@ export function resolveMeasured({ measured, clockError }: MeasuredFields): Measu
   });
 }
 
-/** `request.p50`, `request compose_post.p99`; undefined for anything else. */
+/** Parses a key such as `request.p50` or `request compose_post.p99`. Returns undefined if it is malformed. */
 function readMeasured(written: string): Pick<Measurement, "operation" | "metric"> | undefined {
   const path = withPlainMetric(written);
   const dot = path.lastIndexOf(".");
@@ -27,7 +30,10 @@ function readMeasured(written: string): Pick<Measurement, "operation" | "metric"
   return dot < 1 || metric === undefined ? undefined : { operation: path.slice(0, dot), metric };
 }
 
-/** A measurement is of an operation that the scenario has. `example`: one that it could name. */
+/**
+ * Checks that each measurement names an operation of the scenario. `example` is a valid key for the error
+ * message.
+ */
 export function measuredExist(
   { measured, clockError }: MeasuredFields,
   operations: readonly string[],
@@ -41,7 +47,7 @@ export function measuredExist(
   const ofMeasured = Object.keys(measured).flatMap((path): Finding[] => {
     const read = readMeasured(path);
     if (read === undefined) {
-      const message = `a measurement is of an operation and one of ${METRICS.map(shownMetric).join(", ")}, such as ${example}`;
+      const message = `a measurement is named by an operation and one of ${METRICS.map(shownMetric).join(", ")}, such as ${example}`;
       return [{ path: ["measured", path], at: "key", message }];
     }
     return exists(read.operation, ["measured", path]);
@@ -49,9 +55,9 @@ export function measuredExist(
   return [...ofMeasured, ...Object.keys(clockError).flatMap((name) => exists(name, ["clockError", name]))];
 }
 
-/** A remark on the `clockError` of an operation, unless it is among those that are measured. */
+/** Returns a warning if an operation has a `clockError` but no measurement. */
 export function idleClockError(operation: string, measured: readonly string[]): Finding | undefined {
   if (measured.includes(operation)) return undefined;
-  const message = `has no effect: \`measured\` has nothing of "${operation}"${suggestion(operation, measured, "it has")}`;
+  const message = `has no effect: \`measured\` has no entry for "${operation}"${suggestion(operation, measured, "it has")}`;
   return { path: ["clockError", operation], at: "key", message };
 }

@@ -1,9 +1,9 @@
-/** What is wrong with a scenario, for the person who wrote it. */
+/** Formats validation errors for the user. */
 
 import type { Problem } from "./input-error.ts";
 import { InputError } from "./input-error.ts";
 
-/** The only error that reading a scenario throws; it has every mistake that was found. */
+/** The only error that loading a scenario throws. It lists every problem found. */
 export class ScenarioError extends InputError {
   override readonly name = "ScenarioError";
 
@@ -28,7 +28,7 @@ export function formatProblems(problems: readonly Problem[], prefix = ""): strin
   return [...shown, ...(more > 0 ? [`... and ${more} more`] : [])].join("\n");
 }
 
-/** Who made more mistakes made one many times. */
+/** A longer list is usually one error repeated many times. */
 const PROBLEMS_SHOWN = 25;
 
 function formatProblem({ where, line, column, source, length, path, message }: Problem): string {
@@ -37,23 +37,23 @@ function formatProblem({ where, line, column, source, length, path, message }: P
   if (line === undefined || column === undefined || source === undefined) return head;
   const number = String(line);
   const gutter = " ".repeat(number.length);
-  // Of a file that a program has written on one line only what is around the place.
+  // For a very long line, such as minified JSON, show only the part around the error.
   const from = source.length <= LINE_LENGTH_MAX ? 0 : Math.max(0, column - 1 - LINE_LENGTH_MAX / 2);
   const part = source.slice(from, from + LINE_LENGTH_MAX);
   const before = from > 0 ? "..." : "";
   const text = `${before}${part}${from + part.length < source.length ? "..." : ""}`;
-  // Tabs stay tabs, so that the caret stands where it should whatever their width.
+  // Keep tabs, so that the caret lines up whatever the tab width.
   const indent = (before + source.slice(from, column - 1)).replaceAll(/[^\t]/g, " ");
   const meant = Math.min(Math.max(1, length ?? 1), Math.max(1, text.length - indent.length));
   return `${head}\n  ${number} | ${text}\n  ${gutter} | ${indent}${"^".repeat(meant)}`;
 }
 
-/** No line that somebody writes is as long. */
+/** Longer than any hand-written line. */
 const LINE_LENGTH_MAX = 400;
 
 export { guess, suggestion } from "../../models/system/suggestion.ts";
 
-/** Shows a value as it may stand in a message. */
+/** Formats a value for an error message, truncating long ones. */
 export function shown(value: unknown): string {
   if (Array.isArray(value)) return "a list";
   if (typeof value === "object" && value !== null) return "a mapping";

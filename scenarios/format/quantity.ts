@@ -1,32 +1,32 @@
 /**
- * Quantities as people write them: `300us`, `1KiB`, `20k/s`, `10Gbps`, `95%`. A quantity always carries its unit, because
- * a bare 300 would be read as something else sooner or later.
+ * Parses and formats quantities such as `300us`, `1KiB`, `20k/s`, `10Gbps` and `95%`. The unit is always
+ * required, because a bare 300 is easy to misread.
  */
 
-/** What can be measured, and the units it can be written in. */
+/** A dimension, such as time or size, and its units. */
 export interface QuantityKind {
-  /** As in "is not a time". */
+  /** The name in messages, as in "is not a time". */
   readonly noun: string;
-  /** Factor of each unit to the unit of the parsed number, largest first; the last is that unit itself. */
+  /** The size of each unit in the base unit, largest first. The last entry is the base unit. */
   readonly units: Readonly<Record<string, number>>;
   /** Other spellings of units, never printed. */
   readonly aliases: Readonly<Record<string, string>>;
-  /** Units shown to a person who left the unit out. */
+  /** The units to suggest if the user omits one. */
   readonly hints: readonly string[];
   readonly example: string;
   /** Whether the parsed number must be an integer. */
   readonly whole: boolean;
-  /** Digits behind the point that printing may use. */
+  /** The maximum number of decimals when formatting. */
   readonly decimals: number;
-  /** No run would end with more. */
+  /** The maximum. A run with a larger value would never finish. */
   readonly most?: number;
-  /** Of what is not 0. */
+  /** The minimum for values other than 0. */
   readonly least?: number;
 }
 
 export type Parsed<T> =
   | { readonly ok: true; readonly value: T }
-  /** `reason` says what is wrong and what would be right, to be put behind what was found. */
+  /** `reason` completes the sentence "found X, which ..." or "found X, but it ...". */
   | { readonly ok: false; readonly reason: string };
 
 /** In nanoseconds. */
@@ -40,7 +40,7 @@ export const TIME: QuantityKind = {
   decimals: 1,
 };
 
-/** In nanoseconds and parts of them: what one byte costs is less than one. */
+/** In fractional nanoseconds, since a per-byte cost can be less than 1 ns. */
 export const FINE_TIME: QuantityKind = { ...TIME, example: "1.5us", whole: false, decimals: 3 };
 
 /** In bytes. */
@@ -72,7 +72,7 @@ export const RATE: QuantityKind = {
   whole: false,
   decimals: 3,
   most: 100_000_000,
-  // The time between two has to be a number.
+  // The interval between arrivals must stay finite.
   least: 1e-200,
 };
 
@@ -128,7 +128,7 @@ export const FACTOR: QuantityKind = {
   decimals: 9,
 };
 
-/** Any amount that is counted: bare, or in bytes with a unit. */
+/** A count, either unitless or in bytes with a unit. */
 export const AMOUNT: QuantityKind = {
   noun: "a number",
   units: { ...SIZE.units, "": 1 },
@@ -142,10 +142,10 @@ export const AMOUNT: QuantityKind = {
 export const isUnitless = (kind: QuantityKind): boolean => Object.hasOwn(kind.units, "");
 
 const NUMBER = /^([+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?)\s*(.*)$/;
-/** Products of a decimal fraction and a power of ten are off by a few units in the last place. */
+/** The relative floating-point error to tolerate when a decimal fraction is multiplied by a unit. */
 const ROUNDING = 1e-15;
 
-/** The number that a text stands for, in the last unit of its kind. */
+/** Parses a quantity and returns its value in the base unit. */
 export function parseQuantity(kind: QuantityKind, text: string): Parsed<number> {
   const notOne = `is not ${kind.noun}, such as ${isUnitless(kind) ? kind.example : `"${kind.example}"`}`;
   const match = NUMBER.exec(text.trim());
@@ -163,7 +163,7 @@ export function parseQuantity(kind: QuantityKind, text: string): Parsed<number> 
     const meant = units.find((each) => each.toLowerCase() === unit.toLowerCase());
     const guess = meant === undefined ? "" : `; did you mean "${digits}${meant}"?`;
     const known = units.filter((each) => each !== "").join(", ");
-    return wrong(`has the unknown unit "${unit}"; ${kind.noun} is in ${known}${guess}`);
+    return wrong(`has the unknown unit "${unit}"; the units of ${kind.noun} are ${known}${guess}`);
   }
   const exact = Number(digits) * factor;
   const rounded = Math.round(exact);
@@ -172,10 +172,10 @@ export function parseQuantity(kind: QuantityKind, text: string): Parsed<number> 
   if (exact > Number.MAX_SAFE_INTEGER) return wrong("is too large");
   if (exact > 0 && exact < (kind.least ?? 0)) return wrong("is too small");
   if (kind.most !== undefined && exact > kind.most)
-    return wrong(`is too large; the most is ${formatQuantity(kind, kind.most)}`);
+    return wrong(`is too large; the maximum is ${formatQuantity(kind, kind.most)}`);
   if (kind.whole && !isWhole) {
     const least = kind.units === TIME.units ? "nanoseconds" : units[0];
-    return wrong(least === "" ? "must be a whole number" : `must be a whole number of ${least}`);
+    return wrong(least === "" ? "must be an integer" : `must be a whole number of ${least}`);
   }
   // Adding 0 turns a negative zero into zero.
   return { ok: true, value: (isWhole ? rounded : exact) + 0 };
@@ -193,26 +193,26 @@ export function formatQuantity(kind: QuantityKind, value: number): string {
   return `${value}${units.at(-1)![0]}`;
 }
 
-/** A measured value in a sentence, with three digits: `309 ms`, `3.01 k/s`. */
+/** Formats a measured value with three significant digits: `309 ms`, `3.01 k/s`. */
 export function readable(kind: QuantityKind, value: number): string {
   const units = Object.entries(kind.units);
   const [unit, factor] = units.find(([, each]) => value >= each) ?? units.at(-1)!;
   return `${Number((value / factor).toPrecision(3))} ${unit}`;
 }
 
-/** `12,345` */
+/** Formats a count with thousands separators: `12,345`. */
 export const readableCount = (count: number): string =>
   String(Math.round(count)).replaceAll(/\B(?=(\d{3})+$)/g, ",");
 
-/** A share of a whole, from 0 to 1: `95%` or 0.95. */
+/** Parses a fraction from 0 to 1, written as `95%` or 0.95. */
 export function parseShare(found: unknown): Parsed<number> {
   const parsed = parseNumber(found);
-  if (!parsed.ok) return wrong('is not a share, such as "95%" or 0.95');
+  if (!parsed.ok) return wrong('is not a fraction, such as "95%" or 0.95');
   if (parsed.value < 0 || parsed.value > 1) return wrong("must be from 0% to 100%");
   return parsed;
 }
 
-/** A number, or a percentage for its hundredth. */
+/** Parses a number or a percentage. */
 export function parseNumber(found: unknown): Parsed<number> {
   if (typeof found === "number" && Number.isFinite(found)) return { ok: true, value: found };
   const match = typeof found === "string" ? /^([+-]?\d+(?:\.\d+)?)\s*%$/.exec(found.trim()) : null;
@@ -221,12 +221,12 @@ export function parseNumber(found: unknown): Parsed<number> {
   return Number.isFinite(value) ? { ok: true, value } : wrong("is too large");
 }
 
-/** 99.9 / 100 is not 0.999 in doubles; a person means that. */
+/** Divides by 100 and rounds away the floating-point error, so that 99.9 gives exactly 0.999. */
 export function hundredth(percent: number): number {
   return Number((percent / 100).toPrecision(15));
 }
 
-/** Prints a share so that `parseShare` reads the same. */
+/** Formats a fraction so that `parseShare` returns exactly the same number. */
 export function formatShare(share: number): string {
   const text = `${Number((share * 100).toFixed(6))}%`;
   const parsed = parseShare(text);

@@ -1,14 +1,17 @@
-/** A load that is silent for long though its rate says otherwise. */
+/** Warns about a `timetable` load whose actual request count differs from what its rate implies. */
 
 import { dueBetween, TIMETABLE_THREADS } from "../../models/system/timetable.ts";
 import type { Finding } from "./findings.ts";
 import { formatQuantity, RATE, TIME } from "./quantity.ts";
 import { type CommonFields, WARMUP_AUTO } from "./schema-common.ts";
 
-/** Of the requests that a rate promises in the measured time, this share may be missing or too many. */
+/** The tolerated relative difference between the scheduled and the nominal number of requests. */
 const REQUESTS_MISSED_MAX = 0.1;
 
-/** Connections of a timetable make their first requests together, and the next a period later: many of them at a low rate are silent in between. */
+/**
+ * All connections send their first request together, and the next one a period later. With many connections
+ * at a low rate, the load is idle in between.
+ */
 interface Load {
   readonly arrival: {
     readonly timetable?:
@@ -32,7 +35,7 @@ export function rarelyDue({
     const due = dueBetween({ perSecond: rate, connections, threads }, warmup, untilNanos);
     if (Math.abs(due - expected) <= Math.max(1, REQUESTS_MISSED_MAX * expected)) return [];
     const every = formatQuantity(TIME, Math.round((connections / rate) * 1e9));
-    const message = `${connections} connections that share ${formatQuantity(RATE, rate)} make a request every ${every} each, all at nearly the same time: ${due} are due in the measured time, not ${expected}; take fewer connections, or poisson`;
+    const message = `${connections} connections that share ${formatQuantity(RATE, rate)} make a request every ${every} each, all at nearly the same time: ${due} are due in the measured time, not ${expected}; use fewer connections, or poisson`;
     return [{ path: ["workload", i, "arrival", "timetable", "connections"], message }];
   });
 }

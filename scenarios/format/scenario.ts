@@ -1,11 +1,11 @@
-/** A scenario as the loader leaves it: complete, checked, plain data that crosses threads. */
+/** The loaded form of a scenario: complete, validated plain data that can be sent to other threads. */
 
 import type { Scenario } from "../../models/system/scenario.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Zones } from "./faults/zones.ts";
 import type { Problem } from "./input-error.ts";
 
-/** What runs are compared by: latencies in nanoseconds, throughput per second. */
+/** The metrics that runs can be compared by. Latencies are in nanoseconds, and throughput is per second. */
 export const COMPARED_METRICS = [
   "p50",
   "p75",
@@ -18,11 +18,14 @@ export const COMPARED_METRICS = [
   "throughput",
 ] as const;
 
-/** What can be expected of an operation: the same, and counts. */
+/** The metrics that `expect` can use. */
 export const METRICS = [...COMPARED_METRICS, "failed", "unknown", "count", "outage", "recovery"] as const;
 export type Metric = (typeof METRICS)[number];
 
-/** Metrics of what faults did: the worst of all replications counts. They can be expected of all operations together. */
+/**
+ * Metrics of the effect of faults. They use the worst replication, and may be expected without naming an
+ * operation.
+ */
 export const FAULT_METRICS = ["outage", "recovery"] as const satisfies readonly Metric[];
 export type FaultMetric = (typeof FAULT_METRICS)[number];
 
@@ -30,27 +33,27 @@ export const COMPARISONS = ["<=", ">=", "<", ">", "="] as const;
 export type Comparison = (typeof COMPARISONS)[number];
 
 export interface Expectation {
-  /** As written: `append.p50 < 2ms`. */
+  /** The original text, such as `append.p50 < 2ms`. */
   readonly expression: string;
-  /** Undefined: every operation. */
+  /** Undefined if the expectation applies to every operation. */
   readonly operation: string | undefined;
   readonly metric: Metric;
   readonly comparison: Comparison;
-  /** Nanoseconds, per second or a count, as the metric has it. */
+  /** In the metric's unit: nanoseconds, operations per second, or a count. */
   readonly value: number;
 }
 
-/** A scenario file and what the command line changed. */
+/** The text of a scenario file and the command-line overrides, from which it can be loaded again. */
 export interface ScenarioSource {
   readonly text: string;
   readonly set: readonly string[];
   readonly seed?: number;
   readonly variant?: string;
-  /** The text of each application that it names, by that name. */
+  /** The text of each application file, by the name that the scenario uses for it. */
   readonly applications?: Readonly<Record<string, string>>;
-  /** Of a result: a hash of the programs that describe its system. */
+  /** In a result: the hash of the user programs that define the system. */
   readonly programs?: string;
-  /** Of a result that an installed package made: its version with a hash of its code. */
+  /** In a result from an installed package: the package's version with a hash of its code. */
   readonly code?: string;
 }
 
@@ -59,41 +62,46 @@ export interface ScenarioFile {
   readonly name: string;
   /** One line; may be empty. */
   readonly summary: string;
-  /** Where it was read from. */
+  /** The path of the scenario file. */
   readonly file: string;
-  /** Seed of the first replication; each further one has the next. */
+  /** The seed of the first replication. Later replications use consecutive seeds. */
   readonly seed: number;
-  /** The warm-up has yet to be found (warmup.ts), and `warmupNanos` is 0. */
+  /**
+   * True for `warmup: auto`. The length is determined later (warmup.ts), and `warmupNanos` is 0 until then.
+   */
   readonly detectWarmup: boolean;
   readonly replications: number;
-  /** Undefined: all machines are in one place. */
+  /** Undefined if all hosts are in one zone. */
   readonly zones?: Zones;
   readonly expectations: readonly Expectation[];
   readonly measurements: readonly Measurement[];
-  /** What is right in the file and may not be meant, for who reads the results. */
+  /** Warnings about fields that are valid but probably unintended. */
   readonly remarks?: readonly Problem[];
-  /** What it was read from, so that a result can be had again; of a scenario only, not of its variants. */
+  /** The input needed to reproduce a result. Variants do not have it. */
   readonly source?: ScenarioSource;
-  /** The scenario as a file would have it, with overrides applied and defaults filled in. */
+  /** The scenario in file syntax, with overrides applied and defaults filled in. */
   readonly written: Readonly<Record<string, unknown>>;
 }
 
-/** A variant of a scenario, of whatever system it may be then. */
+/** A variant of a scenario. It may use a different system than the base scenario. */
 export interface VariantOf<S> {
   readonly name: string;
-  /** What the variant changes: path and value as written. */
+  /** The variant's overrides, with paths and values as written. */
   readonly settings: Readonly<Record<string, unknown>>;
-  /** What the command line asked for, as `--set seed=3`, and the variant sets itself; absent where there is nothing of this. */
+  /**
+   * The command-line overrides, such as `--set seed=3`, that this variant ignores because it sets the same
+   * field.
+   */
   readonly ignored?: readonly string[];
   readonly scenario: S;
 }
 
-/** What was measured of the real system: the latency of an operation. */
+/** A latency that was measured on the real system. */
 export interface Measurement {
   readonly operation: string;
   readonly metric: "p50" | "p75" | "p90" | "p95" | "p99" | "p999" | "mean";
   readonly nanos: Nanos;
-  /** It was taken between the clocks of two machines, each off by this standard deviation. */
+  /** If the latency was measured between two hosts' clocks: the standard deviation of each clock's error. */
   readonly clockErrorNanos?: Nanos;
 }
 
@@ -103,6 +111,6 @@ export type AnyScenario = Loaded<Scenario>;
 /** A scenario of type `S` as the loader returns it. */
 export type Loaded<S extends Scenario> = Omit<S, keyof ScenarioFile> &
   ScenarioFile & {
-    /** The scenario under other settings, one run each. If empty, the scenario itself runs. */
+    /** The variants to run. If empty, the scenario itself runs. */
     readonly variants: readonly VariantOf<Loaded<S>>[];
   };

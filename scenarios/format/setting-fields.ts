@@ -1,4 +1,4 @@
-/** Fields of scenarios that follow from the settings that a model declares (models/system/settings.ts). */
+/** Derives scenario fields from the settings that a model declares (models/system/settings.ts). */
 
 import { z } from "zod";
 import type { Setting, Settings, ValuesOf } from "../../models/system/settings.ts";
@@ -19,13 +19,13 @@ import {
   TIME,
 } from "./quantity.ts";
 
-/** A section of a file with a field for each setting, under the name that it has. */
+/** Returns the schema of a section that has one field per setting, under the setting's own name. */
 export const settingFields = (settings: Settings) =>
   z.strictObject(
     Object.fromEntries(Object.entries(settings).map(([name, setting]) => [name, settingField(setting)])),
   );
 
-/** The values of a section; those that may be left open are missing where a file does not say them. */
+/** The parsed values of a section. The `Open` settings are absent unless the file sets them. */
 type Section<S extends Settings, Open extends keyof S, Beside extends z.ZodRawShape> = Omit<
   ValuesOf<S>,
   Open
@@ -34,13 +34,16 @@ type Section<S extends Settings, Open extends keyof S, Beside extends z.ZodRawSh
   z.output<z.ZodObject<Beside>>;
 
 interface SectionOptions<Open extends PropertyKey, Beside extends z.ZodRawShape> {
-  /** Settings that something else decides where a file does not, and what that is. */
+  /** Settings whose default depends on other fields, each with a description of that default. */
   readonly open?: Readonly<Record<Open, string>>;
-  /** Fields that are no settings. */
+  /** Additional fields that are not settings. */
   readonly beside?: Beside;
 }
 
-/** A section of a file for the settings of a model whose names have units: `localCut: 1ms` is read as `localCutNanos`. */
+/**
+ * Returns the schema of a section for settings whose names end in a unit: `localCut: 1ms` is parsed as
+ * `localCutNanos`.
+ */
 export function sectionOf<
   S extends Settings,
   Open extends keyof S = never,
@@ -64,16 +67,16 @@ export function sectionOf<
     });
 }
 
-/** Kinds of amounts that are no whole numbers: those are rather chosen than measured. */
+/** The continuous kinds of setting. Integers are excluded, because they are chosen rather than measured. */
 const AMOUNTS: readonly Setting["kind"][] = ["factor", "factors", "time", "times", "cost", "bitRate"];
 
-/** Settings of these kinds, by their names in a file. */
+/** Returns the continuous settings, under their names in files. */
 export const amountsOf = (settings: Settings): { readonly name: string; readonly kind: Setting["kind"] }[] =>
   Object.entries(settings)
     .filter(([, { kind }]) => AMOUNTS.includes(kind))
     .map(([name, { kind }]) => ({ name: nameInFile(name), kind }));
 
-/** Values in files have their units with them. */
+/** Returns a setting's name in files. It has no unit suffix, because the value carries the unit. */
 export const nameInFile = (name: string): string =>
   name
     .replace(/Nanos$/, "")
@@ -81,11 +84,14 @@ export const nameInFile = (name: string): string =>
     .replace(/Bytes$/, "Size")
     .replace(/^b(its|ytes)PerSecond$/, "bandwidth");
 
-/** A field whose default is written as a person would; `otherwise` says what it is where that is not always the same. */
+/**
+ * Returns the schema of one setting. If `otherwise` describes a variable default, the field is left undefined
+ * when absent.
+ */
 function settingField(setting: Setting, otherwise?: string): z.ZodType {
   const { kind, byDefault, description, source } = setting;
   const doc: FieldDoc = {
-    description: description,
+    description,
     ...(source === undefined ? {} : { source }),
     ...(otherwise === undefined ? {} : { otherwise }),
     ...formerNamesOf(setting),
@@ -94,7 +100,9 @@ function settingField(setting: Setting, otherwise?: string): z.ZodType {
   return otherwise === undefined ? field.prefault(KINDS[kind].written(byDefault)) : field.optional();
 }
 
-/** For `open`: all settings, and what each is then; unless told otherwise, its default. */
+/**
+ * Returns an `open` option that lists every setting. By default, each is described by its declared default.
+ */
 export function allOpen<S extends Settings>(
   settings: S,
   otherwise: (setting: Setting, name: string) => string = (setting) =>
@@ -105,7 +113,7 @@ export function allOpen<S extends Settings>(
   ) as Record<keyof S, string>;
 }
 
-/** A value of a setting as it may stand in a file. */
+/** Converts a setting's value to file syntax. */
 export const writtenAs = ({ kind }: Setting, value: unknown): unknown => KINDS[kind].written(value);
 
 interface Kind {
@@ -144,7 +152,8 @@ function amount(of: QuantityKind, instead?: readonly [string, number]): Kind {
   return {
     field: (doc, { min: least, max: most }) =>
       quantity(of, doc, {
-        // Of what comes in whole units, one is what is more than nothing; and nothing is what the word means.
+        // For an integer quantity, a minimum of 1 means "positive". If a keyword stands for 0, a literal 0 is
+        // rejected.
         ...(instead !== undefined || (least === 1 && of.whole)
           ? { positive: true }
           : least !== undefined && { least: [least, text(least)] }),

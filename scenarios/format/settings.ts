@@ -1,4 +1,6 @@
-/** Changing a field by its path: `boki.localCut=100us`, `workload.producers.recordSize=2KiB`, `expect.0=...`. */
+/**
+ * Overrides a field by its path: `boki.localCut=100us`, `workload.producers.recordSize=2KiB`, `expect.0=...`.
+ */
 
 import { parseDocument } from "yaml";
 import { showable } from "./characters.ts";
@@ -9,7 +11,7 @@ export type Applied =
   | { readonly ok: true; readonly path: Path }
   | { readonly ok: false; readonly reason: string };
 
-/** Sets the field that a dotted path leads to, in place. Entries of a list go by number, from 0, or by name. */
+/** Sets the field at a dotted path, in place. List entries are addressed by name or by 0-based index. */
 export function applySetting(content: Record<string, unknown>, dotted: string, value: unknown): Applied {
   const steps = dotted.trim().split(".");
   if (steps.some((step) => step === "" || step === "__proto__"))
@@ -25,7 +27,7 @@ export function applySetting(content: Record<string, unknown>, dotted: string, v
     path.push(key);
     const holder = at as Record<string | number, unknown>;
     if (i === steps.length - 1) {
-      // As in a file, nothing means the default.
+      // As in a file, an empty value means the default.
       if (value === null && !Array.isArray(at)) delete holder[key];
       else holder[key] = structuredClone(value);
       return { ok: true, path };
@@ -33,7 +35,7 @@ export function applySetting(content: Record<string, unknown>, dotted: string, v
     const next: unknown = Object.hasOwn(holder, key) ? holder[key] : undefined;
     if (next === undefined) holder[key] = {};
     else if (typeof next !== "object" || next === null)
-      return wrong(`${path.join(".")} is one value and has no fields`);
+      return wrong(`${path.join(".")} is a single value and has no fields`);
     at = holder[key] as Record<string, unknown> | unknown[];
   }
   return wrong(`"${dotted}" is not the path of a field`);
@@ -46,7 +48,7 @@ export function readSetting(
   | { readonly ok: true; readonly path: string; readonly value: unknown }
   | { readonly ok: false; readonly reason: string } {
   const split = text.indexOf("=");
-  if (split < 1) return wrong("has the form path=value, such as boki.globalCut=100us");
+  if (split < 1) return wrong("must have the form path=value, such as boki.globalCut=100us");
   const document = parseDocument(text.slice(split + 1), { prettyErrors: false });
   const [error] = [...document.errors, ...document.warnings];
   if (error !== undefined) return wrong(`the value is not valid YAML: ${error.message}`);
@@ -55,7 +57,7 @@ export function readSetting(
   try {
     return { ok: true, path: text.slice(0, split), value: document.toJS({ maxAliasCount: 0, reviver }) };
   } catch {
-    return wrong("the value must not have aliases");
+    return wrong("the value must not contain YAML aliases");
   }
 }
 

@@ -1,4 +1,4 @@
-/** A word of a command as shells take it, for commands that people copy: names of files may have anything in them. */
+/** Quotes an argument for the shell, for commands that bokisim prints for users to copy. */
 export function shellWord(text: string): string {
   if (/^[^\s\p{Cc}'"`$&|;<>()*?\\#~!{}[\]]+$/u.test(text)) return text;
   if (!/\p{Cc}/u.test(text)) return `'${text.replaceAll("'", "'\\''")}'`;

@@ -1,10 +1,13 @@
-/** The variants of a scenario: those it lists, those its sweeps make, and each with each where it has both. */
+/**
+ * Expands `variants` and `sweep` into a list of variants. If both are set, the result is their Cartesian
+ * product.
+ */
 
 import type { Path } from "./findings.ts";
 import { suggestion } from "./problems.ts";
 import type { AnyScenario, VariantOf } from "./scenario.ts";
 
-/** A field that a variant changes, and where the file says so. */
+/** One override of a variant. `at` is its path in the file. */
 export interface VariantSetting {
   readonly dotted: string;
   readonly value: unknown;
@@ -14,11 +17,11 @@ export interface VariantSetting {
 export interface VariantPlan {
   readonly name: string;
   readonly settings: readonly VariantSetting[];
-  /** Where the file lists it, for mistakes that no single setting makes. */
+  /** The variant's path in the file, for errors that no single override causes. */
   readonly at: Path;
 }
 
-/** More runs than this are a slip in a sweep. */
+/** More variants than this are almost certainly an error in a sweep. */
 export const VARIANTS_MAX = 1_000;
 
 interface Sweep {
@@ -28,7 +31,7 @@ interface Sweep {
   readonly label?: unknown;
 }
 
-/** What the file's content, which has the right form, asks for. An empty list: the scenario itself. */
+/** Returns the variants that a validated file defines. If there are none, the scenario itself runs. */
 export function planVariants(content: Readonly<Record<string, unknown>>): VariantPlan[] {
   const axes: VariantPlan[][] = [];
   const listed = (content.variants ?? []) as readonly { name: unknown; set?: Record<string, unknown> }[];
@@ -40,7 +43,7 @@ export function planVariants(content: Readonly<Record<string, unknown>>): Varian
   return axes.length === 0 ? [] : axes.reduce(combine);
 }
 
-/** How many variants there will be, without making them. */
+/** Counts the variants without expanding them. */
 export function countVariants(content: Readonly<Record<string, unknown>>): number {
   const listed = (content.variants as readonly unknown[] | undefined)?.length ?? 0;
   const { sweep } = content;
@@ -76,14 +79,17 @@ function combine(first: readonly VariantPlan[], second: readonly VariantPlan[]):
   );
 }
 
-/** The scenario as one of its variants alone, as `--set` takes it. */
+/** Returns the `--set` arguments that turn a scenario into one of its variants. */
 export const settingsAlone = ({ settings }: Pick<VariantOf<AnyScenario>, "settings">): string[] => [
   "variants=[]",
   "sweep=",
   ...Object.entries(settings).map(([path, value]) => `${path}=${JSON.stringify(value)}`),
 ];
 
-/** The one of that name. One that is called 1.10 is found as 1.1 too: up to version 0.2.0 it was called what YAML takes it for. */
+/**
+ * Finds a variant by name. It falls back to comparing names as YAML values, because results of version 0.2.0
+ * and earlier store a variant named 1.10 as 1.1.
+ */
 export function findNamed<One>(
   all: readonly One[],
   nameOf: (one: One) => string,
@@ -99,18 +105,18 @@ function takenFor(name: string): string {
   return /^[-+.\d]/.test(name) && !Number.isNaN(Number(name)) ? String(Number(name)) : name;
 }
 
-/** Why a name means no variant. */
+/** Returns the error message for an unknown variant name. */
 export function noVariant(variants: readonly { readonly name: string }[], wanted: string): string {
   if (variants.length === 0) return `the scenario has no variants, so it has no variant "${wanted}"`;
   const names = variants.map(({ name }) => name);
   return `the scenario has no variant "${wanted}"${suggestion(wanted, names, "there are")}`;
 }
 
-/** What to do where one is meant and there are several. */
+/** Returns the error message for a command that needs one variant when the scenario has several. */
 export const whichVariant = (variants: readonly { readonly name: string }[]): string =>
-  `the scenario has several variants; --variant says which is meant: ${variants.map(({ name }) => JSON.stringify(name)).join(", ")}`;
+  `the scenario has several variants; choose one with --variant: ${variants.map(({ name }) => JSON.stringify(name)).join(", ")}`;
 
-/** What of a scenario is run: its variants, or the scenario itself under the name "base". */
+/** Returns the variants to run. A scenario without variants runs as one variant named "base". */
 export function variantsOf(scenario: AnyScenario): readonly VariantOf<AnyScenario>[] {
   return scenario.variants.length === 0 ? [{ name: "base", settings: {}, scenario }] : scenario.variants;
 }

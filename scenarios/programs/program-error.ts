@@ -1,4 +1,4 @@
-/** Why a program of a user cannot be loaded, in words for whoever wrote it. */
+/** Explains why a user's program failed to load. */
 
 import { spawnSync } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";
@@ -9,18 +9,20 @@ import { wordsOf } from "../cases/describe-error.ts";
 import { InputError } from "../format/input-error.ts";
 import { formatProblems } from "../format/problems.ts";
 
-/** A program that describes a system is of no use; the message names it as it was given. */
+/**
+ * Thrown if a user's program cannot be loaded or is invalid. The message uses the path that the user gave.
+ */
 export class ProgramError extends InputError {
   override readonly name = "ProgramError";
 }
 
-/** A file as it was given, and where it is. */
+/** A program's path as the user gave it, and its absolute file name. */
 export interface Program {
   readonly path: string;
   readonly file: string;
 }
 
-/** What `import` threw, told of by its place. */
+/** Converts an error from `import` into a `ProgramError` that has the position in the user's code. */
 export function notLoaded(error: unknown, program: Program): ProgramError {
   if (!(error instanceof Error)) return new ProgramError(`${program.path} throws ${wordsOf(error)}`);
   const [message = ""] = error.message.split("\n");
@@ -40,9 +42,15 @@ export function notLoaded(error: unknown, program: Program): ProgramError {
   return new ProgramError(`${program.path} throws when it is loaded: ${what}${at}`);
 }
 
-/** How Node begins what it says of syntax: the place, the line, maybe with some before it, and a mark below. */
+/**
+ * Matches Node's header for a syntax error: the position, the source line (possibly after others), and a
+ * caret line.
+ */
 const SYNTAX = /^((?!node:).+):(\d+)\n(?:.*\n){0,3}?(.*)\n( *)(\^+)/m;
-/** The first line of a stack that is of a user's file. Columns are not those of the file where types were taken out. */
+/**
+ * Matches the first stack frame in a user's file. The column is ignored, because type stripping can change
+ * it.
+ */
 const FRAME = /(file:\/\/(?!.*\/node_modules\/)\S+?):(\d+):\d+/;
 
 function syntaxProblem(
@@ -55,7 +63,10 @@ function syntaxProblem(
   return formatProblems([{ where, ...place, source, path: "", message }]);
 }
 
-/** Node tells the place of some slips only on its way out, so another process has to make them. Nothing runs in it: a slip is found before. */
+/**
+ * Imports the program in a child process and returns its standard error. Node prints the position of some
+ * syntax errors only when it exits. No user code runs, because parsing fails first.
+ */
 function parsedAgain({ file }: Program): string {
   const text = `const [, modules, program] = process.argv;
     const { prepareModules } = await import(modules);
@@ -66,14 +77,17 @@ function parsedAgain({ file }: Program): string {
   return spawnSync(process.execPath, args, { encoding: "utf8", timeout: 10_000 }).stderr;
 }
 
-/** TypeScript can be told to take `./other.js`, or `./other`, for other.ts. */
+/**
+ * Returns a hint if an import of `./other.js` or `./other` probably means other.ts, as some TypeScript setups
+ * allow.
+ */
 function otherEnding(url: string | undefined): string {
   if (url === undefined) return "";
   const typed = `${fileURLToPath(url).replace(/\.js$/, "")}.ts`;
-  return existsSync(typed) ? "; an import names a file as it is, with .ts at its end" : "";
+  return existsSync(typed) ? "; imports must use the full file name, with .ts at its end" : "";
 }
 
-/** The program as it was given, others by their way from here. */
+/** Returns the path to show: the user's own spelling for the program, and a relative path for other files. */
 function shownFile(found: string, { path, file }: Program): string {
   const place = found.startsWith("file:") ? fileURLToPath(found) : found;
   return place === realpathSync(file) ? path : relative(process.cwd(), place);

@@ -55,7 +55,7 @@ export async function defaultExport(path: string, expected: string): Promise<unk
   const found = statSync(file, { throwIfNoEntry: false });
   if (found === undefined) throw new ProgramError(`${path}: no such file`);
   if (!found.isFile() || !/\.m?[jt]s$/.test(file))
-    throw new ProgramError(`${path} is no program; the name of one ends in .ts, .mts, .js or .mjs`);
+    throw new ProgramError(`${path} is not a program; the file name must end in .ts, .mts, .js or .mjs`);
   prepareModules();
   const module: { readonly default?: unknown } = await import(pathToFileURL(file).href).catch((error) => {
     throw notLoaded(error, { path, file });
@@ -70,12 +70,12 @@ function register(definitions: readonly Definition[], { path, file }: Program): 
   const seen = new Set<string>();
   for (const definition of definitions) {
     for (const name of definition.names) {
-      if (seen.has(name)) throw new ProgramError(`${path} describes the ${name} twice; rename one`);
+      if (seen.has(name)) throw new ProgramError(`${path} defines the ${name} twice; rename one`);
       seen.add(name);
       // A file whose first load failed halfway may claim its own names again.
       const owner = definedBy.get(name);
       if (owner !== undefined && owner.file !== file)
-        throw new ProgramError(`${path}: ${owner.path} describes the ${name} as well; rename one`);
+        throw new ProgramError(`${path}: ${owner.path} also defines the ${name}; rename one`);
     }
     try {
       definition.register();

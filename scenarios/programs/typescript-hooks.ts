@@ -15,10 +15,10 @@ export const load: LoadHook = async (url, context, next) => {
 };
 
 async function withoutTypes(text: string, url: string): Promise<string> {
-  // Programs in JavaScript do without.
+  // Imported lazily, because JavaScript programs do not need it.
   const { transform } = await import("sucrase");
   try {
-    // As Node does it: imports stay unless they say `type`, and nothing is made of newer syntax.
+    // Match Node's type stripping: keep imports that are not marked `type`, and leave newer syntax alone.
     return transform(text, {
       transforms: ["typescript"],
       disableESTransforms: true,
@@ -34,15 +34,15 @@ async function withoutTypes(text: string, url: string): Promise<string> {
 interface Place {
   readonly text: string;
   readonly url: string;
-  /** From 1. */
+  /** 1-based. */
   readonly line: number;
   readonly column: number;
 }
 
-/** Says where, in the way in which Node does. */
+/** Builds a `SyntaxError` whose stack starts with the position, in Node's format. */
 function syntaxError(message: string, { text, url, line, column }: Place): SyntaxError {
   const error = new SyntaxError(
-    `${message}; if this is right in TypeScript, Node 22.18 or newer can read it, and this is ${process.version}`,
+    `${message}; if this is valid TypeScript, use Node 22.18 or newer (this is ${process.version})`,
   );
   const source = text.split("\n")[line - 1] ?? "";
   error.stack = `${url}:${line}\n${source}\n${" ".repeat(column - 1)}^\n\n${error.stack}`;

@@ -1,4 +1,4 @@
-/** Checks the content of a scenario against the format of its system, and says in our own words what is wrong. */
+/** Validates a scenario's content against its system's syntax. */
 
 import { isDeepStrictEqual } from "node:util";
 import { standardize } from "../format/deprecated-names.ts";
@@ -11,7 +11,7 @@ export type Checked =
   | { readonly ok: true; readonly scenario: AnyScenario; readonly remarks: readonly Finding[] }
   | { readonly ok: false; readonly findings: readonly Finding[] };
 
-/** Either the scenario that the content stands for, or everything that is wrong with it. Variants are not looked into. */
+/** Returns the loaded scenario, or all of its errors. Variants are not expanded. */
 export function check(form: ScenarioSyntax, written: Readonly<Record<string, unknown>>, from: From): Checked {
   const { content, duplicates, asWritten } = standardize(form.format, written);
   const checked = checkStandardized(form, content, from);
@@ -36,7 +36,7 @@ function checkStandardized(
   return { ok: false, findings: [...findings, ...rulesBrokenElsewhere(form, content, from, findings)] };
 }
 
-/** Whether somebody has given a field another value than it would have had. */
+/** Whether the user set a field to a value other than its default. */
 function isChosen(
   { format }: ScenarioSyntax,
   content: Readonly<Record<string, unknown>>,
@@ -50,8 +50,9 @@ function isChosen(
 }
 
 /**
- * Rules between fields that are right by themselves: those that are wrong or missing are taken to have their defaults, or
- * any value where they have none. Nothing is said of them again, nor of what hangs on a field that is misspelt.
+ * Checks the cross-field rules even though some fields are invalid, so that all errors are reported in one
+ * go. Invalid fields are replaced by defaults or placeholders, and errors that involve them or a misspelt
+ * field are dropped.
  */
 function rulesBrokenElsewhere(
   { fields, format, settle }: ScenarioSyntax,

@@ -1,6 +1,7 @@
 /**
- * Constants of machines: what single steps cost, how long messages take, how processors share their cores. Somebody measured or estimated
- * them, so results are as good as they are. How many machines there are is no such constant: whoever writes a scenario knows it.
+ * The hardware and cost constants that a sensitivity analysis varies: CPU costs, network delays and CPU
+ * sharing factors. They were measured or estimated, so they are uncertain. Node counts are not included,
+ * because the user chooses them.
  */
 
 import { systemOf } from "../../models/registry.ts";
@@ -10,10 +11,10 @@ import type { AnyScenario } from "../format/scenario.ts";
 import { amountsOf } from "../format/setting-fields.ts";
 
 export interface Constant {
-  /** As `--set` takes it. */
+  /** The path for `--set`. */
   readonly path: string;
   readonly kind: Setting["kind"];
-  /** As it may stand in a file. */
+  /** The value in file syntax. */
   readonly written: unknown;
 }
 
@@ -33,7 +34,10 @@ function constantsIn(section: string, settings: Settings, scenario: AnyScenario)
   );
 }
 
-/** Those of `costs`, in nanoseconds or as factors by their names; `own` are those that the scenario sets itself. */
+/**
+ * Returns the cost constants, which are nanoseconds or factors depending on their names. `own` has the
+ * scenario's overrides.
+ */
 function costConstants(
   costs: Readonly<Record<string, number>>,
   own: Readonly<Record<string, number>>,
@@ -45,7 +49,10 @@ function costConstants(
   );
 }
 
-/** So many times as much of it, as it may stand in a file. Undefined: there is no such thing, as with a bandwidth that is unlimited. */
+/**
+ * Returns the constant multiplied by `factor`, in file syntax. Returns undefined if it cannot be scaled, as
+ * for unlimited bandwidth.
+ */
 export function timesAsMuch({ kind, written }: Constant, factor: number): unknown {
   if (kind === "factor") return typeof written === "number" ? short(factor * written) : undefined;
   if (kind === "factors") return spreadBy(written, factor);
@@ -57,10 +64,13 @@ export function timesAsMuch({ kind, written }: Constant, factor: number): unknow
 }
 
 const TIMES = /\d[\d.]*(?:e[+-]?\d+)?\s*(?:h|min|s|ms|us|µs|μs|ns)\b/g;
-/** Below it, parts of a nanosecond count. */
+/** Times below this are not rounded to whole nanoseconds. */
 const WHOLE_NANOS_MIN = 100;
 
-/** Every time in it: `5us`, `exponential 5us`, `{ lognormal: { median: 5us, sigma: 0.5 } }`. */
+/**
+ * Scales every time in a value, such as `5us`, `exponential 5us` or `{ lognormal: { median: 5us, sigma: 0.5 }
+ * }`.
+ */
 function longer(written: unknown, factor: number): unknown {
   if (typeof written === "string") {
     return written.replaceAll(TIMES, (text) => {
@@ -75,7 +85,7 @@ function longer(written: unknown, factor: number): unknown {
   return Object.fromEntries(Object.entries(written).map(([name, value]) => [name, longer(value, factor)]));
 }
 
-/** Factors that vary around 1 go on doing so: what grows is how far they spread. */
+/** Scales the sigma of a lognormal factor and preserves its mean. */
 function spreadBy(written: unknown, factor: number): unknown {
   const { median, sigma } =
     (written as { lognormal?: { readonly median?: unknown; readonly sigma?: unknown } } | undefined)

@@ -1,4 +1,4 @@
-/** The formats of all files that people write, and their JSON Schemas for editors. */
+/** Builds the JSON Schemas of scenario and application files for editors. */
 
 import { isDeepStrictEqual } from "node:util";
 import { allSystems, systemOf } from "../../models/registry.ts";
@@ -9,7 +9,7 @@ import { scenarioSyntaxOf } from "./syntax.ts";
 
 export { checkApplication } from "./runtime/applications/load.ts";
 
-/** The JSON Schema of scenario files that editors get, of whatever system: standard keywords only, and no hidden fields. */
+/** Returns one JSON Schema that covers the scenarios of all systems. */
 export function scenarioJsonSchema(): JsonSchema {
   const byDefault = scenarioSyntaxOf(systemOf({ system: DEFAULT_SYSTEM }));
   const { $schema, title, description, $defs, ...defaultFields } = editorSchema(byDefault.format);
@@ -33,10 +33,13 @@ export function scenarioJsonSchema(): JsonSchema {
   return { $schema, title, description, type: "object", ...withFieldsOnce(known, definitions) };
 }
 
-/** Shorter ones are no longer than a name for them. */
+/** A shorter schema is not worth replacing with a `$ref`. */
 const REPEATED_LENGTH = 300;
 
-/** Most systems have the same faults, network and so on. Written once, they keep the schema small enough for editors. */
+/**
+ * Moves the fields that several systems share, such as `faults`, into `$defs`. This keeps the schema small
+ * enough for editors.
+ */
 function withFieldsOnce(systems: JsonSchema, definitions: JsonSchema): JsonSchema {
   const counts = new Map<string, number>();
   const fieldsOf = (schema: JsonSchema): JsonSchema => (schema.properties ?? {}) as JsonSchema;
@@ -73,11 +76,11 @@ export function applicationJsonSchema(): JsonSchema {
   return editorSchema(applicationFormat);
 }
 
-/** Definitions of two formats in one file: what has one name must be one thing. */
+/** Merges two sets of `$defs`. Throws if they define one name differently. */
 function merged(some: JsonSchema, others: JsonSchema): JsonSchema {
   for (const [name, definition] of Object.entries(others)) {
     if (Object.hasOwn(some, name) && !isDeepStrictEqual(some[name], definition))
-      throw new Error(`two formats define ${name}, each in its own way`);
+      throw new Error(`two formats have different definitions of ${name}`);
   }
   return { ...some, ...others };
 }

@@ -1,4 +1,4 @@
-/** Reads a scenario file: everything that is wrong with it, each at its place, or a scenario that is ready to run. */
+/** Loads a scenario file: applies overrides, expands variants, and reports every error with its position. */
 
 import { basename } from "node:path";
 import { allSystems, findSystem } from "../../models/registry.ts";
@@ -29,30 +29,33 @@ import type { ScenarioSyntax } from "./form.ts";
 import { scenarioSyntaxOf } from "./syntax.ts";
 
 export interface Overrides {
-  /** `path=value`, as on the command line; the last one counts. */
+  /** Overrides of the form `path=value`, as for `--set`. Later ones take precedence. */
   readonly set: readonly string[];
   readonly seed?: number;
-  /** Only this variant, where the scenario has several. */
+  /** Loads only this variant. */
   readonly variant?: string;
-  /** What the applications said that the scenario names, where their files may have changed since. */
+  /** The text of the application files from an earlier load, to use instead of the files on disk. */
   readonly applications?: NamedTexts;
 }
 
 /** A field that was set after the file was read. */
 interface Override {
   readonly path: Path;
-  /** The command line's text, or the place in the file of a variant's setting. */
+  /** The command-line option, or the path of a variant's override in the file. */
   readonly origin: { readonly text: string } | { readonly at: Path };
 }
 
-/** What the command line sets, as it is written there, and to what. */
+/** An override from the command line. */
 interface Given extends Override {
   readonly origin: { readonly text: string };
   readonly dotted: string;
   readonly value: unknown;
 }
 
-/** What a scenario's applications said: runs that are held against each other have to be of the same, whoever changes the files meanwhile. */
+/**
+ * Returns the overrides that pin a scenario's application texts, so that runs stay comparable if the files
+ * change meanwhile.
+ */
 export function applicationsOf({ source }: AnyScenario): Pick<Overrides, "applications"> {
   return source?.applications === undefined ? {} : { applications: source.applications };
 }
@@ -70,7 +73,7 @@ function applyOverride(content: Record<string, unknown>, dotted: string, value: 
   return applySetting(content, spelledAsIn(content, syntaxFor(content)?.format, dotted), value);
 }
 
-/** Those that a scenario names, which was read from the file. */
+/** Returns the paths of the application files that a scenario uses. `file` is the scenario's path. */
 export const applicationFiles = ({ source }: AnyScenario, file: string): string[] =>
   Object.keys(source?.applications ?? {}).map((name) => fileNamed(name, file));
 
@@ -79,11 +82,11 @@ export function loadAny(text: string, file: string, overrides: Overrides = { set
   const { source, problems } = readSource(text, file);
   if (problems.length > 0) throw new ScenarioError(problems);
   if (isApplicationText(text)) {
-    const message = `this is an application, not a scenario; a scenario names it, as "application: ${basename(file)}", and says for how long and what the load is (docs/guides/scenarios.md)`;
+    const message = `this is an application, not a scenario; write a scenario with "application: ${basename(file)}", a duration and a workload (docs/guides/scenarios.md)`;
     throw new ScenarioError([problemAt(source, spanAt(source, ["functions"], "key"), "functions", message)]);
   }
   if ("bokisimVersion" in source.value) {
-    const message = `this is what a run had, not a scenario${source.value.file === undefined ? "" : `; it is of ${source.value.file}`}`;
+    const message = `this is a result file, not a scenario${source.value.file === undefined ? "" : `; its scenario is ${source.value.file}`}`;
     throw new ScenarioError([problemAt(source, spanAt(source, ["bokisimVersion"], "key"), "", message)]);
   }
   if (isCaseText(text)) {
@@ -102,22 +105,22 @@ export function loadAny(text: string, file: string, overrides: Overrides = { set
   return { ...remarked, source: { text, ...overrides, ...named } };
 }
 
-/** Something in a variant that is right and may not be meant. */
+/** A warning about a variant. */
 interface Remark {
   readonly problem: Problem;
-  /** Because of what the variant sets itself. */
+  /** Whether one of the variant's own overrides causes the warning. */
   readonly isOwn: boolean;
 }
 
 /** An entry of `clockError`. */
 interface Clock {
   readonly operation: string;
-  /** The one that sets it; undefined: it is set for all. */
+  /** The variant that sets the entry, or undefined if the base scenario does. */
   readonly variant: string | undefined;
   readonly place: (finding: Finding) => Problem;
 }
 
-/** The mistakes found so far, and what is needed to place the next. */
+/** Collects errors, and tracks the overrides needed to attribute each error to its origin. */
 class Loader {
   readonly problems: Problem[] = [];
   private readonly source: Source;
@@ -125,9 +128,9 @@ class Loader {
   private readonly commandLine: Given[] = [];
   /** Fields without a value, in the file and on the command line. */
   private readonly empty: Path[];
-  /** Mistakes of the base, which its variants repeat. */
+  /** The errors of the base scenario, which are not reported again for each variant. */
   private readonly known = new Set<string>();
-  /** By the name of a variant. */
+  /** Keyed by variant name. */
   private readonly remarks = new Map<string, readonly Remark[]>();
   private readonly clocks: Clock[] = [];
 
@@ -138,12 +141,12 @@ class Loader {
   }
 
   private check(content: Readonly<Record<string, unknown>>): Checked {
-    // Everything else in the file would be wrong as well for the default system, which the file is not meant for.
+    // Validating this file against the default system would only produce misleading errors.
     if (content.application !== undefined && content.system === undefined) {
       const hosts = allSystems()
         .filter((system) => scenarioSyntaxOf(system).format.fieldNamesAt([]).includes("application"))
         .map(({ name }) => name);
-      const message = `only some systems run applications; say which, as "system: ${hosts[0]}": ${hosts.join(", ")}`;
+      const message = `a scenario with an application must name a system that runs it, such as "system: ${hosts[0]}"; the choices are ${hosts.join(", ")}`;
       return { ok: false, findings: [{ path: ["application"], at: "key", message }] };
     }
     const form = syntaxFor(content);
@@ -159,13 +162,13 @@ class Loader {
       findings: [
         {
           path: ["system"],
-          message: `found ${shown(found)}, which is no system${near}; --load takes the file of one of your own`,
+          message: `found ${shown(found)}, which is not a known system${near}; load a custom system with --load`,
         },
       ],
     };
   }
 
-  /** The file's content with the command line's settings. */
+  /** Returns the file's content with the command-line overrides applied. */
   applyCommandLine({ set, seed }: Overrides): Record<string, unknown> {
     const content = structuredClone(this.source.value);
     if (seed !== undefined) {
@@ -211,13 +214,13 @@ class Loader {
     return undefined;
   }
 
-  /** `wanted`: the only one that will be run. */
+  /** `wanted` is the variant selected with `--variant`, if any. */
   checkVariants(content: Record<string, unknown>, wanted: string | undefined): VariantOf<AnyScenario>[] {
-    // What is wrong with the lists themselves has been said.
+    // Variants cannot be expanded if `variants` or `sweep` is itself invalid.
     if ([...this.known].some((each) => /^\["(variants|sweep)"/.test(each))) return [];
     const count = countVariants(content);
     if (count > VARIANTS_MAX) {
-      const message = `found ${count} variants, all combinations counted; at most ${VARIANTS_MAX} make sense`;
+      const message = `found ${count} variants, counting all combinations; the limit is ${VARIANTS_MAX}`;
       this.problems.push(this.place({ path: ["sweep"], message }, content, this.commandLine));
       return [];
     }
@@ -229,7 +232,10 @@ class Loader {
     return plans.flatMap((plan) => this.checkVariant(base, plan, plan === alone));
   }
 
-  /** What a variant sets is remarked on there; what is the same in all of them, once. */
+  /**
+   * Attaches each warning to the variant that causes it. A warning that all variants share is attached only
+   * to the first.
+   */
   withRemarks(variants: readonly VariantOf<AnyScenario>[]): VariantOf<AnyScenario>[] {
     const of = (name: string): readonly Remark[] => this.remarks.get(name) ?? [];
     const isEverywhere = ({ problem }: Remark): boolean =>
@@ -244,7 +250,10 @@ class Loader {
     });
   }
 
-  /** One `clockError` may serve the measurements of only some variants, so it is held against `all`, also those that are not run. */
+  /**
+   * Warns about unused `clockError` entries. An entry counts as used if any variant in `all` measures its
+   * operation, even one that is not run.
+   */
   withIdleClocks(scenario: AnyScenario, all: readonly VariantOf<AnyScenario>[]): AnyScenario {
     const scenarios = all.length === 0 ? [scenario] : all.map((each) => each.scenario);
     const measurements = scenarios.flatMap((each) => each.measurements);
@@ -265,7 +274,7 @@ class Loader {
     return { ...remarked(scenario, ({ variant }) => variant === undefined), variants };
   }
 
-  /** The one that the command line names, if it names any. */
+  /** Keeps only the variant selected with `--variant`, if any. */
   onlyWanted(variants: VariantOf<AnyScenario>[], wanted: string | undefined): VariantOf<AnyScenario>[] {
     if (wanted === undefined || this.problems.length > 0) return variants;
     const found = findNamed(variants, ({ name }) => name, wanted);
@@ -275,8 +284,8 @@ class Loader {
   }
 
   /**
-   * Of variants that are run side by side each keeps what it sets itself: what sets them apart is not for the command line to change.
-   * Of one that is run alone the command line has the last word.
+   * Loads one variant. If several variants run, each variant's own overrides take precedence over the command
+   * line, so that the variants stay different. If it runs alone, the command line takes precedence.
    */
   private checkVariant(
     base: Readonly<Record<string, unknown>>,
@@ -314,7 +323,7 @@ class Loader {
       for (const given of contested) {
         applyOverride(content, given.dotted, given.value);
         overrides.push(given);
-        // Last, as it is applied last.
+        // Move the entry to the end, because it is applied last.
         settings.delete(given.dotted);
         settings.set(given.dotted, given.value);
       }
@@ -351,17 +360,17 @@ class Loader {
     return [];
   }
 
-  /** Results are filed under the names. */
+  /** Variant names must be unique, because results are stored under them. */
   private checkNames(content: unknown, plans: readonly VariantPlan[]): void {
     const seen = new Set<string>();
     for (const { name, at } of plans) {
-      const message = `found the name "${name}", which another variant has too`;
+      const message = `found the name "${name}", which another variant already has`;
       if (seen.has(name)) this.add(this.place({ path: at, message }, content, this.commandLine));
       seen.add(name);
     }
   }
 
-  /** A field that every variant sets itself cannot be set for all of them: the user would see no effect. */
+  /** Rejects a command-line override of a field that every variant sets, because it would have no effect. */
   private checkOverlap(content: Readonly<Record<string, unknown>>, plans: readonly VariantPlan[]): void {
     if (plans.length === 0) return;
     for (const { path, origin } of this.commandLine) {
@@ -378,7 +387,10 @@ class Loader {
     }
   }
 
-  /** A sweep may make the same mistake at one place many times. */
+  /**
+   * Adds a problem unless one was reported at the same position. A sweep repeats an error for each of its
+   * values.
+   */
   private add(problem: Problem): void {
     const same = (other: Problem): boolean =>
       other.line === problem.line && other.column === problem.column && other.path === problem.path;
@@ -386,7 +398,7 @@ class Loader {
       this.problems.push(problem);
   }
 
-  /** Ties a mistake to the setting that made it, or to its field in the file. */
+  /** Attributes a finding to the override that caused it, or else to its field in the file. */
   private place(
     finding: Finding,
     content: unknown,
@@ -409,7 +421,7 @@ class Loader {
     return problemAt(this.source, spanAt(this.source, at, finding.at), field, message);
   }
 
-  /** The path as `--set` takes it, entries of a list by their names. */
+  /** Formats a path as `--set` accepts it, with list entries identified by name. */
   private shownPath(path: Path, content: unknown): string {
     return path
       .map((step, i) => {

@@ -1,12 +1,12 @@
-/** What `bokisim explain` finds out: where the time of slow operations went, against that of ordinary ones. */
+/** The result of `bokisim explain`: a latency breakdown of slow operations compared with typical ones. */
 
 import type { Part } from "../../sim/trace/critical-path.ts";
 import { InputError } from "../format/input-error.ts";
 
-/** Operations around a percentile of the latency, by rank. */
+/** The operations whose latency is near a percentile. */
 export interface OperationGroup {
   readonly percentile: number;
-  /** Ranks of the fastest and the slowest of them, in percent. */
+  /** The percentiles of the fastest and the slowest operation in the group. */
   readonly fromPercentile: number;
   readonly toPercentile: number;
   readonly operations: number;
@@ -15,7 +15,7 @@ export interface OperationGroup {
   readonly maxNanos: number;
 }
 
-/** What the time of an operation goes by with, in a word: parts of a path that one thinks of together. */
+/** Groups the parts of a critical path by the resource that an operation was using or waiting for. */
 export const RESOURCES = {
   network: ["transmission", "propagation", "order"],
   "queues of network interfaces": ["nicQueue", "receiverQueue"],
@@ -32,9 +32,9 @@ export const RESOURCES = {
 } as const satisfies Readonly<Record<string, readonly Part[]>>;
 export type Resource = keyof typeof RESOURCES;
 
-/** Time of the operations that went by in one phase, with one thing, at one place; means over all operations of a group. */
+/** The mean time that operations spent in one phase, on one resource, at one place. */
 export interface ExplainedPiece {
-  /** In the model's words (models/system/phases.ts). */
+  /** The phase's name, as the model defines it (models/system/phases.ts). */
   readonly phase: string;
   readonly resource: Resource;
   /** A station or a process: `storage-2`, `engine-1/io`, `storage-1 to sequencer-1`. */
@@ -43,7 +43,7 @@ export interface ExplainedPiece {
   readonly usualNanos: number;
 }
 
-/** Where the time of slow operations went, against ordinary ones, piece by piece. */
+/** The latency breakdown of slow operations compared with typical ones. */
 export interface Explanation {
   readonly format: "bokisim-explanation-1";
   readonly bokisimVersion: string;
@@ -53,22 +53,32 @@ export interface Explanation {
   readonly replication: number;
   readonly seed: number;
   readonly digest: string;
-  /** Whether the digest is that of the result that was to be explained; null: there was none. */
+  /** Whether the digest matches that of the result being explained. Null if no result was given. */
   readonly digestConfirmed: boolean | null;
   readonly operation: string;
-  /** Completed with success after the warm-up, and how many of them were followed: all, or every second, fourth and so on. */
+  /**
+   * `completed` counts the successful operations after the warm-up. `followed` counts the traced sample of
+   * them: all, or every second, fourth and so on.
+   */
   readonly completed: number;
   readonly followed: number;
-  /** Share of those in the two groups whose path leads back to their begin; of the others the oldest part is unknown. */
+  /**
+   * The fraction of the two groups' operations whose critical path is complete. For the others, the earliest
+   * part is unknown.
+   */
   readonly completeShare: number;
   readonly slow: OperationGroup;
   readonly usual: OperationGroup;
-  /** The sums of both columns are the means of the groups. What explains the difference comes first. */
+  /**
+   * Sorted by contribution to the difference. `slowNanos` and `usualNanos` add up to the groups' mean
+   * latencies.
+   */
   readonly pieces: readonly ExplainedPiece[];
 }
 
 /**
- * What `explain`, `spaceTime` and `states` throw where the run has not what is asked for; the message says what it has.
+ * Thrown by `explain`, `spaceTime` and `states` if the run lacks the requested item. The message lists what
+ * is available.
  */
 export class ExplanationError extends InputError {
   override readonly name = "ExplanationError";

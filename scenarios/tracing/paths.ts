@@ -1,4 +1,7 @@
-/** Critical paths of the operations of a run, kept small: what each piece is, once, and per operation its pieces' lengths. */
+/**
+ * Collects the critical paths of a run's operations compactly: piece names are interned, and each path stores
+ * only indices and durations.
+ */
 
 import type { Phases } from "../../models/system/phases.ts";
 import type { Simulation } from "../../sim/simulation.ts";
@@ -9,19 +12,19 @@ import type { Tracer } from "../../sim/trace/tracer.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { RESOURCES, type Resource } from "./explanation.ts";
 
-/** What runs, and what the time of its operations is called. */
+/** A simulation and its model's phase names. */
 export interface PhasedRun {
   readonly simulation: Simulation;
   readonly phases: Phases;
 }
 
-/** One that has names for its pools as well. */
+/** A run that can also group stations into pools. */
 interface PooledRun extends PhasedRun {
-  /** The pool that a station is one of many of; undefined: it stands for itself. */
+  /** Returns the name of the pool that a station belongs to, or undefined if it has none. */
   poolOf?(station: string, role: string): string | undefined;
 }
 
-/** What a piece is for people. */
+/** The display name of a piece of a critical path. */
 export interface PieceName {
   readonly phase: string;
   readonly resource: Resource;
@@ -31,12 +34,12 @@ export interface PieceName {
 export interface KeptPath {
   readonly latencyNanos: Nanos;
   readonly complete: boolean;
-  /** Indices into the names, and lengths; parallel. */
+  /** Parallel arrays: each piece's index in `PathCollector.names`, and its duration. */
   readonly names: readonly number[];
   readonly nanos: readonly Nanos[];
 }
 
-/** Paths beyond this thin out what is kept to every second operation. */
+/** Above this number, every second path is dropped and the sampling rate is halved. */
 const PATHS_MAX = 60_000;
 
 const RESOURCE_OF = new Map<Part, Resource>(
@@ -45,17 +48,17 @@ const RESOURCE_OF = new Map<Part, Resource>(
   ),
 );
 
-/** What the model says of steps that take up what had come before. */
+/** Returns the model's causal dependencies: the steps that resume work which an earlier input started. */
 export function takesUpIn({ simulation, phases }: PhasedRun): CausalDependencyOf {
   return (process, kind, name) => phases.takenUpBy(simulation.processes[process]!.role, kind, name);
 }
 
-/** Follows operations of one name that complete with success from `fromNanos` on. */
+/** Collects the critical paths of one operation's successful completions from `fromNanos` on. */
 export class PathCollector {
   readonly names: PieceName[] = [];
   paths: KeptPath[] = [];
   completed = 0;
-  /** Completed operations by name, whatever they are. */
+  /** The number of successful completions of every operation, by name. */
   readonly counts = new Map<string, number>();
   private readonly running: PooledRun;
   private readonly operation: string;
@@ -111,7 +114,7 @@ export class PathCollector {
   }
 }
 
-/** What a piece is called in the model's words. */
+/** Returns the model's phase name for a piece. */
 export function phaseOf({ simulation, phases }: PhasedRun, tracer: Tracer, piece: Piece): string {
   const { input, part, waiting } = piece;
   if (input === 0) return phases.phaseOf("", "message", "", part);
@@ -120,7 +123,7 @@ export function phaseOf({ simulation, phases }: PhasedRun, tracer: Tracer, piece
   return phases.phaseOf(role, tracer.kindOf(input), tracer.nameOf(input), part, waits);
 }
 
-/** Where a piece of a path goes by: a station, a process, or the way from one to another. */
+/** Returns where a piece's time was spent: a station, a process, or the link between two processes. */
 function placeOf(running: PooledRun, tracer: Tracer, input: number, part: Part): string {
   const { processes } = running.simulation;
   const process = tracer.processOf(input);
@@ -152,7 +155,7 @@ function placeOf(running: PooledRun, tracer: Tracer, input: number, part: Part):
   }
 }
 
-/** A process, or the pool that it is one of many of. */
+/** Returns the name of a process, or of its pool if it belongs to one. */
 export function nameOf(
   { simulation, poolOf }: Pick<PooledRun, "simulation" | "poolOf">,
   process: number,

@@ -1,4 +1,7 @@
-/** What a space-time diagram shows: of an interval of a run, or of one operation and all that it caused (docs/guides/reports.md, "Space-time diagrams"). */
+/**
+ * Builds the data of a space-time diagram, for an interval of a run or for one operation and everything that
+ * it caused (docs/guides/reports.md).
+ */
 
 import type { OperationId, TimerName } from "../../sim/machine.ts";
 import type { InputKind } from "../../sim/trace/records.ts";
@@ -7,39 +10,39 @@ import { suggestion } from "../format/problems.ts";
 import { ExplanationError } from "./explanation.ts";
 import type { SampledOperation, Trace, TraceStep } from "./trace.ts";
 
-/** What a diagram is to show. Times count from the start of the warm-up. */
+/** Selects the content of a diagram. Times count from the start of the warm-up. */
 export interface DiagramRequest {
-  /** Everything in this time; or the operation of that name whose latency is nearest to the percentile. */
+  /** Either an interval, or the operation of that name whose latency is nearest to the percentile. */
   readonly of:
     | { readonly fromNanos: Nanos; readonly untilNanos: Nanos }
     | { readonly operation: string; readonly percentile: number };
-  /** Only what goes between processes with names that fit one of these, `*` for anything; empty: all. */
+  /** Name patterns of the processes to show, with `*` as a wildcard. Empty shows all. */
   readonly nodes: readonly string[];
 }
 
 export interface SpaceTimeMessage {
   readonly kind: string;
-  /** Indices into the nodes. */
+  /** Indices into `nodes`. */
   readonly from: number;
   readonly to: number;
   readonly sentNanos: Nanos;
-  /** null: it was lost. */
+  /** Null if the message was lost. */
   readonly arrivedNanos: Nanos | null;
-  /** On the critical path of the operation that is shown. */
+  /** Whether the message is on the critical path of the selected operation. */
   readonly onPath: boolean;
 }
 
 /** Time that a process spent on an input. */
 export interface SpaceTimeStep {
   readonly node: number;
-  /** The message or timer that was taken in. */
+  /** The message or timer that was processed. */
   readonly input: string;
   readonly fromNanos: Nanos;
   readonly untilNanos: Nanos;
   readonly onPath: boolean;
 }
 
-/** Who sent what to whom in a stretch of a run, or for one operation: what the diagram shows. */
+/** A space-time diagram: the messages between processes during an interval or one operation. */
 export interface SpaceTime {
   readonly format: "bokisim-space-time-1";
   readonly bokisimVersion: string;
@@ -50,13 +53,13 @@ export interface SpaceTime {
   readonly digest: string;
   readonly fromNanos: Nanos;
   readonly untilNanos: Nanos;
-  /** The operation that was asked for; null: an interval was. */
+  /** The selected operation, or null if an interval was selected. */
   readonly operation: {
     readonly name: string;
     readonly percentile: number;
     readonly latencyNanos: Nanos;
   } | null;
-  /** Names of processes, from the top. */
+  /** Process names, from top to bottom. */
   readonly nodes: readonly string[];
   readonly messages: readonly SpaceTimeMessage[];
   readonly steps: readonly SpaceTimeStep[];
@@ -65,23 +68,23 @@ export interface SpaceTime {
     readonly node: number;
     readonly fromNanos: Nanos;
     readonly untilNanos: Nanos;
-    /** `open`: it had not ended when the run did. */
+    /** `open` if the operation was still pending when the run ended. */
     readonly outcome: string;
-    /** It shows that something was broken, or what was broken is about it. */
+    /** Whether the operation is involved in an invariant violation. */
     readonly broken: boolean;
   }[];
-  /** Moments that matter: when something was broken, or a view changed. */
+  /** Notable events, such as an invariant violation or a view change. */
   readonly marks: readonly { readonly name: string; readonly atNanos: Nanos; readonly broken: boolean }[];
   readonly faults: readonly {
     readonly fault: string;
     readonly node: number;
     readonly fromNanos: Nanos;
-    /** The end of what is shown, if it lasts longer. */
+    /** Clipped to the end of the diagram. */
     readonly untilNanos: Nanos;
   }[];
 }
 
-/** More than these nobody can tell apart. */
+/** More messages make a diagram unreadable. */
 export const MESSAGES_MAX = 400;
 const NODES_MAX = 40;
 
@@ -91,19 +94,22 @@ export type Diagram = Omit<
   "format" | "bokisimVersion" | "scenario" | "file" | "variant" | "seed" | "digest"
 >;
 
-/** What a diagram is made of. */
+/** The trace data that a diagram is built from. */
 interface Traced
   extends Pick<Trace, "processes" | "steps" | "faults" | "fromNanos" | "untilNanos" | "operations"> {
-  /** Operations that had not ended when the run did. */
+  /** The operations that were still pending when the run ended. */
   readonly open?: readonly OpenOperation[];
-  /** Operations that show that something was broken. */
+  /** The operations that are involved in an invariant violation. */
   readonly broken?: ReadonlySet<OperationId>;
 }
 
 /** @internal */
 export type OpenOperation = Pick<SampledOperation, "operation" | "name" | "process" | "startNanos">;
 
-/** The diagram of a trace; an `ExplanationError` says what is wrong with the question. @internal */
+/**
+ * Builds the diagram of a trace. Throws `ExplanationError` if the request selects nothing or too much.
+ * @internal
+ */
 export function diagramOf(trace: Traced, { of, nodes: patterns }: DiagramRequest): Diagram {
   const one = "operation" in of ? chosen(trace, of) : undefined;
   const [fromNanos, untilNanos] =
@@ -124,7 +130,7 @@ export function diagramOf(trace: Traced, { of, nodes: patterns }: DiagramRequest
   );
   if (sent.length > MESSAGES_MAX) {
     throw new ExplanationError(
-      `${sent.length} messages are more than the ${MESSAGES_MAX} that a diagram can show: ${one === undefined ? "take a shorter time, or" : "look at"} some of the processes (--nodes)`,
+      `${sent.length} messages are more than the ${MESSAGES_MAX} that a diagram can show: ${one === undefined ? "choose a shorter interval, or" : "select"} fewer processes (--nodes)`,
     );
   }
   const taken = inputs.filter(({ process, nanos }) => wanted(process) && nanos.onCore !== undefined);
@@ -133,7 +139,8 @@ export function diagramOf(trace: Traced, { of, nodes: patterns }: DiagramRequest
     ...sent.flatMap(({ from, process }) => [from, process]),
     ...(one === undefined ? taken.map(({ process }) => process) : []),
   ]);
-  // An operation is read from who asked for it to who was asked last, an interval by the order of the deployment.
+  // For an operation, processes appear in the order in which it reached them. For an interval, they appear in
+  // deployment order.
   const order = one === undefined ? [...shown].sort((a, b) => a - b) : [...shown];
   if (order.length > NODES_MAX) {
     throw new ExplanationError(
@@ -198,11 +205,11 @@ export function diagramOf(trace: Traced, { of, nodes: patterns }: DiagramRequest
   };
 }
 
-/** Timers of a machine that has many of a kind have numbers. */
+/** State machines that need many timers of one kind identify them by number. */
 const inputName = (kind: InputKind, name: TimerName): string =>
   typeof name === "number" ? `timer ${name}` : kind === "message" ? name : `${kind} ${name}`;
 
-/** Of the operations that were followed, the one whose latency is nearest to the percentile. */
+/** Returns the traced operation whose latency is nearest to the percentile. */
 function chosen(
   { operations }: Traced,
   { operation, percentile }: { readonly operation: string; readonly percentile: number },
@@ -214,13 +221,13 @@ function chosen(
   if (candidates.length === 0) {
     const names = [...new Set(operations.map(({ name }) => name))];
     throw new ExplanationError(
-      `no operation ${operation} that could be followed completed after the warm-up${suggestion(operation, names, "there are")}`,
+      `no operation ${operation} with a complete trace finished after the warm-up${suggestion(operation, names, "there are")}`,
     );
   }
   return candidates[Math.min(candidates.length - 1, Math.floor((percentile / 100) * candidates.length))]!;
 }
 
-/** By address, whether one of the patterns fits; a pattern that fits nobody is a mistake. */
+/** Returns, for each address, whether a pattern matches its name. Throws if a pattern matches no process. */
 function matcher(patterns: readonly string[], names: readonly string[]): boolean[] {
   if (patterns.length === 0) return names.map(() => true);
   const matching = patterns.map((pattern) => {

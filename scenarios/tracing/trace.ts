@@ -1,6 +1,7 @@
 /**
- * A trace of a run as plain data, for what is drawn or exported of it: every step of a window of time, or a sample of operations with
- * all that they caused. Its size is bounded, however long the run is.
+ * Records a trace of a run as plain data, for diagrams and export. A trace has either every step in a time
+ * window, or a sample of operations with the steps that they caused. Its size is bounded regardless of the
+ * run's length.
  */
 
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
@@ -11,13 +12,16 @@ import type { Tracer } from "../../sim/trace/tracer.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { type PhasedRun, phaseOf, takesUpIn } from "./paths.ts";
 
-/** What is wanted of a trace. Times count from the start of the warm-up, as those of the scenario. */
+/** Selects the content of a trace. Times count from the start of the warm-up. */
 export interface TraceRequest {
-  /** `steps`: every step of the window, as far as they fit; `operations`: a sample of operations over all of it. */
+  /**
+   * `steps` records every step in the window, up to a limit. `operations` samples operations across the whole
+   * window.
+   */
   readonly of: "steps" | "operations";
-  /** Undefined: all of the measured part. */
+  /** Undefined selects the whole measured period. */
   readonly window: { readonly fromNanos: Nanos; readonly untilNanos: Nanos } | undefined;
-  /** So many operations at most; or this share of them, and at most `OPERATIONS_MAX`. */
+  /** The maximum number of operations, or the fraction to sample (at most `OPERATIONS_MAX`). */
   readonly sample: { readonly operations: number } | { readonly share: number };
 }
 
@@ -25,31 +29,34 @@ export interface TracedProcess {
   readonly name: string;
   readonly role: string;
   readonly host: string;
-  /** By station of the process (`TracedInput.thread`): its name, and how many threads it has. */
+  /** The name and thread count of each of the process's stations, indexed by `TracedInput.thread`. */
   readonly stations: readonly { readonly name: string; readonly threads: number }[];
 }
 
-/** An input, and the step that took it in, with times that count from the start of the warm-up. */
+/** An input and the step that processed it. Times count from the start of the warm-up. */
 export type TraceStep = TracedInput;
 
 export interface SampledOperation {
   readonly operation: OperationId;
   readonly name: string;
-  /** Index into the processes. */
+  /** Index into `Trace.processes`. */
   readonly process: number;
   readonly startNanos: Nanos;
   readonly endNanos: Nanos;
   readonly outcome: Outcome;
   readonly begunBy: InputId;
   readonly completedBy: InputId;
-  /** The critical path: the inputs on it, in the order of time, the one whose step began it first if it leads there. */
+  /**
+   * The inputs on the critical path, in time order. If the path is complete, it starts with the input that
+   * began the operation.
+   */
   readonly path: readonly InputId[];
   readonly complete: boolean;
   /** Nanoseconds by phase; their sum is the latency. */
   readonly phases: Readonly<Record<string, Nanos>>;
   /**
-   * Of a trace of operations: the inputs on the path and all that the operation caused up to its end, oldest first, but for what had not
-   * begun by then; at most `OPERATION_STEPS_MAX`, those on the path first.
+   * In a trace of operations: the inputs on the critical path and the steps that the operation caused before
+   * it ended, oldest first. At most `OPERATION_STEPS_MAX` are kept, with priority for the critical path.
    */
   readonly steps: readonly TraceStep[];
 }
@@ -59,39 +66,39 @@ export interface Trace {
   readonly scenario: string;
   readonly seed: number;
   readonly warmupNanos: Nanos;
-  /** The part of the run that was recorded: it ends early where there were more steps than fit. */
+  /** The recorded interval. It ends early if the step limit was reached. */
   readonly fromNanos: Nanos;
   readonly untilNanos: Nanos;
   readonly cutShort: boolean;
   readonly processes: readonly TracedProcess[];
   /**
-   * Of a trace of steps: every input that was taken in, or lost on its way (no `arrived`), or that came to a process that was down or has not
-   * taken it in yet (no `onCore`), in the order in which they were sent.
+   * In a trace of steps: every input, in the order sent. A lost message has no `arrived`. A message that
+   * reached a crashed process or is still queued has no `onCore`.
    */
   readonly steps: readonly TraceStep[];
-  /** In the order in which they completed. */
+  /** In order of completion. */
   readonly operations: readonly SampledOperation[];
   readonly faults: readonly (Pick<FaultPeriod, "struck" | "fromNanos" | "untilNanos"> & {
     readonly fault: string;
   })[];
 }
 
-/** Steps of a trace: a page of a viewer holds no more, and a file of them has about 20 MB. */
+/** The step limit. Trace viewers slow down beyond it, and the file is about 20 MB. */
 const STEPS_MAX = 2 ** 16;
-/** Operations of a trace, however large a share is asked for. */
+/** The limit on sampled operations, whatever fraction is requested. */
 export const OPERATIONS_MAX = 2_000;
-/** Steps of one operation in a trace of operations. */
+/** The limit on steps per sampled operation. */
 const OPERATION_STEPS_MAX = 1_000;
-/** Records that operations find when they complete. */
+/** The size of the tracer's buffer, which limits how far back a critical path can be followed. */
 const RECORDS_MAX = 2 ** 19;
 
-/** What a trace needs of a run, of a scenario or of a case. @internal */
+/** The running system to trace, from a scenario or a case. @internal */
 export interface TracedSystem extends PhasedRun {
-  /** How long the system takes to come up: times of the trace begin there. */
+  /** The duration of start-up. Times in the trace count from its end. */
   readonly startUpNanos: Nanos;
 }
 
-/** What a trace says of itself. @internal */
+/** The metadata of a trace. @internal */
 export interface TracedRun {
   readonly name: string;
   readonly warmupNanos: Nanos;
@@ -115,7 +122,8 @@ export function traceRecorder(run: TracedRun, seed: number, request: TraceReques
   const operationsMax = "share" in request.sample ? OPERATIONS_MAX : request.sample.operations;
   let sampled: SampledOperation[] = [];
   let every = Math.max(1, Math.round(1 / share));
-  // By name: a request that is an operation of its own kind as well completes twice, and one of two would never be taken.
+  // Sample each operation name separately. A request completes twice, under two names, and a shared counter
+  // would always skip one of them.
   const completed = new Map<string, number>();
   let running: TracedSystem | undefined;
   let tracer: Tracer | undefined;
@@ -194,7 +202,7 @@ export function processesOf({ simulation }: Pick<PhasedRun, "simulation">): Trac
   }));
 }
 
-/** Timers that were cancelled, and what is still under way, are nothing to show. @internal */
+/** Returns the recorded steps, without cancelled timers and messages that are still in flight. @internal */
 export function stepsOf(tracer: Tracer, startUpNanos: Nanos, nowNanos: Nanos): TraceStep[] {
   const steps: TraceStep[] = [];
   for (const input of tracer.inputs()) {
@@ -248,7 +256,7 @@ function sampleOf(
   };
 }
 
-/** The inputs on a path, and those that the step which began the operation led to by now. */
+/** Returns the inputs on the critical path, plus those caused so far by the step that began the operation. */
 function causedBy(
   tracer: Tracer,
   { begunBy, endNanos }: TracedOperation,

@@ -1,4 +1,4 @@
-/** From the faults of a file, which are right, to the plan that the injector takes, and what each is called. */
+/** Translates a scenario's validated faults into the injector's plan, with a label for each fault. */
 
 import type { ScenarioFaults } from "../../../models/system/scenario.ts";
 import type {
@@ -18,7 +18,7 @@ import { zoneNames } from "./zones.ts";
 
 export type FaultFields = CommonFields["faults"][number];
 
-/** Roles that have a host of their own, which crashes with them. */
+/** Roles that run on a dedicated host. By default, crashing such a process crashes its host. */
 const HOSTED = /^(engine|storage|sequencer)(-\d+)?$/;
 const HOSTED_PART = /^(primary|backups|nodes|engine)\b/;
 
@@ -58,7 +58,7 @@ export function resolveFaults({ faults, heal, warmup, network: { zones } }: Faul
   };
 }
 
-/** The value of a distribution that is always the same; undefined for any other. */
+/** Returns the value of a constant distribution, or undefined for any other kind. */
 export function constantOf(distribution: Distribution): number | undefined {
   return distribution.kind === "constant" ? distribution.value : undefined;
 }
@@ -68,7 +68,7 @@ interface Resolved {
   readonly label: string;
 }
 
-/** `places`: names of zones, which are struck with all their hosts. */
+/** `places` are the zone names. Crashing a zone crashes all of its hosts. */
 function resolveFault(fields: FaultFields, places: readonly string[]): Resolved {
   const { crash, pause, slowCpu, reset, partition, disk, clock } = fields;
   if (crash !== undefined) {
@@ -166,13 +166,13 @@ function resolveLink({ loss, duplicate, corrupt, delay, reorder, bandwidth }: Fa
     const fields = "selector" in reorder ? { of: reorder, bothWays: false } : reorder;
     return link(fields, { reorder: true }, "reordering");
   }
-  throw new Error("a fault that the format accepted has no kind");
+  throw new Error("a validated fault has no kind");
 }
 
 const between = (of: WrittenSelector, other: WrittenSelector | undefined): string =>
   other === undefined ? of.written : `${of.written} / ${other.written}`;
 
-/** Whether a crash of these takes their hosts along, if nothing else is said. */
+/** Whether a crash of these targets includes their hosts by default. */
 function isHosted({ names, role, part }: Selector, places: readonly string[]): boolean {
   if (names !== undefined) return names.every((name) => HOSTED.test(name) || places.includes(name));
   return role === undefined ? HOSTED_PART.test(part!) : HOSTED.test(role);

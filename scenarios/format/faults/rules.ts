@@ -1,4 +1,4 @@
-/** Rules about faults that hold whatever system they strike: that they come in time, and last as they can. */
+/** Validation rules for the timing of faults, shared by all systems. */
 
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { largest } from "../../../sim/random/distribution.ts";
@@ -9,14 +9,14 @@ import { constantOf, type FaultFields } from "./resolve.ts";
 import { FAULT_KIND_NAMES } from "./schema.ts";
 import type { WrittenSelector } from "./selector-field.ts";
 
-/** Faults that come faster than this are a slip. */
+/** A shorter interval between faults is almost certainly a wrong unit. */
 const EVERY_NANOS_MIN = 10_000;
 
 type TimedFields = Pick<CommonFields, "faults" | "heal" | "warmup" | "duration">;
 
-/** What is wrong with the times of faults, whatever system they strike. */
+/** Returns the errors in the times of `faults` and `heal`. */
 export function faultTimesBroken(fields: TimedFields): Finding[] {
-  // What such times have to fit into is not known, which is a mistake of its own (rules.ts).
+  // The length of the run is unknown. `timesNeedWarmup` reports that.
   if (fields.warmup === WARMUP_AUTO) return [];
   return [
     ...fields.faults.flatMap((fault, i) => timesMakeSense(fields, fault, ["faults", i])),
@@ -57,14 +57,14 @@ function timesMakeSense(fields: TimedFields, fault: FaultFields, path: Path): Fi
     findings.push({ path: [...path, name], related, message });
   const end = endOf(fields);
   const isReset = fault.reset !== undefined;
-  if (isReset && length !== undefined) add("for", "a reset takes no time", [...path, "reset"]);
+  if (isReset && length !== undefined) add("for", "a reset is instantaneous, so it cannot have a duration", [...path, "reset"]);
   if (!isReset && length !== undefined && largest(length) === 0) add("for", "must be more than 0");
   if (at !== undefined) {
     if (length !== undefined && constantOf(length) === undefined) {
-      add("for", "found a distribution, but a fault that strikes once lasts a set time");
+      add("for", "found a distribution, but a fault with `at` needs a fixed duration");
     }
     for (const name of ["from", "until"] as const) {
-      if (fault[name] !== undefined) add(name, `found ${name} beside at; it belongs to every`);
+      if (fault[name] !== undefined) add(name, `${name} can only be used with every, not with at`);
     }
     const stop = fields.heal ?? end;
     if (at >= end) {
@@ -75,7 +75,7 @@ function timesMakeSense(fields: TimedFields, fault: FaultFields, path: Path): Fi
         ["warmup"],
       );
     } else if (at >= stop) {
-      add("at", `found ${time(at)}, but everything is whole again from ${time(stop)} on (heal)`, ["heal"]);
+      add("at", `found ${time(at)}, but all faults end at ${time(stop)} (heal)`, ["heal"]);
     }
     return findings;
   }
@@ -84,7 +84,7 @@ function timesMakeSense(fields: TimedFields, fault: FaultFields, path: Path): Fi
     add("every", `must be at least ${time(EVERY_NANOS_MIN)} on average`);
   }
   if (!isReset && length === undefined) {
-    const message = "needs for beside every: how long each lasts";
+    const message = "a recurring fault needs `for`, the duration of each occurrence";
     add("every", message);
   }
   const begin = from ?? fields.warmup;
@@ -99,7 +99,7 @@ function timesMakeSense(fields: TimedFields, fault: FaultFields, path: Path): Fi
   if (until !== undefined && until <= begin) {
     add(
       "until",
-      `found ${time(until)}, which is not after the beginning at ${time(begin)}`,
+      `found ${time(until)}, which is not after the start at ${time(begin)}`,
       [...path, "from"],
       ["warmup"],
     );
@@ -111,14 +111,16 @@ export function healMakesSense(fields: TimedFields): Finding[] {
   const { heal, faults } = fields;
   if (heal === undefined) return [];
   if (faults.length === 0)
-    return [{ path: ["heal"], related: [["faults"]], message: "found without faults" }];
+    return [{ path: ["heal"], related: [["faults"]], message: "has no effect, because the scenario has no faults" }];
   const end = endOf(fields);
   if (heal <= end) return [];
   const message = `found ${time(heal)}, but the run ends after ${time(end)} ${END_TEXT}`;
   return [{ path: ["heal"], related: [["duration"], ["warmup"]], message }];
 }
 
-/** The mean of a distribution of times; of a tail only as far as its median. */
+/**
+ * Returns the mean of a distribution. For a lognormal distribution it returns the median, ignoring the tail.
+ */
 function meanOf(distribution: Distribution): number {
   switch (distribution.kind) {
     case "constant":

@@ -1,4 +1,4 @@
-/** The part of the scenario format that says what goes wrong and when: faults and operator's orders. */
+/** The schema of `faults` and `reconfigure`. */
 
 import { z } from "zod";
 import { TIMES } from "../distribution-fields.ts";
@@ -6,7 +6,7 @@ import { count, onOff, quantity, share, signedQuantity, word } from "../fields.t
 import { type QuantityKind, TIME } from "../quantity.ts";
 import { selector } from "./selector-field.ts";
 
-/** How many times slower. */
+/** A slowdown factor, such as `10x`. */
 const SLOWDOWN: QuantityKind = {
   noun: "a slowdown",
   units: { x: 1 },
@@ -16,7 +16,7 @@ const SLOWDOWN: QuantityKind = {
   whole: false,
   decimals: 3,
 };
-/** In millionths. */
+/** Clock drift in parts per million. */
 const DRIFT: QuantityKind = {
   noun: "a drift",
   units: { ppm: 1 },
@@ -28,25 +28,25 @@ const DRIFT: QuantityKind = {
 };
 
 const slowdown = (description: string) => quantity(SLOWDOWN, { description }, { least: [1, "1x"] });
-const of = selector({ description: "Whom." });
-const to = selector({ description: "Only what goes to these.", otherwise: "everyone else" }).optional();
-const bothWays = onOff({ description: "Messages in the other direction suffer too." }).prefault("off");
+const of = selector({ description: "The target processes." });
+const to = selector({ description: "Affects only messages sent to these processes.", otherwise: "all other processes" }).optional();
+const bothWays = onOff({ description: "Also affects messages in the opposite direction." }).prefault("off");
 
-/** What happens to messages on some links, with one field more that says how much. */
+/** Returns the schema of a fault on network links. `shape` has the fault's own parameters. */
 const linkFault = <Shape extends z.ZodRawShape>(description: string, shape: Shape) =>
   z.strictObject({ of, to, bothWays, ...shape }).meta({ description });
 
 const crashFields = z
   .union([
-    selector({ description: "Whom." }),
+    selector({ description: "The target processes." }),
     z.strictObject({
       of,
       host: onOff({
         description:
-          "With every process of the host, so that what its disk had not yet made durable is gone; an engine's workers are such processes.",
+          "Crashes the whole host: all of its processes, such as an engine's workers, stop and unsynced disk writes are lost.",
         otherwise: "on for engines, storage nodes and sequencers",
       }).optional(),
-      disk: word({ description: "Whether the host comes back with its disk or with an empty one." }, [
+      disk: word({ description: "Whether the host restarts with its disk contents or with an empty disk." }, [
         "kept",
         "lost",
       ]).prefault("kept"),
@@ -54,111 +54,111 @@ const crashFields = z
   ])
   .meta({
     description:
-      "Processes stop with all their volatile state and boot again when the fault is over. An engine, a storage node or a sequencer goes with its host, an engine with all its workers.",
+      "Crashes processes. They lose their volatile state and restart when the fault ends. An engine, storage node or sequencer crashes with its host, and an engine with all its workers.",
   });
 
 const partitionFields = z
   .union([
-    selector({ description: "Whom." }),
+    selector({ description: "The target processes." }),
     z.strictObject({
       of,
-      from: selector({ description: "Whom they are cut off from.", otherwise: "everyone else" }).optional(),
+      from: selector({ description: "The processes on the other side of the partition.", otherwise: "all other processes" }).optional(),
       shape: word(
         {
           description:
-            "`symmetric`: nothing passes; `oneWay`: only what they send is lost; `ring`: each reaches its two neighbours; `partial`: a random half of the pairs is cut.",
+            "`symmetric`: blocks both directions. `oneWay`: drops only what `of` sends. `ring`: each process reaches only its two neighbours. `partial`: blocks a random half of the pairs.",
         },
         ["symmetric", "oneWay", "ring", "partial"],
       ).prefault("symmetric"),
     }),
   ])
-  .meta({ description: "Links are cut." });
+  .meta({ description: "Partitions the network." });
 
 const resetFields = z
   .union([
-    selector({ description: "Whom." }),
+    selector({ description: "The target processes." }),
     z.strictObject({
       of,
-      and: selector({ description: "The other end.", otherwise: "everyone else" }).optional(),
+      and: selector({ description: "The other end of the connections.", otherwise: "all other processes" }).optional(),
     }),
   ])
   .meta({
-    description: "Connections break once: what is under way on them, both ways, is lost. Takes no time.",
+    description: "Resets connections once, dropping the messages in flight in both directions. A reset is instantaneous.",
   });
 
 const diskFields = z
   .strictObject({
     of,
-    slow: slowdown("Latencies are so many times longer, the bandwidth so many times less.").optional(),
-    stalled: onOff({ description: "Reads and syncs do not finish before the fault is over." }).optional(),
-    full: onOff({ description: "Writes fail, as they do on a full disk." }).optional(),
-    writeErrors: share({ description: "Share of writes that fail." }).optional(),
+    slow: slowdown("Multiplies latencies and divides the bandwidth by this factor.").optional(),
+    stalled: onOff({ description: "Reads and syncs block until the fault ends." }).optional(),
+    full: onOff({ description: "The disk is full, so writes fail." }).optional(),
+    writeErrors: share({ description: "Fraction of writes that fail." }).optional(),
     unsyncedLoss: share({
-      description: "Share of writes that are reported as synced and lost at the next crash all the same.",
+      description: "Fraction of writes that are acknowledged as synced but are lost at the next crash.",
     }).optional(),
     torn: share({
-      description: "Share of the writes found unsynced by a crash of which a part reaches the disk.",
+      description: "Fraction of unsynced writes that a crash leaves partly written.",
     }).optional(),
-    misdirected: share({ description: "Share of writes that land on another key." }).optional(),
-    corrupt: share({ description: "Share of writes that are altered silently." }).optional(),
-    readErrors: share({ description: "Share of reads of data not in the cache that fail." }).optional(),
+    misdirected: share({ description: "Fraction of writes that go to the wrong key." }).optional(),
+    corrupt: share({ description: "Fraction of writes that are silently corrupted." }).optional(),
+    readErrors: share({ description: "Fraction of uncached reads that fail." }).optional(),
   })
   .check((context) => {
     if (context.issues.length > 0) return;
     const { of: _, ...rules } = context.value;
     if (Object.values(rules).some((each) => each !== undefined)) return;
-    const message = `found nothing that is wrong with the disk; one of ${Object.keys(diskFields.shape).slice(1).join(", ")} is needed`;
+    const message = `a disk fault needs at least one of ${Object.keys(diskFields.shape).slice(1).join(", ")}`;
     context.issues.push({ code: "custom", input: context.value, message });
   })
-  .meta({ description: "Disks suffer. What was destroyed stays destroyed when the fault is over." });
+  .meta({ description: "Disk faults. Lost or corrupted data is not restored when the fault ends." });
 
 const clockFields = z
   .strictObject({
     of,
     offset: signedQuantity(TIME, {
-      description: "How far the clocks are ahead, or behind with a minus.",
+      description: "Clock offset: positive is ahead, negative is behind.",
     }).optional(),
     drift: signedQuantity(DRIFT, {
-      description: "How much too fast they run, or too slow with a minus; timers run with them.",
+      description: "Clock drift: positive runs fast, negative runs slow. Timers drift with the clock.",
     }).optional(),
   })
   .check((context) => {
     const { offset, drift } = context.value;
     if (context.issues.length > 0 || offset !== undefined || drift !== undefined) return;
-    const message = "found nothing that is wrong with the clock; offset or drift is needed";
+    const message = "a clock fault needs offset or drift";
     context.issues.push({ code: "custom", input: context.value, message });
   })
-  .meta({ description: "Clocks are wrong. The end of the fault sets them right at once." });
+  .meta({ description: "Skews clocks. They jump back to the correct time when the fault ends." });
 
 const shareOf = (description: string) => share({ description });
 
-/** What can go wrong, by the name of its field. */
+/** The kinds of fault, by field name. */
 export const faultKinds = {
   crash: crashFields.optional(),
   pause: selector({
     description:
-      "Processes do nothing until the fault is over; what comes for them waits. `pause: zookeeper` makes ZooKeeper unavailable.",
+      "Pauses processes until the fault ends. Their incoming messages are queued. `pause: zookeeper` makes ZooKeeper unavailable.",
   }).optional(),
   slowCpu: z
-    .strictObject({ of, factor: slowdown("How many times slower.") })
-    .meta({ description: "Processor cores are slower." })
+    .strictObject({ of, factor: slowdown("Slowdown factor.") })
+    .meta({ description: "Slows down CPU cores." })
     .optional(),
   reset: resetFields.optional(),
   partition: partitionFields.optional(),
-  loss: linkFault("Messages are lost.", { share: shareOf("Of the messages.") }).optional(),
-  duplicate: linkFault("Messages arrive twice.", { share: shareOf("Of the messages.") }).optional(),
-  corrupt: linkFault("Messages are altered on the way, which the receiver notices: it drops them.", {
-    share: shareOf("Of the messages."),
+  loss: linkFault("Drops messages.", { share: shareOf("Fraction of messages dropped.") }).optional(),
+  duplicate: linkFault("Delivers messages twice.", { share: shareOf("Fraction of messages duplicated.") }).optional(),
+  corrupt: linkFault("Corrupts messages in transit. The receiver detects the corruption and drops them.", {
+    share: shareOf("Fraction of messages corrupted."),
   }).optional(),
-  delay: linkFault("Messages take longer. On links of `zookeeper` it is late.", {
+  delay: linkFault("Delays messages. With `of: zookeeper`, it delays ZooKeeper's replies and notifications.", {
     by: TIMES.meta({ description: "Added to the delay of each message." }),
   }).optional(),
   reorder: z
-    .union([selector({ description: "Whose messages." }), z.strictObject({ of, to, bothWays })])
-    .meta({ description: "Messages keep no order, not even on one connection." })
+    .union([selector({ description: "The processes whose messages are reordered." }), z.strictObject({ of, to, bothWays })])
+    .meta({ description: "Reorders messages, even within one connection." })
     .optional(),
-  bandwidth: linkFault("Network interfaces send more slowly.", {
-    slow: slowdown("How many times slower."),
+  bandwidth: linkFault("Reduces the bandwidth of network interfaces.", {
+    slow: slowdown("Slowdown factor."),
   }).optional(),
   disk: diskFields.optional(),
   clock: clockFields.optional(),
@@ -168,21 +168,21 @@ export const FAULT_KIND_NAMES = Object.keys(faultKinds) as readonly FaultKindNam
 
 const timing = {
   at: quantity(TIME, {
-    description: "When it strikes, counted from the start of the warm-up.",
+    description: "When the fault starts, counted from the start of the warm-up.",
   }).optional(),
   every: TIMES.meta({
-    description: "It strikes again and again: the time from the beginning of one to that of the next.",
+    description: "Makes the fault recur: the time from the start of one occurrence to the start of the next.",
   }).optional(),
   for: TIMES.meta({
     description:
-      "How long it lasts. With `every` it may be drawn anew each time. A fault with `at` and without `for` lasts until `heal`.",
+      "Duration of the fault. With `every`, it may be a distribution. A fault with `at` and without `for` lasts until `heal`.",
   }).optional(),
   from: quantity(TIME, {
-    description: "With `every`: not before.",
+    description: "With `every`: the earliest start of an occurrence.",
     otherwise: "end of the warm-up",
   }).optional(),
   until: quantity(TIME, {
-    description: "With `every`: not after.",
+    description: "With `every`: the latest start of an occurrence.",
     otherwise: "`heal`, or the end of the run",
   }).optional(),
 };
@@ -193,30 +193,30 @@ export const faultFields = z
     const complain = (message: string): void => {
       issues.push({ code: "custom", input: value, message });
     };
-    // Where a name is unknown that has been said, and it may be the one that is missing.
+    // An unknown field has already been reported, and may be a misspelling of the missing one.
     const wasSaid = issues.length > 0;
     const kinds = FAULT_KIND_NAMES.filter((name) => value[name] !== undefined);
     if (kinds.length > 1 || (kinds.length === 0 && !wasSaid)) {
       const found = kinds.length === 0 ? "no fault" : kinds.join(" and ");
-      complain(`found ${found}; exactly one of ${FAULT_KIND_NAMES.join(", ")} is needed beside its times`);
+      complain(`found ${found}; exactly one of ${FAULT_KIND_NAMES.join(", ")} is needed`);
     }
     const { at, every } = value;
-    if (at !== undefined && every !== undefined) complain("found at and every; a fault has one of them");
+    if (at !== undefined && every !== undefined) complain("found both at and every; use only one of them");
     if (at === undefined && every === undefined && !wasSaid)
-      complain('needs a time: "at", or "every" for one that comes again and again');
+      complain('needs a time: "at" for a single fault, or "every" for a recurring one');
   })
-  .meta({ description: "A fault and when it strikes." });
+  .meta({ description: "A fault and its timing." });
 
 export const reconfigureFields = z
   .strictObject({
-    at: quantity(TIME, { description: "When, counted from the start of the warm-up." }),
+    at: quantity(TIME, { description: "When to reconfigure, counted from the start of the warm-up." }),
     sequencers: z
       .array(count({ description: "Number of a sequencer." }, 1, 1_023))
       .min(1, { error: "must name a sequencer" })
       .meta({
-        description: "The sequencers of the next view, in order; one that is not online is left out.",
+        description: "The sequencers of the next view, in order. Sequencers that are offline are skipped.",
         otherwise: "the current ones, shuffled",
       })
       .optional(),
   })
-  .meta({ description: "An order of the operator to move on to a new view." });
+  .meta({ description: "An operator's request to change to a new view." });

@@ -1,13 +1,16 @@
 /**
- * Whom a fault strikes, as people write it: `storage-2`, `storages`, `any 2 storages`, `primary of log 2`, `any backup`, `any idle
- * worker of Feed`, or a list of names.
+ * The syntax of fault targets: `storage-2`, `storages`, `any 2 storages`, `primary of log 2`, `any backup`,
+ * `any idle worker of Feed`, or a list of names.
  */
 
 import { z } from "zod";
 import type { Selector } from "../../../sim/faults/fault.ts";
 import { type FieldDoc, text } from "../fields.ts";
 
-/** Groups in the log by the word for one of them; models/boki/deployment/role-selectors.ts says what those are that are no roles. */
+/**
+ * Boki's process groups, as singular and plural. Those that are not roles are defined in
+ * models/boki/deployment/role-selectors.ts.
+ */
 const LOG_GROUPS = {
   storage: "storages",
   engine: "engines",
@@ -18,7 +21,7 @@ const LOG_GROUPS = {
   backup: "backups",
   process: "processes",
 } as const;
-/** Further ones where applications run. */
+/** Additional groups in scenarios of applications. */
 const RUNTIME_GROUPS = {
   launcher: "launchers",
   server: "servers",
@@ -31,7 +34,7 @@ const RUNTIME_GROUPS = {
 const PLURALS = { ...LOG_GROUPS, ...RUNTIME_GROUPS };
 type Singular = keyof typeof PLURALS;
 
-/** Words that a selector in the log may be, besides the names of processes; shown to a person who wrote another. */
+/** Boki's selectors other than process names, used for "did you mean" hints. */
 export const SELECTOR_WORDS: readonly string[] = [
   "primary",
   "primary of log 1",
@@ -47,18 +50,21 @@ const QUANTIFIER = "(?:(all|any|any [1-9]\\d*) )?";
 const GROUP = new RegExp(
   `^${QUANTIFIER}(?:(${Object.values(PLURALS).join("|")})|(${Object.keys(PLURALS).join("|")}))(${OF_LOG})$`,
 );
-/** Parts of Nightcore (models/nightcore/deployment/role-selectors.ts), of a function or on a node. */
+/**
+ * Nightcore's groups (models/nightcore/deployment/role-selectors.ts), optionally limited to a function or
+ * node.
+ */
 const RUNTIME_PART = new RegExp(
   `^${QUANTIFIER}(?:((?:idle|running) worker|launcher|engine|process)|((?:idle|running) workers|launchers|engines|processes))((?: of (?!log )\\w[\\w-]*)?(?: on node [1-9]\\d*)?)$`,
 );
 const NAME = /^[A-Za-z][\w.-]*$/;
-/** Of a role that this system may have. */
+/** A quantified group of any role, for systems that define their own roles. */
 const OTHER_GROUP = /^(?:all|any|any [1-9]\d*) [A-Za-z][\w-]*$/;
 const ONE = new RegExp(
   `${GROUP.source}|${PRIMARY.source}|${RUNTIME_PART.source}|${NAME.source}|${OTHER_GROUP.source}`,
 );
 
-/** Reads a selector. What is none of its words is taken for the name of a process. */
+/** Parses a selector. Text that is not a known group is treated as a process name. */
 export function parseSelector(written: string): Selector {
   if (PRIMARY.test(written)) return { part: written };
   const match = GROUP.exec(written);
@@ -66,7 +72,7 @@ export function parseSelector(written: string): Selector {
   const [, quantifier = "all", plural, singular, ofLog = ""] = match;
   const word = singular ?? singularOf(plural!);
   const isPart = word === "node" || word === "backup" || word === "process";
-  // "engines of log 2" is not said.
+  // Only backups can be limited to a log: "engines of log 2" is invalid.
   if (!isSaid(quantifier, singular !== undefined) || (ofLog !== "" && word !== "backup")) {
     return { names: [written] };
   }
@@ -77,7 +83,10 @@ export function parseSelector(written: string): Selector {
   };
 }
 
-/** `any idle worker`, `running workers of Feed on node 2`; undefined for anything else. */
+/**
+ * Parses selectors such as `any idle worker` or `running workers of Feed on node 2`. Returns undefined for
+ * others.
+ */
 function parseRuntimePart(written: string): Selector | undefined {
   const match = RUNTIME_PART.exec(written);
   if (match === null) return undefined;
@@ -87,7 +96,7 @@ function parseRuntimePart(written: string): Selector | undefined {
   return { part: `${which === "process" ? "processes" : which}${where}`, ...counted(quantifier) };
 }
 
-/** "any storage", "any 2 storages" and "storages" are said; "all storage" and "storage" alone are not. */
+/** "any storage", "any 2 storages" and "storages" are valid. "all storage" and a bare "storage" are not. */
 const isSaid = (quantifier: string, isOne: boolean): boolean => isOne === (quantifier === "any");
 
 const counted = (quantifier: string): { count?: number } =>
@@ -96,13 +105,13 @@ const counted = (quantifier: string): { count?: number } =>
 const singularOf = (plural: string): string =>
   Object.entries(PLURALS).find(([, each]) => each === plural)![0];
 
-/** A field that says whom. Whether such processes exist is a matter of the cluster (rules-faults.ts). */
+/** Returns the schema of a fault target. Each system's rules check that the processes exist. */
 export function selector(doc: FieldDoc) {
   const one = text(
     { ...doc },
     ONE,
     "any storage",
-    'does not name processes, as "storage-2", "primary" or "any 2 storages" do',
+    'is not a process or group, such as "storage-2", "primary" or "any 2 storages"',
   ).transform((written): WrittenSelector => ({ written, selector: parseSelector(written) }));
   const many = z
     .array(text({ description: "Name of a process." }, NAME, "storage-1", "is not the name of a process"))
@@ -111,7 +120,7 @@ export function selector(doc: FieldDoc) {
   return z.union([one, many]).meta({ ...doc, kind: "processes" });
 }
 
-/** A selector and its words, for labels. */
+/** A selector with its original text, which labels and errors quote. */
 export interface WrittenSelector {
   readonly written: string;
   readonly selector: Selector;

@@ -1,4 +1,4 @@
-/** Rules about zones: that they exist and have members that exist, and that their names mean nothing else. */
+/** Validation rules for zones: zones and their members must exist, and zone names must be unambiguous. */
 
 import type { Selector } from "../../../sim/faults/fault.ts";
 import type { Finding, Path } from "../findings.ts";
@@ -11,7 +11,7 @@ const ZONES: Path = ["network", "zones"];
 const CLUSTER: readonly Path[] = [["cluster"]];
 const NAME = /^[A-Za-z][\w-]*$/;
 
-/** What is wrong with whom a selector names in a deployment; undefined: nothing. */
+/** Returns the reason why a selector matches no process of the deployment, or undefined if it is valid. */
 export type WhyMissing = (selector: Selector) => string | undefined;
 
 export function zoneRulesBroken(zones: ZonesFields | undefined, whyMissing: WhyMissing): Finding[] {
@@ -31,11 +31,11 @@ export function zoneRulesBroken(zones: ZonesFields | undefined, whyMissing: WhyM
 function enoughZones({ count, spread }: ZonesFields, names: readonly string[]): Finding[] {
   if (names.length < 2) {
     const found = names.length === 0 ? "no zones" : `only ${names[0]}`;
-    const message = `found ${found}; count says how many there are, such as { count: 3, apart: 1ms }, or members names two or more`;
+    const message = `found ${found}; at least two zones are needed: set count, as in { count: 3, apart: 1ms }, or list them in members`;
     return [{ path: ZONES, related: [[...ZONES, "members"]], message }];
   }
   if (spread === undefined || count !== undefined) return [];
-  const message = "takes turns over zones that are counted: it needs count beside it";
+  const message = "needs count, because it assigns hosts round-robin to the numbered zones";
   return [{ path: [...ZONES, "spread"], message }];
 }
 
@@ -54,18 +54,18 @@ function nameFits(
       `count is ${count}, and there is no zone "${name}"${suggestion(name, names, "there are")}`,
     );
   }
-  if (!NAME.test(name)) return complain("is not a name of letters, digits, dashes and underscores");
-  // Faults go by these names as well.
+  if (!NAME.test(name)) return complain("is not a valid name; use letters, digits, dashes and underscores");
+  // Faults can target zones by name, so a zone name must not also select processes.
   const selector = parseSelector(name);
   const isTaken = selector.names === undefined || whyMissing(selector) === undefined;
-  return isTaken ? complain("is what a process or a role is called; a zone needs a name of its own") : [];
+  return isTaken ? complain("is already the name of a process or role; choose another name for the zone") : [];
 }
 
 function membersExist(members: readonly WrittenSelector[], path: Path, whyMissing: WhyMissing): Finding[] {
   return members.flatMap(({ written, selector }) => {
     const isGroup = selector.part !== undefined || selector.count !== undefined;
     const wrong = isGroup
-      ? "who that is changes; name roles, such as storages, or processes, such as storage-2"
+      ? "this group can change during a run; name a role, such as storages, or a process, such as storage-2"
       : whyMissing(selector);
     return wrong === undefined ? [] : [{ path, related: CLUSTER, message: `found "${written}"; ${wrong}` }];
   });

@@ -1,4 +1,4 @@
-/** The part of the scenario format that says where machines are: zones, or racks, between which messages take longer. */
+/** The schema of `network.zones`: zones or racks, with extra latency between them. */
 
 import { z } from "zod";
 import { count, type FieldDoc, quantity, text } from "../fields.ts";
@@ -7,14 +7,14 @@ import { parseSelector, type WrittenSelector } from "./selector-field.ts";
 
 const ZONES_MAX = 100;
 const ZONE_NAME = /^[A-Za-z][\w-]*$/;
-/** A role or the name of a process; whether there is such a one is a matter of the cluster (rules-zones.ts). */
+/** A role or process name. zone-rules.ts checks that it exists. */
 const MEMBER = /^[A-Za-z][\w. -]*$/;
 
 const apart = (description: string) => quantity(TIME, { description }, { example: "1ms" });
 
-/** One or several, each a role or a process. */
+/** Returns the schema for one role or process, or a list of them. */
 function members(doc: FieldDoc, example: string) {
-  const one = text({ ...doc }, MEMBER, example, `is neither a role nor a process, as "${example}" is`);
+  const one = text({ ...doc }, MEMBER, example, `is not a role or process name, such as "${example}"`);
   const written = (found: string): WrittenSelector => ({ written: found, selector: parseSelector(found) });
   return z
     .union([
@@ -31,25 +31,25 @@ export const zonesFields = z
   .strictObject({
     count: count(
       {
-        description: "How many: `zone-1`, `zone-2` and so on.",
-        otherwise: "those of `members`",
+        description: "Number of zones, named `zone-1`, `zone-2` and so on.",
+        otherwise: "the zones named in `members`",
       },
       2,
       ZONES_MAX,
     ).optional(),
-    apart: apart("How much longer a message takes from one zone to another, one way."),
+    apart: apart("Extra one-way latency between any two zones."),
     spread: members(
       {
-        description: "With `count`: whose machines take turns over the zones. All others are in the first.",
+        description: "With `count`: the roles or processes whose hosts are assigned to the zones round-robin. All other hosts are in the first zone.",
         otherwise: "all replicas: engines, storage nodes, sequencers, worker servers",
       },
       "sequencers",
     ).optional(),
     members: z
-      .record(z.string(), members({ description: "Who is in this zone." }, "storage-2"))
+      .record(z.string(), members({ description: "The roles or processes in this zone." }, "storage-2"))
       .meta({
         description:
-          "Who is in which zone, by its name: `{ east: [engines, storages], west: sequencer-2 }`. Whoever is not named takes turns, or is in the first.",
+          "The members of each zone: `{ east: [engines, storages], west: sequencer-2 }`. Other hosts follow `spread` or are in the first zone.",
       })
       .optional(),
     links: z
@@ -59,16 +59,16 @@ export const zonesFields = z
             .array(text({ description: "A zone." }, ZONE_NAME, "zone-1", "is not the name of a zone"))
             .length(2, { error: "must be two zones, such as [zone-1, zone-3]" })
             .meta({ description: "Two zones." }),
-          apart: apart("How much longer a message takes between them, one way."),
+          apart: apart("Extra one-way latency between these two zones."),
         }),
       )
-      .meta({ description: "Zones that are closer together or further apart than `apart` says." })
+      .meta({ description: "Pairs of zones whose latency differs from `apart`." })
       .prefault([]),
   })
   .meta({
     description:
-      "Zones or racks, between which messages take longer: `{ count: 3, apart: 1ms }`. Faults strike them by their names.",
-    otherwise: "one place",
+      "Zones or racks with extra latency between them: `{ count: 3, apart: 1ms }`. Faults can target a zone by name.",
+    otherwise: "a single zone",
   });
 
 export type ZonesFields = z.output<typeof zonesFields>;

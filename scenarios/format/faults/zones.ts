@@ -1,4 +1,4 @@
-/** Zones of a deployment: which machine is where, how far apart they are, and who is struck by a fault of one. */
+/** Assigns hosts to zones, adds the latency between zones, and expands faults that target a zone. */
 
 import type { FaultPlan, Selector } from "../../../sim/faults/fault.ts";
 import type { Process } from "../../../sim/processes/process.ts";
@@ -6,21 +6,21 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { ZonesFields } from "./zone-schema.ts";
 
-/** Zones as a scenario has them; the machines are known when a deployment is built. */
+/** A scenario's zones. Hosts are assigned to them when the deployment is built. */
 export interface Zones {
   readonly names: readonly string[];
-  /** How much longer a message takes, by the numbers of two zones. */
+  /** The extra one-way latency, indexed by two zone numbers. */
   readonly apartNanos: readonly (readonly Nanos[])[];
-  /** Whose machines take turns; all others are in the first zone. */
+  /** The processes whose hosts are assigned round-robin. All other hosts are in the first zone. */
   readonly spread: readonly Selector[];
   readonly members: readonly { readonly zone: number; readonly of: readonly Selector[] }[];
 }
 
-/** Roles whose processes stand for each other, or have a share of the same each. */
+/** The replicated or sharded roles, which are spread over the zones by default. */
 const REPLICAS: readonly Selector[] = ["engine", "storage", "sequencer", "server", "watchdog"].map(
   (role) => ({ role }),
 );
-/** Users are not in a zone that loses its power. */
+/** Clients represent external users, so they survive the crash of their zone. */
 const CLIENT = "client";
 
 /** @internal */
@@ -29,7 +29,7 @@ export function zoneNames({ count, members = {} }: ZonesFields): string[] {
   return Array.from({ length: count }, (_, i) => `zone-${i + 1}`);
 }
 
-/** The zone of a machine that takes no turns, by the processes on it. @internal */
+/** Returns the zone of a host that is not spread round-robin, given the processes on it. @internal */
 export function zoneWith(fields: ZonesFields, processes: readonly string[]): string {
   const named = Object.entries(fields.members ?? {}).findLast(([, of]) =>
     of.some(({ selector: { names = [], role } }) =>
@@ -64,7 +64,10 @@ export function resolveZones(fields: ZonesFields | undefined): { zones?: Zones }
 const isOne = ({ names, role }: Selector, process: Process): boolean =>
   names === undefined ? process.role === role : names.includes(process.name);
 
-/** The zone of each host: what is said of one of its processes, else its turn, else the first. */
+/**
+ * Returns each host's zone: from `members` if listed there, otherwise from `spread`, otherwise the first
+ * zone.
+ */
 function placeHosts({ processes, hosts }: Simulation, { names, spread, members }: Zones): number[] {
   const zoneOf = new Map<number, number>();
   for (const { zone, of } of members) {
@@ -80,7 +83,10 @@ function placeHosts({ processes, hosts }: Simulation, { names, spread, members }
   return hosts.map(({ index }) => zoneOf.get(index) ?? 0);
 }
 
-/** Puts the machines of a deployment where they belong. The faults of a plan that strike a zone strike its processes from then on. @internal */
+/**
+ * Assigns the deployment's hosts to zones. Returns the fault plan with each zone name replaced by the zone's
+ * processes. @internal
+ */
 export function installZones(simulation: Simulation, zones: Zones | undefined, plan: FaultPlan): FaultPlan {
   if (zones === undefined) return plan;
   const { names, apartNanos } = zones;

@@ -1,4 +1,4 @@
-/** A scenario file as plain data, with the place in the text where each value stands. */
+/** Parses a YAML file into plain data, and records the position of each value for error messages. */
 
 import {
   type Alias,
@@ -27,7 +27,7 @@ export interface Span {
   readonly end: number;
 }
 
-/** Where a value stands and, in a mapping, its key. */
+/** The position of a value and, in a mapping, of its key. */
 export interface Place {
   readonly key: Span | undefined;
   readonly value: Span;
@@ -37,23 +37,25 @@ export interface Source {
   readonly file: string;
   readonly text: string;
   readonly lines: LineCounter;
-  /** Mappings, lists and scalars; a field left empty is left out. */
+  /** The parsed content. Fields without a value are omitted. */
   readonly value: Record<string, unknown>;
   readonly places: ReadonlyMap<string, Place>;
-  /** The fields that were left empty. */
+  /** The paths of the fields that have no value. */
   readonly empty: readonly Path[];
 }
 
-/** Aliases multiply values: a file of a few lines could stand for billions of them. */
+/** Guards against alias expansion ("billion laughs"), where a few lines stand for billions of values. */
 const VALUES_MAX = 100_000;
-const TOO_MANY = `more than ${VALUES_MAX} values, aliases counted; a scenario is far smaller`;
+const TOO_MANY = `the file has more than ${VALUES_MAX} values with aliases expanded, which is too large for a scenario`;
 const DEPTH_MAX = 50;
 
 export function keyOf(path: Path): string {
   return JSON.stringify(path);
 }
 
-/** Spaces that pages and word processors put in place of the one that YAML knows; each is one character as well. */
+/**
+ * Unicode spaces from web pages and word processors. Replacing each with an ASCII space preserves offsets.
+ */
 const OTHER_SPACES = /[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g;
 
 interface ReadSource {
@@ -61,11 +63,17 @@ interface ReadSource {
   readonly problems: readonly Problem[];
 }
 
-/** Texts that are read again for each of thousands of runs, which can take longer than the run: a scenario and its applications, or several of them. */
+/**
+ * An LRU cache of parsed files. Sweeps load the same scenario and applications for thousands of runs, and
+ * parsing can take longer than a run.
+ */
 const lastRead = new Map<string, ReadSource>();
 const KEPT_MAX = 8;
 
-/** Reads YAML 1.2; with problems the value is not to be trusted. What is returned may be somebody else's as well, and must not be changed. */
+/**
+ * Parses YAML 1.2. If there are problems, the value is unreliable. The result is cached and shared, so
+ * callers must not modify it.
+ */
 export function readSource(text: string, file: string): ReadSource {
   const key = `${file}\0${text}`;
   const read = lastRead.get(key) ?? parseSource(text, file);
@@ -75,7 +83,10 @@ export function readSource(text: string, file: string): ReadSource {
   return read;
 }
 
-/** What aliases stand for: the last before them that has their name. The library would search the whole document for each. */
+/**
+ * Maps each alias to the last preceding anchor of its name. The library would search the whole document for
+ * every alias.
+ */
 function targetsOf(document: Document): ReadonlyMap<Alias, Node> {
   const named = new Map<string, Node>();
   const targets = new Map<Alias, Node>();
@@ -103,12 +114,13 @@ function parseSource(given: string, file: string): ReadSource {
       lines.addNewLine(end + 1);
     return { source, problems: [problemAt(source, { start: excess, end: excess + 1 }, "", TOO_MANY)] };
   }
-  // The library compares each key with all others of its mapping, which takes minutes where there are 100,000: see `isTwice`.
+  // The library's duplicate-key check is quadratic and takes minutes for 100,000 keys. `isDuplicate` replaces
+  // it.
   const options = { lineCounter: lines, prettyErrors: false, strict: true, uniqueKeys: false };
   const document = parseDocument(text, options);
   const isOurs = ({ code }: YAMLError): boolean => Object.hasOwn(SYNTAX_MESSAGES, code);
   const errors = [...document.errors, ...document.warnings].sort((a, b) => a.pos[0] - b.pos[0]);
-  // After a slip in the syntax the parser finds more that follow from it.
+  // Report only the first syntax error, because later ones usually follow from it.
   const firstSlip = errors.find((error) => !isOurs(error));
   for (const error of errors) {
     if (!isOurs(error) && error !== firstSlip) continue;
@@ -120,7 +132,7 @@ function parseSource(given: string, file: string): ReadSource {
   const whole: Span = { start: 0, end: 0 };
   let values = 0;
   const open = new Set<Node>();
-  /** Where fields begin that are given twice. */
+  /** The offsets of the duplicate keys that have been reported. */
   const twice = new Set<number>();
   let targets: ReadonlyMap<Alias, Node> | undefined;
   const resolved = (alias: Alias): Node | undefined => {
@@ -134,14 +146,15 @@ function parseSource(given: string, file: string): ReadSource {
       problems.push(problemAt(source, value, path.join("."), message));
     };
     if (isTooMuch(value)) return undefined;
-    if (path.length > DEPTH_MAX) return complain(`nested more than ${DEPTH_MAX} deep`);
-    // What an alias stands for is shown where it is written out, its key where the alias is.
+    if (path.length > DEPTH_MAX) return complain(`values are nested more than ${DEPTH_MAX} levels deep`);
+    // Errors inside an aliased value point to the anchor, while errors about the field itself point to the
+    // alias.
     places.set(keyOf(path), { key, value });
     const target = isAlias(node) ? resolved(node) : (node as Node | null);
     if (target === undefined) return complain("unknown alias");
     if (target === null) return null;
     if (isScalar(target)) return scalarValue(target, TEXTS.has(path.at(-1)));
-    if (open.has(target)) return complain("an alias must not stand inside what it stands for");
+    if (open.has(target)) return complain("an alias must not be used inside the value that it refers to");
     open.add(target);
     try {
       if (isSeq(target)) return target.items.map((item, i) => convert(item, [...path, i], undefined));
@@ -152,7 +165,9 @@ function parseSource(given: string, file: string): ReadSource {
     }
   }
 
-  /** Counts a value, or a mapping that is taken over. Of too many nothing is looked at any more. */
+  /**
+   * Counts one value or merged mapping. Returns true once the limit is reached, after which conversion stops.
+   */
   function isTooMuch(at: Span): boolean {
     if (++values === VALUES_MAX) problems.push(problemAt(source, at, "", TOO_MANY));
     return values >= VALUES_MAX;
@@ -179,7 +194,8 @@ function parseSource(given: string, file: string): ReadSource {
         continue;
       }
       const value = convert(pair.value, [...path, name], keySpan);
-      // A field without a value is as good as none; its place stays known. A setting without one goes back to the default.
+      // A field without a value counts as absent. In a variant's `set`, null is kept because it resets the
+      // field to its default.
       if (value !== null || isSettings(path)) result[name] = value;
       else empty.push([...path, name]);
     }
@@ -187,7 +203,7 @@ function parseSource(given: string, file: string): ReadSource {
     return result;
   }
 
-  /** Complains of a field that is there before, once, however many aliases stand for its mapping. */
+  /** Reports a duplicate key once, however many aliases refer to its mapping. */
   function isTwice(name: string, before: Set<string>, at: Span): boolean {
     if (!before.has(name)) {
       before.add(name);
@@ -198,12 +214,12 @@ function parseSource(given: string, file: string): ReadSource {
     return true;
   }
 
-  /** What a variant sets: `variants.0.set`. */
+  /** Whether the path is a variant's overrides, such as `variants.0.set`. */
   function isSettings(path: Path): boolean {
     return path.length === 3 && path[0] === "variants" && path[2] === "set";
   }
 
-  /** `<<: *other` takes over the fields of another mapping that are not given here. */
+  /** Implements the YAML merge key: `<<: *other` copies the fields that this mapping does not set. */
   function merge(node: unknown, key: Span, path: Path, into: Record<string, unknown>): void {
     const target = isAlias(node) ? resolved(node) : node;
     const parts = isSeq(target) ? target.items : [node];
@@ -223,7 +239,7 @@ function parseSource(given: string, file: string): ReadSource {
     }
   }
 
-  /** Only fields that are taken over may set their place. */
+  /** Drops the overridden fields, so that they do not overwrite the recorded positions. */
   function withoutKnown(map: { items: { key: unknown; value: unknown }[] }, known: object) {
     return {
       items: map.items.filter(({ key }) => !(isScalar(key) && Object.hasOwn(known, String(key.value)))),
@@ -248,7 +264,7 @@ function parseSource(given: string, file: string): ReadSource {
   return { source, problems };
 }
 
-/** Fields that are texts to people, whatever YAML takes them for: a variant called 1.10 is another than 1.1. */
+/** Fields that are always text, even if they look like numbers: the variants 1.10 and 1.1 are different. */
 const TEXTS: ReadonlySet<unknown> = new Set(["name", "summary"]);
 
 function scalarValue({ value, source }: Scalar, isText: boolean): unknown {
@@ -256,14 +272,14 @@ function scalarValue({ value, source }: Scalar, isText: boolean): unknown {
   return typeof found === "string" ? showable(found) : found;
 }
 
-/** A problem at a place of the file. */
+/** Builds a problem that points to a span of the file. */
 export function problemAt(
   { file, text, lines }: Pick<Source, "file" | "text" | "lines">,
   span: Span,
   path: string,
   message: string,
 ): Problem {
-  // Behind the last line break there may be nothing to show: the end of the file is the end of its last line.
+  // A position after the final line break is shown at the end of the last line.
   const start = Math.min(span.start, text.trimEnd().length);
   const { line, col } = lines.lineStarts.length === 0 ? { line: 1, col: 1 } : lines.linePos(start);
   const lineStart = start - (col - 1);
@@ -278,15 +294,15 @@ function spanOf(node: unknown): Span | undefined {
   return range == null ? undefined : { start: range[0], end: range[1] };
 }
 
-/** Our words for what people do most; the library's for the rest. */
+/** Clearer messages for the most common YAML errors. */
 const SYNTAX_MESSAGES: Readonly<Partial<Record<YAMLError["code"], string>>> = {
   TAB_AS_INDENT: "YAML does not allow a tab here; indent with spaces",
-  // The parser's own depth is all that it runs out of.
-  RESOURCE_EXHAUSTION: `nested more than ${DEPTH_MAX} deep`,
+  // The parser reports this only for excessive nesting.
+  RESOURCE_EXHAUSTION: `values are nested more than ${DEPTH_MAX} levels deep`,
   MULTIPLE_DOCS: 'a file holds one scenario; remove the "---" and what follows',
 };
 
-/** The same for slips that the parser finds more after; it has one code for several of them. */
+/** Clearer messages for syntax errors that share one error code, matched by the library's message. */
 const SLIPS: readonly (readonly [theirs: RegExp, ours: string])[] = [
   [/^Implicit (map )?keys need/, 'a field is written as "name: value", with a space after the colon'],
   [
@@ -296,7 +312,7 @@ const SLIPS: readonly (readonly [theirs: RegExp, ours: string])[] = [
   [/^All mapping items must start/, "check the indentation: sibling fields must line up"],
   [
     /^Plain value cannot start with reserved character `/,
-    'quote values that start with "`"; lines of "```" belong to the page that this was copied from',
+    'quote values that start with "`"; remove lines of "```", which are Markdown code fences',
   ],
   [/^Plain value cannot start/, "quote values that start with this character"],
 ];
@@ -306,14 +322,14 @@ function syntaxMessage({ code, message }: YAMLError): string {
   return ours ?? `not valid YAML: ${message.charAt(0).toLowerCase()}${message.slice(1)}`;
 }
 
-/** Where a field stands, or where the nearest mapping around it begins. */
+/** Returns the span of a field, or of the nearest enclosing mapping if the field is absent. */
 export function spanAt({ places, value: content }: Source, path: Path, at?: "key"): Span {
   for (let length = path.length; length >= 0; length--) {
     const place = places.get(keyOf(path.slice(0, length)));
     if (place === undefined) continue;
     const value = valueAt(content, path.slice(0, length));
     const isWhole = length === path.length;
-    // A mapping or list begins on a line of its own; its key says better what is meant.
+    // A mapping or list starts on a later line, so its key identifies it better.
     const byKey = at === "key" || !isWhole || typeof value === "object" || value === undefined;
     if (byKey && place.key !== undefined) return place.key;
     return isWhole && typeof value !== "object"

@@ -1,6 +1,6 @@
 /**
- * What bokisim has written and reads again. Disks, editors and scripts change such files, so their shape is checked once, where they are read, and
- * nothing is taken from them that was not.
+ * Validates files that bokisim wrote and reads back. They may have been edited or corrupted, so their shape
+ * is checked once, on reading.
  */
 
 import type { Path } from "../findings.ts";
@@ -9,10 +9,13 @@ import { shown } from "../problems.ts";
 
 export type Stored<Content> =
   | { readonly ok: true; readonly content: Content }
-  /** The first thing that is wrong with it: `variants.0.seeds is missing`. */
+  /** `mistake` is the first error, such as `variants.0.seeds is missing`. */
   | { readonly ok: false; readonly mistake: string };
 
-/** A schema of zod, as far as it is needed: the package's types reach this file, and it comes without zod. */
+/**
+ * The subset of a zod schema that is needed here. The published types include this file and cannot depend on
+ * zod.
+ */
 interface Schema<Content> {
   safeParse(
     found: unknown,
@@ -33,18 +36,18 @@ export function storedAs<Content>(schema: Schema<Content>, found: unknown): Stor
   const issue = parsed.error.issues[0]!;
   const path = issue.path as Path;
   const value = valueAt(found, path);
-  const where = path.length === 0 ? "the whole" : path.join(".");
+  const where = path.length === 0 ? "the content" : path.join(".");
   if (value === undefined) return { ok: false, mistake: `${where} is missing` };
   const wanted =
     issue.code === "invalid_type" ? (WANTED[String(issue.expected)] ?? issue.expected) : undefined;
-  const mistake = `${where} is ${shown(value)}${wanted === undefined ? "" : ` where ${wanted} belongs`}`;
+  const mistake = `${where} is ${shown(value)}${wanted === undefined ? "" : ` but should be ${wanted}`}`;
   return { ok: false, mistake };
 }
 
 const WANTED: Readonly<Record<string, string>> = {
-  string: "a text",
+  string: "a string",
   number: "a number",
-  int: "a whole number",
+  int: "an integer",
   array: "a list",
   object: "a mapping",
   record: "a mapping",

@@ -1,9 +1,9 @@
 /**
- * Text files as people have them: of UTF-8 with or without a byte-order mark, or of UTF-16, as PowerShell writes them, with the line ends
- * of any system ("\r\n" stays: scenarios are compared with the text that a journal holds). Whatever a user gives is read here.
+ * Reads users' text files: UTF-8 with or without a byte-order mark, or UTF-16 as PowerShell writes it, with
+ * any line endings. "\r\n" is preserved, because scenarios are compared with the text in sweep journals.
  *
- * Older encodings do not say which one they are, and a guess would be wrong in silence: such a file is refused, with a line of it as each
- * of them reads it.
+ * Legacy encodings cannot be detected reliably, and a wrong guess would go unnoticed. Such a file is
+ * rejected, and the error shows the offending line decoded in each candidate encoding.
  */
 
 import { constants, isAscii } from "node:buffer";
@@ -12,16 +12,16 @@ import { readFile, stat } from "node:fs/promises";
 import type { Problem } from "../input-error.ts";
 import { ScenarioError } from "../problems.ts";
 
-/** Throws a `ScenarioError` that says why it is no text. */
+/** Reads a text file. Throws `ScenarioError` if its content is not valid text. */
 export async function readTextFile(file: string): Promise<string> {
   const found = await stat(file).catch(() => undefined);
-  // Pipes and devices do not say how long they are.
+  // The length of a pipe or device is not known in advance.
   if (found !== undefined && !found.isFile() && !found.isDirectory())
     return readTextStream(createReadStream(file), file);
   return decodeText(await readFile(file).catch((error: unknown) => refuseLong(error, file)), file);
 }
 
-/** The same of what may have no end. */
+/** Like `readTextFile`, for a stream that may never end. */
 export async function readTextStream(input: AsyncIterable<Buffer>, file: string): Promise<string> {
   const chunks: Buffer[] = [];
   let length = 0;
@@ -33,7 +33,7 @@ export async function readTextStream(input: AsyncIterable<Buffer>, file: string)
   return decodeText(Buffer.concat(chunks), file);
 }
 
-/** The same at once. */
+/** The synchronous form of `readTextFile`. */
 export function readTextFileSync(file: string): string {
   try {
     return decodeText(readFileSync(file), file);
@@ -42,21 +42,21 @@ export function readTextFileSync(file: string): string {
   }
 }
 
-/** Node reads no more than 2 GiB at once. */
+/** Translates the error that Node throws for files over 2 GiB. */
 function refuseLong(error: unknown, file: string): never {
   throw (error as NodeJS.ErrnoException).code === "ERR_FS_FILE_TOO_LARGE" ? refusal(file, TOO_LONG) : error;
 }
 
-const TOO_LONG = "is too long: 500 MB are read at most";
+const TOO_LONG = "is too long: the limit is 500 MB";
 
-/** The text of a file's bytes, without a byte-order mark, and with "\n" where lines end in "\r" alone. */
+/** Decodes a file's bytes, removes the byte-order mark, and replaces a lone "\r" with "\n". */
 export function decodeText(bytes: Uint8Array, file: string): string {
   if (bytes.length > constants.MAX_STRING_LENGTH) throw refusal(file, TOO_LONG);
   const encoding = encodingOf(bytes);
-  if (encoding === undefined) throw refusal(file, "is in UTF-32, which nothing else reads; save it as UTF-8");
+  if (encoding === undefined) throw refusal(file, "is in UTF-32, which is not supported; save it as UTF-8");
   let text: string;
   try {
-    // Most are, and the decoder takes ten times as long.
+    // Fast path: most files are ASCII, and `TextDecoder` is ten times slower.
     text =
       encoding === "utf-8" && isAscii(bytes)
         ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1")
@@ -64,17 +64,20 @@ export function decodeText(bytes: Uint8Array, file: string): string {
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
     if (encoding !== "utf-8")
-      throw refusal(file, `is damaged: it begins as ${encoding.toUpperCase()} and is not`);
+      throw refusal(file, `is damaged: it starts as ${encoding.toUpperCase()} but contains invalid bytes`);
     throw new ScenarioError([notUtf8(bytes, file)]);
   }
-  if (text.includes("\0")) throw refusal(file, "is no text: it has zero bytes in it");
+  if (text.includes("\0")) throw refusal(file, "is not a text file: it contains NUL bytes");
   return text.includes("\r") ? text.replaceAll(/\r(?!\n)/g, "\n") : text;
 }
 
 const refusal = (file: string, message: string): ScenarioError =>
   new ScenarioError([{ where: file, path: "", message }]);
 
-/** By the byte-order mark, or the zeros beside the first two letters; undefined: UTF-32. */
+/**
+ * Detects the encoding from the byte-order mark or the zero bytes of the first two characters. Returns
+ * undefined for UTF-32.
+ */
 function encodingOf(bytes: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" | undefined {
   const [a = -1, b = -1, c = -1, d = -1] = bytes;
   if ((a === 0xff && b === 0xfe && c === 0 && d === 0) || (a === 0 && b === 0 && c === 0xfe && d === 0xff)) {
@@ -87,7 +90,7 @@ function encodingOf(bytes: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" | unde
   return "utf-8";
 }
 
-/** Encodings that files still come in, by the names that iconv knows as well. */
+/** Common legacy encodings, under names that iconv also accepts. */
 const LEGACY = ["windows-1252", "shift_jis", "gb18030", "euc-kr", "big5"] as const;
 const LINE_SHOWN = 60;
 
@@ -101,14 +104,14 @@ function notUtf8(bytes: Uint8Array, file: string): Problem {
     const read = text?.split(/\r\n?|\n/)[line - 1];
     return read === undefined ? [] : [`${encoding} as "${around(read, column)}"`];
   });
-  const message = `here is a letter that is not in UTF-8. The line reads in ${readings.join(", in ")}; convert the file from the encoding in which it is right: iconv -f ENCODING -t utf-8`;
+  const message = `this character is not valid UTF-8. The line reads in ${readings.join(", in ")}; convert the file from the encoding that looks correct: iconv -f ENCODING -t utf-8`;
   return { where: file, line, column, path: "", message };
 }
 
 const around = (line: string, column: number): string =>
   line.slice(Math.max(0, column - LINE_SHOWN / 2), column + LINE_SHOWN / 2).trim();
 
-/** Undefined: it cannot be in this encoding. */
+/** Returns undefined if the bytes are invalid in this encoding. */
 function decodeAs(encoding: string, bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);

@@ -1,6 +1,6 @@
-/** What kind of file a text is shows by its outermost fields, also before it is checked and where it is not well formed. */
+/** Detects the kind of a file from its top-level fields. This works even if the file is malformed. */
 
-/** Whether the text, YAML in blocks or JSON, has a field of one of these names at its top. */
+/** Whether a block-style YAML or JSON text has a top-level field with one of these names. */
 export function hasTopField(text: string, ...names: string[]): boolean {
   const fields = fieldsOfJson(text);
   return names.some((name) => fields?.includes(name) ?? new RegExp(`^${name}:`, "m").test(text));
@@ -11,7 +11,7 @@ function fieldsOfJson(text: string): string[] | undefined {
   try {
     return Object.keys(JSON.parse(text.trimStart()) as object);
   } catch {
-    // Whoever reads it says what is wrong with it.
+    // The loader reports the syntax error.
     return undefined;
   }
 }

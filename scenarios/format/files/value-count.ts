@@ -1,22 +1,28 @@
-/** Counts the values of a YAML text without parsing it, which takes gigabytes and minutes where there are millions: counting ends where there are enough. */
+/**
+ * Counts the values of a YAML text with the lexer alone, stopping at a limit. Parsing millions of values
+ * would take minutes and gigabytes.
+ */
 
 import { CST, Lexer } from "yaml";
 
-/** Lines that say nothing, of which the lexer takes a second for a million. One with a quote may be the end of a text. */
+/**
+ * Blank and comment lines, which cost the lexer a second per million. Comments with a quote are excluded,
+ * because they may end a multi-line string.
+ */
 const IDLE_LINES = /^(?:[ \t]*(?:#[^\n"']*|\r)?\n){2,1000}/gm;
 
 const IDLE: ReadonlySet<unknown> = new Set(["space", "newline", "comment"]);
-/** What the lexer adds, and the text does not have. */
+/** Marker tokens that the lexer inserts. They take up no space in the text. */
 const MARKS: ReadonlySet<string> = new Set([CST.DOCUMENT, CST.FLOW_END, CST.SCALAR]);
 
 /**
- * Where the text has come to so many values, or to more of anything than they would need, as what is no YAML does. Undefined: it has fewer. An alias counts
- * as one.
+ * Returns the offset at which the text reaches `count` values, or undefined if it has fewer. An alias counts
+ * as one value. Text that is not YAML reaches the limit by having too many tokens of one type.
  */
 export function offsetOfValue(text: string, count: number): number | undefined {
   if (text.length < count) return undefined;
   const tokens = new Map<string | null, number>();
-  /** For each bracket that is open, whether it is that of a list. */
+  /** For each open bracket, whether it opens a list. */
   const isList: boolean[] = [];
   let values = 0;
   let offset = 0;
@@ -25,7 +31,7 @@ export function offsetOfValue(text: string, count: number): number | undefined {
   for (const token of new Lexer().lex(text.replaceAll(IDLE_LINES, blank))) {
     const start = offset;
     if (isText || !MARKS.has(token)) offset += token.length;
-    // After its mark a plain text may look like anything.
+    // The token after a scalar marker is plain text, whatever it looks like.
     const type: string | null = isText ? "text" : CST.tokenType(token);
     isText = type === "scalar";
     if (IDLE.has(type)) continue;
@@ -37,11 +43,11 @@ export function offsetOfValue(text: string, count: number): number | undefined {
     before = type;
     const same = (tokens.get(type) ?? 0) + 1;
     tokens.set(type, same);
-    // A value and its key may have one each.
+    // Each value and its key can account for one token of a type.
     if (values >= count || same > 2 * count) return start;
   }
   return undefined;
 }
 
-/** As long, so that what follows stays where it is. */
+/** Replaces lines with spaces of the same length, to preserve offsets. */
 const blank = (lines: string): string => `${" ".repeat(lines.length - 1)}\n`;

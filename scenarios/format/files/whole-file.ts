@@ -1,6 +1,6 @@
 /**
- * Files that are there whole or not at all: written beside, and put in place when they are complete. A full disk or a power cut leaves what was
- * there before.
+ * Writes files atomically: the content goes to a temporary file in the same directory, which is then renamed.
+ * A full disk or a power failure leaves the previous file intact.
  */
 
 import { randomBytes } from "node:crypto";
@@ -19,15 +19,16 @@ import {
 } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 
-/** In parts where it is longer than a string can be. */
+/** File content. Content that exceeds the maximum string length is given in chunks. */
 export type Content = string | Uint8Array | Iterable<string> | AsyncIterable<string>;
 
-/** For what is to be written there. Returns the first directory that was missing, if any was. */
+/** Creates an output directory and its parents. Returns the first directory that it created, if any. */
 export async function makeDirectory(path: string): Promise<string | undefined> {
   returnToPlace();
   let first: string | undefined;
   for (let each = path; !existsSync(each) && each !== dirname(each); each = dirname(each)) first = each;
-  // Alone: where a file system makes no directories, as /proc or one that mounts others by itself, `recursive` never ends.
+  // Create the first missing directory on its own: `recursive` loops forever on file systems that reject new
+  // directories, such as /proc or an automounter.
   const isMade =
     first !== undefined &&
     (await mkdir(first).then(
@@ -42,11 +43,11 @@ export async function makeDirectory(path: string): Promise<string | undefined> {
 }
 
 /**
- * Goes where the working directory was, if somebody has removed it since, or put another in its place: names of files that count from it lead nowhere then, and
- * `mkdir` never ends.
+ * Recreates and re-enters the working directory if it has been deleted or replaced. Otherwise relative paths
+ * fail, and a recursive `mkdir` loops forever.
  */
 function returnToPlace(): void {
-  // Node remembers what it was.
+  // Node caches this path, so it is still available after the directory is deleted.
   const place = process.cwd();
   const there = statSync(place, { throwIfNoEntry: false });
   if (there !== undefined && there.ino === statSync(".").ino) return;
@@ -59,7 +60,10 @@ export async function writeWhole(path: string, content: Content): Promise<void> 
   await place();
 }
 
-/** The same where nothing has the name yet. False: something has, and stays; of two who try at the same time one is told so. */
+/**
+ * Like `writeAtomically`, but never overwrites. Returns false if the file exists. Of two concurrent callers,
+ * exactly one succeeds.
+ */
 export async function writeNew(path: string, content: Content): Promise<boolean> {
   returnToPlace();
   const beside = await writePart(path, MODE_DEFAULT, content, path);
@@ -67,7 +71,7 @@ export async function writeNew(path: string, content: Content): Promise<boolean>
     try {
       linkSync(beside, path);
     } catch {
-      // Some file systems have no hard links. There the file is empty between these two calls.
+      // Some file systems have no hard links. On those, the file is briefly empty between these two calls.
       closeSync(openSync(path, "wx"));
       renameSync(beside, path);
     }
@@ -81,8 +85,9 @@ export async function writeNew(path: string, content: Content): Promise<boolean>
 }
 
 /**
- * Files that belong together are put in place together, when the last is made: of two runs that end at the same time, one has all of them. What can be
- * made and written is, also where others cannot.
+ * Writes a set of related files, and renames them into place together after the last one is ready. If two
+ * runs finish at the same time, the files therefore all come from one run. If some files fail, the others are
+ * still written.
  */
 export async function writeTogether(files: AsyncIterable<readonly [path: string, Content]>): Promise<void> {
   const errors: unknown[] = [];
@@ -97,19 +102,24 @@ export async function writeTogether(files: AsyncIterable<readonly [path: string,
   for (const [path, content] of made) {
     await writeBeside(path, content).then((place) => void places.push(place), fail);
   }
-  // All in one go: between two of them another run could put its own in place.
+  // Start all renames in one tick, so that another run is unlikely to interleave its own.
   await Promise.all(places.map(async (place) => place()).map((placed) => placed.catch(fail)));
   if (errors.length > 0) throw errors[0];
 }
 
-/** Containers that share a directory may have the same process numbers. */
+/**
+ * Makes temporary names unique. Process IDs would not do, because containers that share a directory can have
+ * the same ones.
+ */
 const OWN = randomBytes(6).toString("hex");
 let written = 0;
 
-/** Nobody writes one file, or those that belong together, for so long. */
+/** A temporary file older than this is assumed to be abandoned. */
 const LEFT_MILLIS = 3_600_000;
 
-/** Removes the files that processes had begun here when they were killed: those of large results fill a disk that nobody sees filled. */
+/**
+ * Deletes temporary files left by killed processes. They are hidden and can be large enough to fill a disk.
+ */
 export async function removeLeftovers(directory: string): Promise<void> {
   for (const name of await readdir(directory).catch(() => [])) {
     if (!/^\.bokisim-[\w-]+(\.part)?$/.test(name)) continue;
@@ -119,7 +129,7 @@ export async function removeLeftovers(directory: string): Promise<void> {
   }
 }
 
-/** Puts a file in its place: at once, unless it has to be written there. */
+/** Moves a prepared file into place. This is synchronous, unless the target must be written directly. */
 type Place = () => void | Promise<void>;
 
 async function writeBeside(path: string, content: Content): Promise<Place> {
@@ -128,7 +138,7 @@ async function writeBeside(path: string, content: Content): Promise<Place> {
   if (!isReplaced) {
     return () =>
       writeFile(file, content).catch((error: NodeJS.ErrnoException) => {
-        // The reader of a pipe has seen enough, which is no error.
+        // The reader closed the pipe early, which is not an error.
         if (error.code !== "EPIPE") throw withPath(error, path);
       });
   }
@@ -143,9 +153,9 @@ async function writeBeside(path: string, content: Content): Promise<Place> {
   };
 }
 
-/** Returns where it is, beside `file`. `path`: as the user knows the file. */
+/** Writes a temporary file next to `file` and returns its path. `path` is the name to use in errors. */
 async function writePart(file: string, mode: number, content: Content, path: string): Promise<string> {
-  // A name of its own: with more behind it the file's may be too long.
+  // Adding a suffix to the target's name could exceed the maximum name length.
   const beside = join(dirname(file), `.bokisim-${OWN}-${written++}.part`);
   try {
     const handle = await open(beside, "w", mode);
@@ -162,7 +172,9 @@ async function writePart(file: string, mode: number, content: Content, path: str
   return beside;
 }
 
-/** Node names the file that cannot be opened, and not the one that a full disk takes no more of. */
+/**
+ * Adds the path to a system error that lacks it. Node omits the path from write errors such as a full disk.
+ */
 export function withPath(error: unknown, path: string): unknown {
   if (error instanceof Error && "syscall" in error && !("path" in error)) {
     error.message += ` '${path}'`;
@@ -172,21 +184,24 @@ export function withPath(error: unknown, path: string): unknown {
 }
 
 export interface Target {
-  /** Where links lead: they stay links. */
+  /** The path with symbolic links resolved, so that the links are preserved. */
   readonly file: string;
   readonly mode: number;
-  /** False: it is a pipe or a device and must stay one, or stands in a directory where nothing can be written beside it. */
+  /** False if the file must be written in place: it is a pipe or device, or its directory is read-only. */
   readonly isReplaced: boolean;
 }
 
 const MODE_DEFAULT = 0o666;
 
-/** Throws where nothing can be written, also where only the file itself is protected: whoever did that wants to keep it. */
+/**
+ * Determines how to write to a path. Throws if it is not writable. A read-only file counts as not writable
+ * even though a rename could replace it.
+ */
 export async function targetOf(path: string): Promise<Target> {
   const found = await stat(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "ENOENT") throw error;
   });
-  // No name, as of a variable of the shell that is not set, has no directory.
+  // An empty path, as from an unset shell variable, must fail instead of meaning the working directory.
   const canAdd = (file: string) => access(file && dirname(file), constants.W_OK);
   if (found === undefined) {
     const link = await readlink(path).catch(() => undefined);
@@ -195,7 +210,7 @@ export async function targetOf(path: string): Promise<Target> {
     return { file: path, mode: MODE_DEFAULT, isReplaced: true };
   }
   if (!found.isFile() && !found.isDirectory()) return { file: path, mode: found.mode, isReplaced: false };
-  // Says of a directory what it is.
+  // Throws EISDIR for a directory and EACCES for a read-only file.
   await (await open(path, "r+")).close();
   const file = await realpath(path);
   const isReplaced = await canAdd(file).then(

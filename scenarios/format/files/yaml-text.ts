@@ -1,13 +1,13 @@
-/** YAML that people read and edit: small things on one line each, and prose above. */
+/** Formats a value as readable YAML with a header comment. */
 
 import { Document, isMap, isSeq, visit } from "yaml";
 
 const LINE_WIDTH = 120;
 
-/** `heading`: lines of prose for its top. @internal */
+/** `heading` has the paragraphs of the header comment. @internal */
 export function yamlText(value: unknown, heading: readonly string[]): string {
   const document = new Document(value, { aliasDuplicateObjects: false });
-  // What has no list or mapping with several entries below it stands on one line.
+  // Use flow style for collections that are at most two levels deep.
   visit(document, {
     Collection(_, node) {
       if ((isSeq(node) || isMap(node)) && depthOf(node.toJSON()) <= 2) node.flow = true;
@@ -23,7 +23,7 @@ function depthOf(value: unknown): number {
   return entries.length === 0 ? 1 : 1 + Math.max(...entries.map(depthOf));
 }
 
-/** Lines of at most the width, broken at spaces. */
+/** Word-wraps a paragraph. */
 function wrapped(text: string): string[] {
   const lines: string[] = [];
   let line = "";

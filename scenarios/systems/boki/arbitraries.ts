@@ -1,7 +1,8 @@
 /**
- * fast-check arbitraries for a user's own property tests (docs/guides/property-tests.md): clusters, workloads, networks, fault
- * schedules and whole cases. What they draw shrinks with `fc.assert` towards few nodes, few operations, no faults and short times: for that
- * fast-check has to make every choice itself, so campaigns draw in another way (draw.ts, risks.ts).
+ * fast-check arbitraries for users' property tests of Boki (docs/guides/property-tests.md): clusters,
+ * workloads, networks, fault schedules and complete cases. They shrink towards few nodes, few operations, no
+ * faults and short times. fast-check can shrink only the choices that it makes itself, so these are separate
+ * from the generators of `bokisim fuzz`.
  */
 
 import fc from "fast-check";
@@ -27,21 +28,24 @@ import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { type Case, EMPTY_CASE } from "./released-cases.ts";
 
-/** When calls, faults and reconfigurations begin, at the latest, unless a test says otherwise. */
+/** By default, calls, faults and reconfigurations start within this time. */
 const SPAN_NANOS: Nanos = 10 * MILLISECOND;
 
-/** Nodes of each role, and the flags that depend on their number. */
+/** The number of nodes of each role, and the settings that depend on those numbers. */
 export type GeneratedCluster = Pick<Case, "cluster" | "boki">;
 
-/** How large clusters are, and which flags they have in common. */
+/** The options of `clusters`. */
 export interface ClusterOptions {
-  /** Nodes of each role, at most; default: 5. */
+  /** The maximum number of nodes per role. Default: 5. */
   readonly nodesMax?: number;
-  /** Flags that are given and not drawn. */
+  /** Settings that are fixed instead of generated. */
   readonly boki?: Partial<BokiConfig>;
 }
 
-/** Clusters of 1 to `nodesMax` engines and storage nodes and 2 to `nodesMax` sequencers, with as many replicas as fit. */
+/**
+ * Generates clusters of 1 to `nodesMax` engines and storage nodes and 2 to `nodesMax` sequencers, with
+ * replication factors that fit.
+ */
 export function clusters({ nodesMax = 5, boki = {} }: ClusterOptions = {}): fc.Arbitrary<GeneratedCluster> {
   const nodes = (least: number) => fc.integer({ min: least, max: Math.max(least, nodesMax) });
   return fc
@@ -69,7 +73,7 @@ export function clusters({ nodesMax = 5, boki = {} }: ClusterOptions = {}): fc.A
     }));
 }
 
-/** Delays of the network, from always the same to such that any message may overtake any other. */
+/** Generates network latency distributions, from constant ones to ones that reorder messages freely. */
 export function latencies(): fc.Arbitrary<Distribution> {
   return fc.oneof(
     fc.record({ kind: fc.constant("constant" as const), value: times(MICROSECOND, 400 * MICROSECOND) }),
@@ -80,7 +84,7 @@ export function latencies(): fc.Arbitrary<Distribution> {
   );
 }
 
-/** Whole microseconds between two times. */
+/** Generates times in a range, as multiples of a microsecond. */
 function times(lowNanos: Nanos, highNanos: Nanos): fc.Arbitrary<Nanos> {
   const inMicros = (nanos: Nanos): number => Math.ceil(nanos / MICROSECOND);
   return fc
@@ -88,18 +92,18 @@ function times(lowNanos: Nanos, highNanos: Nanos): fc.Arbitrary<Nanos> {
     .map((micros) => micros * MICROSECOND);
 }
 
-/** How many calls are made, and what of. */
+/** The options of `workloads`. */
 export interface WorkloadOptions {
   readonly callsMax?: number;
   readonly operationsPerCallMax?: number;
   readonly logBooks?: number;
-  /** Tags are 1 to this. */
+  /** The number of tags, which are numbered from 1. */
   readonly tags?: number;
-  /** Calls begin within this. */
+  /** Calls start within this time. */
   readonly spanNanos?: Nanos;
 }
 
-/** Function calls from outside, each a list of operations on the log. */
+/** Generates external function calls, each with a list of log operations. */
 export function workloads(options: WorkloadOptions = {}): fc.Arbitrary<CaseCall[]> {
   const { callsMax = 12, operationsPerCallMax = 16, logBooks = 3, tags = 3 } = options;
   const { spanNanos = SPAN_NANOS } = options;
@@ -161,7 +165,10 @@ function logOperation(tags: number): fc.Arbitrary<LogOperation> {
   );
 }
 
-/** Kinds of faults that arbitraries draw; a slow CPU shows nothing where steps take no time. */
+/**
+ * The fault kinds that the arbitraries generate. Slow CPUs are omitted, because these cases do not model CPU
+ * time.
+ */
 export const FAULT_KINDS = [
   "crash",
   "pause",
@@ -172,17 +179,17 @@ export const FAULT_KINDS = [
   "disk",
 ] as const satisfies readonly FaultKind[];
 
-/** Which faults are drawn, how many at most (default: 4), and when. */
+/** The kinds, maximum number (default: 4) and timing of generated faults. */
 export interface FaultOptions {
   readonly kinds?: readonly (typeof FAULT_KINDS)[number][];
   readonly faultsMax?: number;
-  /** Faults begin within this. */
+  /** Faults start within this time. */
   readonly spanNanos?: Nanos;
 }
 
 /**
- * Faults that a cluster is promised to survive (fault-budget.ts): crashes and disks that spoil what they are given strike no more nodes
- * than may lose their memory.
+ * Generates faults within the cluster's fault budget: crashes and disk corruption affect no more nodes than
+ * the protocol tolerates.
  */
 export function faultSchedules(
   of: GeneratedCluster,
@@ -191,7 +198,9 @@ export function faultSchedules(
   return faultPlans(options).map((plans) => plans.flatMap((plan) => faultIn(of, plan) ?? []));
 }
 
-/** A fault before it is known which nodes there are: they are numbered, and counted around. */
+/**
+ * A fault that is independent of the cluster's size. `nodes` are indices, taken modulo the number of nodes.
+ */
 interface FaultDraft {
   readonly atNanos: Nanos;
   readonly forNanos: Nanos;
@@ -237,10 +246,10 @@ function faultPlans({
   return fc.array(draft, { maxLength: faultsMax });
 }
 
-/** Engines, storage nodes and sequencers: a call that is lost on its way to an engine says nothing of the log. */
+/** Engines, storage nodes and sequencers. Losing a call on its way to an engine would not test the log. */
 const EVERYONE: Selector = { part: "nodes" };
 
-/** Undefined: there is nobody whom it may strike. */
+/** Applies a draft to a cluster. Returns undefined if the fault budget allows no target. */
 function faultIn(of: GeneratedCluster, draft: FaultDraft): TimedFault | undefined {
   const { atNanos, forNanos } = draft;
   const cluster = { ...CASE_CLUSTER, ...of.cluster };
@@ -255,7 +264,7 @@ function faultIn(of: GeneratedCluster, draft: FaultDraft): TimedFault | undefine
   const pick = (names: readonly string[], count: number) => ({
     names: [...new Set(draft.nodes.slice(0, count).map((node) => names[node % names.length]!))],
   });
-  // As many of each role as the budget has, the first ones: it is enough that one of them is a primary.
+  // Use the first nodes of each role, up to the budget. That is enough to include a primary.
   const victims = roles(budget);
   if (draft.kind === "crash" && victims.length === 0) return undefined;
   const isSpoilt = draft.diskRule.corruptShare !== undefined;
@@ -283,27 +292,28 @@ function faultIn(of: GeneratedCluster, draft: FaultDraft): TimedFault | undefine
   return fault.kind === "reset" ? { atNanos, fault } : { atNanos, forNanos, fault };
 }
 
-/** What is drawn for a case, part by part, and what is the same in all. */
+/** The options of `cases`. */
 export interface CaseOptions {
   readonly cluster?: ClusterOptions;
   readonly workload?: WorkloadOptions;
-  /** `false`: nothing goes wrong. */
+  /** `false` disables faults. */
   readonly faults?: FaultOptions | false;
-  /** Orders to move on to a new view, at most; default: 1. */
+  /** The maximum number of operator-requested view changes. Default: 1. */
   readonly reconfigurationsMax?: number;
-  /** What is the same in all cases: a mutation, defects, how long settling may take. */
+  /** Fields that are the same in every case. */
   readonly fixed?: Partial<Pick<Case, "mutation" | "defects" | "settleNanos" | "shuffleTies">>;
 }
 
 /**
- * Whole cases: a cluster, a network, calls, orders to move on to a new view, and faults that the protocol promises to survive.
+ * Generates complete cases: a cluster, a network, calls, reconfigurations, and faults that the protocol
+ * should tolerate.
  *
  *     fc.assert(fc.property(cases({ faults: false }), (subject) => simulate(subject).failures.length === 0));
  */
 export function cases(options: CaseOptions = {}): fc.Arbitrary<Case> {
   const { faults, reconfigurationsMax = 1, fixed = {} } = options;
   const spanNanos = options.workload?.spanNanos ?? SPAN_NANOS;
-  // All parts side by side, none drawn from another: so each shrinks by itself.
+  // No part is generated from another, so that each one shrinks independently.
   return fc
     .record({
       of: clusters(options.cluster),

@@ -1,5 +1,6 @@
 /**
- * Cases of the log as programs have them (docs/guides/property-tests.md): in their first layout, with bugs by their numbers.
+ * The public API for Boki's fuzz cases (docs/guides/property-tests.md). It uses the first case layout, and
+ * identifies mutations by number.
  */
 
 import {
@@ -26,36 +27,36 @@ import { sizeOf as sizeOfAny } from "../../cases/size.ts";
 import { BOKI_CASE_SYNTAX } from "./case-syntax.ts";
 
 /**
- * A deployment of the log, what is asked of it and what goes wrong, as plain data: change any part before you run it. What is left out of `cluster`,
- * `boki` and `network` is as always.
+ * A Boki deployment with its calls and faults, as plain data that you can modify before running it. Fields
+ * omitted from `cluster`, `boki` and `network` have their defaults.
  */
 export interface Case
   extends CommonCase,
     Pick<LogCase, "network" | "defects" | "reconfigurations" | "settleNanos"> {
-  /** A bug switched on (`Mutation`); 0: none. */
+  /** The injected bug, as a `Mutation` number. 0 means none. */
   readonly mutation: number;
   readonly cluster: Partial<CaseCluster>;
   readonly boki: LogCase["settings"];
   readonly calls: readonly CaseCall[];
 }
 
-/** What a run is faulted for: an invariant of the model, or what no run of it may do. */
+/** The name of a failure: an invariant of the model, or a check that applies to every run. */
 export type FailureName = LogFailure | "determinism";
-/** A promise that was broken in a run: which, when, and what was expected and found. */
+/** An invariant violation: its name, its time, and a message with the expected and actual values. */
 export type Failure = AnyFailure<FailureName>;
-/** What came of a case. */
+/** The outcome of running a case. */
 export type Verdict = AnyVerdict<FailureName, MarkName>;
 
-/** What all cases of a campaign have in common. */
+/** The parameters that all cases of a campaign share. */
 export interface Campaign {
   readonly seed: number;
   readonly mutation: number;
   readonly defects: Case["defects"];
-  /** Parts of the deployment that are given and not drawn. */
+  /** Parts of the deployment that are fixed instead of generated. */
   readonly base?: Pick<Case, "cluster" | "boki" | "network">;
-  /** Only workloads: no faults, no reconfigurations. */
+  /** Disables faults and reconfigurations. */
   readonly calm?: boolean;
-  /** Log operations of a case, about; default: drawn. */
+  /** The approximate number of log operations per case. Random by default. */
   readonly operations?: number;
 }
 
@@ -73,26 +74,28 @@ const released = ({ mutation, ...fields }: LogCase): Case =>
     mutation: Mutation[mutation as keyof typeof Mutation],
   }) as unknown as Case;
 
-/** A case of nothing: what a generator, a file or a shrunk case fills in. */
+/** The case in which every field has its default. */
 export const EMPTY_CASE: Case = released(EMPTY_LOG_CASE);
 
-/** What people compare cases by. */
+/** The size of a case. */
 export interface CaseSize {
   readonly faults: number;
   readonly operations: number;
   readonly nodes: number;
 }
 
-/** How large a case is: what shrinking makes smaller. */
+/** Returns the size of a case, which shrinking reduces. */
 export const sizeOf = (subject: Case): CaseSize => sizeOfAny(boki, present(subject)) as unknown as CaseSize;
 
-/** Whether no more goes wrong in a case than the protocol promises to survive. */
+/** Whether a case's faults are within the limits that the protocol tolerates. */
 export const isWithinBudget = (subject: Case): boolean => survives(present(subject));
 
 /** @internal */
 export const simulateCase = (subject: Case): Verdict => runCase(boki, present(subject)) as Verdict;
 
-/** The case of run `index` of `bokisim fuzz`, from 0 on: the same wherever and whenever it is drawn. */
+/**
+ * Returns the case that `bokisim fuzz` generates for the run with this 0-based index. It is deterministic.
+ */
 export function generateCase(
   { seed, mutation, defects, base, calm = false, operations }: Campaign,
   index: number,
@@ -106,29 +109,27 @@ export function generateCase(
 }
 
 /**
- * Makes a failing case smaller, as long as it fails in the same way: fewer faults, operations and nodes, defaults in the place of flags. `kind`: what
- * has to stay among its failures, such as the name of an invariant. Spends `attempts` runs at most.
+ * Shrinks a failing case by removing faults, operations and nodes and by resetting settings. `kind` is the
+ * failure to preserve, such as an invariant's name. Uses at most `attempts` runs.
  */
 export function shrink(subject: Case, kind: string, options: ShrinkOptions): SmallerCase<Case, Verdict> {
   const { case: smaller, verdict, attempts } = shrinkCase(boki, present(subject), kind, options);
   return { case: released(smaller), verdict: verdict as Verdict, attempts };
 }
 
-/**
- * A case as the text of a file that `bokisim run` replays, with the verdict that it had. `heading`: lines of prose for its top.
- */
+/** Returns the text of a case file that `bokisim run` can replay. `heading` is its header comment. */
 export const formatCase = (subject: Case, verdict: Verdict, heading: readonly string[]): string =>
   formatAny(boki, present(subject), verdict, heading);
 
-/** A case that was read from its file, and what its run came to when it was written. */
+/** A parsed case file: the case, and its outcome at the time it was saved. */
 export interface CaseFile {
   readonly case: Case;
   readonly expected: Expected | undefined;
 }
 
 /**
- * Reads a case file back, and what its run came to when it was written. Throws a `ScenarioError` with every mistake that was found; `file` is what it
- * calls the text.
+ * Parses a case file. Throws a `ScenarioError` that lists every error found. `file` is the name used in
+ * errors.
  */
 export function parseCase(text: string, file: string): CaseFile {
   const systems = {
@@ -140,5 +141,5 @@ export function parseCase(text: string, file: string): CaseFile {
   return { case: released(subject as LogCase), expected };
 }
 
-/** What was promised and not kept, in a sentence: of an invariant, or of what no run may do. */
+/** Returns the one-sentence description of an invariant or other check. */
 export const describeInvariant = (name: FailureName): string => rulesOf(boki)[name]!;

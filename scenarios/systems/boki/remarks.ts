@@ -1,4 +1,4 @@
-/** What is right in a scenario and yet does not do what its author expects: above all settings that change nothing by themselves. */
+/** Warnings for Boki scenarios, mostly about settings that are valid but have no effect. */
 
 import {
   OPERATION_NAMES,
@@ -11,7 +11,7 @@ import { rarelyDue } from "../../format/rarely-due.ts";
 import { loopingClients } from "./rules.ts";
 import type { ScenarioFields } from "./schema.ts";
 
-/** Of a scenario of the log. Those about fields that nobody has set are for the caller to leave out. */
+/** The caller drops the warnings about fields that the user did not set. */
 export function remarksOn(fields: ScenarioFields): Finding[] {
   const { cluster, boki, workload, faults, reconfigure } = fields;
   const isCalm = faults.length + reconfigure.length === 0;
@@ -26,7 +26,10 @@ export function remarksOn(fields: ScenarioFields): Finding[] {
   ];
 }
 
-/** Calls that go to any engine may be more than one has workers, and a client that loops elsewhere never makes room. */
+/**
+ * With random balancing, an engine may get more looping clients than it has workers. The excess clients then
+ * never start.
+ */
 function crowdedEngines({ boki, cluster, workload }: ScenarioFields): Finding[] {
   const looping = loopingClients({ workload });
   const clients = looping.reduce((sum, each) => sum + each.clients, 0);
@@ -38,46 +41,46 @@ function crowdedEngines({ boki, cluster, workload }: ScenarioFields): Finding[] 
     {
       path: ["workload", i, "arrival", kind, "clients"],
       related: [["boki", "gatewayBalancing"]],
-      message: `some of ${clients} looping clients may wait for ever: with boki.gatewayBalancing random, an engine may get more than its ${cluster.workersPerEngine} workers can run`,
+      message: `some of the ${clients} looping clients may never start: with boki.gatewayBalancing random, an engine may get more clients than its ${cluster.workersPerEngine} workers can run`,
     },
   ];
 }
 
-/** A setting that is there for something that is not. */
+/** Returns a "has no effect" warning unless the setting's precondition `isThere` holds. */
 export const without = (isThere: boolean, path: Path, why: string, ...related: Path[]): Finding[] =>
-  isThere ? [] : [{ path, related, message: `changes nothing: ${why}` }];
+  isThere ? [] : [{ path, related, message: `has no effect: ${why}` }];
 
 type Nodes = Pick<ScenarioFields["cluster"], "sequencers" | "spareSequencers" | "spareStorages"> & {
   readonly spareEngines?: number;
 };
 
-/** Nodes that wait for others to fail, where nothing does. */
+/** Warns about standby nodes. The caller uses this only for scenarios without faults. */
 export function idleNodes(
   nodes: Nodes,
   { metalogReplicas, physicalLogs }: ScenarioFields["boki"],
   section: string,
 ): Finding[] {
-  // The copies of each metalog are on the sequencers behind its primary.
+  // A metalog's backups are on the sequencers that follow its primary.
   const used = Math.min(nodes.sequencers, physicalLogs + metalogReplicas - 1);
   const logs = physicalLogs === 1 ? "the metalog has" : `${physicalLogs} metalogs have`;
   return [
     ...without(
       used === nodes.sequencers,
       [section, "sequencers"],
-      `${logs} ${metalogReplicas} copies (boki.metalogReplicas), so ${nodes.sequencers - used} of ${nodes.sequencers} sequencers have nothing to do until another fails`,
+      `${logs} ${metalogReplicas} replicas (boki.metalogReplicas), so ${nodes.sequencers - used} of ${nodes.sequencers} sequencers are idle until another fails`,
       ["boki", "metalogReplicas"],
     ),
     ...(["spareEngines", "spareStorages", "spareSequencers"] as const).flatMap((name) =>
       without(
         (nodes[name] ?? 0) === 0,
         [section, name],
-        "spares take the place of nodes that fail, and none does",
+        "spares replace failed nodes, and the scenario has no faults",
       ),
     ),
   ];
 }
 
-/** A LogBook is on one physical log. */
+/** Warns if there are more physical logs than LogBooks, since each LogBook uses only one log. */
 function idleLogs({ boki: { physicalLogs }, workload }: ScenarioFields): Finding[] {
   const logBooks = Math.max(...workload.map(({ logBooks: { count } }) => count));
   if (logBooks >= physicalLogs) return [];
@@ -86,7 +89,7 @@ function idleLogs({ boki: { physicalLogs }, workload }: ScenarioFields): Finding
   return [{ path: ["boki", "physicalLogs"], message }];
 }
 
-/** Settings of a workload that only some operations have a use for. */
+/** The workload fields that only some operations use. */
 const FIELDS: readonly OperationField[] = ["recordSize", "tagsPerRecord", "auxSize", "read", "keepRecords"];
 
 function idleSizes({ mix }: ScenarioFields["workload"][number], path: Path): Finding[] {

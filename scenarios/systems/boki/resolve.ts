@@ -1,4 +1,4 @@
-/** From the fields of a file, which are right, to what the models take. */
+/** Translates the validated fields of a Boki scenario into the model's configuration. */
 
 import { DEFECT_IDS, type DefectId, PUBLISHED_DEFECTS } from "../../../models/boki/protocol/defects.ts";
 import { Mutation } from "../../../models/boki/protocol/mutations.ts";

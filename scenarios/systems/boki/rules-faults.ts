@@ -1,4 +1,4 @@
-/** Rules about faults: that they strike what exists, in time, and what can suffer them. */
+/** Validation rules for faults in Boki scenarios: each target must exist and support the kind of fault. */
 
 import { isWorkerName, processNames, readPart } from "../../../models/boki/deployment/role-selectors.ts";
 import type { Selector } from "../../../sim/faults/fault.ts";
@@ -55,7 +55,7 @@ function targetsExist(fields: ScenarioFields, names: Names, fault: FaultFields, 
   });
 }
 
-/** What is wrong with whom a selector names; undefined: nothing. */
+/** Returns the reason why a selector matches too few processes, or undefined if it is valid. */
 function whyMissing(
   { cluster, boki }: ScenarioFields,
   byRole: Names,
@@ -73,23 +73,23 @@ function whyMissing(
   const workers = byRole.engine!.length * cluster.workersPerEngine;
   if (part !== undefined) {
     const read = readPart(part);
-    if (read === undefined) return `the log has no such part; groups are ${GROUP_EXAMPLES}`;
+    if (read === undefined) return `Boki has no such group; groups are ${GROUP_EXAMPLES}`;
     const { part: kind, log } = read;
     if (log > boki.physicalLogs) {
       return `there ${boki.physicalLogs === 1 ? "is 1 physical log" : `are ${boki.physicalLogs} physical logs`} (boki.physicalLogs)`;
     }
-    // The gateway and the controller are processes as well.
+    // The 2 are the gateway and the controller.
     const processes = nodes + workers + 2;
     const players = { primary: 1, backups: boki.metalogReplicas - 1, nodes, processes }[kind];
     return count > players ? `there are only ${players}` : undefined;
   }
   if (role === undefined) return undefined;
   const population = role === "worker" ? workers : byRole[role]?.length;
-  if (population === undefined) return `the log has no such processes; groups are ${GROUP_EXAMPLES}`;
+  if (population === undefined) return `Boki has no such role; groups are ${GROUP_EXAMPLES}`;
   return count > population ? `there are only ${population}` : undefined;
 }
 
-/** Everything that can be named, short enough to be read. */
+/** Lists the valid targets for an error message, with numbered processes abbreviated as ranges. */
 function knownNames(
   byRole: Names,
   { engines, spareEngines, workersPerEngine }: ScenarioFields["cluster"],
@@ -102,7 +102,7 @@ function knownNames(
 }
 const GROUP_EXAMPLES = "primary, backups, nodes, storages, any storage, any 2 storages and so on";
 
-/** What a fault of this kind would mean for its target must be defined. */
+/** Rejects faults that the model does not define for their target. */
 function targetsCanSuffer(fault: FaultFields, path: Path): Finding[] {
   const names = (target: Target, name: string): boolean =>
     target.target.selector.names?.includes(name) === true;
@@ -111,37 +111,37 @@ function targetsCanSuffer(fault: FaultFields, path: Path): Finding[] {
   const { selector, written } = first.target;
   if (fault.crash !== undefined && names(first, "zookeeper")) {
     const message =
-      "ZooKeeper stands for an ensemble that does not lose its memory; it can be paused or partitioned, but not crashed";
+      "ZooKeeper is modelled as a fault-tolerant ensemble; it can be paused or partitioned, but not crashed";
     return [{ path: first.path, message }];
   }
   const alone = ["zookeeper", "controller", "operator", "gateway"];
   const whole = fault.crash !== undefined && !isSelector(fault.crash) && fault.crash.host === true;
   const sharing = selector.names?.find((name) => alone.includes(name));
   if (whole && sharing !== undefined) {
-    const message = `found host: on for "${sharing}", whose host has ZooKeeper too, which cannot crash`;
+    const message = `found host: on for "${sharing}", which shares its host with ZooKeeper, and ZooKeeper cannot crash`;
     return [{ path: [...path, "crash", "host"], related: [first.path], message }];
   }
   if (fault.disk !== undefined && !hasDisk(selector)) {
-    const message = `found "${written}"; only storage nodes and sequencers have disks that matter`;
+    const message = `found "${written}"; only storage nodes and sequencers have a modelled disk`;
     return [{ path: first.path, message }];
   }
   return [];
 }
 
-/** A zone loses its power with all its machines, and ZooKeeper cannot crash. */
+/** Rejects a crash of the zone that contains ZooKeeper, because ZooKeeper cannot crash. */
 export function zoneCanCrash(zones: ZonesFields | undefined, fault: FaultFields, path: Path): Finding[] {
   if (zones === undefined || fault.crash === undefined) return [];
   const home = zoneWith(zones, ZOOKEEPER_HOST);
   return targetsOf(fault, path).flatMap(({ path: at, target }) => {
     if (target.selector.names?.includes(home) !== true) return [];
-    const message = `found "${target.written}", where ZooKeeper is, which stands for an ensemble that does not lose its memory; the zone can be partitioned, but not crashed`;
+    const message = `found "${target.written}", which contains ZooKeeper, a fault-tolerant ensemble; the zone can be partitioned, but not crashed`;
     return [{ path: at, related: [["network", "zones"]], message }];
   });
 }
-/** They share a machine. */
+/** The processes that share ZooKeeper's host. */
 const ZOOKEEPER_HOST = ["zookeeper", "controller", "operator", "gateway"];
 
-/** Of names that do not exist that has been said. */
+/** Unknown names pass, because `targetsExist` reports them. */
 function hasDisk({ names, role, part }: Selector): boolean {
   if (names !== undefined) return !names.some((name) => NO_DISK.test(name));
   return part !== undefined || role === "storage" || role === "sequencer";

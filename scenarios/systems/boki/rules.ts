@@ -1,4 +1,4 @@
-/** Rules between the fields of a scenario: each field is right by itself, but not all of them together. */
+/** Cross-field validation rules for Boki scenarios. */
 
 import { AUX_BYTES_MAX } from "../../../models/boki/protocol/config.ts";
 import { largest } from "../../../sim/random/distribution.ts";
@@ -12,7 +12,7 @@ import { faultRulesBroken } from "./rules-faults.ts";
 import type { ScenarioFields } from "./schema.ts";
 
 const BYTES_PER_TAG = 8;
-/** That of its queue, and that of pushes. */
+/** A pushed record has its queue's tag and the tag of all pushes. */
 const TAGS_PER_PUSH = 2;
 
 type Workload = ScenarioFields["workload"][number];
@@ -31,7 +31,7 @@ export function rulesBroken(fields: ScenarioFields): Finding[] {
   ];
 }
 
-/** Replicas of a kind are on different nodes. */
+/** Each replica needs its own node. */
 function replicasFit({ cluster, boki }: ScenarioFields): Finding[] {
   const enough = (
     nodes: "sequencers" | "storages" | "engines",
@@ -56,22 +56,22 @@ function replicasFit({ cluster, boki }: ScenarioFields): Finding[] {
 
 const REPLICAS = {
   metalogReplicas: "replicas of a metalog",
-  physicalLogs: "physical logs, each with a primary of its own",
+  physicalLogs: "physical logs, each with its own primary",
   userlogReplicas: "replicas of a record",
   indexReplicas: "replicas of an index",
 } as const;
 
-/** Each is there from the beginning and takes some 8 KB, and a thread of Node has 4 GB. */
+/** Workers are allocated up front at about 8 KB each, and a Node thread has a 4 GB heap. */
 const WORKERS_MAX = 400_000;
 
 function workersFit({ cluster: { engines, spareEngines, workersPerEngine } }: ScenarioFields): Finding[] {
   const workers = (engines + spareEngines) * workersPerEngine;
   if (workers <= WORKERS_MAX) return [];
-  const message = `found ${engines + spareEngines} engines with ${workersPerEngine} function workers each (cluster.workersPerEngine), ${workers} together; at most ${WORKERS_MAX} fit in memory`;
+  const message = `found ${engines + spareEngines} engines with ${workersPerEngine} function workers each (cluster.workersPerEngine), ${workers} in total; at most ${WORKERS_MAX} fit in memory`;
   return [{ path: ["cluster", "engines"], related: [["cluster", "workersPerEngine"]], message }];
 }
 
-/** Clients that loop, by workload. */
+/** Returns the number of clients of each closed-loop or paced workload. */
 export function loopingClients({ workload }: Pick<ScenarioFields, "workload">) {
   return workload.flatMap(({ arrival }, i) => {
     if (arrival.closedLoop !== undefined)
@@ -80,7 +80,7 @@ export function loopingClients({ workload }: Pick<ScenarioFields, "workload">) {
   });
 }
 
-/** A looping client occupies a worker for the whole run: one without a worker would never begin. */
+/** A looping client occupies a worker for the whole run, so a client without a worker would never start. */
 function workersSuffice({ cluster, workload }: ScenarioFields): Finding[] {
   const looping = loopingClients({ workload });
   const clients = looping.reduce((sum, each) => sum + each.clients, 0);
@@ -93,7 +93,7 @@ function workersSuffice({ cluster, workload }: ScenarioFields): Finding[] {
     const message = `found ${clients} ${together}, each occupying a function worker, but only ${workers} workers (cluster.engines x cluster.workersPerEngine)`;
     return [{ path, related, message }];
   }
-  // Calls go to the engines in turn, so the fullest engine has this many clients.
+  // Calls are assigned round-robin, so the busiest engine has this many clients.
   const fullest = Math.ceil(clients / cluster.engines);
   const nesting = workload.findIndex(({ nested }) => nested > 0);
   if (nesting >= 0 && clients > 0 && fullest >= cluster.workersPerEngine) {
@@ -121,18 +121,19 @@ function workloadFits(fields: ScenarioFields, workload: Workload, path: Path): F
     (mix.push ?? 0) > 0 ? TAGS_PER_PUSH : 0,
   );
   const appendBytes = recordBytes + BYTES_PER_TAG * tagsMost;
-  // A size with a tail has no largest value: what is drawn beyond the limit fails in the run, as the library has it.
+  // An unbounded distribution is allowed. Samples over the limit fail during the run, as they do in Boki's
+  // client library.
   if (tagsMost > 0 && Number.isFinite(recordBytes) && appendBytes > limit) {
     const size = `${formatQuantity(SIZE, recordBytes)} and ${tagsMost} ${tagsMost === 1 ? "tag" : "tags"} of ${BYTES_PER_TAG}B are ${formatQuantity(SIZE, appendBytes)}`;
-    const message = `${size}, more than an append may have: ${formatQuantity(SIZE, limit)} (boki.appendSizeLimit)`;
+    const message = `${size}, which exceeds the append limit of ${formatQuantity(SIZE, limit)} (boki.appendSizeLimit)`;
     add("recordSize", message, [...path, "tagsPerRecord"], ["boki", "appendSizeLimit"]);
   }
-  if (recordBytes < 1) add("recordSize", "a record has at least 1B");
+  if (recordBytes < 1) add("recordSize", "a record must be at least 1B");
   const auxBytes = largest(auxSize);
-  if (auxBytes < 1) add("auxSize", "auxiliary data has at least 1B");
+  if (auxBytes < 1) add("auxSize", "auxiliary data must be at least 1B");
   if (Number.isFinite(auxBytes) && auxBytes > AUX_BYTES_MAX) {
     const most = formatQuantity(SIZE, AUX_BYTES_MAX);
-    add("auxSize", `found ${formatQuantity(SIZE, auxBytes)}; auxiliary data has at most ${most}`);
+    add("auxSize", `found ${formatQuantity(SIZE, auxBytes)}; auxiliary data must be at most ${most}`);
   }
   const { threads = 1, connections = 1 } = arrival.timetable ?? {};
   if (threads > connections) {

@@ -1,4 +1,4 @@
-/** The part of the scenario format that describes the deployment: cluster, boki, network and disk. */
+/** The schema of a Boki deployment: the `cluster`, `boki` and `network` sections. */
 
 import type { z } from "zod";
 import {
@@ -13,10 +13,10 @@ import { sectionOf } from "../../format/setting-fields.ts";
 
 export const clusterFields = sectionOf(
   CLUSTER_SETTINGS,
-  "How many processes of each role there are; each has a host of its own.",
+  "The number of processes of each role. Each runs on its own host.",
 );
 
-/** The nodes that replicas of a kind are on, each on another. */
+/** The role that holds each kind of replica. */
 const REPLICAS_ON = {
   metalogReplicas: "sequencers",
   userlogReplicas: "storages",
@@ -25,7 +25,7 @@ const REPLICAS_ON = {
 type Replicas = keyof typeof REPLICAS_ON;
 
 const asManyAs = (kind: Replicas): string =>
-  `${BOKI_DEFAULTS[kind]}, or as many as there are ${REPLICAS_ON[kind]}`;
+  `${BOKI_DEFAULTS[kind]}, or the number of ${REPLICAS_ON[kind]} if that is smaller`;
 
 export const bokiFields = (description: string) =>
   sectionOf(BOKI_SETTINGS, description, {
@@ -38,8 +38,8 @@ export const bokiFields = (description: string) =>
   });
 
 /**
- * The settings of Boki where it has so many nodes: replicas that nobody has asked for are no more than those. `profile`: as
- * released, the gateway balances as it does by default.
+ * Fills in the defaults that depend on other fields. Replication factors are capped at the number of nodes,
+ * and `profile: published` selects the released gateway's random balancing.
  */
 export function withReplicas(
   fields: z.output<ReturnType<typeof bokiFields>>,

@@ -1,4 +1,4 @@
-/** The part of the scenario format that describes what clients do. */
+/** The schema of a Boki workload. */
 
 import { z } from "zod";
 import { OPERATIONS, type OperationName } from "../../../models/workloads/operations.ts";
@@ -7,7 +7,7 @@ import { SIZES } from "../../format/distribution-fields.ts";
 import { choice, count, decimal, quantity, share, text, weight, word } from "../../format/fields.ts";
 import { TIME } from "../../format/quantity.ts";
 
-/** Popularity tables are kept in memory. */
+/** Limits the memory used by popularity tables. */
 const THINGS_MAX = 100_000_000;
 
 const mixFields = z
@@ -15,7 +15,7 @@ const mixFields = z
     Object.fromEntries(
       Object.entries(OPERATIONS).map(([name, { description }]) => [
         name,
-        weight({ description: description, otherwise: "0%" }).optional(),
+        weight({ description, otherwise: "0%" }).optional(),
       ]),
     ) as Record<OperationName, z.ZodOptional<ReturnType<typeof weight>>>,
   )
@@ -24,17 +24,17 @@ const mixFields = z
       issues.push({
         code: "custom",
         input: value,
-        message: "one operation must have a share of more than 0",
+        message: "at least one operation must have a weight greater than 0",
       });
     }
   })
-  .meta({ description: "Share of each operation. Shares need not add up to 100%: they are weights." });
+  .meta({ description: "Relative weight of each operation. The weights need not add up to 100%." });
 
 const popularity = (things: string, least: number) =>
   z.strictObject({
-    count: count({ description: `How many ${things} there are.` }, least, THINGS_MAX).prefault(1),
+    count: count({ description: `Number of ${things}.` }, least, THINGS_MAX).prefault(1),
     zipf: decimal({
-      description: "Skew of their popularity: 0 is uniform, about 1 the custom of web loads.",
+      description: "Zipf exponent of their popularity: 0 is uniform, and about 1 is typical of web workloads.",
     }).prefault(0),
   });
 
@@ -43,7 +43,7 @@ const readFields = z
     word(
       {
         description:
-          "`anywhere`: uniformly over the log; `next`: the client follows the log, record by record.",
+          "`anywhere` reads uniformly over the log. `next` follows the log record by record.",
       },
       ["anywhere", "next"],
       ["{ recent: 1000 }"],
@@ -51,53 +51,53 @@ const readFields = z
     choice(
       {
         recent: count(
-          { description: "Uniformly among so many of the newest records the client knows of." },
+          { description: "Reads uniformly among this many of the newest records that the client knows of." },
           1,
         ),
       },
-      { description: "Near the tail." },
+      { description: "Reads near the tail." },
     ),
   ])
-  .meta({ description: "Where in the log reads look: `anywhere`, `next` or `recent: 1000`." });
+  .meta({ description: "The positions that reads target: `anywhere`, `next` or `recent: 1000`." });
 
 export const workloadFields = z
   .strictObject({
     name: text(
-      { description: "Name, unlike that of any other workload." },
+      { description: "Unique name of the workload." },
       /^[A-Za-z][\w-]*$/,
       "producers",
-      "is not a name of letters, digits, dashes and underscores",
+      "is not a valid name; use letters, digits, dashes and underscores",
     ),
     arrival: arrivalFields,
     mix: mixFields.prefault({ append: "100%" }),
     logBooks: popularity("LogBooks", 1)
-      .meta({ description: "The LogBooks that calls are for." })
+      .meta({ description: "The LogBooks that calls use." })
       .prefault({}),
     tags: popularity("tags", 0).meta({ description: "The tags of each LogBook." }).prefault({}),
     tagsPerRecord: count(
-      { description: "Tags of an appended record.", otherwise: "1, or none where there are no tags" },
+      { description: "Number of tags on an appended record.", otherwise: "1, or 0 if `tags.count` is 0" },
       0,
       300,
     ).optional(),
-    recordSize: SIZES.meta({ description: "Payload of an appended record." }).prefault("1KiB"),
+    recordSize: SIZES.meta({ description: "Payload size of an appended record." }).prefault("1KiB"),
     auxSize: SIZES.meta({ description: "Size of auxiliary data." }).prefault("256B"),
     read: readFields.prefault({ recent: 1_000 }),
     keepRecords: count(
       {
         description:
-          "A trim gives up what lies further than so many places of the log behind the newest record of the LogBook.",
+          "A trim discards the records that are more than this many log positions before the LogBook's newest record.",
       },
       1,
     ).prefault(1_000),
     nested: share({
-      description: "Share of the operations that are carried out in a nested call on the same engine.",
+      description: "Fraction of operations that run in a nested call on the same engine.",
     }).prefault("0%"),
-    start: quantity(TIME, { description: "When it begins, counted from the start of the warm-up." }).prefault(
+    start: quantity(TIME, { description: "When the workload starts, counted from the start of the warm-up." }).prefault(
       "0s",
     ),
     stop: quantity(TIME, {
-      description: "When it ends, counted from the start of the warm-up.",
+      description: "When the workload stops, counted from the start of the warm-up.",
       otherwise: "end of the run",
     }).optional(),
   })
-  .meta({ description: "Clients that do the same." });
+  .meta({ description: "A group of clients with the same behaviour." });

@@ -1,6 +1,6 @@
 /**
- * The scenario format. This is its only definition: the loader reads with it, the JSON Schema for editors and the field
- * tables of docs/reference/scenario-fields.md are made from it. A default that the models own is taken from there.
+ * The schema of Boki scenarios. The loader, the JSON Schema for editors and docs/reference/scenario-fields.md
+ * all derive from it. Defaults come from the model's settings.
  */
 
 import { z } from "zod";
@@ -17,10 +17,10 @@ import { formatOf } from "../../format/zod-format.ts";
 import { bokiFields, clusterFields, networkFields, withReplicas } from "./schema-cluster.ts";
 import { workloadFields } from "./schema-workload.ts";
 
-/** A whole file. Fields in the order of the reference. */
+/** Fields are listed in the order of the reference page. */
 export const scenarioFields = z
   .strictObject({
-    system: word({ description: "What is simulated: the log." }, ["boki"]).prefault("boki"),
+    system: word({ description: "The system to simulate: Boki's shared log." }, ["boki"]).prefault("boki"),
     name: commonFields.name,
     summary: commonFields.summary,
     seed: commonFields.seed,
@@ -30,35 +30,35 @@ export const scenarioFields = z
     check: commonFields.check,
     profile: commonFields.profile,
     defects: z
-      .array(word({ description: "A defect of the release." }, DEFECT_IDS))
+      .array(word({ description: "A defect of the released code." }, DEFECT_IDS))
       .meta({
         description:
-          "Defects of the release that are switched on besides those of the profile, `P1` to `P21`; docs/models/boki-recovery.md says what each is.",
+          "Defects of the released code to enable in addition to those of the profile, `P1` to `P21`; see docs/reference/defects.md.",
       })
       .prefault([]),
-    mutation: word({ description: "A bug to switch on." }, Object.keys(Mutation) as MutationName[])
+    mutation: word({ description: "A bug to inject." }, Object.keys(Mutation) as MutationName[])
       .prefault("none")
       .meta({ hidden: true }),
     cluster: clusterFields.prefault({}),
     boki: bokiFields(
-      "The settings of Boki. Defaults are those of the released system; the published experiments ran with others, which scenarios/quickstart.yaml has.",
+      "Boki's settings. The defaults are those of the released code. The paper's experiments used other values, which scenarios/quickstart.yaml sets.",
     ).prefault({}),
     network: networkFields.prefault({}),
     disk: diskFields.prefault({}),
     costs: sectionOf(
       COST_SETTINGS,
-      "CPU times of single steps, instead of the calibrated ones of `models/boki/deployment/costs.ts`, which docs/results/calibration.md gives the reasons of.",
+      "Overrides the calibrated CPU time of individual steps; see docs/reference/costs.md.",
       { open: allOpen(COST_SETTINGS) },
     ).prefault({}),
     workload: z
       .array(workloadFields)
-      .min(1, { error: "must have an entry: without clients nothing happens" })
-      .meta({ description: "Who calls what, when; any number of workloads at the same time." }),
+      .min(1, { error: "must have at least one workload" })
+      .meta({ description: "The client workloads, which run concurrently." }),
     faults: commonFields.faults,
     heal: commonFields.heal,
     reconfigure: z
       .array(reconfigureFields)
-      .meta({ description: "Orders of the operator to move on to a new view." })
+      .meta({ description: "View changes requested by the operator." })
       .prefault([]),
     variants: commonFields.variants,
     sweep: commonFields.sweep,
@@ -71,13 +71,13 @@ export const scenarioFields = z
     description: "A scenario of bokisim: a cluster, its load and what is expected of it.",
   });
 
-/** Reads a file; what it leaves open follows from what it says. */
+/** Parses a scenario and fills in the defaults that depend on other fields. */
 export const scenarioReader = scenarioFields.transform((fields) => ({
   ...fields,
   boki: withReplicas(fields.boki, fields.cluster, fields.profile),
 }));
 
-/** A file that was read. */
+/** The parsed fields of a Boki scenario. */
 export type ScenarioFields = z.output<typeof scenarioReader>;
 
 export const scenarioFormat: Format = formatOf(scenarioFields);

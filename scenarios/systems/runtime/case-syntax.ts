@@ -13,7 +13,7 @@ import {
   settingsOf,
 } from "../../cases/case-fields.ts";
 
-/** Of a load: each has a timer from the beginning. */
+/** The limit per load, because each request gets a timer at the start of the run. */
 const REQUESTS_MAX = 100_000;
 
 const call = { fn: z.string(), inputBytes: count.default(0) };

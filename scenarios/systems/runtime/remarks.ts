@@ -1,4 +1,4 @@
-/** What is right in a scenario of an application and yet does not do what its author expects. */
+/** Warnings for scenarios of applications, about settings that are valid but have no effect. */
 
 import type { Finding } from "../../format/findings.ts";
 import { rarelyDue } from "../../format/rarely-due.ts";
@@ -6,7 +6,6 @@ import { idleNodes, without } from "../boki/remarks.ts";
 import type { Runtime } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
 
-/** Of a scenario of an application. */
 export function runtimeRemarksOn(fields: RuntimeFields): Finding[] {
   const { system, log, boki, faults } = fields;
   const hasLog = system === "nightcore-boki";
@@ -16,14 +15,14 @@ export function runtimeRemarksOn(fields: RuntimeFields): Finding[] {
       without(
         systems.includes(system),
         [name],
-        `system is ${system}; it is a setting of ${systems.join(", ")}`,
+        `system is ${system}, and this section applies only to ${systems.join(", ")}`,
       ),
     ),
     ...rarelyDue(fields),
   ];
 }
 
-/** Parts of a file that only some systems look at. */
+/** The sections that only some systems use. */
 const SECTIONS: readonly (readonly [string, readonly Runtime[]])[] = [
   ["log", ["nightcore-boki"]],
   ["boki", ["nightcore-boki"]],

@@ -1,4 +1,4 @@
-/** From the fields of a scenario of an application, which are right, to what the models take. */
+/** Translates the validated fields of an application scenario into the model's configuration. */
 
 import type { Application } from "../../../models/applications/application.ts";
 import type { ClientsConfig } from "../../../models/applications/deployment.ts";
@@ -31,7 +31,7 @@ import type { Runtime, RuntimeScenario } from "./scenario.ts";
 import { measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
 
-/** `applications`: that of each workload, which differ in their mixes. */
+/** `applications` has one compiled application per workload. They differ only in their mix. */
 export function resolveRuntime(
   fields: RuntimeFields,
   applications: readonly Application[],
@@ -89,7 +89,7 @@ export function resolveRuntime(
   };
 }
 
-/** What the log of `nightcore-boki` is like. */
+/** Returns the configuration of the shared log in `nightcore-boki`. */
 function resolveLog({ log, boki, disk, profile }: RuntimeFields): LogBesideScenario {
   const { zookeeperDelay, ...nodes } = log;
   return {
@@ -118,7 +118,7 @@ export function withWorkers(
   return { ...application, functions };
 }
 
-/** What the system's runtime has otherwise than Nightcore as designed. */
+/** Returns the settings in which a system and profile differ from Nightcore's defaults. */
 function ofProfile(system: Runtime, profile: RuntimeFields["profile"]): Partial<NightcoreConfig> {
   if (system === "nightcore-boki") return profile === "published" ? RELEASED_WITH_BOKI : DESIGNED_WITH_BOKI;
   return profile === "published" ? RELEASED : {};

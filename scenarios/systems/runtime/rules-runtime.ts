@@ -1,4 +1,4 @@
-/** Rules between the fields of a scenario of an application: each field is right by itself, but not all of them together. */
+/** Cross-field validation rules for scenarios of applications. */
 
 import type { Application, FunctionSpec } from "../../../models/applications/application.ts";
 import { COSTS as APPLICATION_COSTS } from "../../../models/applications/costs.ts";
@@ -27,7 +27,7 @@ import { resolveNightcore, withWorkers } from "./resolve-runtime.ts";
 import { isNightcore, measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
 
-/** Kinds of processes, which faults can name without a number: what is around every system, and what carries out calls. */
+/** The roles that faults can target. Every system has the first list, and the others depend on the system. */
 const AROUND: readonly string[] = ["store", "queue", "consumer", "web", "client"];
 const NIGHTCORE_ROLES: readonly string[] = ["engine", "launcher", "worker"];
 const LOG_ROLES: readonly string[] = ["sequencer", "storage", "controller"];
@@ -76,7 +76,7 @@ function workloadFits(
   for (const [kind, settings] of Object.entries(arrival)) {
     const { rate } = (settings ?? {}) as { rate?: number | readonly { from: number }[] };
     if (typeof rate !== "object" || rate[0]!.from < end) continue;
-    const message = `found nothing before ${formatQuantity(TIME, rate[0]!.from)}, but the run ends after ${formatQuantity(TIME, end)} (warmup + duration)`;
+    const message = `the load starts at ${formatQuantity(TIME, rate[0]!.from)}, but the run ends after ${formatQuantity(TIME, end)} (warmup + duration)`;
     findings.push({ path: [...path, "arrival", kind, "rate"], related: [["duration"], ["warmup"]], message });
   }
   return findings;
@@ -90,19 +90,19 @@ function workersFit({ workers }: RuntimeFields, { functions }: Application): Fin
   });
   if (unfit.length === 0) return [];
   const { name, min, max } = unfit[0]!;
-  const others = unfit.length === 1 ? "" : `, and ${unfit.length - 1} more like it`;
-  const message = `found at least ${min} and at most ${max} workers of ${name}${others}`;
+  const others = unfit.length === 1 ? "" : `, and likewise for ${unfit.length - 1} more`;
+  const message = `found a minimum of ${min} and a maximum of ${max} workers for ${name}${others}`;
   return [{ path: ["workers"], related: [["application"]], message }];
 }
 
-/** One that never starts takes 0.2 KB, one that runs some 8 KB, and a thread of Node has 4 GB. */
+/** A process takes 0.2 KB before it starts and about 8 KB afterwards, and a Node thread has a 4 GB heap. */
 const PROCESSES_MAX = 3_000_000;
 const STARTED_MAX = 400_000;
 const LAUNCHER = 1;
-/** Each has connections to all others. */
+/** Every RPC server connects to all others, so memory grows quadratically. */
 const SERVERS_MAX = 5_000;
 
-/** A worker that may be started has a place of its own from the beginning. */
+/** Checks that the deployment fits in memory. Every potential worker is allocated up front. */
 function processesFit(fields: RuntimeFields, application: Application): Finding[] {
   const { functions } = withWorkers(application, fields);
   const { nodes } = fields.cluster;
@@ -117,11 +117,11 @@ function processesFit(fields: RuntimeFields, application: Application): Finding[
   const processes = nodes * functions.reduce((sum, each) => sum + processesOf(each), 0);
   if (processes > PROCESSES_MAX)
     return refused(
-      `which may have ${processes} workers together`,
+      `which may have ${processes} workers in total`,
       PROCESSES_MAX,
-      ", and workers.max allows fewer of each",
+      "; lower workers.max",
     );
-  // In all languages but C++ the workers on a node are one process.
+  // Except in C++, all workers of a function on a node share one process.
   const startedOf = ({ language, minWorkers = INITIAL_WORKERS }: FunctionSpec) =>
     LAUNCHER + (language === "cpp" ? minWorkers : 1);
   const started = nodes * functions.reduce((sum, each) => sum + startedOf(each), 0);
@@ -129,19 +129,19 @@ function processesFit(fields: RuntimeFields, application: Application): Finding[
     ? refused(
         `where ${started} processes start at once`,
         STARTED_MAX,
-        ", and workers.min says how many of each",
+        "; lower workers.min",
       )
     : [];
 }
 
-/** All are opened at once, each by an event, and the kernel holds 2^24 of those. */
+/** All connections open at the same time with one event each, and the event queue holds 2^24 events. */
 const CONNECTIONS_MAX = 16_000_000;
 
 function connectionsFit(fields: RuntimeFields): Finding[] {
   const { engineThreads, connectionsPerThread } = resolveNightcore(fields);
   const connections = fields.cluster.nodes * engineThreads * connectionsPerThread;
   if (!isNightcore(fields.system) || connections <= CONNECTIONS_MAX) return [];
-  const message = `found ${connections} connections to the gateway (nodes, times engineThreads, times this); at most ${CONNECTIONS_MAX} can be opened`;
+  const message = `found ${connections} connections to the gateway (nodes x engineThreads x connectionsPerThread); at most ${CONNECTIONS_MAX} can be opened`;
   const related = [
     ["nightcore", "engineThreads"],
     ["cluster", "nodes"],
@@ -164,7 +164,7 @@ function poolsExist({ pools }: RuntimeFields, { functions }: Application): Findi
   );
 }
 
-/** Every cost has a calibrated one that it takes the place of, and is a factor or a time as that is. */
+/** Each entry of `costs` must name a calibrated cost and have the same type, a factor or a time. */
 function costsExist({ costs }: RuntimeFields): Finding[] {
   const names = [COSTS, LOG_COSTS, BASELINE_COSTS, APPLICATION_COSTS].flatMap((each) => Object.keys(each));
   return Object.entries(costs).flatMap(([name, { isFactor }]): Finding[] => {
@@ -173,7 +173,7 @@ function costsExist({ costs }: RuntimeFields): Finding[] {
       return [{ path, at: "key", message: `unknown cost${suggestion(name, names)}` }];
     }
     if (isFactor === name.startsWith("factor")) return [];
-    const message = isFactor ? "is a time, such as 1.5us" : "is a factor, a plain number such as 1.5";
+    const message = isFactor ? "must be a time, such as 1.5us" : "must be a factor, a plain number such as 1.5";
     return [{ path, message }];
   });
 }
@@ -193,19 +193,22 @@ function machinesExist({ cluster }: RuntimeFields, { stores, queues }: Applicati
   );
 }
 
-/** What runs on Nightcore has invariants. */
+/** Only the systems based on Nightcore have invariants. */
 function checkable({ system, check }: RuntimeFields): Finding[] {
   if (!check || isNightcore(system)) return [];
-  const message = `found on; ${system} has no invariants that could be checked, only nightcore and nightcore-boki have`;
+  const message = `found on, but ${system} has no invariants to check; only nightcore and nightcore-boki do`;
   return [{ path: ["check"], related: [["system"]], message }];
 }
 
 function hasBugs({ mutation, system }: RuntimeFields): Finding[] {
   if (mutation === 0 || isNightcore(system)) return [];
-  return [{ path: ["mutation"], related: [["system"]], message: `found ${mutation}; ${system} has no bugs` }];
+  return [{ path: ["mutation"], related: [["system"]], message: `found ${mutation}; ${system} has no bugs to inject` }];
 }
 
-/** What is wrong with whom a selector names in a deployment; undefined: nothing. `zones`: names of zones, which are right as well. */
+/**
+ * Returns the reason why a selector matches no process, or undefined if it is valid. `zones` are also valid
+ * names.
+ */
 type WhyMissing = (selector: Selector, zones?: readonly string[]) => string | undefined;
 
 function missingFrom(fields: RuntimeFields, application: Application): WhyMissing {
@@ -246,7 +249,7 @@ function missingFrom(fields: RuntimeFields, application: Application): WhyMissin
       return `there is no process "${unknown}"${near}`;
     }
     if (part !== undefined && !isPart(part)) {
-      return `${system} has no such part; ${roles.join(", ")} are its roles`;
+      return `${system} has no such group; its roles are ${roles.join(", ")}`;
     }
     const { fn, node = 1 } = readPart(part ?? "") ?? {};
     if (fn !== undefined && !functions.includes(fn)) {
@@ -254,7 +257,7 @@ function missingFrom(fields: RuntimeFields, application: Application): WhyMissin
     }
     if (node > cluster.nodes) return `cluster.nodes is ${cluster.nodes}`;
     if (role !== undefined && !roles.includes(role)) {
-      return `there are no such processes; ${roles.join(", ")} are the roles here`;
+      return `there is no such role; the roles are ${roles.join(", ")}`;
     }
     return undefined;
   };
@@ -267,7 +270,7 @@ function targetsExist(fields: RuntimeFields, whyMissing: WhyMissing): Finding[] 
     ...targetsOf(fault, ["faults", i]).flatMap(({ path, target }): Finding[] => {
       const missing = whyMissing(target.selector, zones && zoneNames(zones));
       const wrong =
-        missing ?? (fault.disk !== undefined && !hasLog ? "nothing here has a disk that matters" : undefined);
+        missing ?? (fault.disk !== undefined && !hasLog ? "no process of this system has a modelled disk" : undefined);
       if (wrong === undefined) return [];
       return [
         { path, related: [["cluster"], ["application"]], message: `found "${target.written}"; ${wrong}` },
@@ -277,7 +280,10 @@ function targetsExist(fields: RuntimeFields, whyMissing: WhyMissing): Finding[] 
   ]);
 }
 
-/** Of a C++ function a node has as many processes as it may have workers, of any other one. */
+/**
+ * Whether a name is that of a possible worker process. A C++ function has one process per worker, and other
+ * functions have one per node.
+ */
 function isWorkerName(name: string, fields: RuntimeFields, application: Application): boolean {
   const [, node, fn, number] = /^worker-([1-9]\d*)\.(.+)\.([1-9]\d*)$/.exec(name) ?? [];
   const spec = withWorkers(application, fields).functions.find((each) => each.name === fn);
@@ -296,19 +302,21 @@ function logProcesses({ log }: RuntimeFields): string[] {
   ];
 }
 
-/** Operations of the log need a log, and a log what its replicas need. */
+/**
+ * Checks that only `nightcore-boki` uses the shared log, and that it has enough nodes for the log's replicas.
+ */
 function logFits(
   { system, log, boki, cluster, nightcore }: RuntimeFields,
   application: Application,
 ): Finding[] {
   if (system !== "nightcore-boki") {
     if (nightcore.membership === "zookeeper") {
-      const message = `found zookeeper, which ${system} does not have; nightcore-boki has`;
+      const message = `found zookeeper, which ${system} does not have; use nightcore-boki`;
       return [{ path: ["nightcore", "membership"], related: [["system"]], message }];
     }
     const user = application.methods.find(({ code }) => code.some(({ op }) => op === "log"));
     if (user === undefined) return [];
-    const message = `${user.name} uses the shared log, which ${system} does not have; nightcore-boki has`;
+    const message = `${user.name} uses the shared log, which ${system} does not have; use nightcore-boki`;
     return [{ path: ["system"], related: [["application"]], message }];
   }
   const wanted = [
@@ -329,27 +337,30 @@ function logFits(
   );
 }
 
-/** Workflows keep their data in items, and on BokiFlow have a log. */
+/** Workflows need a DynamoDB store, and BokiFlow also needs the shared log. */
 function workflowsFit({ system, workflows }: RuntimeFields, application: Application): Finding[] {
   if (!hasWorkflows(application)) return [];
   const { library = "bokiflow" } = workflows;
   const findings: Finding[] = [];
   if (library === "bokiflow" && system !== "nightcore-boki") {
-    const message = `found ${library}, which needs the shared log, and ${system} has none; nightcore-boki has, and beldi and unsafe do without`;
+    const message = `found ${library}, which needs the shared log, and ${system} has none; use nightcore-boki, or the library beldi or unsafe`;
     findings.push({ path: ["workflows", "library"], related: [["system"]], message });
   }
   if (application.stores.every(({ kind }) => kind !== "dynamodb")) {
-    const message = "has workflows, which keep their data in a store of the kind dynamodb, and no such store";
+    const message = "has workflows, which need a store of kind dynamodb; add one to the application";
     findings.push({ path: ["application"], message });
   }
   if (application.functions.some(({ name }) => name === RESTARTER)) {
-    const message = `has workflows and a function ${RESTARTER}, which is the name of what runs lost workflows again`;
+    const message = `has workflows and a function ${RESTARTER}; that name is reserved for the function that restarts lost workflows`;
     findings.push({ path: ["application"], message });
   }
   return findings;
 }
 
-/** The first worker stands for all of a function: how many there are is known when it runs. */
+/**
+ * Returns Nightcore's process names. Only the first worker of each function is listed, because the number of
+ * workers changes during a run.
+ */
 function nightcoreProcesses(functions: readonly string[], nodeCount: number): string[] {
   const nodes = Array.from({ length: nodeCount }, (_, i) => i + 1);
   const ofFunctions = (name: (node: number, fn: string) => string) =>

@@ -1,4 +1,4 @@
-/** The part of the format of scenarios of applications that describes Nightcore: every flag, and every departure from the design. */
+/** The `nightcore` section of application scenarios. */
 
 import { NIGHTCORE_SETTINGS, RELEASED } from "../../../models/nightcore/protocol/config.ts";
 import { allOpen, sectionOf, writtenAs } from "../../format/setting-fields.ts";
@@ -7,7 +7,7 @@ const released: Readonly<Record<string, unknown>> = RELEASED;
 
 export const nightcoreFields = sectionOf(
   NIGHTCORE_SETTINGS,
-  "The runtime: flags of the release with its defaults, and where the release departs from the design a field each; `profile: published` is the release.",
+  "Nightcore's settings: the flags of the released code, and one field for each way in which that code differs from the design. `profile: published` selects the released behaviour.",
   {
     open: allOpen(NIGHTCORE_SETTINGS, (setting, name) => {
       const designed = String(writtenAs(setting, setting.byDefault));

@@ -1,7 +1,4 @@
-/**
- * The format of scenarios that run an application: on Nightcore, or on one of the systems that it is compared with. This is its only
- * definition, as schema.ts is of scenarios of the log.
- */
+/** The schema of scenarios that run an application on Nightcore or on a baseline system. */
 
 import { z } from "zod";
 import { CLUSTER_SETTINGS } from "../../../models/applications/deployment.ts";
@@ -37,9 +34,9 @@ import { lambdaFields, openFaasFields, rpcFields } from "./schema-baselines.ts";
 import { nightcoreFields } from "./schema-nightcore.ts";
 import { workflowFields } from "./schema-workflows.ts";
 
-/** A cost by its name: which of the two it must be, the name says (rules-runtime.ts). */
+/** An entry of `costs`: a time or a factor. rules-runtime.ts checks that the type matches the name. */
 const costField = scalar(
-  { description: "Instead of the calibrated one.", kind: "time or factor", type: ["number", "string"] },
+  { description: "Replaces the calibrated value.", kind: "time or factor", type: ["number", "string"] },
   "1.5us",
   (found) => {
     const isFactor = typeof found === "number";
@@ -55,12 +52,12 @@ const { storages, sequencers, spareStorages, spareSequencers, coresPerHost } = L
 const { zookeeperDelay } = LOG_NETWORK_SETTINGS;
 const logFields = sectionOf(
   { storages, sequencers, spareStorages, spareSequencers, coresPerHost, zookeeperDelay },
-  "The shared log of `nightcore-boki`: its nodes besides the engines, which are the worker servers'.",
+  "The shared log of `nightcore-boki`: its storage nodes and sequencers. The engines run on the worker nodes.",
 );
 
 const onePerSecond = quantity(
   RATE,
-  { description: "Requests per second, of all connections together." },
+  { description: "Requests per second, over all connections." },
   { positive: true },
 );
 const rate = z
@@ -69,24 +66,24 @@ const rate = z
     z
       .array(
         z.strictObject({
-          from: quantity(TIME, { description: "From when on, counted from the start of the warm-up." }),
+          from: quantity(TIME, { description: "When this rate starts, counted from the start of the warm-up." }),
           rate: quantity(RATE, { description: "Requests per second." }),
         }),
       )
-      .min(1, { error: "needs a step" })
+      .min(1, { error: "must have at least one step" })
       .check(({ value, issues }) => {
         if (value.some(({ from }, i) => i > 0 && from <= value[i - 1]!.from)) {
-          issues.push({ code: "custom", input: value, message: "steps must be in the order of time" });
+          issues.push({ code: "custom", input: value, message: "steps must be in increasing order of time" });
         }
       }),
   ])
   .meta({
     description:
-      "Requests per second: `4k/s`, or steps of load, `[{from: 0s, rate: 700/s}, {from: 2s, rate: 6k/s}]`.",
+      "Requests per second: a constant such as `4k/s`, or steps such as `[{from: 0s, rate: 700/s}, {from: 2s, rate: 6k/s}]`.",
   });
 const connections = (value: number) =>
   number(
-    { description: "Connections, with one request under way on each; further requests wait in the client." },
+    { description: "Number of connections. Each has at most one request in flight, and further requests queue in the client." },
     value,
     1,
     1_000_000,
@@ -97,96 +94,96 @@ const arrivalFields = choice(
     timetable: z
       .strictObject({
         rate,
-        connections: count({ description: "Connections, each with a timetable of its own." }, 1, 1_000_000),
+        connections: count({ description: "Number of connections, each with its own schedule." }, 1, 1_000_000),
         threads: timetableThreads,
       })
       .meta({
-        description: "The load generator of the published experiments: each connection keeps to a timetable.",
+        description: "The load generator of the papers' experiments. Each connection follows a fixed schedule.",
       }),
     poisson: z
       .strictObject({ rate, connections: connections(1_000) })
-      .meta({ description: "Requests at random moments." }),
+      .meta({ description: "Open loop with Poisson arrivals." }),
     constantRate: z
       .strictObject({ rate, connections: connections(1_000) })
-      .meta({ description: "Requests at equal distances." }),
+      .meta({ description: "Open loop with evenly spaced arrivals." }),
     closedLoop: z
       .strictObject({
-        clients: count({ description: "Clients, each with a connection." }, 1, 1_000_000),
-        think: TIMES.meta({ description: "From an answer to the next request." }).prefault("0us"),
+        clients: count({ description: "Number of clients, each with one connection." }, 1, 1_000_000),
+        think: TIMES.meta({ description: "Think time between a response and the next request." }).prefault("0us"),
         generator: word(
           {
             description:
-              'What the clients are: `ideal` ones cost nothing; `go` is a program as in the published runs of Retwis (docs/models/applications.md, "Clients").',
+              "`ideal` clients use no CPU time. `go` models the Go load generator of the paper's Retwis experiments (docs/models/applications.md).",
           },
           ["ideal", "go"],
         ).prefault("ideal"),
       })
       .meta({
-        description: "Each client makes its next request when the last is answered and a pause has passed.",
+        description: "Closed loop: each client sends its next request after it has received the previous response and the think time has passed.",
       }),
   },
-  { description: "When requests begin." },
+  { description: "The arrival process, which determines when requests start." },
 );
 
 const workloadFields = z
   .strictObject({
     name: text(
-      { description: "Name, unlike that of any other workload." },
+      { description: "Unique name of the workload." },
       /^[A-Za-z][\w-]*$/,
       "visitors",
-      "is not a name of letters, digits, dashes and underscores",
+      "is not a valid name; use letters, digits, dashes and underscores",
     ),
     arrival: arrivalFields,
     mix: text(
-      { description: "Which mix of the application's requests.", otherwise: "the only one" },
+      { description: "Name of one of the application's request mixes.", otherwise: "the application's only mix" },
       /\S/,
       "write",
       "is not the name of a mix",
     ).optional(),
     stop: quantity(TIME, {
-      description: "When it ends, counted from the start of the warm-up.",
+      description: "When the workload stops, counted from the start of the warm-up.",
       otherwise: "end of the run",
     }).optional(),
   })
-  .meta({ description: "Clients that do the same." });
+  .meta({ description: "A group of clients with the same behaviour." });
 
 export const runtimeFields = z
   .strictObject({
-    system: word({ description: "What runs the application." }, RUNTIMES),
+    system: word({ description: "The system that runs the application." }, RUNTIMES),
     ...commonFields,
     application: text(
-      { description: "The application's file, relative to this one; see docs/guides/applications.md." },
+      { description: "Path of the application file, relative to this file; see docs/guides/applications.md." },
       /\S/,
       "apps/guestbook.yaml",
       "is not the path of a file",
     ),
     variables: z
-      .record(z.string(), value({ description: "Always this." }))
-      .meta({ description: "Variables of the application that are set instead of drawn as its file says." })
+      .record(z.string(), value({ description: "The variable's fixed value." }))
+      .meta({ description: "Fixed values that replace the distributions of the application's variables." })
       .prefault({}),
     workers: z
       .strictObject({
-        min: count({ description: "At least.", otherwise: "as the application says" }, 0, 16_383).optional(),
+        min: count({ description: "Minimum number of workers.", otherwise: "the application's value" }, 0, 16_383).optional(),
         max: count(
-          { description: "At most; 0: no bound.", otherwise: "as the application says" },
+          { description: "Maximum number of workers; 0 means unlimited.", otherwise: "the application's value" },
           0,
           16_383,
         ).optional(),
       })
-      .meta({ description: "Workers of every function on each node." })
+      .meta({ description: "Limits on the number of workers per function and node." })
       .prefault({}),
     pools: z
       .record(
         z.string(),
-        count({ description: "Workers of this function on each node, from the start." }, 1, 16_383),
+        count({ description: "Fixed number of workers of this function on each node." }, 1, 16_383),
       )
-      .meta({ description: "Pools of single functions that have a set size, such as one that was measured." })
+      .meta({ description: "Fixed worker pool sizes for individual functions, for example to match a measured deployment." })
       .prefault({}),
-    cluster: sectionOf(CLUSTER_SETTINGS, "The machines, and what is kept between them.").prefault({}),
+    cluster: sectionOf(CLUSTER_SETTINGS, "The hosts of the deployment and the connections between them.").prefault({}),
     nightcore: nightcoreFields.prefault({}),
     workflows: workflowFields.prefault({}),
     log: logFields.prefault({}),
-    boki: bokiFields("Flags of the log of `nightcore-boki`.").prefault({}),
+    boki: bokiFields("Settings of the shared log of `nightcore-boki`.").prefault({}),
     disk: diskFields.prefault({}),
     rpc: rpcFields.prefault({}),
     openfaas: openFaasFields.prefault({}),
@@ -196,32 +193,32 @@ export const runtimeFields = z
       .record(z.string(), costField)
       .meta({
         description:
-          "CPU times of single steps, and factors of languages, by their names in docs/reference/costs.md.",
+          "Overrides the CPU time of individual steps and the speed factors of languages; see docs/reference/costs.md.",
       })
       .prefault({}),
     mutation: scalar(
-      { description: "A bug to switch on.", kind: "bug", type: ["integer", "string"], hidden: true },
+      { description: "A bug to inject.", kind: "bug", type: ["integer", "string"], hidden: true },
       1,
       (found) => {
         const number = bugNumber(found);
         return number === undefined
-          ? wrong("is no bug; docs/models/nightcore.md has their numbers and names")
+          ? wrong("is not a known mutation; see docs/reference/mutations.md")
           : { ok: true, value: number };
       },
     ).prefault(0),
     workload: z
       .array(workloadFields)
-      .min(1, { error: "must have an entry: without clients nothing happens" })
-      .meta({ description: "Who makes requests, when; any number of workloads at the same time." }),
+      .min(1, { error: "must have at least one workload" })
+      .meta({ description: "The client workloads, which run concurrently." }),
     measured: commonFields.measured,
     clockError: commonFields.clockError,
   })
   .meta({
     title: "bokisim scenario of an application",
-    description: "An application, what runs it, and its load.",
+    description: "An application, the system that runs it, and its load.",
   });
 
-/** Reads a file; what it leaves open follows from what it says. */
+/** Parses a scenario and fills in the defaults that depend on other fields. */
 export const runtimeReader = runtimeFields.transform((fields) => ({
   ...fields,
   boki: withReplicas(fields.boki, { ...fields.log, engines: fields.cluster.nodes }),

@@ -1,4 +1,4 @@
-/** The part of the format of scenarios of applications that says what workflows run on. */
+/** The `workflows` section of application scenarios. */
 
 import { WORKFLOW_SETTINGS, WORKFLOWS_RELEASED } from "../../../models/libraries/workflows/settings.ts";
 import { allOpen, sectionOf, writtenAs } from "../../format/setting-fields.ts";
@@ -7,7 +7,7 @@ const released: Readonly<Record<string, unknown>> = WORKFLOWS_RELEASED;
 
 export const workflowFields = sectionOf(
   WORKFLOW_SETTINGS,
-  "What makes the effects of workflows happen once (docs/guides/workflows.md), and where the released libraries depart from their design a field each; `profile: published` is the release.",
+  "The library that gives workflows exactly-once effects (docs/guides/workflows.md), and one field for each way in which the released libraries differ from their design. `profile: published` selects the released behaviour.",
   {
     open: allOpen(WORKFLOW_SETTINGS, (setting, name) => {
       const designed = String(writtenAs(setting, setting.byDefault));

@@ -28,7 +28,7 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
   },
 };
 
-/** What a scenario says of its application that the application does not have. */
+/** Reports the variables and mixes that the scenario names but the application does not define. */
 function namesUnknown(
   { variables, workload }: RuntimeFields,
   application: ReadApplication["fields"],
@@ -43,7 +43,7 @@ function namesUnknown(
   });
   const ofMixes = workload.flatMap(({ mix }, i): Finding[] => {
     if (mix === undefined) {
-      const message = `the application has several mixes; "mix" says which is meant: ${mixes.join(", ")}`;
+      const message = `the application has several mixes; choose one with "mix": ${mixes.join(", ")}`;
       return mixes.length > 1 ? [{ path: ["workload", i], related, message }] : [];
     }
     if (mixes.includes(mix)) return [];

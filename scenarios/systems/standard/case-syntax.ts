@@ -36,7 +36,10 @@ export function standardCaseSyntax(system: System): CaseSyntax {
   };
 }
 
-/** A setting as cases have it: a plain number, truth value or word. What campaigns draw is always right. */
+/**
+ * Returns the schema of a setting in a case: a plain number, boolean or word. The default and the
+ * `fuzzValues` are always valid.
+ */
 function settingOf({
   kind,
   byDefault,
@@ -56,11 +59,11 @@ function settingOf({
       ? "true or false"
       : kind === "word"
         ? words.join(" or ")
-        : `a ${kind === "count" ? "whole number" : "number"} from ${from} to ${to}`;
+        : `${kind === "count" ? "an integer" : "a number"} from ${from} to ${to}`;
   const isRight = (value: unknown): boolean => {
     if (value === byDefault || drawn.includes(value)) return true;
     if (kind === "onOff") return typeof value === "boolean";
     return kind === "word" ? words.includes(value as string) : isNumber(value);
   };
-  return z.unknown().refine(isRight, { error: `but it is ${wanted}` });
+  return z.unknown().refine(isRight, { error: `but it must be ${wanted}` });
 }

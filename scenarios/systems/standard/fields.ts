@@ -12,34 +12,34 @@ import { settingFields } from "../../format/setting-fields.ts";
 
 const hostFields = z
   .strictObject({
-    cores: count({ description: "Processors of each machine." }, 1, 1_024).prefault(CORES_PER_HOST),
+    cores: count({ description: "CPU cores per host." }, 1, 1_024).prefault(CORES_PER_HOST),
   })
-  .meta({ description: "The machines." });
+  .meta({ description: "The hardware of each host." });
 
 export function standardFields({ name, summary, settings, operations, mutations }: System) {
   const operationNames = Object.keys(operations);
   const workloadFields = z
     .strictObject({
       name: text(
-        { description: "Name, unlike that of any other workload." },
+        { description: "Unique name of the workload." },
         /^[A-Za-z][\w-]*$/,
         "writers",
-        "is not a name of letters, digits, dashes and underscores",
+        "is not a valid name; use letters, digits, dashes and underscores",
       ),
       arrival: arrivalFields,
       mix: mixFields(operations).prefault({ [operationNames[0]!]: "100%" }),
       start: quantity(TIME, {
-        description: "When it begins, counted from the start of the warm-up.",
+        description: "When the workload starts, counted from the start of the warm-up.",
       }).prefault("0s"),
       stop: quantity(TIME, {
-        description: "When it ends, counted from the start of the warm-up.",
+        description: "When the workload stops, counted from the start of the warm-up.",
         otherwise: "end of the run",
       }).optional(),
     })
-    .meta({ description: "Clients that do the same." });
+    .meta({ description: "A group of clients with the same behaviour." });
   return z
     .strictObject({
-      system: word({ description: `What is simulated: ${summary}.` }, [name]),
+      system: word({ description: `The system to simulate: ${summary}.` }, [name]),
       name: commonFields.name,
       summary: commonFields.summary,
       seed: commonFields.seed,
@@ -48,7 +48,7 @@ export function standardFields({ name, summary, settings, operations, mutations 
       replications: commonFields.replications,
       check: commonFields.check,
       mutation: word(
-        { description: `A bug to switch on: ${Object.keys(mutations).join(", ") || "there is none"}.` },
+        { description: `A bug to inject: ${Object.keys(mutations).join(", ") || "there is none"}.` },
         ["none", ...Object.keys(mutations)],
       )
         .prefault("none")
@@ -61,8 +61,8 @@ export function standardFields({ name, summary, settings, operations, mutations 
       disk: diskFields.prefault({}),
       workload: z
         .array(workloadFields)
-        .min(1, { error: "must have an entry: without clients nothing happens" })
-        .meta({ description: "Who does what, when; any number of workloads at the same time." }),
+        .min(1, { error: "must have at least one workload" })
+        .meta({ description: "The client workloads, which run concurrently." }),
       faults: commonFields.faults,
       heal: commonFields.heal,
       variants: commonFields.variants,
@@ -79,15 +79,15 @@ export type StandardFields = z.output<ReturnType<typeof standardFields>>;
 function mixFields(operations: System["operations"]) {
   const fields = Object.entries(operations).map(([name, { description }]) => [
     name,
-    weight({ description: description, otherwise: "0%" }).optional(),
+    weight({ description, otherwise: "0%" }).optional(),
   ]);
   return z
     .strictObject(Object.fromEntries(fields) as Record<string, z.ZodOptional<ReturnType<typeof weight>>>)
     .check(({ value, issues }) => {
       if (issues.length === 0 && !Object.values(value).some((each) => each !== undefined && each > 0)) {
-        const message = "one operation must have a share of more than 0";
+        const message = "at least one operation must have a weight greater than 0";
         issues.push({ code: "custom", input: value, message });
       }
     })
-    .meta({ description: "Share of each operation. Shares need not add up to 100%: they are weights." });
+    .meta({ description: "Relative weight of each operation. The weights need not add up to 100%." });
 }

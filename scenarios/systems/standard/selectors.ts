@@ -16,14 +16,17 @@ export type SelectorRead =
 
 const GROUP = /^(?:(all|any [1-9]\d*|any) )?(.+)$/;
 
-/** `storage-2`, `storages`, `any storage`, `any 2 storages`, `nodes`, or several names; whoever is not there is a mistake. */
+/**
+ * Resolves a target such as `storage-2`, `storages`, `any 2 storages`, `nodes` or a list of names. Fails if a
+ * process does not exist.
+ */
 export function selectorAmong(
   { written, selector }: WrittenSelector,
   { roles, zones }: Population,
 ): SelectorRead {
   const all = [...roles].flatMap(([role, names]) => (role === "client" ? [] : names));
   const named = [...[...roles.values()].flat(), ...zones];
-  // A list in a file has been taken for names already.
+  // A list has already been parsed as names.
   const list = selector.names ?? [written];
   if (list.every((name) => named.includes(name))) return { ok: true, selector: { names: list } };
   const [, quantifier, word = ""] = GROUP.exec(written) ?? [];

@@ -25,7 +25,7 @@ import type { ScenarioSyntax } from "../form.ts";
 import { type StandardFields, standardFields } from "./fields.ts";
 import { type Population, selectorAmong } from "./selectors.ts";
 
-/** Made once for a system. */
+/** Returns a system's standard syntax, which is built once and cached. */
 export function standardSyntax(system: System): ScenarioSyntax<StandardFields, StandardScenario> {
   let form = FORMS.get(system);
   if (form === undefined) FORMS.set(system, (form = createForm(system)));
@@ -117,21 +117,21 @@ function createForm(system: System): ScenarioSyntax<StandardFields, StandardScen
   };
 }
 
-/** Whoever wants something checked must not take it for checked. */
+/** Warns if `check: on` has nothing to check, so that the run is not mistaken for a verified one. */
 const checksNothing = (system: System, { check }: StandardFields): Finding[] =>
   check && system.invariants === undefined
     ? [
         {
           path: ["check"],
-          message: `has no effect: ${system.name} has no \`check\` that says what must hold`,
+          message: `has no effect: ${system.name} defines no \`check\` function`,
         },
       ]
     : [];
 
-/** From 1, in the order of the system; 0: none. */
+/** Returns a mutation's 1-based position in the system's list, or 0 for none. */
 const bugNumber = ({ mutations }: System, name: string): number => 1 + Object.keys(mutations).indexOf(name);
 
-/** What a run of these workloads measures. */
+/** Returns the names of the operations that these workloads measure. */
 function operationsMeasured(workloads: StandardFields["workload"]): string[] {
   const asked = workloads.flatMap(({ mix }) => Object.keys(mix).filter((name) => (mix[name] ?? 0) > 0));
   return [...new Set(asked)];
@@ -160,7 +160,7 @@ function populationOf(system: System, { settings, workload, network }: StandardF
 const isSomebody = (name: string, { roles }: Population): boolean =>
   [...roles].some(([role, names]) => role === name || names.includes(name));
 
-/** What was written of whom, as the system's own processes. */
+/** Resolves every selector in a value to the system's process names. */
 function aim<T>(value: T, population: Population): { readonly value: T; readonly findings: Finding[] } {
   const findings: Finding[] = [];
   const inside = (each: unknown, path: Path): unknown => {
@@ -185,7 +185,7 @@ function aim<T>(value: T, population: Population): { readonly value: T; readonly
   return { value: inside(value, []) as T, findings };
 }
 
-/** Who has a machine of its own takes it along: what its disk had not made durable is gone. */
+/** A crash includes the host by default, so unsynced disk writes are lost. */
 function withHost(crash: NonNullable<StandardFields["faults"][number]["crash"]>) {
   return "selector" in crash
     ? { of: crash, host: true, disk: "kept" as const }

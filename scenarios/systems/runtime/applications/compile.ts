@@ -1,6 +1,6 @@
 /**
- * From an application file, whose form is right, to the compiled form that models run: names become numbers, nested steps a list
- * with jumps. Names that stand for nothing, and steps that cannot be, are findings at their places.
+ * Compiles a parsed application into the form that models run: names become indices, and nested steps become
+ * a flat instruction list with jumps. Unknown names and invalid steps are reported as findings.
  */
 
 import { componentsOf } from "../../../../histories/transactions/components.ts";
@@ -27,10 +27,10 @@ import type { Finding, Path } from "../../../format/findings.ts";
 import { suggestion } from "../../../format/problems.ts";
 import type { ApplicationFields, WrittenAmount, WrittenCall, WrittenStep } from "./schema.ts";
 
-/** The only kind of edge in the graph of who calls whom. */
+/** The only edge kind in the call graph. */
 const CALL = 1;
 
-/** Where an operation of the log is, if the file does not say. */
+/** The default `at` of each log operation. */
 const PLACES: Readonly<Record<LogOperationName, LogPlace>> = {
   append: "tail",
   readNext: "start",
@@ -45,7 +45,10 @@ export type Compiled =
   | { readonly ok: true; readonly application: Application }
   | { readonly ok: false; readonly findings: readonly Finding[] };
 
-/** What clients ask for is that of one mix; undefined: the only one there is, or every request alike where there is none. */
+/**
+ * `mix` selects the request mix. If it is undefined, the only mix is used, or equal weights if the
+ * application has none.
+ */
 export function compileApplication(fields: ApplicationFields, mix: string | undefined): Compiled {
   return new Compiler(fields).compile(mix);
 }
@@ -60,7 +63,7 @@ class Compiler {
   private readonly stores: string[];
   private readonly queues: string[];
   private readonly methods: { readonly name: string; readonly fn: number; readonly path: Path }[] = [];
-  /** By method: those that it may call. */
+  /** The call graph: the methods that each method may call. */
   private readonly callees = new Map<number, { readonly method: number; readonly path: Path }[]>();
   /** The method, language and number of `once` steps of the body that is being compiled. */
   private method = -1;
@@ -141,7 +144,7 @@ class Compiler {
     this.checkBrokers();
     this.checkEntries(requests);
     if (requests.length === 0)
-      this.find(["requests"], "must have an entry: without requests nothing happens");
+      this.find(["requests"], "must have at least one request");
     const application: Application = {
       name: fields.name,
       functions: functions.map(([name, { language, minWorkers, maxWorkers }]) => ({
@@ -162,12 +165,14 @@ class Compiler {
     return findings.length === 0 ? { ok: true, application } : { ok: false, findings };
   }
 
-  /** Clients have connections to web servers or to the runtime. */
+  /**
+   * All requests must enter the same way, because clients connect either to web servers or to the runtime.
+   */
   private checkEntries([first, ...others]: readonly RequestSpec[]): void {
     const other = others.find(({ entry }) => entry !== first!.entry);
     if (other === undefined) return;
     const [own, theirs] = other.entry === "web" ? ["web", "call"] : ["call", "web"];
-    const message = `"${own}", but ${first!.name} has "${theirs}": all clients go to web servers, or all call functions themselves`;
+    const message = `"${own}", but ${first!.name} has "${theirs}": either all requests use "web" or all use "call"`;
     this.find(["requests", other.name, own], `found ${message}`);
   }
 
@@ -183,7 +188,7 @@ class Compiler {
     const stores = Object.entries(this.fields.stores);
     const broker = stores.find(([, { kind }]) => kind === "pulsar");
     if (broker === undefined || stores.some(([, { kind }]) => kind === "bookkeeper")) return;
-    const message = "found pulsar, a broker, which writes to stores of the kind bookkeeper; there is none";
+    const message = "found pulsar, but a Pulsar broker also needs a store of kind bookkeeper";
     this.find(["stores", broker[0], "kind"], message);
   }
 
@@ -191,7 +196,7 @@ class Compiler {
     this.findings.push({ path, message });
   }
 
-  /** Variables that only bodies draw have a place, too. */
+  /** Allocates the variables that only `sample` steps define. */
   private collectDrawn(): void {
     const add = (steps: readonly WrittenStep[]): void => {
       for (const { sample, parallel = [], branch, ifLast = [], once = [], repeat } of steps) {
@@ -230,7 +235,7 @@ class Compiler {
         }
       }
       if (!Object.values(shares).some((share) => share > 0)) {
-        this.find(["mixes", name], "one request must have a share of more than 0");
+        this.find(["mixes", name], "at least one request must have a weight greater than 0");
       }
     }
     const chosen = mix ?? (mixNames.length === 1 ? mixNames[0] : undefined);
@@ -284,7 +289,7 @@ class Compiler {
     return method;
   }
 
-  /** Nothing that a branch decides is known here: what may call itself is taken to do so. */
+  /** Rejects cycles in the call graph. Branch outcomes are unknown here, so any possible recursion counts. */
   private checkRecursion(): void {
     const calls = new Edges(this.methods.length);
     for (const [method, callees] of this.callees)
@@ -297,7 +302,7 @@ class Compiler {
         cyclic.add(callee.method);
         this.find(
           callee.path,
-          `${this.methods[callee.method]!.name} is called while it runs, by itself or through others; such calls may hold all workers and wait for ever`,
+          `${this.methods[callee.method]!.name} is called recursively, directly or through other methods; recursive calls can occupy all workers and deadlock`,
         );
       }
     }
@@ -318,7 +323,7 @@ class Compiler {
   }
 
   private step(step: WrittenStep, path: Path, code: Instruction[]): void {
-    /** A place for an instruction that needs to know what comes behind it. */
+    /** Reserves a slot for a jump whose target is not known yet. */
     const reserve = () => code.push({ op: "end" }) - 1;
     if (step.work !== undefined) {
       const kinds = Object.keys(WORKS);
@@ -357,7 +362,7 @@ class Compiler {
       if (this.language === "cpp") {
         this.find(
           [...path, "parallel"],
-          "C++ functions do one thing after the other: a worker has one thread that waits for each answer",
+          "C++ functions cannot run steps in parallel: a worker has one thread, which blocks on each call",
         );
       }
       const at = reserve();
@@ -410,7 +415,7 @@ class Compiler {
         if (value.kind === "client")
           this.find(
             [...path, "sample", name],
-            'found "client", which only variables of the application have',
+            'found "client", which is allowed only in the top-level variables',
           );
         else code.push({ op: "draw", variable: this.variables.indexOf(name), value });
       }
@@ -418,7 +423,7 @@ class Compiler {
   }
 
   private log({ operation, tag, size, at }: NonNullable<WrittenStep["log"]>, path: Path): Instruction {
-    if (this.method < 0) this.find(path, "only functions use the log: web servers and consumers call them");
+    if (this.method < 0) this.find(path, "only functions can use the log; web servers and consumers must call a function");
     return {
       op: "log",
       operation,
@@ -432,16 +437,16 @@ class Compiler {
     const known = knownFunctions();
     const found = Object.hasOwn(known, program) ? known[program] : undefined;
     if (found === undefined) {
-      // Those that ship have a dot in their names; a user looks for his own.
+      // List the user's programs first. Built-in ones have a dot in their names.
       const names = Object.keys(known).sort((a, b) => Number(a.includes(".")) - Number(b.includes(".")));
       const near = suggestion(program, names, "there are");
-      const own = near.endsWith("?") ? "" : "; those of your own are named with --load";
+      const own = near.endsWith("?") ? "" : "; load your own programs with --load";
       this.find(path, `there is no program "${program}"${near}${own}`);
     }
     const names = Object.keys(found?.arguments ?? {});
     for (const name of found === undefined ? [] : Object.keys(given)) {
       if (names.includes(name)) continue;
-      const others = names.length === 0 ? ", and needs none" : suggestion(name, names, "it has");
+      const others = names.length === 0 ? "; it takes no arguments" : suggestion(name, names, "it has");
       this.find([...path, "with", name], `${program} has no argument "${name}"${others}`);
     }
     const arguments_ = { ...found?.arguments, ...given };
@@ -462,7 +467,7 @@ class Compiler {
 
   private storeSpec(name: string, { kind, machine, items }: ApplicationFields["stores"][string]): StoreSpec {
     if (kind !== "dynamodb" && Object.keys(items).length > 0)
-      this.find(["stores", name, "items"], `${name} is ${kind}, which keeps no items; dynamodb does`);
+      this.find(["stores", name, "items"], `${name} is of kind ${kind}, but only a dynamodb store can have items`);
     return { name, kind, machine, items };
   }
 

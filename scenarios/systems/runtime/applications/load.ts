@@ -1,4 +1,4 @@
-/** Reads an application file: everything that is wrong with it, each at its place, or an application that is ready to run. */
+/** Loads an application file, and reports every error with its position. */
 
 import type { Application } from "../../../../models/applications/application.ts";
 import { isDeprecatedName, type Standardized, standardize } from "../../../format/deprecated-names.ts";
@@ -13,18 +13,18 @@ import { type ApplicationFields, applicationFields, applicationFormat } from "./
 export interface ApplicationOptions {
   /** See `compileApplication`. */
   readonly mix?: string | undefined;
-  /** Variables of the application that are set instead of drawn. */
+  /** Fixed values that replace the distributions of the application's variables. */
   readonly variables?: Readonly<Record<string, number>>;
 }
 
-/** A file whose form is right; what its names stand for is not looked up yet. */
+/** An application that matches the schema. Its names have not been resolved yet. */
 export interface ReadApplication {
   readonly fields: ApplicationFields;
   readonly source: Source;
   readonly asWritten: Standardized<unknown>["asWritten"];
 }
 
-/** Throws a `ScenarioError` with every mistake that was found in the form of the file. */
+/** Parses an application. Throws a `ScenarioError` that lists every schema error. */
 export function readApplication(text: string, file: string): ReadApplication {
   const { source, problems } = readSource(text, file);
   if (problems.length > 0) throw new ScenarioError(problems);
@@ -38,7 +38,7 @@ export function readApplication(text: string, file: string): ReadApplication {
   throw new ScenarioError(findings.map((finding) => place(source, finding)));
 }
 
-/** Throws a `ScenarioError` with every other mistake. */
+/** Compiles a parsed application. Throws a `ScenarioError` that lists every remaining error. */
 export function compileRead(
   { fields, source, asWritten }: ReadApplication,
   { mix, variables = {} }: ApplicationOptions,
@@ -49,20 +49,23 @@ export function compileRead(
   return compiled.application;
 }
 
-/** Throws a `ScenarioError` with every mistake that was found. */
+/** Parses and compiles an application. Throws a `ScenarioError` that lists every error found. */
 export function loadApplication(text: string, file: string, options: ApplicationOptions = {}): Application {
   return compileRead(readApplication(text, file), options);
 }
 
-/** Checks an application whoever is to run it. Throws a `ScenarioError` with every mistake that was found. */
+/**
+ * Validates an application independently of any system. Throws a `ScenarioError` that lists every error
+ * found.
+ */
 export function checkApplication(text: string, file: string): void {
   const read = readApplication(text, file);
-  // Which of its mixes clients have is for a scenario to say.
+  // Any mix will do, because the scenario chooses it.
   const [mix] = Object.keys(read.fields.mixes);
   compileRead(read, { mix });
 }
 
-/** The application with some of its variables set. */
+/** Returns the application with some variables replaced by constants. */
 function withSet(fields: ApplicationFields, variables: Readonly<Record<string, number>>): ApplicationFields {
   const set = Object.entries(variables).map(([name, value]) => [name, { kind: "constant", value }]);
   return { ...fields, variables: { ...fields.variables, ...Object.fromEntries(set) } };

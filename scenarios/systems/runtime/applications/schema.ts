@@ -1,6 +1,6 @@
 /**
- * The form of application files (docs/guides/applications.md). This is its only definition: the loader reads with it, and the reference
- * page is made from it. What a name in a file stands for is looked up later, in compile.ts.
+ * The schema of application files (docs/guides/applications.md). The loader and the reference page both
+ * derive from it. compile.ts resolves the names that a file uses.
  */
 
 import { z } from "zod";
@@ -42,17 +42,20 @@ import { formatOf } from "../../../format/zod-format.ts";
 const NAME = /^[A-Za-z][\w-]*$/;
 const METHOD = /^[A-Za-z][\w-]*\.[A-Za-z][\w-]*$/;
 const PROGRAM = /^[A-Za-z][\w-]*(\.[A-Za-z][\w-]*)?$/;
-const NO_NAME = "is not a name of the letters a to z, digits, dashes and underscores";
+const NO_NAME = "is not a valid name; use the letters a to z, digits, dashes and underscores";
 const ONE_LINE = /^[^\r\n]*$/;
 
-/** A number as a file has it: factors and names of variables, to be multiplied. */
+/** A product of numbers and variable names. */
 export type WrittenAmount = readonly (number | string)[];
 
 type ParseText = (found: string) => Parsed<number>;
 
-const NO_AMOUNT = wrong("is neither a number, nor a variable, nor a list of both, which are multiplied");
+const NO_AMOUNT = wrong("is not a number, a variable, or a list of those to multiply");
 
-/** An amount: a number, a variable, or a list of both, which are multiplied. `parse`: what else a text may be than a variable. */
+/**
+ * Returns the schema of an amount: a number, a variable, or a list of those to multiply. `parse` handles
+ * strings that are not variable names.
+ */
 function amount(doc: FieldDoc, parse: ParseText = () => NO_AMOUNT) {
   return scalar(
     { ...doc, kind: "amount", type: ["number", "string", "array"] },
@@ -67,7 +70,7 @@ function amount(doc: FieldDoc, parse: ParseText = () => NO_AMOUNT) {
   );
 }
 
-/** A number, or the name of a variable. */
+/** Parses one factor of an amount. */
 function factorOf(found: unknown, parse: ParseText): Parsed<number | string> {
   if (typeof found === "number" && Number.isFinite(found))
     return found >= 0 ? { ok: true, value: found } : wrong("must not be negative");
@@ -76,19 +79,19 @@ function factorOf(found: unknown, parse: ParseText): Parsed<number | string> {
 }
 
 const bytesOf: ParseText = (found) => parseQuantity(SIZE, found);
-/** What is worked on may be so many bytes. Who writes a time means another step. */
+/** Parses an amount of work, which may be a size. A time suggests that the user wants a `cpu` step. */
 const workOf: ParseText = (found) =>
   parseQuantity(TIME, found).ok
     ? wrong(
-        `is a time, and work has amounts; computation of a known length is a step of its own: "cpu: ${found}"`,
+        `is a time, but work takes amounts; for a known CPU time, use the step "cpu: ${found}"`,
       )
     : bytesOf(found);
 const bytes = (description: string, value: string) =>
-  amount({ description: `${description} A size, a variable, or a product.` }, bytesOf).prefault(value);
+  amount({ description: `${description} May be a variable or a product.` }, bytesOf).prefault(value);
 
 const VALUE_MOST = [VARIABLE_MAX, "1,000,000,000"] as const;
 
-/** A whole number, in bytes with a unit if that is what is counted. */
+/** An integer, optionally written as a size with a unit. */
 export const value = (doc: FieldDoc) => quantity(AMOUNT, doc, { most: VALUE_MOST });
 
 function parseValue(written: string): Parsed<number> {
@@ -96,20 +99,20 @@ function parseValue(written: string): Parsed<number> {
   return parsed.ok && parsed.value > VARIABLE_MAX ? wrong(`must be at most ${VALUE_MOST[1]}`) : parsed;
 }
 
-/** What a variable is drawn from: whole numbers, not negative. */
+/** The distribution of a variable, whose values are non-negative integers. */
 const valueFields = z
   .union([
     plainDistribution(AMOUNT, parseValue),
     choice(
       {
         integer: z
-          .tuple([value({ description: "The least." }), value({ description: "The greatest." })])
+          .tuple([value({ description: "Minimum." }), value({ description: "Maximum." })])
           .check(({ value: [low, high], issues }) => {
             if (low <= high) return;
-            issues.push({ code: "custom", input: low, message: "the least must not be above the greatest" });
+            issues.push({ code: "custom", input: low, message: "the minimum must not be greater than the maximum" });
           })
           .meta({
-            description: "Whole numbers from the first to the second, each as likely: `integer: [1, 6]`.",
+            description: "Uniform over the integers in an inclusive range: `integer: [1, 6]`.",
             formerName: "whole",
           }),
         geometric: scalar(
@@ -117,20 +120,20 @@ const valueFields = z
             kind: "number",
             type: "number",
             minimum: 0,
-            description: "0, 1, 2, ..., each less likely by the same factor, with this mean.",
+            description: "Geometric distribution over 0, 1, 2, ... with this mean.",
           },
           1,
           (found) =>
             typeof found === "number" && found > 0 && found <= VARIABLE_MAX
               ? { ok: true, value: found }
-              : wrong(`is not a mean above 0, of ${VALUE_MOST[1]} at most`),
+              : wrong(`is not a mean greater than 0 and at most ${VALUE_MOST[1]}`),
         ),
         weighted: z
-          .record(z.string(), weight({ description: "How often the number is drawn." }))
+          .record(z.string(), weight({ description: "Relative weight of this value." }))
           .transform((written, context): Distribution => {
             const weights = Object.values(written);
             const complain = (message: string) => context.addIssue({ code: "custom", message });
-            if (!weights.some((each) => each > 0)) complain("one number must have a share of more than 0");
+            if (!weights.some((each) => each > 0)) complain("at least one value must have a weight greater than 0");
             const parts = Object.keys(written).map((name): Distribution => {
               const parsed = parseValue(name);
               if (!parsed.ok) complain(complaint(name, parsed.reason));
@@ -138,18 +141,18 @@ const valueFields = z
             });
             return { kind: "mixture", weights, parts };
           })
-          .meta({ description: "Numbers with how often each is drawn: `weighted: {0: 48%, 5: 52%}`." }),
+          .meta({ description: "Values with their relative weights: `weighted: {0: 48%, 5: 52%}`." }),
         client: count(
           {
             description:
-              "The number of the client in a closed loop, from 0 up to below this one, and then from 0 again; with other loads that of the request.",
+              "The index of the closed-loop client, modulo this number. With other arrival processes, the index of the request is used.",
           },
           1,
           VARIABLE_MAX,
         ),
         ...distributionKinds(AMOUNT),
       },
-      { description: "Drawn." },
+      { description: "A distribution." },
     ).transform((written): Distribution | ClientNumber => {
       if (written.client !== undefined) return { kind: "client", count: written.client };
       if (written.integer !== undefined) {
@@ -162,15 +165,18 @@ const valueFields = z
       return written.weighted ?? distributionFrom(written as WrittenDistribution);
     }),
   ])
-  .meta({ id: "value", description: "A whole number, or how it is drawn." });
+  .meta({ id: "value", description: "An integer, or a distribution of integers." });
 
-/** A time as a file has it: a draw, and what it is multiplied by. */
+/** A distribution of times, and the amount that each sample is multiplied by. */
 export interface WrittenDuration {
   readonly nanos: Distribution;
   readonly times: WrittenAmount;
 }
 
-/** A time, drawn or not, or a list of one with numbers and variables, which are multiplied. */
+/**
+ * Returns the schema of a duration: a time or distribution, or a list of one time and the factors to multiply
+ * it by.
+ */
 const duration = (description: string): z.ZodType<WrittenDuration> =>
   z
     .union([
@@ -186,7 +192,7 @@ const duration = (description: string): z.ZodType<WrittenDuration> =>
             const time = factor.ok ? undefined : TIMES.safeParse(each);
             if (factor.ok) times.push(factor.value);
             else if (time!.success) nanos.push(time!.data);
-            else complain(`found ${shown(each)}, which is neither a time, nor a number, nor a variable`);
+            else complain(`found ${shown(each)}, which is not a time, a number or a variable`);
           }
           if (nanos.length !== 1 && context.issues.length === 0) {
             complain(
@@ -195,7 +201,7 @@ const duration = (description: string): z.ZodType<WrittenDuration> =>
           }
           return { nanos: nanos[0]!, times };
         })
-        .meta({ kind: "product", description: "A time with numbers and variables, which are multiplied." }),
+        .meta({ kind: "product", description: "A list of one time and the numbers and variables to multiply it by." }),
     ])
     .meta({ description });
 
@@ -225,7 +231,7 @@ export interface WrittenRun {
   readonly with: Readonly<Record<string, WrittenAmount>>;
 }
 
-/** A step as a file has it: exactly one of these. */
+/** A parsed step. Exactly one field is set. */
 export interface WrittenStep {
   readonly work?: Readonly<Record<string, WrittenAmount>> | undefined;
   readonly cpu?: WrittenDuration | undefined;
@@ -261,18 +267,18 @@ const call = (description: string) =>
   z
     .union([
       methodName.transform((to): WrittenCall => ({ to, input: [64] })),
-      z.strictObject({ to: methodName, input: bytes("Input.", "64B") }),
+      z.strictObject({ to: methodName, input: bytes("Size of the input.", "64B") }),
     ])
     .meta({ description });
 
 const programName = text(
-  { description: "The program." },
+  { description: "Name of the program." },
   PROGRAM,
   "queue.push",
   "is not the name of a program, such as queue.push",
 );
 
-/** Sizes are bytes for programs, and times nanoseconds. */
+/** Parses a program argument. Sizes become bytes, and times become nanoseconds. */
 const argumentOf: ParseText = (found) => {
   const time = parseQuantity(TIME, found);
   return time.ok ? time : parseQuantity(SIZE, found);
@@ -280,70 +286,70 @@ const argumentOf: ParseText = (found) => {
 
 const steps: z.ZodType<readonly WrittenStep[]> = z
   .array(z.lazy(() => step))
-  .meta({ id: "steps", description: "Steps, one after the other." });
+  .meta({ id: "steps", description: "Steps that run in sequence." });
 
 const step: z.ZodType<WrittenStep> = choice(
   {
-    work: z.record(z.string(), amount({ description: "How much." }, workOf)).meta({
-      description: "Computation: kinds of work with their amounts, such as `work: {regexScan: [2, text]}`.",
+    work: z.record(z.string(), amount({ description: "Amount of this kind of work." }, workOf)).meta({
+      description: "Computation given as amounts of calibrated kinds of work, such as `work: {regexScan: [2, text]}`.",
     }),
     cpu: duration(
-      "Computation that takes this much CPU time, whatever the language: `2ms`, a distribution, or a product `[2ms, pages]`.",
+      "Computation that takes this much CPU time in any language: `2ms`, a distribution, or a product such as `[2ms, pages]`.",
     ),
-    sleep: duration("Waits this long without needing a processor; its worker takes no other call meanwhile."),
+    sleep: duration("Waits this long without using the CPU. The worker stays occupied."),
     call: call("Calls a method and waits for its result."),
-    callAsync: call("Calls a method and goes on when it has been taken over."),
+    callAsync: call("Calls a method and continues as soon as the call has been accepted."),
     store: z
       .strictObject({
-        to: text({ description: "The store." }, NAME, "users-redis", "is not the name of a store"),
+        to: text({ description: "Name of the store." }, NAME, "users-redis", "is not the name of a store"),
         command: text(
-          { description: "What it is asked to do." },
+          { description: "The command to send." },
           NAME,
           "get",
           "is not the name of a command",
         ),
         units: amount({
-          description: "What the command counts: commands of a pipeline, documents, items.",
+          description: "The size of the command in its own unit, such as pipelined commands, documents or items.",
         }).prefault(1),
-        request: bytes("Request.", "64B"),
-        reply: bytes("Reply.", "64B"),
+        request: bytes("Size of the request.", "64B"),
+        reply: bytes("Size of the reply.", "64B"),
         arrivalOf: count(
           {
             description:
-              "The store counts the requests that are made on behalf of one client's request: so many in all; see `ifLast`.",
+              "Counts this request towards a join: the store expects this many such requests per client request. See `ifLast`.",
             otherwise: "not counted",
           },
           1,
           1_000,
         ).optional(),
       })
-      .meta({ description: "One request to a stateful service, and its reply." }),
+      .meta({ description: "Sends one request to a stateful service and waits for the reply." }),
     publish: z
       .strictObject({
-        to: text({ description: "The queue." }, NAME, "timeline-queue", "is not the name of a queue"),
-        size: bytes("Message.", "256B"),
+        to: text({ description: "Name of the queue." }, NAME, "timeline-queue", "is not the name of a queue"),
+        size: bytes("Size of the message.", "256B"),
       })
-      .meta({ description: "Gives a message to a queue and waits until it has been taken over." }),
+      .meta({ description: "Publishes a message to a queue and waits until the queue has accepted it." }),
     log: z
       .strictObject({
-        operation: word({ description: "What is asked of the log." }, LOG_OPERATIONS),
+        operation: word({ description: "The log operation." }, LOG_OPERATIONS),
         tag: amount({
-          description: "Tag of a record, or of the records that are meant; 0: none, and all.",
+          description: "The tag to append with or to filter by. 0 appends without a tag, and matches all records.",
         }).prefault(0),
-        size: bytes("Payload of an append, or aux data.", "1KiB"),
+        size: bytes("Size of the appended record or auxiliary data.", "1KiB"),
         at: word(
           {
             description:
-              "Where: before or behind all records (`start`, `tail`), at the record that this body appended last (`appended`) or was shown last (`found`), or right behind that (`afterFound`).",
+              "The position: before or after all records (`start`, `tail`), the record that this method last appended (`appended`) or last read (`found`), or just after the latter (`afterFound`).",
             formerValues: { behindFound: "afterFound" },
             otherwise:
-              "`tail` of `readPrev` and `checkTail`, `found` of `setAuxData` and `trim`, else `start`",
+              "`tail` for `readPrev` and `checkTail`, `found` for `setAuxData` and `trim`, otherwise `start`",
           },
           LOG_PLACES,
         ).optional(),
       })
       .meta({
-        description: "One operation of the shared log, and its result; only with system `nightcore-boki`.",
+        description: "Performs one shared-log operation and waits for its result. Needs the system `nightcore-boki`.",
       }),
     run: z
       .union([
@@ -353,51 +359,51 @@ const step: z.ZodType<WrittenStep> = choice(
           with: z
             .record(
               z.string(),
-              amount({ description: "A number, a size or a time, as an amount." }, argumentOf),
+              amount({ description: "A number, size, time, variable or product." }, argumentOf),
             )
-            .meta({ description: "Its arguments, where they are to be others than usual." })
+            .meta({ description: "Arguments that override the program's defaults." })
             .prefault({}),
         }),
       ])
-      .meta({ description: "Runs a program: one that ships, such as `queue.push`, or one of your own." }),
-    parallel: z.array(steps).min(1, { error: "must have a branch" }).meta({
-      description: "Lists of steps that run at the same time; goes on when all have ended.",
+      .meta({ description: "Runs a program: a built-in one such as `queue.push`, or your own." }),
+    parallel: z.array(steps).min(1, { error: "must have at least one branch" }).meta({
+      description: "Runs several lists of steps concurrently, and waits for all of them.",
     }),
     branch: z
       .strictObject({
         share: amount(
-          { description: "How often; a share, a variable in percent is written `[0.01, name]`." },
+          { description: "Probability of running `steps`. For a variable that holds a percentage, write `[0.01, name]`." },
           parseShare,
         ),
-        steps: steps.meta({ description: "What is run then." }),
-        otherwise: steps.meta({ description: "What is run otherwise." }).prefault([]),
+        steps: steps.meta({ description: "The steps to run if the branch is taken." }),
+        otherwise: steps.meta({ description: "The steps to run otherwise." }).prefault([]),
       })
-      .meta({ description: "Runs the steps with this probability, and otherwise the others." }),
-    ifLast: steps.meta({ description: "Runs if the last `store` with `arrivalOf` was the last of them." }),
-    once: steps.meta({ description: "Runs the first time that a worker comes here." }),
+      .meta({ description: "Chooses at random between two lists of steps." }),
+    ifLast: steps.meta({ description: "Runs these steps if the latest `store` step with `arrivalOf` was the last request of its join." }),
+    once: steps.meta({ description: "Runs these steps only the first time that each worker reaches them." }),
     repeat: z
       .strictObject({
-        times: amount({ description: "How often; rounded down, and a million times at most." }),
-        steps: steps.meta({ description: "What is run each time." }),
+        times: amount({ description: "Number of iterations, rounded down. At most 1,000,000." }),
+        steps: steps.meta({ description: "The steps of each iteration." }),
       })
-      .meta({ description: "Runs the steps several times, one after the other." }),
+      .meta({ description: "Runs steps several times in sequence." }),
     sample: z.record(z.string(), valueFields).meta({
       formerName: "draw",
-      description: "Draws variables for what follows here and in what is called from here.",
+      description: "Samples variables for the following steps and the methods that they call.",
     }),
   },
   { description: "One step.", id: "step" },
 ) as z.ZodType<WrittenStep>;
 
 const functionFields = z.strictObject({
-  language: word({ description: "What it is written in." }, LANGUAGES),
+  language: word({ description: "The function's programming language." }, LANGUAGES),
   minWorkers: count(
-    { description: "Workers of a node at least.", otherwise: "4 at the start, none at least" },
+    { description: "Minimum number of workers per node.", otherwise: "4 initial workers and no minimum" },
     0,
     16_383,
   ).optional(),
   maxWorkers: count(
-    { description: "Workers of a node at most; 0: no bound.", otherwise: "no bound" },
+    { description: "Maximum number of workers per node; 0 means unlimited.", otherwise: "unlimited" },
     0,
     16_383,
   ).optional(),
@@ -405,33 +411,33 @@ const functionFields = z.strictObject({
     .record(
       z.string(),
       z.strictObject({
-        output: bytes("Output.", "64B"),
-        steps: steps.meta({ description: "What it does." }).prefault([]),
+        output: bytes("Size of the output.", "64B"),
+        steps: steps.meta({ description: "The method's body." }).prefault([]),
       }),
     )
-    .meta({ description: "What can be called." }),
+    .meta({ description: "The function's methods, by name." }),
 });
 
 export const applicationFields = z
   .strictObject({
     name: text({ description: "Name of the application." }, NAME, "guestbook", NO_NAME),
     summary: text(
-      { description: "What it is, in one line." },
+      { description: "One-line description." },
       ONE_LINE,
       "Notes and their readers",
       "is not one line of text",
     ).prefault(""),
     variables: z
       .record(z.string(), valueFields)
-      .meta({ description: "Drawn with each request, in this order." })
+      .meta({ description: "Variables that are sampled for each request, in this order." })
       .prefault({}),
     stores: z
       .record(
         z.string(),
         z.strictObject({
-          kind: word({ description: "How it works, and what its commands cost." }, STORE_KINDS),
+          kind: word({ description: "The kind of service, which determines its commands and their costs." }, STORE_KINDS),
           machine: text(
-            { description: "The machine that it shares with others of the same name." },
+            { description: "Name of the host. Services with the same host name share it." },
             NAME,
             "cache",
             NO_NAME,
@@ -439,10 +445,10 @@ export const applicationFields = z
           items: z
             .record(
               z.string(),
-              count({ description: "So many, with the keys 1, 2 and so on." }, 0, 1_000_000),
+              count({ description: "Number of items, with the keys 1, 2 and so on." }, 0, 1_000_000),
             )
             .meta({
-              description: "Items that tables of a `dynamodb` have from the beginning, by the table's name.",
+              description: "For `dynamodb`: the initial number of items in each table.",
             })
             .prefault({}),
         }),
@@ -454,7 +460,7 @@ export const applicationFields = z
         z.string(),
         z.strictObject({
           machine: text(
-            { description: "The machine of the queue and its consumer." },
+            { description: "Name of the host that runs the queue and its consumer." },
             NAME,
             "queues",
             NO_NAME,
@@ -462,25 +468,25 @@ export const applicationFields = z
           consumer: z
             .strictObject({
               name: text({ description: "Name of the consumer." }, NAME, "TimelineWriter", NO_NAME),
-              threads: count({ description: "Messages that it works on at a time." }, 1, 10_000).prefault(1),
-              steps: steps.meta({ description: "What it does with each; its calls enter from outside." }),
+              threads: count({ description: "Number of messages processed concurrently." }, 1, 10_000).prefault(1),
+              steps: steps.meta({ description: "The steps to run for each message. Calls enter through the gateway, like external calls." }),
             })
             .meta({ description: "The process that consumes the queue's messages." }),
         }),
       )
       .meta({ description: "Message queues." })
       .prefault({}),
-    functions: z.record(z.string(), functionFields).meta({ description: "Functions by their names." }),
+    functions: z.record(z.string(), functionFields).meta({ description: "The functions, by name." }),
     requests: z
       .record(
         z.string(),
         z
           .strictObject({
-            call: call("The client calls a method itself.").optional(),
+            call: call("The method that the client calls directly.").optional(),
             web: steps
               .optional()
-              .meta({ description: "A web server runs these steps; its calls enter by the gateway." }),
-            input: bytes("What the client sends.", "256B"),
+              .meta({ description: "The steps that a web server runs for the request. Its calls enter through the gateway." }),
+            input: bytes("Size of the client's request.", "256B"),
           })
           .check(({ value, issues }) => {
             if ((value.call === undefined) === (value.web === undefined)) {
@@ -488,18 +494,18 @@ export const applicationFields = z
             }
           }),
       )
-      .meta({ description: "What clients can ask for." }),
+      .meta({ description: "The kinds of client request, by name." }),
     logBook: amount({
-      description: "LogBook that the calls of a request use, by its number; rounded down.",
+      description: "Number of the LogBook that a request's calls use, rounded down.",
     }).prefault(1),
     mixes: z
-      .record(z.string(), z.record(z.string(), weight({ description: "How often." })))
-      .meta({ description: "How often clients ask for what, by the name of the mix." })
+      .record(z.string(), z.record(z.string(), weight({ description: "Relative weight of the request." })))
+      .meta({ description: "Named request mixes. A workload selects one with `mix`." })
       .prefault({}),
   })
   .meta({
     title: "bokisim application",
-    description: "Functions, the services they use, and what clients ask of them.",
+    description: "Functions, the services that they use, and the requests that clients send.",
   });
 
 export type ApplicationFields = z.output<typeof applicationFields>;
