@@ -63,7 +63,7 @@ describe("bokisim", () => {
     writeFileSync(join(directory, "app.yaml"), text);
     expect(await bokisim("validate", "app.yaml")).toEqual({ status: 0, out: "app.yaml: valid\n", err: "" });
     expect((await bokisim("run", "app.yaml")).err).toContain(
-      "functions: this is an application, not a scenario; a scenario names it",
+      "functions: this is an application, not a scenario",
     );
     writeFileSync(join(directory, "app.yaml"), text.replace("call: ", "cal: "));
     expect((await bokisim("validate", "app.yaml")).err).toContain('unknown field; did you mean "call"?');

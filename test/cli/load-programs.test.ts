@@ -36,7 +36,7 @@ describe("an unusable module causes status 2 and a message that names it", () =>
       "is no program",
       "my.yaml",
       undefined,
-      "my.yaml is no program; the name of one ends in .ts, .mts, .js or .mjs\n",
+      "my.yaml is not a program; the file name must end in .ts, .mts, .js or .mjs\n",
     ],
     [
       "exports nothing",
@@ -60,7 +60,7 @@ describe("an unusable module causes status 2 and a message that names it", () =>
       "imports what is not there",
       "far.ts",
       'import "./my-log.js";\nexport default 1;\n',
-      "far.ts cannot be loaded: Cannot find module 'my-log.js' imported from far.ts; an import names a file as it is, with .ts at its end\n",
+      "far.ts cannot be loaded: Cannot find module 'my-log.js' imported from far.ts; imports must use the full file name, with .ts at its end\n",
     ],
     [
       "has a name that is taken",
@@ -72,7 +72,7 @@ describe("an unusable module causes status 2 and a message that names it", () =>
       "has two systems of a name",
       "both.ts",
       edited("export default register;", "export default [register, register];"),
-      "both.ts describes the system register twice; rename one\n",
+      "both.ts defines the system register twice; rename one\n",
     ],
     [
       "has a function that does nothing",
@@ -110,7 +110,7 @@ describe("an unusable module causes status 2 and a message that names it", () =>
     expect(await bokisim("validate", "my.yaml", "--load", "my-log.ts", "--load", "./same.ts")).toEqual({
       status: 2,
       out: "",
-      err: "./same.ts: my-log.ts describes the system register as well; rename one\n",
+      err: "./same.ts: my-log.ts also defines the system register; rename one\n",
     });
   });
 
@@ -166,8 +166,8 @@ describe("results produced with a module", () => {
     const question = ["spacetime", "made", "--op", "read", "--quiet"];
     const { status, err } = await bokisim(...question);
     expect(status).toBe(2);
-    expect(err).toContain('found "register", which is no system');
-    expect(err).toContain("--load takes the file of one of your own");
+    expect(err).toContain('found "register", which is not a known system');
+    expect(err).toContain("--load");
     expect(await bokisim(...question, ...load)).toMatchObject({ status: 0 });
   });
 

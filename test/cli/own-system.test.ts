@@ -57,8 +57,8 @@ describe("a custom system", () => {
     expect(explained.out).toContain("read vs. median");
     const without = await bokisim("run", "users.yaml");
     expect(without.status).toBe(2);
-    expect(without.err).toContain('found "register", which is no system');
-    expect(without.err).toContain("--load takes the file of one of your own");
+    expect(without.err).toContain('found "register", which is not a known system');
+    expect(without.err).toContain("--load");
   });
 
   test("is swept again if data that its module reads has changed", async () => {

@@ -1,4 +1,4 @@
-/** Scenarios of the systems that Nightcore is compared with. */
+/** Scenarios of the baseline systems that Nightcore is compared with. */
 
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
@@ -22,7 +22,7 @@ const run = (scenario: RuntimeScenario) =>
 describe.each(BASELINES)("system: %s", (system) => {
   const quickstart = (...set: string[]) => read(QUICKSTART, [...SHORT, `system=${system}`, ...set]);
 
-  test("runs the application of any other", () => {
+  test("runs the same application as Nightcore", () => {
     const { operations } = run(quickstart());
     const all = operations.find(({ operation }) => operation === "request")!;
     expect(all.count).toBeGreaterThan(350);
@@ -30,7 +30,7 @@ describe.each(BASELINES)("system: %s", (system) => {
     expect(operations.map(({ operation }) => operation)).toContain("request write");
   });
 
-  test("has no invariants, no bugs and no handlers to measure", () => {
+  test("rejects invariant checks, mutations and handler measurements", () => {
     expect(() => quickstart("check=on")).toThrow(`${system} has no invariants`);
     expect(() => quickstart("mutation=3")).toThrow(`${system} has no bugs`);
     expect(() =>
@@ -38,20 +38,20 @@ describe.each(BASELINES)("system: %s", (system) => {
     ).toThrow('there is no operation "handler Noop"');
   });
 
-  test("is struck by faults that name its processes, and not by others'", () => {
+  test("accepts faults on its own processes and rejects those of other systems", () => {
     const name = { rpc: "server-1.Feed", openfaas: "watchdog-1.Feed", lambda: "worker-Feed" }[system];
     const { operations, faults } = run(quickstart(`faults=[{ at: 200ms, crash: ${name}, for: 50ms }]`));
     const all = operations.find(({ operation }) => operation === "request")!;
-    // Connections are opened again after 100 ms; requests that were due meanwhile have waited.
+    // Connections reopen after 100 ms, and the requests that were due meanwhile have waited.
     expect(all.maxNanos).toBeGreaterThan(95_000_000);
     expect(all.count).toBeGreaterThan(100);
     expect(faults).toBeDefined();
     expect(() => quickstart("faults=[{ at: 200ms, crash: engine-1 }]")).toThrow("there is no process");
-    expect(() => quickstart("faults=[{ at: 200ms, crash: any launcher }]")).toThrow("no such processes");
+    expect(() => quickstart("faults=[{ at: 200ms, crash: any launcher }]")).toThrow("no such role");
   });
 });
 
-test("handlers are measured in Nightcore where a measurement is of them", () => {
+test("Nightcore measures handlers if the scenario has a measurement of them", () => {
   const short = ["warmup=0s", "duration=2s"];
   const [external, internal] = read(NOOP, short).variants.map(({ scenario }) => run(scenario));
   const of = (result: typeof external) => result!.operations.map(({ operation }) => operation);
@@ -64,7 +64,7 @@ test("handlers are measured in Nightcore where a measurement is of them", () => 
   expect(handler!.p50Nanos).toBeLessThan(request!.p50Nanos / 4);
 });
 
-test("stations of a function are one row for each machine", () => {
+test("a function's stations are reported as one row per host", () => {
   expect(runtimePool("worker-2.Text.7/handlers", "worker")).toBe("node-2/Text");
   expect(runtimePool("worker-2.Text/handlers", "worker")).toBe("node-2/Text");
   expect(runtimePool("server-1.Text/handlers", "server")).toBe("node-1/Text");

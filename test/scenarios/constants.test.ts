@@ -14,7 +14,7 @@ const constants = constantsOf(loadAny(TEXT, "small.yaml", { set: [] }));
 const twice = (path: string) => timesAsMuch(constants.find((each) => each.path === path)!, 2);
 
 describe("the constants of a scenario", () => {
-  test("are what its machines are like, as it says or by default, and not how many there are", () => {
+  test("are its hardware parameters and costs, but not its node counts", () => {
     const paths = constants.map(({ path }) => path);
     expect(paths).toEqual(
       expect.arrayContaining(["costs.tcpSend", "network.latency", "cluster.siblingSlowdown"]),
@@ -23,7 +23,7 @@ describe("the constants of a scenario", () => {
     expect(constants.find(({ path }) => path === "costs.tcpSend")!.written).toBe("5us");
   });
 
-  test("can be twice as much, in the form that they have", () => {
+  test("can be doubled, keeping their syntax", () => {
     expect(twice("costs.tcpSend")).toBe("10us");
     expect(twice("costs.perByte")).toBe("1.2ns");
     expect(twice("network.latency")).toBe("exponential 100us");
@@ -37,7 +37,7 @@ describe("the constants of a scenario", () => {
     expect(twice("network.bandwidth")).toBeUndefined();
   });
 
-  test("spread twice as far where they vary around 1, and still do so", () => {
+  test("double their spread and keep their mean if they are lognormal factors", () => {
     const { median, sigma } = (twice("network.cpuJitter") as { lognormal: { median: number; sigma: number } })
       .lognormal;
     expect(sigma).toBe(0.5);

@@ -18,7 +18,7 @@ workload:
   - { name: users, arrival: { poisson: { rate: 5k/s } }, mix: { read: 3, write: 1 } }
 `;
 
-/** A role whose plural no other system has. */
+/** Renames the role to one with an irregular plural. */
 const withCopies: typeof register.build = ({ add, ...rest }) =>
   register.build({ ...rest, add: (_, part) => add("copy", part) });
 
@@ -32,14 +32,14 @@ function mistakes(more: string, set: readonly string[] = []): string[] {
   }
 }
 
-test("a promise that a program breaks into lines stays one comment of the case that breaks it", () => {
+test("a multi-line invariant description stays inside the comment of a saved case", () => {
   const text = "a read returns\nwhat was written last";
   useSystem({ ...register, name: "long", invariants: { latest: text } } as unknown as SystemDefinition);
   expect(fuzzTargetOf({ system: "long" }).invariants.latest).toBe(text.replace("\n", " "));
 });
 
-describe("a scenario of a system that is described in one value", () => {
-  test("has its settings, operations and processes, and says of others that there are none", () => {
+describe("a scenario of a custom system", () => {
+  test("accepts the system's settings, operations and processes, and rejects others", () => {
     expect(mistakes("")).toEqual([]);
     expect(mistakes("", ["settings.patience=5", "settings.server=2", "workload.users.mix.reed=1"])).toEqual([
       expect.stringMatching(/^settings\.patience: found 5.*unit/),
@@ -51,7 +51,7 @@ describe("a scenario of a system that is described in one value", () => {
     expect(mistakes("expect: [ push.p50 < 1ms ]\n")).toEqual([expect.stringMatching(/no operation "push"/)]);
   });
 
-  test("aims faults at its processes, by name, role or number", () => {
+  test("targets faults by process name, role or count", () => {
     const struck = (who: string) => mistakes(`faults:\n  - { at: 100ms, for: 10ms, pause: ${who} }\n`);
     for (const who of [
       "server-2",
@@ -74,7 +74,7 @@ describe("a scenario of a system that is described in one value", () => {
     expect(struck("storages")).toEqual([expect.stringMatching(/there is no process "storages"/)]);
   });
 
-  test("runs like any other, under its checks and with its bugs", () => {
+  test("runs with the system's checks and mutations", () => {
     const violations = (mutation: string): number => {
       const scenario = loadAny(`${SCENARIO}check: on\nmutation: ${mutation}\n`, "mine.yaml");
       return runReplication({ scenario, seed: 1, replication: 0, mode: "fast" }).violations.length;
@@ -83,7 +83,7 @@ describe("a scenario of a system that is described in one value", () => {
     expect(violations("forgets")).toBeGreaterThan(0);
   });
 
-  test("is not said to have kept what its system does not check", () => {
+  test("does not claim that invariants held if the system has no checks", () => {
     const { check: _, ...trusting } = register;
     useSystem({ ...trusting, name: "trusting" });
     const text = SCENARIO.replace("system: register", "system: trusting\ncheck: on");
@@ -92,7 +92,7 @@ describe("a scenario of a system that is described in one value", () => {
     expect([scenario, loadAny(SCENARIO, "mine.yaml")].map(hasInvariants)).toEqual([false, true]);
   });
 
-  test("is refused where its system cannot be built", () => {
+  test("is rejected if its system cannot be built", () => {
     const build = (): never => {
       throw new Error("a quorum needs two servers");
     };
@@ -103,7 +103,7 @@ describe("a scenario of a system that is described in one value", () => {
   });
 });
 
-test("what is no system is told why", () => {
+test("an invalid system definition is rejected with the reason", () => {
   const told = (system: object): string => {
     try {
       useSystem(system as SystemDefinition);

@@ -1,4 +1,4 @@
-/** What a result says of several replications. */
+/** Estimates over several replications. */
 
 import { expect, test } from "vitest";
 import { runScenario } from "../../experiments/run/run.ts";
@@ -14,7 +14,7 @@ workload:
   - { name: often, arrival: { poisson: { rate: 2k/s } }, mix: { append: 1 } }
 `;
 
-test("no interval of what cannot be negative reaches below zero", async () => {
+test("the confidence interval of a non-negative metric does not go below zero", async () => {
   const result = await runScenario(loadAny(TEXT, "seldom.yaml"), { jobs: 1, checked: false });
   const [{ operations, stations }] = result.variants as [(typeof result.variants)[number]];
   const seldom = operations.find(({ operation }) => operation === "call seldom")!;
@@ -31,7 +31,7 @@ test("the phases of an append add up to its mean over all replications", async (
   const [{ operations, anatomy }] = result.variants as [(typeof result.variants)[number]];
   const { meanNanos, count } = operations.find(({ operation }) => operation === "append")!;
   const sum = anatomy[0]!.phases.reduce((total, phase) => total + phase.meanNanos, 0);
-  // One append in sixteen is followed, in each replication.
+  // Each replication traces one append in sixteen.
   expect(anatomy[0]!.sampled).toBeGreaterThan(count / 20);
   expect(Math.abs(sum / meanNanos.mean - 1)).toBeLessThan(0.05);
 });

@@ -1,4 +1,4 @@
-/** A small scenario that is right, for tests that spoil it. */
+/** A small valid scenario that tests modify to provoke errors. */
 
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import type { Overrides } from "../../scenarios/systems/load.ts";
@@ -35,13 +35,13 @@ expect:
   - call calls.count > 0
 `;
 
-/** The example with one text in place of another, which must be there. */
+/** Returns the example with one piece of text replaced. The text must be present. */
 export function edited(from: string, to: string): string {
   if (!EXAMPLE.includes(from)) throw new Error(`the example has no ${from}`);
   return EXAMPLE.replace(from, () => to);
 }
 
-/** What is wrong with a scenario, as printed without the lines of the file; empty when nothing is. */
+/** Returns a scenario's errors as printed, without the source excerpts. Empty if it is valid. */
 export function mistakes(text: string, overrides?: Overrides): string[] {
   try {
     loadAny(text, "x.yaml", overrides);

@@ -1,4 +1,7 @@
-/** The scenarios of faults, shortened: sessions of 200 ms, a quarter of the load, invariants checked. They show what they say. */
+/**
+ * Checks that the shipped fault scenarios show what they claim. They are scaled down to 200 ms sessions and
+ * 25% of the load, with invariants checked.
+ */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -35,7 +38,7 @@ const outageOf = ({ faults }: ReplicationResult, operation: string): number =>
 const countOf = ({ operations }: ReplicationResult, operation: string) =>
   operations.find((each) => each.operation === operation)!;
 
-/** Phases of the only end of a view, in milliseconds. */
+/** Returns the phases of the run's only view change, in milliseconds. */
 function phasesOf({ faults }: ReplicationResult): { detection: number; seal: number; nextView: number } {
   expect(faults!.viewChanges).toHaveLength(1);
   const { causeNanos, frozenNanos, sealedNanos, firstAppendNanos } = faults!.viewChanges[0]!;
@@ -57,13 +60,13 @@ describe("primary-crash", () => {
     expect(Math.abs(outageOf(result, "append") - (detection + seal + nextView))).toBeLessThan(15);
   });
 
-  test("loses nothing, and reads go on", () => {
+  test("loses no records and keeps serving reads", () => {
     expect(result.violations).toEqual([]);
     expect(countOf(result, "append")).toMatchObject({ failed: 0, unknown: 0 });
     expect(outageOf(result, "readPrev")).toBeLessThan(30);
   });
 
-  test("is the same run again, with or without what is looked at", () => {
+  test("gives the same digest with and without instrumentation", () => {
     expect(run(shortened("primary-crash", ["faults.0.at=250ms", "check=off"])).digest).toBe(result.digest);
   });
 });
@@ -86,7 +89,7 @@ test("storage-crash stops appends until the view has changed, and loses nothing"
   expect(countOf(result, "append").failed).toBe(0);
 });
 
-test("backup-crash stops nothing but for the change of view", () => {
+test("backup-crash stops appends only during the view change", () => {
   const result = run(shortened("backup-crash", ["faults.0.at=250ms"]));
   const { detection, seal, nextView } = phasesOf(result);
   expect(detection).toBeGreaterThan(130);
@@ -95,7 +98,7 @@ test("backup-crash stops nothing but for the change of view", () => {
   expect(countOf(result, "append")).toMatchObject({ failed: 0, unknown: 0 });
 });
 
-test("engine-crash takes its share of the load until its functions have begun anew", () => {
+test("engine-crash loses its part of the load until its functions restart", () => {
   const result = run(shortened("engine-crash", ["faults.0.at=250ms", "duration=1s"]));
   const { seal, nextView } = phasesOf(result);
   expect(outageOf(result, "append")).toBeLessThan(seal + nextView + 10);
@@ -109,7 +112,7 @@ test("engine-crash takes its share of the load until its functions have begun an
   expect(after!.throughputPerSecond / level).toBeGreaterThan(0.93);
 });
 
-test("lossy-network costs time as designed, and everything as released", () => {
+test("lossy-network slows the intended protocol and stalls the released one", () => {
   const scenario = shortened("lossy-network", ["faults.0.at=200ms", "faults.0.for=200ms"]);
   const [designed, released] = scenario.variants.map((variant) => run(variant.scenario));
   expect(designed!.violations).toEqual([]);
@@ -118,7 +121,7 @@ test("lossy-network costs time as designed, and everything as released", () => {
   expect(outageOf(released!, "append")).toBeGreaterThan(300);
 });
 
-test("slow-disk is felt with a journal only", () => {
+test("slow-disk affects appends only with a storage journal", () => {
   const scenario = shortened("slow-disk", ["faults.0.at=250ms", "faults.0.for=300ms"]);
   const [without, withJournal] = scenario.variants.map((variant) => run(variant.scenario));
   const p50 = ({ faults }: ReplicationResult) =>
@@ -141,7 +144,7 @@ test("power-loss loses acknowledged records without a journal, and none with it"
   expect(countOf(withJournal!, "append").count).toBeGreaterThan(countOf(without!, "append").count / 2);
 });
 
-test("partition-from-zookeeper changes the view without need, for an outage of milliseconds", () => {
+test("partition-from-zookeeper causes an unnecessary view change and an outage of milliseconds", () => {
   const result = run(shortened("partition-from-zookeeper", ["faults.0.at=250ms", "faults.0.for=400ms"]));
   const { detection, seal, nextView } = phasesOf(result);
   expect(detection).toBeGreaterThan(130);

@@ -1,4 +1,4 @@
-/** Faults, orders and defects in scenario files: what is read, and what is refused with which words. */
+/** Parsing and validation of faults, reconfigurations and defects in scenario files. */
 
 import { describe, expect, test } from "vitest";
 import { createDeployment } from "../../models/boki/deployment/cluster.ts";
@@ -8,7 +8,7 @@ import { parseSelector } from "../../scenarios/format/faults/selector-field.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { EXAMPLE, mistakes } from "./example.ts";
 
-/** The example has 30 lines with its last line break: what is added begins on line 30. */
+/** Appended text starts on line 30 of the example. */
 const load = (more: string) => loadAny(`${EXAMPLE}${more}\n`, "x.yaml");
 const planOf = (fault: string) => load(`faults: [${fault}]`).faults;
 const at = (fault: string) => planOf(`{ at: 1s, for: 200ms, ${fault} }`).plan.timed[0]!.fault;
@@ -51,7 +51,7 @@ describe("a selector", () => {
     "idle worker",
     "any idle workers",
     "idle workers on node 0",
-  ])("%j is no group, so it would have to be a name", (written) => {
+  ])("%j is not a group, so it is parsed as a process name", (written) => {
     expect(parseSelector(written)).toEqual({ names: [written] });
   });
 
@@ -123,7 +123,7 @@ describe("a fault", () => {
     expect(at(written)).toEqual(fault);
   });
 
-  test("strikes once, or again and again", () => {
+  test("occurs once or recurs", () => {
     const { plan, labels } = load(
       `faults:
   - { every: exponential 500ms, for: uniform 5ms 50ms, until: 2s, pause: any storage }
@@ -152,7 +152,7 @@ heal: 2s`,
   });
 });
 
-test("orders of the operator and defects are handed on", () => {
+test("reconfigurations and defects are passed to the model", () => {
   const scenario = load("reconfigure: [{ at: 1s, sequencers: [3, 1, 2] }, { at: 2s }]\ndefects: [P9, P3]");
   expect(scenario.reconfigurations).toEqual([
     { atNanos: 1_000 * MILLISECOND, sequencers: [3, 1, 2] },
@@ -165,7 +165,7 @@ test("orders of the operator and defects are handed on", () => {
   expect(load("profile: published").boki.gatewayBalancing).toBe("random");
 });
 
-test("the names that selectors may have are those of the processes", () => {
+test("the names that selectors accept match the deployed processes", () => {
   const scenario = load("");
   const { simulation } = createDeployment({
     ...scenario,
@@ -186,7 +186,7 @@ test("the names that selectors may have are those of the processes", () => {
 const KINDS =
   "crash, pause, slowCpu, reset, partition, loss, duplicate, corrupt, delay, reorder, bandwidth, disk, clock";
 
-describe("a mistake in", () => {
+describe("validation of", () => {
   test.each([
     [
       "{ at: 1s, crash: primry }",
@@ -212,23 +212,23 @@ describe("a mistake in", () => {
     ["{ at: 1s, crash: any 3 backups }", '30:27  faults.0.crash: found "any 3 backups"; there are only 2'],
     [
       "{ at: 1s, crash: zookeeper }",
-      "30:27  faults.0.crash: ZooKeeper stands for an ensemble that does not lose its memory; it can be paused or partitioned, but not crashed",
+      "30:27  faults.0.crash: ZooKeeper is modelled as a fault-tolerant ensemble; it can be paused or partitioned, but not crashed",
     ],
     [
       "{ at: 1s, crash: { of: gateway, host: on } }",
-      '30:48  faults.0.crash.host: found host: on for "gateway", whose host has ZooKeeper too, which cannot crash',
+      '30:48  faults.0.crash.host: found host: on for "gateway", which shares its host with ZooKeeper, and ZooKeeper cannot crash',
     ],
     [
       "{ at: 1s, disk: { of: engine-1, full: on } }",
-      '30:32  faults.0.disk.of: found "engine-1"; only storage nodes and sequencers have disks that matter',
+      '30:32  faults.0.disk.of: found "engine-1"; only storage nodes and sequencers have a modelled disk',
     ],
     [
       "{ at: 1s, disk: { of: storages } }",
-      "30:20  faults.0.disk: found nothing that is wrong with the disk; one of slow, stalled, full, writeErrors, unsyncedLoss, torn, misdirected, corrupt, readErrors is needed",
+      "30:20  faults.0.disk: a disk fault needs at least one of slow, stalled, full, writeErrors, unsyncedLoss, torn, misdirected, corrupt, readErrors",
     ],
     [
       "{ at: 1s, clock: { of: storages } }",
-      "30:20  faults.0.clock: found nothing that is wrong with the clock; offset or drift is needed",
+      "30:20  faults.0.clock: a clock fault needs offset or drift",
     ],
     [
       "{ at: 1s, disk: { of: storages, slow: 10 } }",
@@ -243,10 +243,10 @@ describe("a mistake in", () => {
       "30:50  faults.0.clock.drift: found 5, which has no unit; a drift is written as 5ppm",
     ],
     ["{ at: 1s, crsh: primary }", '30:20  faults.0.crsh: unknown field; did you mean "crash"?'],
-    ["{ at: 1s }", `30:10  faults.0: found no fault; exactly one of ${KINDS} is needed beside its times`],
+    ["{ at: 1s }", `30:10  faults.0: found no fault; exactly one of ${KINDS} is needed`],
     [
       "{ at: 1s, crash: primary, pause: primary }",
-      `30:10  faults.0: found crash and pause; exactly one of ${KINDS} is needed beside its times`,
+      `30:10  faults.0: found crash and pause; exactly one of ${KINDS} is needed`,
     ],
     [
       "{ crash: primary }",
@@ -254,39 +254,39 @@ describe("a mistake in", () => {
     ],
     [
       "{ at: 1s, every: 1s, for: 1ms, crash: primary }",
-      "30:10  faults.0: found at and every; a fault has one of them",
+      "30:10  faults.0: found both at and every; use only one of them",
     ],
     [
       "{ at: 1s, until: 2s, crash: primary }",
-      "30:27  faults.0.until: found until beside at; it belongs to every",
+      "30:27  faults.0.until: until can only be used with every, not with at",
     ],
     [
       "{ at: 1s, for: uniform 1ms 2ms, crash: primary }",
-      "30:25  faults.0.for: found a distribution, but a fault that strikes once lasts a set time",
+      "30:25  faults.0.for: found a distribution, but a fault with `at` needs a fixed duration",
     ],
     [
       "{ at: 1s, for: uniform 2ms 1ms, crash: primary }",
-      '30:25  faults.0.for: found "uniform 2ms 1ms", which has a least value above the greatest',
+      '30:25  faults.0.for: found "uniform 2ms 1ms", which has a minimum that is greater than its maximum',
     ],
     [
       "{ at: 1s, for: exponential, crash: primary }",
-      '30:25  faults.0.for: found "exponential", but it must have a mean, a time, such as 300us, behind the word exponential',
+      '30:25  faults.0.for: found "exponential", but it must have a mean, a time, such as 300us, after the word exponential',
     ],
     [
       "{ at: 1s, for: exponential 5, crash: primary }",
       '30:25  faults.0.for: found "exponential 5", which has "5", which has no unit; a time is written as 5us, 5ms or 5s',
     ],
     ["{ at: 1s, for: 0s, crash: primary }", "30:25  faults.0.for: must be more than 0"],
-    ["{ at: 1s, for: 1s, reset: primary }", "30:25  faults.0.for: a reset takes no time"],
+    ["{ at: 1s, for: 1s, reset: primary }", "30:25  faults.0.for: a reset is instantaneous, so it cannot have a duration"],
     [
       "{ at: 3s, crash: primary }",
       "30:16  faults.0.at: found 3s, but the run ends after 2.5s (warmup + duration)",
     ],
-    ["{ every: 1s, crash: primary }", "30:19  faults.0.every: needs for beside every: how long each lasts"],
+    ["{ every: 1s, crash: primary }", "30:19  faults.0.every: a recurring fault needs `for`, the duration of each occurrence"],
     ["{ every: 5us, for: 1us, crash: primary }", "30:19  faults.0.every: must be at least 10us on average"],
     [
       "{ every: 1s, for: 1ms, until: 400ms, crash: primary }",
-      "30:40  faults.0.until: found 400ms, which is not after the beginning at 500ms",
+      "30:40  faults.0.until: found 400ms, which is not after the start at 500ms",
     ],
     [
       "{ every: 1s, for: 1ms, from: 2500ms, crash: primary }",
@@ -294,17 +294,17 @@ describe("a mistake in", () => {
     ],
     [
       "storage-1",
-      '30:10  faults.0: found "storage-1", which is not a mapping of fields; allowed in it: at, every, for, from, until, crash, pause, slowCpu, reset, partition, loss, duplicate, corrupt, delay, reorder, bandwidth, disk, clock',
+      '30:10  faults.0: found "storage-1", which is not a mapping of fields; valid fields: at, every, for, from, until, crash, pause, slowCpu, reset, partition, loss, duplicate, corrupt, delay, reorder, bandwidth, disk, clock',
     ],
-  ])("faults: [%s] is told", (fault, message) => {
+  ])("faults: [%s] reports an error", (fault, message) => {
     expect(mistakes(`${EXAMPLE}faults: [${fault}]\n`)).toEqual([`x.yaml:${message}`]);
   });
 
   test.each([
-    ["heal: 2s", "30:7  heal: found without faults"],
+    ["heal: 2s", "30:7  heal: has no effect, because the scenario has no faults"],
     [
       "faults: [{ at: 1s, crash: primary }]\nheal: 1s",
-      "30:16  faults.0.at: found 1s, but everything is whole again from 1s on (heal)",
+      "30:16  faults.0.at: found 1s, but all faults end at 1s (heal)",
     ],
     [
       "faults: [{ at: 1s, crash: primary }]\nheal: 3s",
@@ -325,29 +325,29 @@ describe("a mistake in", () => {
     ],
     [
       "defects: [P99]",
-      '30:11  defects.0: found "P99", which is none of P1, P2, P3, P4, P5, P6, P7, P8, P9, P10, P11, P12, P13, P14, P15, P16, P17, P18, P19, P20, P21',
+      '30:11  defects.0: found "P99", which is not one of P1, P2, P3, P4, P5, P6, P7, P8, P9, P10, P11, P12, P13, P14, P15, P16, P17, P18, P19, P20, P21',
     ],
-  ])("%j is told", (more, message) => {
+  ])("%j reports an error", (more, message) => {
     expect(mistakes(`${EXAMPLE}${more}\n`)).toEqual([`x.yaml:${message}`]);
   });
 
   test.each([
     [
       "append.outage < 3s",
-      'found "append.outage < 3s"; the scenario has no faults that this could be measured of',
+      'found "append.outage < 3s"; this metric measures the effect of faults, and the scenario has no faults',
     ],
     [
       "p99 < 3s",
-      'found "p99 < 3s"; only outage and recovery can stand alone, for all operations; "p99" needs an operation before it, as in "append.p50 < 2ms"',
+      'found "p99 < 3s"; only outage and recovery can be used without an operation; "p99" needs an operation before it, as in "append.p50 < 2ms"',
     ],
     ["recovery < 3", 'found "recovery < 3"; "3" has no unit; a time is written as 3us, 3ms or 3s'],
-  ])("the expectation %j without faults is told", (expectation, message) => {
+  ])("the expectation %j without faults reports an error", (expectation, message) => {
     const text = EXAMPLE.replace("append.p50 < 2ms", expectation);
     expect(mistakes(text)).toEqual([`x.yaml:28:5  expect.0: ${message}`]);
   });
 });
 
-test("expectations of faults are of one operation or of all", () => {
+test("fault metrics can be expected of one operation or of all", () => {
   const text = EXAMPLE.replace("append.p50 < 2ms", "append.outage < 3s\n  - recovery <= 5s");
   const faults = "faults: [{ at: 1s, for: 1ms, pause: primary }]\n";
   expect(loadAny(text + faults, "x.yaml").expectations).toMatchObject([

@@ -1,4 +1,4 @@
-/** Whatever a file holds, reading it gives a scenario or a ScenarioError whose every problem has a place. */
+/** Any input must produce either a scenario or a `ScenarioError` in which every problem has a position. */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -79,7 +79,7 @@ const edit = fc.record({
 });
 
 describe("loading", () => {
-  test("survives any edits of a right file", () => {
+  test("survives any edits of a valid file", () => {
     fc.assert(
       fc.property(fc.array(edit, { minLength: 1, maxLength: 4 }), (edits) => {
         let text = BASE;
@@ -118,7 +118,7 @@ describe("loading", () => {
     fc.assert(fc.property(fc.string({ unit: "binary" }), (text) => mustNotCrash(text)));
   });
 
-  test("survives any setting of the command line", () => {
+  test("survives any command-line override", () => {
     const step = fc.constantFrom(
       "boki",
       "localCut",

@@ -1,4 +1,4 @@
-/** Percentiles by the names that people write, wherever one is asked for. */
+/** Percentile names are accepted consistently by every command. */
 
 import { expect, test } from "vitest";
 import { findCapacity } from "../../experiments/capacity/capacity.ts";
@@ -17,7 +17,7 @@ workload: [{ name: all, arrival: { poisson: { rate: 3k/s } } }]
 `;
 const PERCENTILES = ["p50", "p75", "p90", "p95", "p99", "p99.9", "p999"];
 
-test("an expectation can be of each, and is shown as it was written", async () => {
+test("each percentile can be expected, and is shown as written", async () => {
   const expected = PERCENTILES.map((each) => `append.${each} < 1s`);
   const scenario = loadAny(SCENARIO, "percentiles.yaml", { set: [`expect=${JSON.stringify(expected)}`] });
   const [variant] = (await runScenario(scenario, { jobs: 1, checked: false })).variants;
@@ -47,7 +47,7 @@ test.each(["p75", "p95", "p99.9"])("--metric append.%s is understood by compare 
   expect(questionOf({ points: [] } as unknown as SweepResult, `append.${name}`).metric).toBe(metric);
 });
 
-test("a promise of capacity can be of p99.9, for one operation and for all", async () => {
+test("a capacity SLO can use p99.9, for one operation or for all", async () => {
   const options = { precision: 0.9, seeds: 1, jobs: 1, set: [], curve: false };
   const slo = ["p99.9<1ns", "append.p95<1ns"];
   const found = await findCapacity(SCENARIO, "percentiles.yaml", "0", { ...options, slo });

@@ -1,9 +1,12 @@
-/** Each mistake that a person can make in a scenario file, and what is said about it. */
+/** Validation errors in scenario files and their messages. */
 
 import { describe, expect, test } from "vitest";
 import { EXAMPLE, edited, mistakes } from "./example.ts";
 
-/** What is replaced in the example, by what, and the messages, with line and column, that this brings. */
+/**
+ * Each entry has the text to replace in the example, its replacement, and the expected messages with line and
+ * column.
+ */
 const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly string[]])[] = [
   ["localCut:", "localCutt:", ['10:3  boki.localCutt: unknown field; did you mean "localCut"?']],
   [
@@ -23,14 +26,14 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
     "localCut: 300us",
     "localCut: 300lightyears",
     [
-      '10:13  boki.localCut: found "300lightyears", which has the unknown unit "lightyears"; a time is in ns, us, ms, s, min, h',
+      '10:13  boki.localCut: found "300lightyears", which has the unknown unit "lightyears"; the units of a time are ns, us, ms, s, min, h',
     ],
   ],
   [
     "localCut: 300us",
     "localCut: 300US",
     [
-      '10:13  boki.localCut: found "300US", which has the unknown unit "US"; a time is in ns, us, ms, s, min, h; did you mean "300us"?',
+      '10:13  boki.localCut: found "300US", which has the unknown unit "US"; the units of a time are ns, us, ms, s, min, h; did you mean "300us"?',
     ],
   ],
   ["localCut: 300us", "localCut: -3us", ['10:13  boki.localCut: found "-3us", but it must not be negative']],
@@ -66,13 +69,13 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
     "measured: { append.p50: 1ms, apend.p99: 2ms, append.p98: 2ms }\nexpect:",
     [
       '27:30  measured.apend.p99: there is no operation "apend"; did you mean "append"?',
-      "27:46  measured.append.p98: a measurement is of an operation and one of p50, p75, p90, p95, p99, p99.9, mean, such as append.p50",
+      "27:46  measured.append.p98: a measurement is named by an operation and one of p50, p75, p90, p95, p99, p99.9, mean, such as append.p50",
     ],
   ],
-  ["duration: 2s\n", "", ["1:1  duration: is missing; an example: 2s"]],
+  ["duration: 2s\n", "", ["1:1  duration: is missing; for example: 2s"]],
   ["duration: 2s", "duration: 0s", ['3:11  duration: found "0s", but it must be more than 0']],
   ["duration: 2s", "duration: 30000h", ['3:11  duration: found "30000h", which is too large']],
-  ["duration: 2s", "duration:", ["3:1  duration: is missing; an example: 2s"]],
+  ["duration: 2s", "duration:", ["3:1  duration: is missing; for example: 2s"]],
   [
     "engines: 4",
     "<<: { engines: 4,000 }",
@@ -89,7 +92,7 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
     "read: next",
     "logBooks: 10",
     [
-      "26:15  workload.calls.logBooks: found 10, which is not a mapping of fields; allowed in it: count, zipf",
+      "26:15  workload.calls.logBooks: found 10, which is not a mapping of fields; valid fields: count, zipf",
     ],
   ],
   [
@@ -100,14 +103,14 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
     ],
   ],
   ["boki:\n", "bki:\nboki:\n", ['9:1  bki: unknown field; did you mean "boki"?']],
-  ["engines: 4", "engines: 4.5", ["5:12  cluster.engines: found 4.5, which is not a whole number"]],
-  ["engines: 4", "engines: '4'", ['5:12  cluster.engines: found "4", which is not a whole number']],
+  ["engines: 4", "engines: 4.5", ["5:12  cluster.engines: found 4.5, which is not an integer"]],
+  ["engines: 4", "engines: '4'", ['5:12  cluster.engines: found "4", which is not an integer']],
   ["engines: 4", "engines: 70000", ["5:12  cluster.engines: found 70000, but it must be at most 65535"]],
   [
     "engines: 4",
     "engines: 40000",
     [
-      "5:12  cluster.engines: found 40000 engines with 16 function workers each (cluster.workersPerEngine), 640000 together; at most 400000 fit in memory",
+      "5:12  cluster.engines: found 40000 engines with 16 function workers each (cluster.workersPerEngine), 640000 in total; at most 400000 fit in memory",
     ],
   ],
   [
@@ -145,7 +148,7 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
     "indexReplicas: 4",
     "indexReplicas: 4\n  physicalLogs: 4",
     [
-      "7:15  cluster.sequencers: found 3 sequencers for 4 physical logs, each with a primary of its own (boki.physicalLogs); there must be at least as many",
+      "7:15  cluster.sequencers: found 3 sequencers for 4 physical logs, each with its own primary (boki.physicalLogs); there must be at least as many",
     ],
   ],
   [
@@ -168,7 +171,7 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
   [
     "indexReplicas: 4",
     "remoteIndexShare: half",
-    ['11:21  boki.remoteIndexShare: found "half", which is not a share, such as "95%" or 0.95'],
+    ['11:21  boki.remoteIndexShare: found "half", which is not a fraction, such as "95%" or 0.95'],
   ],
   [
     "indexReplicas: 4",
@@ -190,12 +193,12 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
   [
     "latency: 50us",
     "latency: {uniform: {low: 3us, high: 2us}}",
-    ["13:13  network.latency.uniform: low must not be above high"],
+    ["13:13  network.latency.uniform: low must not be greater than high"],
   ],
   [
     "latency: 50us",
     "latency: {uniform: {low: 3us}}",
-    ["13:13  network.latency.uniform.high: is missing; an example: 300us"],
+    ["13:13  network.latency.uniform.high: is missing; for example: 300us"],
   ],
   [
     "latency: 50us",
@@ -214,7 +217,7 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
   [
     "latency: 50us",
     "latency: {quantiles: {0%: 1us, 50%: 3us, 100%: 2us}}",
-    ["13:13  network.latency.quantiles: values must not descend, as between 50% and 100%"],
+    ["13:13  network.latency.quantiles: values must not decrease, but they do between 50% and 100%"],
   ],
   [
     "latency: 50us",
@@ -228,23 +231,23 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
       '13:13  network.latency.quantiles: found the quantile "median"; quantiles are written as "0%", "50%", "99.9%", "100%"',
     ],
   ],
-  ["latency: 50us", "latency: {mixture: []}", ["13:13  network.latency.mixture: a mixture needs a part"]],
+  ["latency: 50us", "latency: {mixture: []}", ["13:13  network.latency.mixture: a mixture needs at least one component"]],
   [
     "latency: 50us",
     "latency: {mixture: [{weight: 1}]}",
     [
-      "13:23  network.latency.mixture.0: found none; exactly one of constant, uniform, exponential, lognormal, quantiles is needed beside the weight",
+      "13:23  network.latency.mixture.0: found none; exactly one of constant, uniform, exponential, lognormal, quantiles is needed in addition to the weight",
     ],
   ],
   [
     "latency: 50us",
     "latency: {mixture: [{constant: 1us}]}",
-    ["13:23  network.latency.mixture.0.weight: is missing; an example: 50%"],
+    ["13:23  network.latency.mixture.0.weight: is missing; for example: 50%"],
   ],
   [
     "latency: 50us",
     "latency: {mixture: [{weight: 0, constant: 1us}]}",
-    ["13:13  network.latency.mixture: one weight must be more than 0"],
+    ["13:13  network.latency.mixture: at least one weight must be greater than 0"],
   ],
   [
     "latency: 50us",
@@ -260,7 +263,7 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
     "latency: 50us",
     "bandwidth: 10gbps",
     [
-      '13:14  network.bandwidth: found "10gbps", which has the unknown unit "gbps"; a bandwidth is in bps, B/s, Kbps, KB/s, Mbps, MB/s, Gbps, GB/s; did you mean "10Gbps"?',
+      '13:14  network.bandwidth: found "10gbps", which has the unknown unit "gbps"; the units of a bandwidth are bps, B/s, Kbps, KB/s, Mbps, MB/s, Gbps, GB/s; did you mean "10Gbps"?',
     ],
   ],
   [
@@ -272,13 +275,13 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
   [
     "name: writers",
     "name: calls",
-    ['23:11  workload.calls.name: found "calls", which another workload is named too'],
+    ['23:11  workload.calls.name: found "calls", which is already the name of another workload'],
   ],
   [
     "name: writers\n",
     "name: the writers\n",
     [
-      '17:11  workload.the writers.name: found "the writers", which is not a name of letters, digits, dashes and underscores',
+      '17:11  workload.the writers.name: found "the writers", which is not a valid name; use letters, digits, dashes and underscores',
     ],
   ],
   [
@@ -303,7 +306,7 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
   [
     "arrival: { closedLoop: { clients: 32, think: 1ms } }",
     "nested: 0%",
-    ["17:5  workload.writers.arrival: is missing; it is a mapping of fields"],
+    ["17:5  workload.writers.arrival: is missing; expected a mapping of fields"],
   ],
   [
     "arrival: { closedLoop: { clients: 32, think: 1ms } }",
@@ -335,12 +338,12 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
   [
     "append: 90%, readPrev: 10%",
     "append: 0",
-    ["19:5  workload.writers.mix: one operation must have a share of more than 0"],
+    ["19:5  workload.writers.mix: at least one operation must have a weight greater than 0"],
   ],
   [
     "append: 90%, readPrev: 10%",
     "",
-    ["19:5  workload.writers.mix: one operation must have a share of more than 0"],
+    ["19:5  workload.writers.mix: at least one operation must have a weight greater than 0"],
   ],
   [
     "tagsPerRecord: 2",
@@ -351,34 +354,34 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
     "mix: { readNext: 1 }",
     "mix: { push: 1 }\n    recordSize: 2481B",
     [
-      "26:17  workload.calls.recordSize: 2481B and 2 tags of 8B are 2497B, more than an append may have: 2496B (boki.appendSizeLimit)",
+      "26:17  workload.calls.recordSize: 2481B and 2 tags of 8B are 2497B, which exceeds the append limit of 2496B (boki.appendSizeLimit)",
     ],
   ],
   [
     "recordSize: 1KiB",
     "recordSize: 2500B",
     [
-      "22:17  workload.writers.recordSize: 2500B and 2 tags of 8B are 2516B, more than an append may have: 2496B (boki.appendSizeLimit)",
+      "22:17  workload.writers.recordSize: 2500B and 2 tags of 8B are 2516B, which exceeds the append limit of 2496B (boki.appendSizeLimit)",
     ],
   ],
   [
     "recordSize: 1KiB",
     "recordSize: {uniform: {low: 1B, high: 2481B}}",
     [
-      "22:5  workload.writers.recordSize: 2481B and 2 tags of 8B are 2497B, more than an append may have: 2496B (boki.appendSizeLimit)",
+      "22:5  workload.writers.recordSize: 2481B and 2 tags of 8B are 2497B, which exceeds the append limit of 2496B (boki.appendSizeLimit)",
     ],
   ],
-  ["recordSize: 1KiB", "recordSize: 0B", ["22:17  workload.writers.recordSize: a record has at least 1B"]],
+  ["recordSize: 1KiB", "recordSize: 0B", ["22:17  workload.writers.recordSize: a record must be at least 1B"]],
   [
     "recordSize: 1KiB",
     "auxSize: 3KiB",
-    ["22:14  workload.writers.auxSize: found 3KiB; auxiliary data has at most 2496B"],
+    ["22:14  workload.writers.auxSize: found 3KiB; auxiliary data must be at most 2496B"],
   ],
   [
     "read: next",
     "read: nxt",
     [
-      '26:11  workload.calls.read: found "nxt", which is none of anywhere, next, { recent: 1000 }; did you mean "next"?',
+      '26:11  workload.calls.read: found "nxt", which is not one of anywhere, next, { recent: 1000 }; did you mean "next"?',
     ],
   ],
   [
@@ -423,13 +426,13 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
   [
     "append.p50 < 2ms",
     "append.failed = none",
-    ['28:5  expect.0: found "append.failed = none"; "none" is not a whole number'],
+    ['28:5  expect.0: found "append.failed = none"; "none" is not an integer'],
   ],
   [
     "append.p50 < 2ms",
     "append.throughput >= 19k",
     [
-      '28:5  expect.0: found "append.throughput >= 19k"; "19k" has the unknown unit "k"; a rate is in /s, k/s, M/s',
+      '28:5  expect.0: found "append.throughput >= 19k"; "19k" has the unknown unit "k"; the units of a rate are /s, k/s, M/s',
     ],
   ],
   [
@@ -445,14 +448,14 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
   [
     "name: example",
     "name: my example",
-    ['1:7  name: found "my example", which is not a name of letters, digits, dots, dashes and underscores'],
+    ['1:7  name: found "my example", which is not a valid name; use letters, digits, dots, dashes and underscores'],
   ],
-  ["summary: Appends and reads", "seed: 1.5", ["2:7  seed: found 1.5, which is not a whole number"]],
+  ["summary: Appends and reads", "seed: 1.5", ["2:7  seed: found 1.5, which is not an integer"]],
   ["summary: Appends and reads", "seed: -1", ["2:7  seed: found -1, but it must be at least 0"]],
   [
     "summary: Appends and reads",
     "profile: publishd",
-    ['2:10  profile: found "publishd", which is none of intended, published; did you mean "published"?'],
+    ['2:10  profile: found "publishd", which is not one of intended, published; did you mean "published"?'],
   ],
   [
     "summary: Appends and reads",
@@ -464,7 +467,7 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
     "workload:\n",
     "workload: []\nx:\n",
     [
-      "16:1  workload: must have an entry: without clients nothing happens",
+      "16:1  workload: must have at least one workload",
       "17:1  x: unknown field; allowed here: system, name, summary, seed, duration, warmup, replications, check, profile, defects, cluster, boki, network, disk, costs, workload, faults, heal, reconfigure, variants, sweep, expect, measured, clockError",
     ],
   ],
@@ -501,16 +504,16 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
   ["engines: 4", "<<: 3", ['5:3  cluster: "<<" takes an alias of another mapping, such as *base']],
 ];
 
-test("the example is right", () => {
+test("the example is valid", () => {
   expect(mistakes(EXAMPLE)).toEqual([]);
 });
 
 describe("a scenario", () => {
-  test.each(MISTAKES)("with %j replaced by %j is refused, and told why", (from, to, messages) => {
+  test.each(MISTAKES)("with %j replaced by %j is rejected with the reason", (from, to, messages) => {
     expect(mistakes(edited(from, to))).toEqual(messages.map((message) => `x.yaml:${message}`));
   });
 
-  test("without content is refused", () => {
+  test("without content is rejected", () => {
     const nothing = 'x.yaml:1:1  the file is empty; a scenario is a mapping that begins with "name: ..."';
     expect(mistakes("")).toEqual([nothing]);
     expect(mistakes("# nothing\n")).toEqual([nothing]);
@@ -519,23 +522,23 @@ describe("a scenario", () => {
     ]);
   });
 
-  test("without what is required is told all of it", () => {
+  test("without required fields reports all of them", () => {
     expect(mistakes("summary: nothing else")).toEqual([
-      "x.yaml:1:1  name: is missing; an example: quickstart",
-      "x.yaml:1:1  duration: is missing; an example: 2s",
-      "x.yaml:1:1  workload: is missing; it is a list",
+      "x.yaml:1:1  name: is missing; for example: quickstart",
+      "x.yaml:1:1  duration: is missing; for example: 2s",
+      "x.yaml:1:1  workload: is missing; expected a list",
     ]);
   });
 
-  test("that is nested without end is refused", () => {
+  test("that is nested too deeply is rejected", () => {
     expect(mistakes(`a: ${"[".repeat(60)}${"]".repeat(60)}`)[0]).toContain("nested more than 50 deep");
   });
 
-  test("whose aliases stand for millions of values is refused", () => {
+  test("whose aliases expand to millions of values is rejected", () => {
     const levels = Array.from(
       { length: 12 },
       (_, i) => `l${i}: &l${i} [${`*l${i - 1}, `.repeat(i === 0 ? 0 : 9)}1]`,
     );
-    expect(mistakes(levels.join("\n")).join()).toContain("more than 100000 values, aliases counted");
+    expect(mistakes(levels.join("\n")).join()).toContain("more than 100000 values");
   });
 });

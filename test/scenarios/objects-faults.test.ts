@@ -1,4 +1,7 @@
-/** Transactions of functions on the whole stack, while engines, storage nodes, sequencers and workers crash: whoever looks at all accounts finds all the money. */
+/**
+ * Bank transfers on the full stack while engines, storage nodes, sequencers and workers crash. Every audit
+ * must see the same total balance.
+ */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -91,7 +94,7 @@ const fault = fc
   )
   .map(([at, of]) => `{ at: ${at}ms, for: 100ms, crash: ${of} }`);
 
-test("no money is lost or made, whoever crashes", () => {
+test("the total balance is preserved whichever process crashes", () => {
   let audits = 0;
   fc.assert(
     fc.property(fc.array(fault, { maxLength: 3 }), fc.nat(1_000), (faults, seed) => {
@@ -104,6 +107,6 @@ test("no money is lost or made, whoever crashes", () => {
   expect(audits).toBeGreaterThan(200);
 });
 
-test("which shows a reader that does not ask whether a transaction has committed", () => {
+test("the audit detects a reader that ignores whether transactions committed", () => {
   expect(play([], 1, 1).missing).toBeGreaterThan(0);
 });

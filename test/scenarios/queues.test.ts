@@ -1,4 +1,7 @@
-/** Queues on a simulated log whose engines, storage nodes and function processes crash: what was pushed is worked on, whoever dies. */
+/**
+ * Queues on a simulated log while engines, storage nodes and function processes crash. Every pushed message
+ * must be processed.
+ */
 
 import { readFileSync } from "node:fs";
 import { beforeAll, expect, test } from "vitest";
@@ -10,7 +13,7 @@ import { loadAny } from "../../scenarios/systems/load.ts";
 
 const SHARDS = 4;
 
-/** Reads a whole shard, and measures each message by what has become of it: `confirmed`, or `left`. */
+/** Reads a whole shard and records each message as `confirmed` or `left`. */
 function* audit(shard: number): FunctionSteps<void> {
   const { queue, pushes } = vacuumedTags(shard);
   const waiting: number[] = [];
@@ -84,8 +87,8 @@ faults: ${faults}
   };
 }
 
-test("with leases no message is lost with consumers, engines and storage nodes that crash; without them some are", () => {
-  // No multiple of the producers' interval: each crash would come at the same place of it.
+test("crashes of consumers, engines and storage nodes lose messages only without leases", () => {
+  // Not a multiple of the producers' interval, so that crashes occur at different phases of it.
   const consumers = "{ every: 93ms, for: 50ms, until: 1s, crash: any running worker of Consumer }";
   const nodes = "{ at: 300ms, for: 200ms, crash: any engine }, { at: 700ms, for: 200ms, crash: any storage }";
   const leased = run("100000000", `[${consumers}, ${nodes}]`, 1);

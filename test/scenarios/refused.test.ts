@@ -1,4 +1,4 @@
-/** What is past every limit is refused at once, in a sentence; and what reports could not show is shown otherwise. */
+/** Extreme inputs are rejected quickly with a clear error, and unsafe characters are sanitised. */
 
 import { expect, test } from "vitest";
 import { showable } from "../../scenarios/format/characters.ts";
@@ -7,25 +7,25 @@ import { readSetting } from "../../scenarios/format/settings.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { EXAMPLE, edited, mistakes } from "./example.ts";
 
-test("mappings that take each other over, twice each time, are not followed to their end", () => {
+test("merge keys that expand exponentially are cut off", () => {
   const levels = Array.from({ length: 40 }, (_, i) =>
     i === 0 ? "x0: &x0 { y0: 1 }" : `x${i}: &x${i} { <<: [*x${i - 1}, *x${i - 1}], y${i}: 1 }`,
   );
-  expect(mistakes(levels.join("\n")).join()).toContain("more than 100000 values, aliases counted");
+  expect(mistakes(levels.join("\n")).join()).toContain("more than 100000 values");
 });
 
-test("lists in lists beyond what a reader of YAML can follow", () => {
+test("lists nested beyond the parser's depth are rejected", () => {
   const [found] = mistakes(`${EXAMPLE}\nvariants: ${"[".repeat(20_000)}${"]".repeat(20_000)}`);
   expect(found).toContain("nested more than 50 deep");
 });
 
-test("a text is parsed once for all runs that are made of it", () => {
+test("a text is parsed only once for all of its runs", () => {
   const { source } = readSource(EXAMPLE, "example.yaml");
   expect(readSource(EXAMPLE, "example.yaml").source).toBe(source);
   expect(readSource(EXAMPLE, "other.yaml").source.file).toBe("other.yaml");
 });
 
-test("of thousands of mistakes the first are shown", () => {
+test("only the first of thousands of errors are shown", () => {
   const unknown = Array.from({ length: 5_000 }, (_, i) => `unknown${i}: 1`).join("\n");
   let message = "";
   try {
@@ -37,21 +37,21 @@ test("of thousands of mistakes the first are shown", () => {
   expect(message).toMatch(/\n\.\.\. and 4975 more$/);
 });
 
-test("a mapping of 90,000 fields is read in seconds, and one that is given twice found", () => {
+test("a mapping of 90,000 fields loads, and a duplicate in it is found", () => {
   const unknown = Array.from({ length: 90_000 }, (_, i) => `unknown${i}: 1`).join("\n");
   expect(mistakes(`${EXAMPLE}\n${unknown}\nunknown7: 1`).join()).toContain("this field is given twice");
 });
 
-test("a field that is given twice in a mapping with aliases is told of once", () => {
+test("a duplicate field in an aliased mapping is reported once", () => {
   const found = mistakes(`${EXAMPLE}\nx: &x { a: 1, a: 2 }\ny: [*x, *x]`);
   expect(found.filter((each) => each.includes("given twice"))).toHaveLength(1);
 });
 
-test("a load that no run would end with", () => {
-  expect(mistakes(edited("2k/s", "1000000M/s")).join()).toContain("too large; the most is 100M/s");
+test("a rate too high to simulate is rejected", () => {
+  expect(mistakes(edited("2k/s", "1000000M/s")).join()).toContain("too large; the maximum is 100M/s");
 });
 
-test("characters that a terminal obeys, or that no SVG may have, are shown as pictures of them", () => {
+test("control characters and characters invalid in SVG are replaced by symbols", () => {
   const text = `${EXAMPLE}\nvariants:\n  - { name: "a" }\n  - { name: "b\\e[31m" }\n`;
   expect(loadAny(text, "x.yaml").variants.map(({ name }) => name)).toEqual(["a", "b␛[31m"]);
   expect(showable("\u0007 \u009b31m \u202e \ufffe \ud800")).toBe("␇ �31m � � �");
@@ -60,7 +60,7 @@ test("characters that a terminal obeys, or that no SVG may have, are shown as pi
   expect(readSetting('name=["\\e"]')).toEqual({ ok: true, path: "name", value: ["␛"] });
 });
 
-test("more function workers or connections than memory has room for", () => {
+test("more function workers or connections than fit in memory are rejected", () => {
   const functions = Array.from(
     { length: 800 },
     (_, i) => `  F${i}: { language: cpp, methods: { Do: { steps: [] } } }`,

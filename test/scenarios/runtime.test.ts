@@ -1,4 +1,4 @@
-/** Scenarios of applications: what is read, what is wrong, and what a run of one leaves behind. */
+/** Scenarios of applications: parsing, validation and results. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -55,7 +55,7 @@ function run(scenario: RuntimeScenario, mode: "fast" | "checked" = "fast"): Repl
 }
 
 describe("a scenario of an application", () => {
-  test("has the application that it names, and the release's flags with the design's behaviour", () => {
+  test("loads its application, with the released flags and the intended behaviour by default", () => {
     const scenario = load(GUESTS);
     expect(scenario).toMatchObject({ system: "nightcore", name: "guests", profile: "intended" });
     expect(scenario.application.functions.map(({ name }) => name)).toEqual(["Notes", "Feed"]);
@@ -69,7 +69,7 @@ describe("a scenario of an application", () => {
     ]);
   });
 
-  test("of the release departs from the design in every point, and in single ones if it says so", () => {
+  test("enables all released defects with the published profile, or single ones by their fields", () => {
     const released = load(`${GUESTS}profile: published\n`).nightcore;
     expect(released).toMatchObject(RELEASED);
     const setBack = load(`${GUESTS}profile: published\n`, ["nightcore.fifo=on"]).nightcore;
@@ -78,7 +78,7 @@ describe("a scenario of an application", () => {
     expect(one).toEqual({ ...load(GUESTS).nightcore, growthThrottle: "shipped" });
   });
 
-  test("has loads in steps", () => {
+  test("accepts stepped loads", () => {
     const rate = "rate: [{ from: 0s, rate: 700/s }, { from: 300ms, rate: 6k/s }]";
     expect(load(edited("rate: 3k/s", rate)).clients[0]!.load).toMatchObject({
       rate: [
@@ -88,7 +88,7 @@ describe("a scenario of an application", () => {
     });
   });
 
-  test("sets variables and workers of its application, in sweeps as well", () => {
+  test("overrides its application's variables and workers, also in sweeps", () => {
     const scenario = load(
       `${GUESTS}workers: { min: 2, max: 9 }\nsweep: { path: variables.words, values: [10, 500] }\n`,
     );
@@ -103,25 +103,25 @@ describe("a scenario of an application", () => {
   });
 });
 
-describe("a mistake in a scenario of an application:", () => {
+describe("validation of a scenario of an application:", () => {
   test.each<readonly [from: string, to: string, messages: readonly string[]]>([
     [
       "system: nightcore",
       "system: nightcor",
-      ['2:9  system: found "nightcor", which is no system; did you mean "nightcore"?'],
+      ['2:9  system: found "nightcor", which is not a known system; did you mean "nightcore"?'],
     ],
     [
       "system: nightcore\n",
       "",
       [
-        '2:1  application: only some systems run applications; say which, as "system: nightcore": nightcore, nightcore-boki, rpc, openfaas, lambda',
+        '2:1  application: a scenario with an application must name a system that runs it, such as "system: nightcore"; the choices are nightcore, nightcore-boki, rpc, openfaas, lambda',
       ],
     ],
     [
       "system: nightcore",
       "system: 7",
       [
-        "2:9  system: found 7, which is no system; there are boki, nightcore, nightcore-boki, rpc, openfaas, lambda",
+        "2:9  system: found 7, which is not a known system; there are boki, nightcore, nightcore-boki, rpc, openfaas, lambda",
       ],
     ],
     [
@@ -132,7 +132,7 @@ describe("a mistake in a scenario of an application:", () => {
     [
       "balancing: leastLoad",
       "balancing: best",
-      ['8:14  nightcore.balancing: found "best", which is none of random, roundRobin, leastLoad'],
+      ['8:14  nightcore.balancing: found "best", which is not one of random, roundRobin, leastLoad'],
     ],
     [
       "expect:",
@@ -155,13 +155,13 @@ describe("a mistake in a scenario of an application:", () => {
       "rate: 3k/s",
       "rate: [{ from: 900ms, rate: 1/s }]",
       [
-        "11:29  workload.visitors.arrival.timetable.rate: found nothing before 900ms, but the run ends after 800ms (warmup + duration)",
+        "11:29  workload.visitors.arrival.timetable.rate: the load starts at 900ms, but the run ends after 800ms (warmup + duration)",
       ],
     ],
     [
       "rate: 3k/s",
       "rate: [{ from: 5ms, rate: 1/s }, { from: 5ms, rate: 2/s }]",
-      ["11:29  workload.visitors.arrival.timetable.rate: steps must be in the order of time"],
+      ["11:29  workload.visitors.arrival.timetable.rate: steps must be in increasing order of time"],
     ],
     [
       "request.p99",
@@ -179,8 +179,8 @@ describe("a mistake in a scenario of an application:", () => {
       "expect:",
       "costs: { jsonCpp: 50, factorGo: 1.7us }\nexpect:",
       [
-        "12:19  costs.jsonCpp: is a time, such as 1.5us",
-        "12:33  costs.factorGo: is a factor, a plain number such as 1.5",
+        "12:19  costs.jsonCpp: must be a time, such as 1.5us",
+        "12:33  costs.factorGo: must be a factor, a plain number such as 1.5",
       ],
     ],
     [
@@ -191,19 +191,19 @@ describe("a mistake in a scenario of an application:", () => {
     [
       "expect:",
       "mutation: B26\nexpect:",
-      ['12:11  mutation: found "B26", which is no bug; docs/models/nightcore.md has their numbers and names'],
+      ['12:11  mutation: found "B26", which is not a known mutation; see docs/reference/mutations.md'],
     ],
     [
       "expect:",
       "measured: { request.p98: 1ms }\nexpect:",
       [
-        "12:13  measured.request.p98: a measurement is of an operation and one of p50, p75, p90, p95, p99, p99.9, mean, such as request.p50",
+        "12:13  measured.request.p98: a measurement is named by an operation and one of p50, p75, p90, p95, p99, p99.9, mean, such as request.p50",
       ],
     ],
     [
       "expect:",
       "workers: { min: 5, max: 3 }\nexpect:",
-      ["12:1  workers: found at least 5 and at most 3 workers of Notes, and 1 more like it"],
+      ["12:1  workers: found a minimum of 5 and a maximum of 3 workers for Notes, and likewise for 1 more"],
     ],
     [
       "expect:",
@@ -241,7 +241,7 @@ describe("a mistake in a scenario of an application:", () => {
       "expect:",
       "faults: [{ at: 300ms, crash: primary }]\nexpect:",
       [
-        '12:30  faults.0.crash: found "primary"; nightcore has no such part; engine, launcher, worker, store, queue, consumer, web, client are its roles',
+        '12:30  faults.0.crash: found "primary"; nightcore has no such group; its roles are engine, launcher, worker, store, queue, consumer, web, client',
       ],
     ],
     ["duration: 600ms\n", "defects: []\nduration: 600ms\n", ["4:1  defects: unknown field"]],
@@ -250,14 +250,14 @@ describe("a mistake in a scenario of an application:", () => {
     expect(found.map((each, i) => each.slice(0, messages[i]?.length))).toEqual(messages);
   });
 
-  test("a file that is not there", () => {
+  test("a missing application file", () => {
     const [found] = mistakes(edited("apps/guestbook", "apps/gestbook"));
     expect(found).toMatch(
       /^3:14 {2}application: found "apps\/gestbook.yaml"; there is no such file: .*apps\/gestbook.yaml$/,
     );
   });
 
-  test("a setting of the command line", () => {
+  test("a command-line override", () => {
     expect(mistakes(GUESTS, ["nightcore.fifo=maybe"])).toEqual([
       '--set nightcore.fifo=maybe  nightcore.fifo: found "maybe", which is neither on nor off',
     ]);
@@ -285,7 +285,7 @@ describe("a run of an application", () => {
     expect(result.violations).toEqual([]);
   });
 
-  test("has the workers of a function on a node in one row, and the rows of everybody else", () => {
+  test("reports one row for a function's workers on a node, and one for every other station", () => {
     const threads = result.stations.filter(({ kind }) => kind === "threads").map(({ station }) => station);
     expect(threads).toEqual(
       expect.arrayContaining([
@@ -299,7 +299,7 @@ describe("a run of an application", () => {
     expect(threads.filter((station) => /^(worker|launcher)-/.test(station))).toEqual([]);
   });
 
-  test("says how many workers there were, from the start of the warm-up to the end", () => {
+  test("records the number of workers from the start of the warm-up to the end", () => {
     const { intervalNanos, functions } = result.series.pools!;
     expect(functions.map(({ name }) => name)).toEqual(["Notes", "Feed"]);
     for (const { workers, running, waiting } of functions) {
@@ -309,7 +309,7 @@ describe("a run of an application", () => {
     }
   });
 
-  test("has no more intervals for being long, and they change no digest", () => {
+  test("samples a bounded number of intervals without changing the digest", () => {
     const set = ["duration=1000s", "workload.visitors.arrival.timetable.rate=1/s"];
     const scenario = load(GUESTS, set);
     const runs = [80, 840].map((points) =>
@@ -322,12 +322,12 @@ describe("a run of an application", () => {
     expect(runs[0]!.digest).toBe(runs[1]!.digest);
   });
 
-  test("is the same in both modes, with and without a look at its pools", () => {
+  test("gives the same digest in both modes, with and without pool sampling", () => {
     const short = load(GUESTS, ["duration=100ms", "warmup=100ms"]);
     expect(run(short, "checked").digest).toBe(run(short).digest);
   });
 
-  test("notices what a fault does, and whom it struck", () => {
+  test("reports a fault's targets and impact", () => {
     const crash = "faults=[{at: 400ms, for: 100ms, crash: any idle worker of Notes}]";
     const { faults } = run(load(GUESTS, [crash]));
     const [period] = faults!.periods;
@@ -336,7 +336,7 @@ describe("a run of an application", () => {
     expect(period!.struck[0]).toMatch(/^worker-1\.Notes\.\d+$/);
   });
 
-  test("measures the handlers of a function where something is expected of them", () => {
+  test("measures a function's handlers if an expectation names them", () => {
     const set = ["duration=100ms", "warmup=100ms"];
     const names = ({ operations }: ReplicationResult) => operations.map(({ operation }) => operation);
     expect(names(run(load(GUESTS, set)))).not.toContain("handler Feed");
@@ -344,7 +344,7 @@ describe("a run of an application", () => {
     expect(mistakes(GUESTS, ["system=rpc", "expect=[handler Feed.p99 < 50ms]"])).toHaveLength(1);
   });
 
-  test("says that a fault found nobody to strike", () => {
+  test("reports a fault that found no target", () => {
     const set = ["duration=100ms", "warmup=0s", "workload.visitors.arrival={poisson: {rate: 1/s}}"];
     const scenario = load(GUESTS, [...set, "faults=[{at: 10ms, crash: any running worker}]"]);
     const replication = run(scenario);
@@ -356,7 +356,7 @@ describe("a run of an application", () => {
     expect(missedFaults(load(GUESTS, ["faults=[{at: 10ms, crash: gateway}]"]), [found])).toEqual([]);
   });
 
-  test("on servers of remote procedure calls has no pools, and needs no gateway", () => {
+  test("on RPC servers has no pools and no gateway", () => {
     const rpc = run(load(edited("system: nightcore", "system: rpc")));
     expect(rpc.series.pools).toBeUndefined();
     expect(rpc.operations[0]!.count).toBeGreaterThan(1_700);
@@ -374,7 +374,7 @@ test.each([
   expect(runtimePool(station, role)).toBe(pool);
 });
 
-test("the small application of the catalogue does what its file says", () => {
+test("the catalogue's small application behaves as its file describes", () => {
   const text = readFileSync(join(import.meta.dirname, "../../scenarios/nightcore-quickstart.yaml"), "utf8");
   const { operations } = run(load(text, ["duration=700ms", "warmup=500ms"]));
   const median = (name: string) =>

@@ -1,4 +1,4 @@
-/** The scenario files that come with bokisim, the JSON Schema beside them and the reference page. */
+/** The shipped scenarios and applications, their JSON Schemas, and the examples in the guides. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -23,7 +23,7 @@ const readPage = (file: string): string => readFileSync(join(ROOT, file), "utf8"
 describe.each(files)("%s", (name) => {
   const text = readFileSync(join(SCENARIOS, name), "utf8");
 
-  test("is right, has the name of its file and says what it shows", () => {
+  test("is valid, is named after its file and has a summary", () => {
     const scenario = loadAny(text, join(SCENARIOS, name));
     expect(scenario.name).toBe(basename(name, ".yaml"));
     expect(scenario.summary).not.toBe("");
@@ -35,12 +35,12 @@ describe.each(files)("%s", (name) => {
     expect(accepts.errors).toBe(null);
   });
 
-  test("is right in its written form, with every default", () => {
+  test("is still valid with every default filled in", () => {
     const file = join(SCENARIOS, name);
     const scenario = loadAny(text, file);
     accepts(scenario.written);
     expect(accepts.errors).toBe(null);
-    // Only the text that it was read from is another.
+    // Only the source text differs.
     const again = loadAny(JSON.stringify(scenario.written), file);
     expect({ ...again, source: scenario.source }).toEqual(scenario);
   });
@@ -50,7 +50,7 @@ describe.each(applications)("apps/%s", (name) => {
   const text = readFileSync(join(SCENARIOS, "apps", name), "utf8");
   const content = parse(text, { merge: true });
 
-  test("is right with each of its mixes, has the name of its file and names the schema", () => {
+  test("is valid with each of its mixes, is named after its file and refers to the schema", () => {
     for (const mix of Object.keys(content.mixes))
       expect(loadApplication(text, name, { mix }).name).toBe(basename(name, ".yaml"));
     expect(content.summary).not.toBe("");
@@ -79,7 +79,7 @@ describe("the JSON Schema", () => {
     ["expect:\n", "faults: [{ at: 1s, disk: { of: storages, slow: 10 } }]\nexpect:\n"],
     ["expect:\n", "defects: [P99]\nexpect:\n"],
     ["expect:\n", "reconfigure: [{ sequencers: [1] }]\nexpect:\n"],
-  ])("refuses %j replaced by %j", (from, to) => {
+  ])("rejects %j replaced by %j", (from, to) => {
     expect(accepts(parse(EXAMPLE))).toBe(true);
     expect(accepts(parse(edited(from, to)))).toBe(false);
   });
@@ -103,7 +103,7 @@ describe("the JSON Schema", () => {
     ["application: apps/guestbook.yaml\n", ""],
     ["rate: 5k/s", "rate: 5k"],
     ["name: visitors", "name: visitors\n    recordSize: 1KiB"],
-  ])("refuses %j replaced by %j in a scenario of an application", (from, to) => {
+  ])("rejects %j replaced by %j in a scenario of an application", (from, to) => {
     const text = readFileSync(join(SCENARIOS, "nightcore-quickstart.yaml"), "utf8");
     expect(text).toContain(from);
     expect(accepts(parse(text))).toBe(true);
@@ -117,7 +117,7 @@ describe("the JSON Schema", () => {
     ["kind: redis", "kind: postgres"],
     ["integer: [10, 60]", "integer: [10]"],
     ["branch: { share: 5%, steps:", "branch: { share: 5%, then:"],
-  ])("refuses %j replaced by %j in an application", (from, to) => {
+  ])("rejects %j replaced by %j in an application", (from, to) => {
     const text = readFileSync(join(SCENARIOS, "apps/guestbook.yaml"), "utf8");
     expect(text).toContain(from);
     expect(acceptsApplication(parse(text))).toBe(true);
@@ -136,7 +136,7 @@ const blocksOf = (page: string): string[] =>
     .map(([, text]) => text!)
     .filter((text) => !text.startsWith("name: broken"));
 
-test("docs/guides/scenarios.md shows parts of scenarios that are right", () => {
+test("the scenario fragments in the guides are valid", () => {
   const blocks = blocksOf("docs/guides/scenarios.md");
   const [first] = blocks as [string];
   expect(loadAny(first, "first.yaml").name).toBe("first");
@@ -148,17 +148,17 @@ test("docs/guides/scenarios.md shows parts of scenarios that are right", () => {
   }
 });
 
-test("docs/guides/scenarios.md shows what is said of a scenario with mistakes", () => {
+test("docs/guides/scenarios.md shows the real errors of its invalid scenario", () => {
   const example = /```yaml\n(name: broken[\s\S]*?)```[\s\S]*?```text\n([\s\S]*?)\n```/;
   const [, broken, answer] = example.exec(readPage("docs/guides/scenarios.md"))!;
   expect(() => loadAny(broken!, "broken.yaml")).toThrow(expect.objectContaining({ message: answer }));
 });
 
-test("docs/guides/applications.md shows the application that comes with bokisim, and parts that fit into it", () => {
+test("docs/guides/applications.md shows the shipped application and valid fragments", () => {
   const [first, ...parts] = blocksOf("docs/guides/applications.md") as [string, ...string[]];
   expect(first).toBe(readPage("scenarios/apps/guestbook.yaml"));
   const functions = (name: string) => ({ [name]: { language: "go", methods: { Write: {}, Store: {} } } });
-  // Whole files are run by a test of their own.
+  // Complete files are run by a separate test.
   for (const text of parts.filter((each) => !each.startsWith("name:"))) {
     const { steps, ...part } = parse(text) ?? {};
     const whole = {

@@ -1,4 +1,7 @@
-/** Functions on the log under generated faults of both models' parts, several at a time: the rules of both hold, and nobody waits for ever. */
+/**
+ * Functions on the log under generated, overlapping faults. The invariants of Nightcore and Boki must hold,
+ * and every request must finish.
+ */
 
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
@@ -9,7 +12,10 @@ import { loadAny } from "../../scenarios/systems/load.ts";
 const FILE = "scenarios/functions-on-log.yaml";
 const TEXT = readFileSync(FILE, "utf8");
 
-/** One of each kind at a time keeps what it had in memory elsewhere; who loses two of three copies of a metalog has lost it. */
+/**
+ * Crash one process of each role at a time, because a metalog cannot be recovered if two of its three
+ * replicas crash.
+ */
 const one = fc.constantFrom(
   "primary",
   "storage-1",
@@ -23,7 +29,7 @@ const one = fc.constantFrom(
   "launcher-2.Audit",
 );
 const anybody = fc.oneof(one, fc.constant("gateway"));
-/** Not the gateway: its clients have no time-out, and wait for messages that are lost. */
+/** The gateway is excluded, because its clients have no timeout and would wait forever for lost messages. */
 const inside = fc.oneof(one, fc.constant("backups"));
 const lengthMillis = fc.constantFrom(10, 100, 500, 1_500);
 const atMillis = fc.nat(1_500);
@@ -44,7 +50,7 @@ const fault = fc.oneof(
   fc.tuple(atMillis, inside).map(([at, of]) => `{ at: ${at}ms, reset: ${of} }`),
 );
 
-test("under any faults the rules of both models hold, and all that is asked for ends", () => {
+test("the invariants of both models hold and every request finishes under any faults", () => {
   let asked = 0;
   fc.assert(
     fc.property(

@@ -1,4 +1,6 @@
-/** The critical path of requests whose functions use the log: through both models, and its own way all along. */
+/**
+ * The critical path of a request that uses the log crosses both models and never strays into another request.
+ */
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -58,14 +60,14 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((total, each)
 const mean = (followed: readonly Followed[], phase: string): number =>
   sum(followed.map(({ phases }) => phases.get(phase) ?? 0)) / followed.length;
 
-test("of a deposit it is the call's way, and that of two appends and a read, and nobody else's", () => {
+test("a deposit's path consists only of its calls, two appends and a read", () => {
   const deposits = follow("request deposit");
   expect(deposits.length).toBeGreaterThan(150);
   expect(deposits.every(({ complete }) => complete)).toBe(true);
   for (const { latencyNanos, phases } of deposits) expect(sum([...phases.values()])).toBe(latencyNanos);
   for (const phase of ["caller to gateway", "gateway to engine", "engine to worker", "function code"])
     expect(mean(deposits, phase)).toBeGreaterThan(0);
-  // Clients have connections enough: what is here anyway is the way of another request that this one's has run into.
+  // Clients have enough connections, so any time in this phase would belong to another request's path.
   expect(mean(deposits, "client")).toBeLessThan(100_000);
   const appends = follow("append");
   for (const phase of ["wait for the local cut", "wait for the global cut", "metalog quorum"])

@@ -1,4 +1,7 @@
-/** How a gateway that asks ZooKeeper which engines there are differs from one that goes by connections, end to end. */
+/**
+ * Compares, end to end, a gateway that gets engine membership from ZooKeeper with one that relies on
+ * connections.
+ */
 
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
@@ -25,10 +28,10 @@ function requestsUnder(fault: string, ...set: string[]) {
 
 describe("membership by ZooKeeper", () => {
   const CUT_OFF = "{ at: 500ms, for: 4s, partition: { of: engine-3, from: zookeeper } }";
-  /** Gives a process up after 1.3 to 3 s. */
+  /** Sessions expire after 1.3 to 3 s. */
   const SESSION = "boki.zookeeperSessionTimeout=2s";
 
-  test("keeps calls away from an engine that ZooKeeper does not hear, whose appends no view counts", () => {
+  test("routes calls away from an engine that is cut off from ZooKeeper and excluded from the view", () => {
     const byZooKeeper = requestsUnder(CUT_OFF, SESSION, "duration=5500ms");
     const byConnections = requestsUnder(
       CUT_OFF,
@@ -42,20 +45,20 @@ describe("membership by ZooKeeper", () => {
     expect(byConnections.maxMillis).toBeGreaterThan(1_000);
   });
 
-  test("misses an engine whose machine has lost power sooner than its connections do", () => {
+  test("detects a crashed engine host sooner than broken connections do", () => {
     const outage = "{ at: 500ms, for: 4s, crash: engine-3 }";
     const byZooKeeper = requestsUnder(outage, SESSION, "duration=7s");
     const byConnections = requestsUnder(outage, SESSION, "duration=7s", "nightcore.membership=connections");
     expect(byZooKeeper.violations).toEqual({});
     expect(byConnections.violations).toEqual({});
-    // A quarter of 500 requests a second, for as long as nobody has noticed.
+    // 25% of 500 requests/s fail until the crash is detected.
     expect(byZooKeeper.failed).toBeGreaterThan(100);
     expect(byConnections.failed).toBeGreaterThan(1.5 * byZooKeeper.failed);
   });
 });
 
 describe("the profiles of functions on the log", () => {
-  test("are the copy of the runtime as released, with every defect of the released log, or both as designed", () => {
+  test("select the released runtime with all defects of the released log, or both as designed", () => {
     const published = load("", ["profile=published"]);
     expect(published.nightcore).toMatchObject(RELEASED_WITH_BOKI);
     expect(published.log.defects).toContain("P15");
@@ -65,13 +68,13 @@ describe("the profiles of functions on the log", () => {
     expect(load("", ["profile=published", "nightcore.workerLost=fail"]).nightcore.workerLost).toBe("fail");
   });
 
-  test("as released calls of an engine that is gone are never answered; as designed all are", () => {
+  test("calls on a crashed engine never get a response as released, but do as designed", () => {
     const crash = "{ at: 500ms, for: 100ms, crash: engine-3 }";
     expect(requestsUnder(crash, "duration=3s")).toMatchObject({ stuck: 0, violations: {} });
     expect(requestsUnder(crash, "duration=3s", "profile=published", "check=off").stuck).toBeGreaterThan(5);
   });
 
-  test("as released every engine stops when the gateway is gone, and what functions had under way is lost", () => {
+  test("as released, every engine stops when the gateway crashes, and calls in flight are lost", () => {
     const crash = "{ at: 500ms, for: 500ms, crash: gateway }";
     const engineCrashes = (...set: string[]) => {
       const scenario = load(crash, ["duration=2s", "check=off", ...set]);

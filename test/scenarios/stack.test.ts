@@ -23,14 +23,15 @@ const countOf = ({ operations }: ReturnType<typeof run>, name: string): number =
   operations.find(({ operation }) => operation === name)!.count;
 
 describe("functions on the shared log", () => {
-  test("append and read end to end, and break no rule of either model; the same in both modes", () => {
+  test("append and read end to end without violating an invariant, identically in both modes", () => {
     const result = run(load());
     expect(result.violationCounts).toEqual({});
     expect(result.stuck).toEqual([]);
     const deposits = countOf(result, "request deposit");
     const balances = countOf(result, "request balance");
     expect(deposits).toBeGreaterThan(300);
-    // A deposit appends, and so does the function that it calls; up to what is under way at the edges of the window.
+    // A deposit and the function that it calls each append once, apart from calls in flight at the window's
+    // edges.
     expect(Math.abs(countOf(result, "append") - 2 * deposits)).toBeLessThan(30);
     expect(Math.abs(countOf(result, "checkTail") - deposits)).toBeLessThan(30);
     expect(Math.abs(countOf(result, "readPrev") / balances - 1.2)).toBeLessThan(0.1);
@@ -41,7 +42,7 @@ describe("functions on the shared log", () => {
     expect(run(shorter, "checked").digest).toBe(run(shorter).digest);
   });
 
-  test("have their operations read by workers of the kernel, but not their calls", () => {
+  test("have their log operations, but not their calls, received by kernel threads", () => {
     const { stations, messages } = run(load("duration=100ms"));
     const jobsOf = (pool: string) =>
       stations
@@ -50,7 +51,7 @@ describe("functions on the shared log", () => {
     const ofLog = ["append", "read", "setAux", "metalogs", "indexData", "readResult", "remoteRead"];
     const sent = (kinds: readonly string[]) =>
       messages.reduce((sum, { kind, count }) => sum + (kinds.includes(kind) ? count : 0), 0);
-    // Entries of the metalog go to storage nodes as well.
+    // Storage nodes also receive metalog entries.
     expect(jobsOf("kernel")).toBeGreaterThan(sent(ofLog) - sent(["metalogs"]));
     expect(jobsOf("kernel")).toBeLessThan(sent(ofLog));
     expect(jobsOf("io") - jobsOf("kernel")).toBeGreaterThan(sent(["externalCall", "invoke"]));
@@ -63,7 +64,7 @@ describe("functions on the shared log", () => {
     ["the gateway", "{ crash: gateway }"],
     ["a process with workers", "{ crash: worker-1.Audit.1 }"],
     ["a link between engine and storage node", "{ partition: { of: storage-1, from: engine-1 } }"],
-  ])("keep the rules of both models while %s fails and comes back", (_, fault) => {
+  ])("keep the invariants of both models while %s fails and recovers", (_, fault) => {
     const [, words] = /^\{ (.*) \}$/.exec(fault)!;
     const text = `${TEXT}\nfaults:\n  - { at: 200ms, for: 100ms, ${words} }\n`;
     const set = ["duration=2s", "warmup=100ms", "expect=[]", "workload.clients.arrival.poisson.rate=500/s"];
@@ -73,7 +74,7 @@ describe("functions on the shared log", () => {
     expect(countOf(result, "request")).toBeGreaterThan(700);
   });
 
-  test("whose engine ends with all its workers are lost, and do not wait for anything", () => {
+  test("are lost, not left waiting, if their engine crashes with its workers", () => {
     const text = `${TEXT}\nfaults:\n  - { at: 200ms, for: 100ms, crash: { of: engine-3, host: off } }\n`;
     const set = ["duration=2s", "warmup=100ms", "expect=[]", "check=off"];
     const { stuck, lost } = run(loadAny(text, FILE, { set }) as RuntimeScenario);
@@ -81,14 +82,14 @@ describe("functions on the shared log", () => {
     expect(lost.map(({ operation }) => operation)).toContain("append");
   });
 
-  test("that a caller has not seen what it has called has seen is found: a defect of the released log (P15)", () => {
+  test("violate an invariant if a caller misses what its callee saw (released defect P15)", () => {
     const { application, cluster, nightcore, network, clients, log } = load("check=off");
     const invariants = createInvariants({
       blockingReadLimitNanos: log.boki.blockingReadLimitNanos,
       inspected: () => logPart(deployment),
     });
     const [deposit] = application.methods;
-    // After the call the body looks at the tail again, and what it is shown lies before what the called function has appended.
+    // After the call, the caller reads the tail again and gets a record older than the callee's append.
     const check = deposit!.code.find(({ op }) => op === "log")!;
     const look = { ...check, operation: "readPrev", tag: { factor: 2_000, variables: [] } } as typeof check;
     const methods = application.methods.map((each) =>
@@ -129,13 +130,13 @@ describe("a scenario of functions on the log", () => {
     }
   };
 
-  test("needs a system that has a log, which is said", () => {
+  test("is rejected on a system without a log", () => {
     expect(problems("system=nightcore")).toMatch(
-      /Account\.Deposit uses the shared log, which nightcore does not have; nightcore-boki has/,
+      /Account\.Deposit uses the shared log, which nightcore does not have; use nightcore-boki/,
     );
   });
 
-  test("has no more replicas than nodes", () => {
+  test("is rejected if it has more replicas than nodes", () => {
     expect(problems("boki.indexReplicas=5")).toMatch(
       /boki\.indexReplicas: found 5 replicas, but cluster\.nodes is 4/,
     );
@@ -144,7 +145,7 @@ describe("a scenario of functions on the log", () => {
     );
   });
 
-  test("names the log's nodes in faults, and nobody who is not there", () => {
+  test("can target the log's nodes with faults, but not unknown ones", () => {
     expect(problems('faults=[{at: 1ms, for: 1ms, crash: "sequencer-3"}]')).toBe("");
     expect(problems('faults=[{at: 1ms, for: 1ms, crash: "sequencer-4"}]')).toMatch(
       /there is no process "sequencer-4"/,
@@ -157,7 +158,7 @@ describe("a scenario of functions on the log", () => {
       "deposit: { web: [{ log: { operation: append } }] }",
     );
     expect(() => loadApplication(text, "ledger.yaml")).toThrow(
-      /requests\.deposit\.web\.0\.log: only functions use the log: web servers and consumers call them/,
+      /requests\.deposit\.web\.0\.log: only functions can use the log/,
     );
   });
 });

@@ -19,7 +19,7 @@ variants: [{ name: a }, { name: b }]
 );
 
 describe("a run that is stopped", () => {
-  test("has what was over by then, the first replications first", async () => {
+  test("returns the replications that had finished, in order", async () => {
     const controller = new AbortController();
     const result = await runScenario(scenario, {
       jobs: 1,
@@ -33,7 +33,7 @@ describe("a run that is stopped", () => {
     expect(result.variants.map(({ variant, seeds }) => [variant, seeds])).toEqual([["a", [1, 2]]]);
   });
 
-  test("has series of the first replication that was over, and keeps no others", async () => {
+  test("keeps time series only for the first finished replication", async () => {
     const runs = [0, 1, 2].map((replication) => ({
       variant: "a",
       spec: { scenario, seed: 1, replication, mode: "fast" as const },
@@ -44,7 +44,7 @@ describe("a run that is stopped", () => {
     expect(await lengths(runs.slice(1))).toEqual([2, 2]);
   });
 
-  test("throws where nothing was", async () => {
+  test("throws if no replication had finished", async () => {
     const stopped = runScenario(scenario, { jobs: 1, checked: false, signal: AbortSignal.abort() });
     await expect(stopped).rejects.toThrow(/abort/);
   });

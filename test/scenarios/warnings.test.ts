@@ -1,4 +1,4 @@
-/** What a result warns of: a run that is not steady, requests without an answer, engines that ended themselves. */
+/** Warnings in results: no steady state, requests without a response, and engines that aborted. */
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -18,21 +18,21 @@ async function resultOf(lines: readonly string[]) {
 
 const warningsOf = async (lines: readonly string[]) => (await resultOf(lines)).warnings;
 
-test("an engine that ends itself is told with the reason, beside what became of its requests", async () => {
+test("an engine that aborts is reported with the reason and the outcome of its requests", async () => {
   const warnings = await warningsWith(
     "application: apps/guestbook.yaml",
     "duration: 1500ms",
     "warmup: 100ms",
     "nightcore: { workerLost: stop }",
     "workload: [{ name: clients, arrival: { poisson: { rate: 10k/s } } }]",
-    // Its call waits for the store, and so has not ended when the engine misses the worker.
+    // The call is waiting for the store, so it is still running when the engine loses the worker.
     "faults: [{ at: 190ms, pause: store-notes }, { at: 200ms, crash: any running worker of Notes }]",
   );
   expect(warnings[0]).toMatch(/engine aborted once .*worker died/);
   expect(warnings).toContainEqual(expect.stringMatching(/^\d+ requests failed\.$/));
 });
 
-test("a load step is told of all requests together, not of each kind once more", async () => {
+test("a load step causes one warning for all requests, not one per kind", async () => {
   const warnings = await warningsWith(
     "application: apps/guestbook.yaml",
     "duration: 2s",
@@ -47,7 +47,7 @@ test("a load step is told of all requests together, not of each kind once more",
   ]);
 });
 
-test("a handful of requests has no steady state to miss", async () => {
+test("a handful of requests causes no steady-state warning", async () => {
   const slow = [
     "application: apps/guestbook.yaml",
     "duration: 10s",
@@ -57,7 +57,7 @@ test("a handful of requests has no steady state to miss", async () => {
   expect(await warningsWith(...slow)).toEqual([]);
 });
 
-test("what is open when the run ends is told in words, by how many there are", async () => {
+test("operations pending at the end of the run are reported with their count", async () => {
   const text = `
 name: dead
 warmup: 50ms
@@ -80,7 +80,7 @@ const QUEUES = [
   "cluster: { nodes: 8 }",
 ];
 
-test("calls that last as long as the load are unanswered only once they cease to go on", async () => {
+test("long-running calls count as unanswered only if they stop making progress", async () => {
   const producing = [
     ...QUEUES,
     "duration: 1300ms",
@@ -92,7 +92,7 @@ test("calls that last as long as the load are unanswered only once they cease to
   );
 });
 
-test("consumers that fall behind are told, also where faults are and no station is full", async () => {
+test("lagging consumers are reported even with faults and no saturated station", async () => {
   const working = (workNanos: number) => [
     ...QUEUES,
     "duration: 500ms",
@@ -109,8 +109,8 @@ test("consumers that fall behind are told, also where faults are and no station 
   ]);
 });
 
-test("an operation whose step was still on its core at a crash is lost with it, not unanswered", async () => {
-  // So slow that most of a client's time goes by between its step and the beginning of its append.
+test("an operation whose step was running at a crash counts as lost, not as unanswered", async () => {
+  // The CPU is so slow that a client spends most of its time between its step and the start of its append.
   const { warnings, faults } = await resultOf([
     "warmup: 50ms",
     "duration: 1500ms",

@@ -1,4 +1,7 @@
-/** Workflows in a simulated deployment whose workers, engines and storage nodes crash: each effect takes place once, unless nobody sees to it. */
+/**
+ * Workflows while workers, engines and storage nodes crash. Each effect must happen exactly once, except with
+ * the unsafe library.
+ */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -117,13 +120,13 @@ function leftBehind(library: string): { readonly broken: string[]; readonly paym
   return { broken, payments: tables.get("payments")?.size ?? 0 };
 }
 
-test.for(["bokiflow", "beldi"])("on %s nothing is lost or done twice", (library) => {
+test.for(["bokiflow", "beldi"])("on %s no effect is lost or duplicated", (library) => {
   const { broken, payments } = leftBehind(library);
   expect(broken).toEqual([]);
   expect(payments).toBeGreaterThan(10);
 });
 
-test.for(["bokiflow", "beldi"])("on %s who is run again has the arguments of its request", (library) => {
+test.for(["bokiflow", "beldi"])("on %s a re-executed workflow gets the arguments of its original request", (library) => {
   const loans = tablesAfter(
     {
       ...scenario,
@@ -142,6 +145,6 @@ test.for(["bokiflow", "beldi"])("on %s who is run again has the arguments of its
   expect(Math.min(...pairs.flat())).toBeGreaterThan(0);
 });
 
-test("without a guarantee something is", () => {
+test("the unsafe library loses or duplicates effects", () => {
   expect(leftBehind("unsafe").broken).not.toEqual([]);
 });

@@ -143,7 +143,7 @@ describe("explaining a result", () => {
       "example.yaml",
     );
     await expect(runExplain(several, request, undefined, {})).rejects.toThrow(
-      '--variant says which is meant: "localCut=100us", "localCut=300us"',
+      'choose one with --variant: "localCut=100us", "localCut=300us"',
     );
     await expect(
       runExplain(several, { ...request, variant: "localCut=10us" }, undefined, {}),

@@ -128,14 +128,14 @@ describe("a scenario with warmup: auto", () => {
   test("cannot have faults or workload times, which count from the start of the warm-up", () => {
     const faults = "duration: 2s\nwarmup: auto\nfaults:\n  - { at: 1s, crash: storage-1 }\nheal: 2s";
     expect(mistakes(edited("duration: 2s", faults))).toEqual([
-      "x.yaml:4:9  warmup: auto can't be combined with faults, whose times count from the start of the warm-up; set its length",
+      "x.yaml:4:9  warmup: auto can't be combined with faults, because times count from the start of the warm-up; give warmup a fixed length",
     ]);
     const stop = edited("duration: 2s", "duration: 2s\nwarmup: auto").replace(
       "read: next",
       "read: next\n    stop: 1s",
     );
     expect(mistakes(stop)).toEqual([
-      "x.yaml:4:9  warmup: auto can't be combined with workload #2 stop, whose times count from the start of the warm-up; set its length",
+      "x.yaml:4:9  warmup: auto can't be combined with workload #2 stop, because times count from the start of the warm-up; give warmup a fixed length",
     ]);
   });
 });

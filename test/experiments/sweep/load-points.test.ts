@@ -63,7 +63,7 @@ describe("the loads of a sweep", () => {
 
   test("cannot be chosen if variants do not differ in load, or all clients are closed-loop", () => {
     expect(() => pointsOf("variants: [{ name: a }, { name: b, set: { boki.engineCache: on } }]")).toThrow(
-      /--variant says which is meant: "a", "b"/,
+      /choose one with --variant: "a", "b"/,
     );
     const same = "{ workload.writers.arrival: { constantRate: { rate: 8k/s } } }";
     expect(() => pointsOf(`variants: [{ name: a }, { name: b, set: ${same} }]`)).toThrow(/--variant says/);

@@ -108,7 +108,7 @@ describe("a sweep", () => {
     const over = [{ path: "boki.engineCache", values: ["on", "off"] }];
     const options = { over, seeds: 1, set: [], jobs: 1, journal };
     await expect(runSweep(text, "small.yaml", "0", options)).rejects.toThrow(
-      /--variant says which is meant: "slow", "fast"/,
+      /choose one with --variant: "slow", "fast"/,
     );
     const ofVariant = await runSweep(text, "small.yaml", "0", { ...options, variant: "slow" });
     const setting = await sweep(join(directory(), "journal.jsonl"), {

@@ -1,4 +1,4 @@
-/** Cases in earlier layouts are read as present ones, and mistakes in them are shown where they stand. */
+/** Case files in earlier layouts load as current ones, with errors at the right positions. */
 
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
@@ -11,7 +11,7 @@ import { caseSyntaxOf } from "../../../scenarios/systems/syntax.ts";
 const FAULTS = (who: string) =>
   `faults: { timed: [ { number: 1, atNanos: 1000, forNanos: 5000, fault: { kind: pause, of: ${who} } } ] }`;
 
-/** A file in each first layout, what it is now, and a mistake with its place. */
+/** For each first layout: a file, its current form, and an error with its position. */
 const FILES = [
   {
     layout: "of the log",
@@ -81,35 +81,35 @@ const FILES = [
 describe.each(FILES)("the first layout $layout", ({ before, now, wrong: [right, mistake, told] }) => {
   const { system, case: subject } = openCase(before, "x.yaml");
 
-  test("is read as what it is now", () => {
+  test("is converted to the current layout", () => {
     expect(subject).toMatchObject(now);
   });
 
-  test("is written in the present one, and is the same run", () => {
+  test("is saved in the current layout and gives the same run", () => {
     const verdict = runCase(system, subject);
     const text = formatCase(system, subject, verdict, []);
     expect(text).toContain("format: bokisim-case-2");
     expect(runCase(system, openCase(text, "y.yaml").case)).toEqual(verdict);
   });
 
-  test("has its mistakes at their places", () => {
+  test("reports errors at their positions", () => {
     expect(() => openCase(before.replace(right, mistake), "x.yaml")).toThrow(told);
   });
 
-  test("is what programs are given", () => {
+  test("is the layout of the public API", () => {
     const old = asBefore(subject, caseSyntaxOf(system).firstLayout);
     expect({ system: subject.system, ...upgraded(old, caseSyntaxOf(system).firstLayout) }).toMatchObject(now);
   });
 });
 
-test("the case on the page is one, and breaks what its bug does", () => {
+test("the guide's example case loads and violates the invariant that its mutation breaks", () => {
   const page = readFileSync("docs/guides/fuzzing.md", "utf8");
   const [text] = /^format: bokisim-case-2$[^`]*/m.exec(page)!;
   const { system, case: subject } = openCase(text, "page.yaml");
   expect(Object.keys(runCase(system, subject).counts)).toContain("R1");
 });
 
-test("a case of a later layout is not taken for one of this", () => {
+test("a case in an unknown format is rejected", () => {
   expect(() => openCase("format: bokisim-case-9\ncase: { system: boki }\n", "x.yaml")).toThrow(
     /^x\.yaml:1:9 +format: found "bokisim-case-9"; this version reads bokisim-case-2/,
   );

@@ -1,4 +1,4 @@
-/** Tracing the run of a case shows it and leaves it as it is. */
+/** Tracing a case records its run without changing it. */
 
 import { expect, test } from "vitest";
 import { fuzzTargetOf } from "../../../models/registry.ts";
@@ -23,7 +23,7 @@ test.each([
   ["boki", 3],
   ["nightcore", 3],
   ["corfu", 8],
-])("a case of %s has a trace of the window that was asked for, and the same digest", (name, run) => {
+])("a traced case of %s covers the requested window and has the same digest", (name, run) => {
   const system = fuzzTargetOf({ system: name });
   const campaign = { system: name, seed: 7, mutation: "none", calm: false, given: {} };
   const subject = drawCase(system, campaign, run);

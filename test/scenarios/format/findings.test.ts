@@ -11,17 +11,17 @@ function messageOf(field: string): string {
   return "";
 }
 
-test("a field that is misspelt is not told as missing too", () => {
+test("a misspelt field is not also reported as missing", () => {
   expect(messageOf("arival")).toContain('did you mean "arrival"?');
   expect(messageOf("arival")).not.toContain("is missing");
 });
 
-test("one that no unknown field looks like is missing", () => {
+test("a field that resembles no unknown field is reported as missing", () => {
   expect(messageOf("when")).toContain("unknown field");
   expect(messageOf("when")).toContain("arrival: is missing");
 });
 
-test("nothing is said of what hangs on a misspelt field", () => {
+test("errors that depend on a misspelt field are suppressed", () => {
   const loading = (field: string) => () =>
     loadAny(
       `name: t\nduration: 1s\n${field}: { engines: 12 }\nfaults: [{ at: 1ms, crash: engine-11 }]\n` +

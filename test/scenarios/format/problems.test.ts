@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { formatProblems, suggestion } from "../../../scenarios/format/problems.ts";
 
-test("a name that there is not is answered with those that there are, as far as somebody reads them", () => {
+test("an unknown name lists the valid ones, up to a limit", () => {
   const names = Array.from({ length: 70_000 }, (_, i) => `process-${i}`);
   expect(suggestion("x", names.slice(0, 3), "there are")).toBe(
     "; there are: process-0, process-1, process-2",
@@ -12,12 +12,12 @@ test("a name that there is not is answered with those that there are, as far as 
   expect(suggestion("proces-69999", names)).toBe('; did you mean "process-69999"?');
 });
 
-test("two letters in the wrong order are a typo also in a short name, two digits are not", () => {
+test("swapped letters count as a typo even in a short name, but swapped digits do not", () => {
   expect(suggestion("pasue", ["at", "pause", "loss"])).toBe('; did you mean "pause"?');
   expect(suggestion("P21", ["P1", "P12"])).toBe("; allowed here: P1, P12");
 });
 
-test("of a file on one line what is around the mistake is shown", () => {
+test("only the text around an error is shown from a very long line", () => {
   const source = `${"a".repeat(50_000)}WRONG${"b".repeat(50_000)}`;
   const problem = { where: "x.json", line: 1, column: 50_001, source, length: 5, path: "", message: "no" };
   const [, line, marks] = formatProblems([problem]).split("\n");

@@ -54,14 +54,14 @@ describe("a quantity", () => {
     [RATE, "300", "has no unit; a rate is written as 300/s or 300k/s"],
     [TIME, "", 'is not a time, such as "300us"'],
     [TIME, "us", 'is not a time, such as "300us"'],
-    [TIME, "3 weeks", 'has the unknown unit "weeks"; a time is in ns, us, ms, s, min, h'],
-    [SIZE, "3constructor", 'has the unknown unit "constructor"; a size is in B, KB, KiB, MB, MiB, GB, GiB'],
+    [TIME, "3 weeks", 'has the unknown unit "weeks"; the units of a time are ns, us, ms, s, min, h'],
+    [SIZE, "3constructor", 'has the unknown unit "constructor"; the units of a size are B, KB, KiB, MB, MiB, GB, GiB'],
     [TIME, "-1us", "must not be negative"],
     [TIME, "0.5ns", "must be a whole number of nanoseconds"],
     [SIZE, "0.3B", "must be a whole number of B"],
     [TIME, "1e30s", "is too large"],
     [RATE, "1e-300/s", "is too small"],
-  ])("%# refuses %2$s and says why", (kind, text, reason) => {
+  ])("%# rejects %2$s with a reason", (kind, text, reason) => {
     expect(numberOf(kind, text)).toBe(reason);
   });
 
@@ -77,11 +77,11 @@ describe("a quantity", () => {
     [RATE, 20_700, "20.7k/s"],
     [BIT_RATE, 10_000_000_000, "10Gbps"],
     [BYTE_RATE, 1_000_000_000, "1GB/s"],
-  ])("%# prints as people write it: %3$s", (kind, value, text) => {
+  ])("%# is formatted as %3$s", (kind, value, text) => {
     expect(formatQuantity(kind, value)).toBe(text);
   });
 
-  test.each(Object.entries(KINDS))("of kind %s is read back as it was printed", (_, kind) => {
+  test.each(Object.entries(KINDS))("of kind %s round-trips through formatting and parsing", (_, kind) => {
     const whole = fc.oneof(
       fc.nat(),
       fc.maxSafeNat(),
@@ -100,7 +100,7 @@ describe("a quantity", () => {
   });
 });
 
-describe("a share", () => {
+describe("a fraction", () => {
   test("is a percentage or a number from 0 to 1", () => {
     expect(parseShare("95%")).toEqual({ ok: true, value: 0.95 });
     expect(parseShare(0.95)).toEqual({ ok: true, value: 0.95 });
@@ -111,7 +111,7 @@ describe("a share", () => {
     expect(parseShare(null).ok).toBe(false);
   });
 
-  test("is read back as it was printed", () => {
+  test("round-trips through formatting and parsing", () => {
     fc.assert(
       fc.property(fc.double({ min: 0, max: 1, noNaN: true }), (share) => {
         const text = formatShare(share);
@@ -120,7 +120,7 @@ describe("a share", () => {
     );
   });
 
-  test("beyond 1 is a weight", () => {
+  test("above 1 is valid only as a weight", () => {
     expect(parseNumber(3)).toEqual({ ok: true, value: 3 });
     expect(parseNumber("300%")).toEqual({ ok: true, value: 3 });
   });

@@ -1,4 +1,4 @@
-/** A section of a file is what its model declares. */
+/** Scenario sections derived from a model's settings. */
 
 import { expect, test } from "vitest";
 import { z } from "zod";
@@ -32,7 +32,7 @@ const settings = {
 };
 const section = sectionOf(settings, "A part.");
 
-test("what is left out has its default, under the model's names", () => {
+test("omitted fields get their defaults, under the model's names", () => {
   expect(section.parse({})).toEqual({
     pollIntervalNanos: 10 * MILLISECOND,
     cacheBytes: 1_024,
@@ -47,7 +47,7 @@ test("what is left out has its default, under the model's names", () => {
   });
 });
 
-test("a file names no units, and has defaults as people write them", () => {
+test("field names have no unit suffix, and defaults are in file syntax", () => {
   const { properties } = z.toJSONSchema(section, { io: "input" });
   expect(
     Object.entries(properties!).map(([name, field]) => [name, (field as { default: unknown }).default]),
@@ -70,14 +70,14 @@ test.each([
   [{ recordSizeLimit: "1MiB" }, "must be at most 1KiB"],
   [{ bandwidth: "0bps" }, "must be more than 0"],
   [{ cores: { web: 0 } }, "must be at least 1"],
-  [{ order: "middle" }, "is none of first, last"],
-])("%j is refused: it %s", (written, reason) => {
+  [{ order: "middle" }, "is not one of first, last"],
+])("%j is rejected: it %s", (written, reason) => {
   expect(section.safeParse(written).error?.issues.map(({ message }) => message)).toEqual([
     expect.stringContaining(reason),
   ]);
 });
 
-test("what something else decides is missing where a file leaves it open", () => {
+test("a setting with a variable default is absent unless the file sets it", () => {
   const copies = { copies: count(3, "Copies."), bytesPerSecond: byteRate(1_000, "Its disk.") };
   const some = sectionOf(copies, "A part.", { open: { copies: "3, or fewer" } });
   expect(some.parse({})).toEqual({ bytesPerSecond: 1_000 });

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { shellWord } from "../../../scenarios/format/shell-word.ts";
 
-test("a shell reads every word as it was", () => {
+test("a shell reads every quoted word back unchanged", () => {
   const word = fc.string({
     unit: fc.constantFrom(..."a b'\"$`\\\n\t#*~!;é日{"),
     minLength: 1,

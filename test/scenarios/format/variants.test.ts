@@ -7,7 +7,7 @@ const CLIENTS = "workload.writers.arrival.closedLoop.clients";
 const load = (more: string, set: string[] = []) => loadAny(EXAMPLE + more, "x.yaml", { set });
 
 describe("variants", () => {
-  test("are the scenario under their settings", () => {
+  test("are the scenario with their overrides applied", () => {
     const { variants, boki } = load(
       "variants:\n  - name: as it is\n  - name: fast\n    set: { boki.localCut: 100us, workload.calls.mix.append: 1 }\n",
     );
@@ -26,11 +26,11 @@ describe("variants", () => {
     expect(variants[1]!.scenario.variants).toEqual([]);
   });
 
-  test("are only the one that the command line names, if it names any", () => {
+  test("are limited to the one that --variant selects", () => {
     const text = `${EXAMPLE}variants: [{ name: a }, { name: "b, and more" }]\n`;
     const only = loadAny(text, "x.yaml", { set: [], variant: "a" });
     expect(only.variants.map(({ name }) => name)).toEqual(["a"]);
-    // So that a result of it can be had again.
+    // The selection is recorded so that a result can be reproduced.
     expect(only.source).toMatchObject({ variant: "a" });
     expect(() => loadAny(text, "x.yaml", { set: [], variant: "other" })).toThrow(
       '--variant other  the scenario has no variant "other"; there are: a, "b, and more"',
@@ -38,17 +38,17 @@ describe("variants", () => {
     expect(() => loadAny(EXAMPLE, "x.yaml", { set: [], variant: "a" })).toThrow(/has no variants/);
   });
 
-  test("are called what is written, also where YAML takes it for a number", () => {
+  test("keep their names as written, even if YAML parses them as numbers", () => {
     const names = ["1.1", "1.10", "007", "1e3", "True", "-5"];
     const { variants } = load(`variants: [${names.map((name) => `{ name: ${name} }`).join(", ")}]\n`);
     expect(variants.map(({ name }) => name)).toEqual(names);
-    // As earlier versions called them, and command lines still do.
+    // Earlier versions used this name, and existing command lines still do.
     const text = `${EXAMPLE}variants: [{ name: 2.50 }, { name: 1.0 }, { name: True }]\n`;
     const found = ["2.5", "1", "true"].map((variant) => loadAny(text, "x.yaml", { set: [], variant }));
     expect(found.map((each) => each.variants.map(({ name }) => name))).toEqual([["2.50"], ["1.0"], ["True"]]);
   });
 
-  test("keep what they set themselves, and say which option of the command line has no effect on them", () => {
+  test("keep their own overrides and list the command-line options that they ignore", () => {
     const { variants } = load("variants: [{ name: a }, { name: b, set: { boki.localCut: 100us } }]\n", [
       "boki.localCut=200us",
     ]);
@@ -65,13 +65,13 @@ describe("variants", () => {
       { boki: { localCut: "100us", globalCut: "5ms" }, "boki.localCut": "200us" },
     ],
     ["the seed", { seed: 3, "boki.localCut": "200us" }, "seed=4", { "boki.localCut": "200us", seed: 4 }],
-  ])("alone leave the last word to the command line: %s", (_, set, given, settings) => {
+  ])("let the command line take precedence when run alone: %s", (_, set, given, settings) => {
     const text = `${EXAMPLE}variants: [{ name: a, set: ${JSON.stringify(set)} }, { name: b, set: { boki.localCut: 1ms, seed: 9 } }]\n`;
     const [only] = loadAny(text, "x.yaml", { set: [given], variant: "a" }).variants;
     expect(only).toMatchObject({ settings, scenario: { boki: { localCutNanos: 200_000 } } });
     expect(Object.keys(only!.settings)).toEqual(Object.keys(settings));
     if (given === "seed=4") expect(only!.scenario.seed).toBe(4);
-    // Whoever runs the variant by its settings runs the same.
+    // The recorded settings must reproduce the same run.
     const again = loadAny(text, "x.yaml", { set: settingsAlone(only!) });
     expect({ ...again, source: undefined, written: undefined }).toEqual({
       ...only!.scenario,
@@ -80,18 +80,18 @@ describe("variants", () => {
     });
   });
 
-  test("alone refuse what the command line makes wrong of them, at its option", () => {
+  test("report an error caused by the command line at its option when run alone", () => {
     const text = `${EXAMPLE}variants: [{ name: a, set: { seed: 1 } }, { name: b, set: { seed: 2 } }]\n`;
     expect(() => loadAny(text, "x.yaml", { set: ["seed=-1"], variant: "a" })).toThrow("--set seed=-1");
   });
 
-  test("go back to the default of what they set to nothing", () => {
+  test("reset a field to its default with an empty value", () => {
     const { boki, variants } = load("variants:\n  - name: default\n    set: { boki.localCut: null }\n");
     expect(boki.localCutNanos).toBe(300_000);
     expect(variants[0]!.scenario.boki.localCutNanos).toBe(1_000_000);
   });
 
-  test("have the settings of the command line too", () => {
+  test("also receive the command line's overrides", () => {
     const { variants } = load("variants: [{ name: a, set: { boki.localCut: 100us } }]\n", [
       "boki.globalCut=200us",
     ]);
@@ -120,19 +120,19 @@ describe("variants", () => {
       '30:30  variants.a.set.workload.foo.nested: workload has no entry "foo"; it has: writers, calls',
     ],
     ["[{ name: a, set: { name: b } }]", "30:30  variants.a.set.name: a variant cannot change name"],
-    ["[{ name: a }, { name: a }]", '30:25  variants.a: found the name "a", which another variant has too'],
-    ["[{ set: {} }]", "30:12  variants.0.name: is missing; an example: 100us"],
+    ["[{ name: a }, { name: a }]", '30:25  variants.a: found the name "a", which another variant already has'],
+    ["[{ set: {} }]", "30:12  variants.0.name: is missing; for example: 100us"],
     ["a", '30:11  variants: found "a", which is not a list; each entry of a list begins with "- "'],
-  ])("%s are refused at the line of the variant", (variants, message) => {
+  ])("%s are rejected at the variant's line", (variants, message) => {
     expect(mistakes(`${EXAMPLE}variants: ${variants}\n`)).toEqual([`x.yaml:${message}`]);
   });
 
-  test("do not repeat the mistakes of the scenario", () => {
+  test("do not repeat the errors of the base scenario", () => {
     const text = EXAMPLE.replace("localCut: 300us", "localCut: 300");
     expect(mistakes(`${text}variants: [{ name: a }, { name: b, set: { seed: 2 } }]\n`)).toHaveLength(1);
   });
 
-  test("are refused at the option that brings them", () => {
+  test("defined on the command line have their errors reported at that option", () => {
     const set = ["variants=[{name: a, set: {seed: -1}}]"];
     expect(mistakes(EXAMPLE, { set })).toEqual([
       `--set ${set[0]}  seed: found -1, but it must be at least 0 [variant "a"]`,
@@ -141,7 +141,7 @@ describe("variants", () => {
 });
 
 describe("a sweep", () => {
-  test("is a variant for each value", () => {
+  test("creates one variant per value", () => {
     const { variants } = load(`sweep: { path: ${CLIENTS}, values: [1, 8, 64] }\n`);
     expect(variants.map(({ name, settings }) => [name, settings])).toEqual([
       ["clients=1", { [CLIENTS]: 1 }],
@@ -155,7 +155,7 @@ describe("a sweep", () => {
     ]);
   });
 
-  test("moves several fields together and may be named otherwise", () => {
+  test("can set several fields together and have a custom label", () => {
     const { variants } = load(
       "sweep: { paths: [boki.localCut, boki.globalCut], values: [100us, 1ms], label: cut }\n",
     );
@@ -181,31 +181,31 @@ describe("a sweep", () => {
   });
 
   test.each([
-    ["{ path: seed, values: [] }", "30:22  sweep.values: must have a value"],
+    ["{ path: seed, values: [] }", "30:22  sweep.values: must have at least one value"],
     ["{ values: [1] }", '30:1  sweep: needs either "path" or "paths"'],
     [
       "{ path: seed, values: [1, 1] }",
-      '30:34  sweep.values.1: found the name "seed=1", which another variant has too',
+      '30:34  sweep.values.1: found the name "seed=1", which another variant already has',
     ],
     [
       "{ path: seed, values: [1, x] }",
-      '30:34  seed: found "x", which is not a whole number [variant "seed=x"]',
+      '30:34  seed: found "x", which is not an integer [variant "seed=x"]',
     ],
     ["{ path: sead, values: [1] }", '30:31  sead: unknown field; did you mean "seed"? [variant "sead=1"]'],
     ["3", "30:8  sweep: found 3, which is neither a mapping nor a list"],
-  ])("%s is refused", (sweep, message) => {
+  ])("%s is rejected", (sweep, message) => {
     expect(mistakes(`${EXAMPLE}sweep: ${sweep}\n`)).toEqual([`x.yaml:${message}`]);
   });
 
-  test("of too many combinations is refused before they are made", () => {
+  test("with too many combinations is rejected before it is expanded", () => {
     const values = `[${Array.from({ length: 100 }, (_, i) => i).join(", ")}]`;
     const sweep = `[${`{ path: seed, values: ${values} }, `.repeat(9)}]`;
     expect(mistakes(`${EXAMPLE}sweep: ${sweep}\n`)).toEqual([
-      "x.yaml:30:1  sweep: found 1000000000000000000 variants, all combinations counted; at most 1000 make sense",
+      "x.yaml:30:1  sweep: found 1000000000000000000 variants, counting all combinations; the limit is 1000",
     ]);
   });
 
-  test("of a field that --set sets as well leaves that option without effect, which is an error", () => {
+  test("makes --set on the same field an error", () => {
     expect(mistakes(`${EXAMPLE}sweep: { path: seed, values: [1, 2] }\n`, { set: ["seed=3"] })).toEqual([
       "--set seed=3  seed: has no effect, because every variant sets this field itself; choose one with --variant to change it there",
     ]);

@@ -13,7 +13,7 @@ test.each([
   ["const a = 1;\nexport{a};", "module"],
   ["exports.a = 1;", "commonjs"],
   ["importance = 1;\nmodule.exports = {};", "commonjs"],
-])("JavaScript is taken for what it is written as: %s", (text, format) => {
+])("the module format of JavaScript is detected from its syntax: %s", (text, format) => {
   const file = join(directory, "program.js");
   writeFileSync(file, text);
   const context = { format: "commonjs", conditions: [], importAttributes: {} };

@@ -52,7 +52,7 @@ describe("a scenario that leaves everything out", () => {
     ]);
   });
 
-  test("shows in its written form what was left out, and that form is a scenario again", () => {
+  test("has a written form with all defaults, which is itself a valid scenario", () => {
     expect(scenario.written).toMatchObject({
       warmup: "500ms",
       boki: { localCut: "1ms", engineCache: "off", engineCacheSize: "1GiB" },
@@ -114,34 +114,34 @@ describe("reading", () => {
         ],
       },
     ],
-  ])("takes the distribution %s", (written, distribution) => {
+  ])("accepts the distribution %s", (written, distribution) => {
     const scenario = loadAny(edited("latency: 50us", `latency: ${written}`), "x.yaml");
     expect(scenario.network.latency).toEqual(distribution);
   });
 
-  test("takes a network without a limit", () => {
+  test("accepts unlimited bandwidth", () => {
     const scenario = loadAny(edited("latency: 50us", "bandwidth: unlimited"), "x.yaml");
     expect(scenario.network.bitsPerSecond).toBe(0);
   });
 
-  test.each(["on", "true", "off", "false"])("takes %s for a switch", (written) => {
+  test.each(["on", "true", "off", "false"])("accepts %s for an on/off field", (written) => {
     const scenario = loadAny(edited("localCut: 300us", `engineCache: ${written}`), "x.yaml");
     expect(scenario.boki.engineCache).toBe(written === "on" || written === "true");
   });
 
-  test("takes larger records where the limit of appends is raised", () => {
+  test("accepts larger records if the append limit is raised", () => {
     const large = edited("recordSize: 1KiB", "recordSize: 512KiB");
     expect(mistakes(large)).toHaveLength(1);
     expect(mistakes(large, { set: ["boki.appendSizeLimit=513KiB"] })).toEqual([]);
   });
 
-  test("takes a size with a tail, of which no draw is the largest", () => {
+  test("accepts an unbounded size distribution", () => {
     expect(
       mistakes(edited("recordSize: 1KiB", "recordSize: { lognormal: { median: 2KiB, sigma: 1 } }")),
     ).toEqual([]);
   });
 
-  test("knows the mutations, which no reference names", () => {
+  test("accepts the hidden mutation field", () => {
     expect(loadAny(`${EXAMPLE}mutation: cutUsesMax\n`, "x.yaml").mutation).toBe(1);
   });
 
@@ -152,13 +152,13 @@ describe("reading", () => {
     expect(workloads[1]!.arrival).toEqual(workloads[0]!.arrival);
   });
 
-  test("takes the last before an alias that has its name, in files with tens of thousands too", () => {
+  test("resolves an alias to the last preceding anchor, even among tens of thousands", () => {
     const lines = Array.from({ length: 20_000 }, (_, i) => `- &it ${i}\n- *it`);
     const { source } = readSource(`all:\n${lines.join("\n")}`, "x.yaml");
     expect(source.value).toEqual({ all: lines.flatMap((_, i) => [i, i]) });
   });
 
-  test("points into the mapping that an alias stands for", () => {
+  test("reports an error inside an aliased mapping at its anchor", () => {
     const text = edited("boki:\n", "disk: &d\n  bandwidht: 1GB/s\nnetwork: *d\nboki:\n").replace(
       "network:\n  latency: 50us\n",
       "",
@@ -171,7 +171,7 @@ describe("reading", () => {
 });
 
 describe("mistakes", () => {
-  test("are all shown at once, each with its line and a caret", () => {
+  test("are all reported together, each with its line and a caret", () => {
     const text = edited("localCut: 300us", "localCutt: 300us")
       .replace("clients: 32", "clients: 65")
       .replace("p50", "p51");
@@ -203,7 +203,7 @@ my/x.yaml:28:5  expect.0: found "append.p51 < 2ms"; there is no metric "p51"; di
     }
   });
 
-  test("have the right line whatever ends the lines of the file", () => {
+  test("have the right line number with any line endings", () => {
     const text = edited("localCut: 300us", "localCut: 300").replaceAll("\n", "\r\n");
     try {
       loadAny(text, "x.yaml");
@@ -230,9 +230,9 @@ my/x.yaml:28:5  expect.0: found "append.p51 < 2ms"; there is no metric "p51"; di
     ]);
   });
 
-  test("are one where the file is a result", () => {
+  test("are reduced to one if the file is a result", () => {
     const result = '{"format": "bokisim-result-1", "bokisimVersion": "0.2.0", "file": "slow.yaml"}';
-    const sentence = "this is what a run had, not a scenario; it is of slow.yaml";
+    const sentence = "this is a result file, not a scenario; its scenario is slow.yaml";
     expect(() => loadAny(result, "result.json")).toThrow(sentence);
   });
 });

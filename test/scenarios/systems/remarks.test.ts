@@ -1,4 +1,4 @@
-/** Defaults that follow from what a scenario says, and remarks on settings that change nothing by themselves. */
+/** Defaults that depend on other fields, and warnings about settings that have no effect. */
 
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -26,7 +26,7 @@ const remarksOn = (text: string, ...set: readonly string[]) =>
   (withSet(text, ...set).remarks ?? []).map(({ where, path, message }) => `${where}  ${path} ${message}`);
 
 describe("a default", () => {
-  test("of replicas is no more than there are nodes", () => {
+  test("replication factor is capped at the number of nodes", () => {
     const { boki } = loadAny(LOG, FILE, {
       set: ["cluster={engines: 2, storages: 1, sequencers: 2}"],
     });
@@ -38,7 +38,7 @@ describe("a default", () => {
     });
   });
 
-  test("of replicas fits the nodes of a log beside functions as well", () => {
+  test("replication factor is also capped for the log of nightcore-boki", () => {
     const { log } = withSet(
       SITE,
       "system=nightcore-boki",
@@ -49,7 +49,7 @@ describe("a default", () => {
     expect(log.boki).toMatchObject({ indexReplicas: 1, userlogReplicas: 2, metalogReplicas: 3 });
   });
 
-  test("of threads is no more than there are connections, and of tags no more than there are tags", () => {
+  test("thread count is capped at the connections, and tags per record at the tags", () => {
     const { clients } = withSet(SITE) as RuntimeScenario;
     expect(clients[0]!.load).toMatchObject({ connections: 1, threads: 1 });
     const arrival = "workload.writers.arrival={timetable: {rate: 1k/s, connections: 64}}";
@@ -58,26 +58,26 @@ describe("a default", () => {
   });
 });
 
-test("looping clients may find no worker when calls go to any engine", () => {
+test("random balancing warns that looping clients may get no worker", () => {
   const published = ["profile=published", "cluster.workersPerEngine=10"];
   const clients = (count: number) => `workload.writers.arrival.closedLoop.clients=${count}`;
   expect(remarksOn(LOG, ...published, clients(10))).toEqual([]);
   expect(remarksOn(LOG, ...published, clients(40))).toEqual([
-    expect.stringContaining("some of 40 looping clients may wait for ever"),
+    expect.stringContaining("some of the 40 looping clients may never start"),
   ]);
   expect(remarksOn(LOG, ...published, clients(40), "boki.gatewayBalancing=roundRobin")).toEqual([]);
 });
 
-describe("a setting that changes nothing by itself", () => {
+describe("a setting that has no effect", () => {
   test.each([
-    ["cluster.sequencers=5", "the metalog has 3 copies (boki.metalogReplicas), so 2 of 5 sequencers"],
-    ["cluster.spareStorages=1", "spares take the place of nodes that fail, and none does"],
+    ["cluster.sequencers=5", "the metalog has 3 replicas (boki.metalogReplicas), so 2 of 5 sequencers"],
+    ["cluster.spareStorages=1", "spares replace failed nodes, and the scenario has no faults"],
     ["boki.physicalLogs=2", "there is 1 LogBook (workload.logBooks.count), each on one physical log"],
     ["boki.engineCacheSize=2GiB", "boki.engineCache is off"],
     ["boki.storageAuxCacheSize=2GiB", "boki.propagateAuxData is off"],
     ["workload.writers.read=anywhere", "the mix has no readNext or readPrev"],
     ["workload.writers.keepRecords=9", "the mix has no trim"],
-  ])("%s is remarked on", (set, message) => {
+  ])("%s causes a warning", (set, message) => {
     const remarks = remarksOn(LOG, set);
     expect(remarks).toHaveLength(1);
     expect(remarks[0]).toContain(`--set ${set}  ${set.slice(0, set.indexOf("="))}`);
@@ -90,17 +90,17 @@ describe("a setting that changes nothing by itself", () => {
     ["cluster.spareStorages=1", "reconfigure=[{at: 1s}]"],
     ["boki.physicalLogs=2", "workload.writers.logBooks.count=8"],
     ["boki.engineCacheSize=2GiB", "boki.engineCache=on"],
-  ])("%s is none with %s", (...set) => {
+  ])("%s causes no warning with %s", (...set) => {
     expect(remarksOn(LOG, ...set)).toEqual([]);
   });
 
-  test("may be a part of the file that the system does not look at", () => {
+  test("may be a section that the system does not use", () => {
     expect(remarksOn(SITE, "boki.localCut=2ms")).toEqual([
-      "--set boki.localCut=2ms  boki changes nothing: system is nightcore; it is a setting of nightcore-boki",
+      "--set boki.localCut=2ms  boki has no effect: system is nightcore, and this section applies only to nightcore-boki",
     ]);
   });
 
-  test("is remarked on in the variant that sets it, and once where all variants have it", () => {
+  test("causes a warning in the variant that sets it, or once if all variants have it", () => {
     const variants = "variants: [{ name: few }, { name: many, set: { cluster.sequencers: 5 } }]\n";
     const remarks = (text: string) =>
       withSet(text).variants.map(({ scenario }) => (scenario.remarks ?? []).map(({ path }) => path));
@@ -120,39 +120,39 @@ describe("a clockError", () => {
       (scenario.remarks ?? []).map(({ path }) => path),
     );
 
-  test("of an operation of which nothing is measured is remarked on, with one that is", () => {
+  test("of an unmeasured operation causes a warning that suggests a measured one", () => {
     expect(remarksOn(`${READS}measured: { readNext.p50: 1ms }\n`, "clockError.readPrev=1ms")).toEqual([
       expect.stringMatching(/^--set \S+ {2}clockError.readPrev has no effect.* of "readPrev"; .*readNext/),
     ]);
     expect(remarksOn(`${SITE}clockError: { request: 1ms }\n`)).toEqual([
-      expect.stringContaining('clockError.request has no effect: `measured` has nothing of "request"'),
+      expect.stringContaining('clockError.request has no effect: `measured` has no entry for "request"'),
     ]);
   });
 
-  test("is remarked on once where no variant has a measurement of it, also if one runs alone", () => {
+  test("causes one warning if no variant measures its operation, even if one runs alone", () => {
     const text = `${READS}clockError: { readNext: 1ms }\n${variants}`;
     expect(paths(text)).toEqual([["clockError.readNext"], []]);
     expect(paths(text, "b")).toEqual([["clockError.readNext"]]);
   });
 
-  test("is remarked on in the variant that sets it", () => {
+  test("causes a warning in the variant that sets it", () => {
     const text = `${LOG}variants: [{ name: a }, { name: b, set: { clockError: { append: 1ms } } }]\n`;
     expect(paths(text)).toEqual([[], ["clockError.append"]]);
   });
 
-  test("is not remarked on where any variant has a measurement of it", () => {
+  test("causes no warning if any variant measures its operation", () => {
     const text = `${LOG}clockError: { append: 1ms }\n${variants}`;
     expect(paths(text)).toEqual([[], []]);
     expect(paths(text, "a")).toEqual([[]]);
   });
 });
 
-test("a timetable of many connections that is silent for long is a warning of the result", async () => {
+test("a timetable with many connections and long idle periods causes a warning", async () => {
   const many = "workload.visitors.arrival.timetable.connections=64";
   const { variants } = await runScenario(withSet(SITE, many), { jobs: 1, checked: false });
   expect(variants[0]!.operations.find(({ operation }) => operation === "request")?.count ?? 0).toBe(0);
   expect(variants[0]!.warnings).toEqual([
-    "workload.visitors.arrival.timetable.connections 64 connections that share 2/s make a request every 32s each, all at nearly the same time: 0 are due in the measured time, not 20; take fewer connections, or poisson",
+    "workload.visitors.arrival.timetable.connections 64 connections that share 2/s make a request every 32s each, all at nearly the same time: 0 are due in the measured time, not 20; use fewer connections, or poisson",
   ]);
   expect(remarksOn(SITE)).toEqual([]);
 });

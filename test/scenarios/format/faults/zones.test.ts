@@ -1,4 +1,4 @@
-/** Zones: which machines are where, how much further messages go, faults that strike a place, and what is refused. */
+/** Zones: host placement, extra latency, faults that target a zone, and validation. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -37,7 +37,7 @@ const load = (lines: readonly string[]) => loadAny(`${lines.join("\n")}\n`, FILE
 const specOf = (lines: readonly string[]) =>
   ({ scenario: load(lines), seed: 1, replication: 0, mode: "fast" }) as const;
 
-/** How much longer a message takes from one process to another. */
+/** Returns the extra latency from one process to another. */
 function distances(lines: readonly string[]): (from: string, to: string) => number {
   const build = (text: readonly string[]) => buildReplication(specOf(text)).running.simulation;
   const [near, far] = [build(lines.filter((line) => !line.startsWith("network:"))), build(lines)];
@@ -52,7 +52,7 @@ function distances(lines: readonly string[]): (from: string, to: string) => numb
 }
 
 describe("machines", () => {
-  test("of replicas take turns over the zones, and all others are in the first", () => {
+  test("of replicas are assigned to zones round-robin, and all others to the first zone", () => {
     const apart = distances([...LOG, "network: { zones: { count: 3, apart: 2ms } }"]);
     expect(apart("storage-1", "storage-2")).toBe(2);
     expect(apart("storage-2", "sequencer-2")).toBe(0);
@@ -63,7 +63,7 @@ describe("machines", () => {
     expect(apart("worker-2.1", "engine-2")).toBe(0);
   });
 
-  test("may be spread by role, placed by name, and have distances of their own", () => {
+  test("can be spread by role, placed by name, and given per-link latencies", () => {
     const zones =
       "{ count: 3, apart: 2ms, spread: sequencers, members: { zone-3: [storage-2, client-writers] }, links: [{ between: [zone-3, zone-1], apart: 9ms }] }";
     const apart = distances([...LOG, `network: { zones: ${zones} }`]);
@@ -74,7 +74,7 @@ describe("machines", () => {
     expect(apart("client-writers", "gateway")).toBe(9);
   });
 
-  test("may be listed by zones with names of one's own", () => {
+  test("can be listed in zones with custom names", () => {
     const zones = "{ apart: 1ms, members: { east: engines, west: [storages, sequencer-2] } }";
     const apart = distances([...LOG, `network: { zones: ${zones} }`]);
     expect(apart("engine-7", "storage-2")).toBe(1);
@@ -87,14 +87,14 @@ describe("machines", () => {
     ["rpc", guestbook("rpc"), "server-2.Feed", "server-1.Feed"],
     ["openfaas", guestbook("openfaas"), "watchdog-2.Feed", "gateway"],
     ["nightcore-boki", LEDGER, "engine-2", "storage-3"],
-  ])("of %s are in zones too", (_, lines, there, here) => {
+  ])("of %s are also assigned to zones", (_, lines, there, here) => {
     const apart = distances([...lines, "network: { zones: { count: 2, apart: 3ms } }"]);
     expect(apart(there, here)).toBe(3);
     expect(apart(there, there)).toBe(0);
   });
 });
 
-test("an append waits for the zones that its copies and its metalog are in", async () => {
+test("an append waits for the zones of its storage and metalog replicas", async () => {
   const run = async (...more: readonly string[]) => {
     const { variants } = await runScenario(load([...LOG, ...more]), { jobs: 1, checked: false });
     expect(variants[0]!.violations).toEqual([]);
@@ -102,7 +102,7 @@ test("an append waits for the zones that its copies and its metalog are in", asy
   };
   const near = await run();
   const spread = await run("network: { zones: { count: 3, apart: 2ms, spread: sequencers } }");
-  // To a backup of the metalog and back; and up to as much again until the cut before it is replicated.
+  // One round trip to a metalog backup, plus up to one more while the previous cut is replicated.
   expect(spread - near).toBeGreaterThan(4 * MILLISECOND);
   expect(spread - near).toBeLessThan(9 * MILLISECOND);
 });
@@ -120,19 +120,19 @@ test("sequencers in three zones make appends slower, and five of them do not", a
   expect(both! / zones!).toBeCloseTo(1, 1);
 });
 
-describe("a fault of a zone", () => {
+describe("a fault that targets a zone", () => {
   const struckBy = (lines: readonly string[], fault: string): readonly string[] => {
     const network = "network: { zones: { count: 2, apart: 500us } }";
     const scenario = [...lines, network, `faults: [{ at: 150ms, for: 50ms, ${fault} }]`];
     return runReplication(specOf(scenario)).faults!.periods[0]!.struck;
   };
 
-  test("strikes all who are in it", () => {
+  test("affects every process in it", () => {
     const struck = struckBy(LOG, "partition: zone-2");
     expect(struck).toEqual(["sequencer-2", "storage-2", "engine-2", "engine-4", "engine-6", "engine-8"]);
   });
 
-  test("is a loss of power if it is a crash, which users do not notice themselves", () => {
+  test("crashes its hosts but not its clients", () => {
     const lines = guestbook("nightcore");
     const struck = struckBy(lines, "crash: zone-2");
     expect(struck).toContain("engine-2");
@@ -140,7 +140,7 @@ describe("a fault of a zone", () => {
     expect(struckBy(lines, "crash: zone-1")).not.toContain("client-visitors");
   });
 
-  test("may be of what is between two", () => {
+  test("can affect only the links between two zones", () => {
     expect(struckBy(LEDGER, "delay: { of: zone-1, to: zone-2, by: 5ms, bothWays: on }")).toContain(
       "storage-3",
     );
@@ -148,21 +148,21 @@ describe("a fault of a zone", () => {
 });
 
 test.each([
-  ["{ apart: 1ms }", "network.zones: found no zones; count says how many"],
-  ["{ count: 3 }", "network.zones.apart: is missing; an example: 1ms"],
+  ["{ apart: 1ms }", "network.zones: found no zones"],
+  ["{ count: 3 }", "network.zones.apart: is missing; for example: 1ms"],
   ["{ count: 3, apart: 1 }", "network.zones.apart: found 1, which has no unit"],
   ["{ counts: 3, apart: 1ms }", 'network.zones.counts: unknown field; did you mean "count"?'],
   [
     "{ count: 3, apart: 1ms, spread: sequencer }",
     'found "sequencer"; there is no process "sequencer"; did you mean',
   ],
-  ["{ count: 3, apart: 1ms, spread: primary }", 'found "primary"; who that is changes'],
-  ["{ apart: 1ms, spread: storages, members: { a: storage-1, b: storage-2 } }", "it needs count beside it"],
+  ["{ count: 3, apart: 1ms, spread: primary }", 'found "primary"; this group can change'],
+  ["{ apart: 1ms, spread: storages, members: { a: storage-1, b: storage-2 } }", "needs count"],
   [
     "{ count: 2, apart: 1ms, members: { zone-3: storage-1 } }",
     'there is no zone "zone-3"; did you mean "zone-1"?',
   ],
-  ["{ apart: 1ms, members: { gateway: storage-1, b: storage-2 } }", "a zone needs a name of its own"],
+  ["{ apart: 1ms, members: { gateway: storage-1, b: storage-2 } }", "already the name of a process or role"],
   [
     "{ apart: 1ms, members: { a: storage-1, b: storage-9 } }",
     'there is no process "storage-9"; did you mean',
@@ -172,7 +172,7 @@ test.each([
     'there is no zone "zone-5"',
   ],
   ["{ count: 2, apart: 1ms, links: [{ between: [zone-1], apart: 1ms }] }", "must be two zones"],
-])("%s is refused", (zones, message) => {
+])("%s is rejected", (zones, message) => {
   let error: unknown;
   try {
     load([...LOG, `network: { zones: ${zones} }`]);
@@ -184,10 +184,10 @@ test.each([
   expect((error as Error).message).toMatch(/zones\.yaml:7:\d+/);
 });
 
-test("a zone that has ZooKeeper cannot crash, and a zone that does not exist cannot be struck", () => {
+test("crashing ZooKeeper's zone or targeting an unknown zone is rejected", () => {
   const strike = (fault: string) => () =>
     load([...LOG, "network: { zones: { count: 2, apart: 1ms } }", `faults: [{ at: 150ms, ${fault} }]`]);
-  expect(strike("crash: zone-1")).toThrow('found "zone-1", where ZooKeeper is');
+  expect(strike("crash: zone-1")).toThrow('found "zone-1", which contains ZooKeeper');
   expect(strike("crash: zone-2")).not.toThrow();
   expect(strike("partition: zone-3")).toThrow('there is no process "zone-3"; did you mean "zone-1"?');
 });

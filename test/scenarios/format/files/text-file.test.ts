@@ -42,7 +42,7 @@ describe("a text file", () => {
     expect(decodeText(bytes, "a.yaml")).toBe(TEXT);
   });
 
-  test("is what was written, whatever it says and in whichever of these encodings", () => {
+  test("round-trips any text through each supported encoding", () => {
     fc.assert(
       fc.property(fc.string({ unit: "grapheme" }), (text) => {
         const plain = text.replaceAll(/[\r\0\ufeff]/g, "");
@@ -53,13 +53,13 @@ describe("a text file", () => {
     );
   });
 
-  test("keeps the ends of lines of Windows: a journal holds the text of its scenario", () => {
+  test("keeps Windows line endings, because journals store the scenario's text", () => {
     expect(decodeText(Buffer.from("a\r\nb\r\n"), "a.yaml")).toBe("a\r\nb\r\n");
   });
 
-  test("in an encoding that does not say which it is, is refused with the line as each reads it", () => {
+  test("in a legacy encoding is rejected, with the line shown in each candidate encoding", () => {
     expect(messageOf(Buffer.from("name: a\nsummary: Größe\n", "latin1"))).toMatch(
-      /^a\.yaml:2:12 {2}here is a letter that is not in UTF-8\..* windows-1252 as "summary: Größe".*iconv -f ENCODING -t utf-8$/,
+      /^a\.yaml:2:12 {2}this character is not valid UTF-8\..* windows-1252 as "summary: Größe".*iconv -f ENCODING -t utf-8$/,
     );
     const shiftJis = Buffer.from([0x23, 0x20, 0x91, 0xe5, 0x82, 0xab, 0x82, 0xb3, 0x0a]);
     expect(messageOf(shiftJis)).toContain('shift_jis as "# 大きさ"');
@@ -67,10 +67,10 @@ describe("a text file", () => {
     expect(messageOf(gbk)).toContain('gb18030 as "# 大小"');
   });
 
-  test("that is none is refused with the reason", () => {
-    expect(messageOf(Buffer.from("PK\x03\x04abc\0\0\0"))).toBe("a.yaml  is no text: it has zero bytes in it");
+  test("with binary or damaged content is rejected with the reason", () => {
+    expect(messageOf(Buffer.from("PK\x03\x04abc\0\0\0"))).toBe("a.yaml  is not a text file: it contains NUL bytes");
     expect(messageOf(Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]))).toContain("is in UTF-32");
-    expect(messageOf(Buffer.from([0xff, 0xfe, 0x61]))).toContain("is damaged: it begins as UTF-16LE");
+    expect(messageOf(Buffer.from([0xff, 0xfe, 0x61]))).toContain("is damaged: it starts as UTF-16LE");
   });
 });
 
@@ -98,7 +98,7 @@ workload:
     ["UTF-16", (text) => utf16(`\ufeff${text}`)],
     ["no-break spaces", (text) => Buffer.from(text.replaceAll(" ", "\u00a0"))],
     ["lines that end in a carriage return", (text) => Buffer.from(text.replaceAll("\n", "\r"))],
-  ])("mean the same in %s", (_what, written) => {
+  ])("load identically in %s", (_what, written) => {
     const load = (form: (text: string) => Buffer) => {
       writeFileSync(join(folder, "hello.app.yaml"), form(application));
       writeFileSync(join(folder, "hello.yaml"), form(scenario));
@@ -111,19 +111,19 @@ workload:
     expect(load(written)).toEqual(load((text) => Buffer.from(text)));
   });
 
-  test("a file that is longer than a string can be is refused", () => {
+  test("a file longer than the maximum string length is rejected", () => {
     expect(messageOf(new Uint8Array(constants.MAX_STRING_LENGTH + 1))).toContain("is too long");
   });
 
-  test("an application in an old encoding is named itself", () => {
+  test("an encoding error in an application names the application's file", () => {
     writeFileSync(join(folder, "hello.app.yaml"), Buffer.from(`# Größe\n${application}`, "latin1"));
     expect(() => loadAny(scenario, join(folder, "hello.yaml"))).toThrow(
-      /hello\.app\.yaml:1:5 {2}here is a letter/,
+      /hello\.app\.yaml:1:5 {2}this character/,
     );
   });
 });
 
-test("what does not end is refused before it takes all memory", async () => {
+test("an endless stream is rejected before it exhausts memory", async () => {
   let read = 0;
   const block = Buffer.alloc(2 ** 26, "a");
   async function* endless() {
@@ -132,6 +132,6 @@ test("what does not end is refused before it takes all memory", async () => {
       yield block;
     }
   }
-  await expect(readTextStream(endless(), "standard input")).rejects.toThrow(/too long: 500 MB/);
+  await expect(readTextStream(endless(), "standard input")).rejects.toThrow(/500 MB/);
   expect(read).toBe(8);
 });

@@ -11,6 +11,6 @@ test.each([
   ["scenario", '{"duration":"1s","functions":{},"variables":{"case":1}}'],
   ["scenario", "duration: 1s\nvariables:\n  case: 1\n"],
   ["scenario", '{"case":'],
-])("is taken for a %s: %j", (kind, text) => {
+])("detects a %s: %j", (kind, text) => {
   expect([isCaseText(text), isApplicationText(text)]).toEqual([kind === "case", kind === "application"]);
 });

@@ -12,12 +12,12 @@ test.each([
   expect(offsetOfValue(text, values + 1)).toBe(undefined);
 });
 
-test.each(["[", "]", '"a" ', "&a ", "? a\n", "---\n"])("what has %j without end is too much", (part) => {
+test.each(["[", "]", '"a" ', "&a ", "? a\n", "---\n"])("endless repetition of %j reaches the limit", (part) => {
   expect(offsetOfValue(part.repeat(100), 10)).toBeLessThan(25 * part.length);
 });
 
-test("a text of too many values is refused at its place, before anything is parsed", () => {
-  // The parser would tell of the bracket that is never closed.
+test("a text with too many values is rejected at the right position without being parsed", () => {
+  // The parser would report the unclosed bracket instead.
   const { problems } = readSource(`# one\n# two\nx: [\n${" 1,\n".repeat(100_000)}`, "long.yaml");
   expect(problems).toMatchObject([
     { line: 100_002, message: expect.stringContaining("more than 100000 values") },

@@ -1,4 +1,4 @@
-/** Programs of users in a run: what they measure, and where their slips are. */
+/** Users' function programs in a run: their measurements, errors and caching. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -59,14 +59,14 @@ const scenarioWith = (program: string) => loadAny(textWith(program), join(folder
 const ran = (program: string) =>
   runReplication({ scenario: scenarioWith(program), seed: 1, replication: 0, mode: "fast" });
 
-test("what is begun and measured without a wait has taken the time that was computed", () => {
+test("a measurement without a wait covers the CPU time in between", () => {
   const { operations } = ran("computes");
   const measured = operations.find(({ operation }) => operation === "it")!;
   expect(measured.p50Nanos).toBeGreaterThanOrEqual(200_000);
   expect(measured.p50Nanos).toBeLessThan(300_000);
 });
 
-test("what the application does not have is told with the line that asks for it", () => {
+test("an unknown store or method is reported with the line that uses it", () => {
   let error = new Error();
   try {
     ran("misspells");
@@ -77,7 +77,7 @@ test("what the application does not have is told with the line that asks for it"
   expect(error.stack).toMatch(/programs\.mts:11/);
 });
 
-test("a search for faults tells of a program that keeps something between runs", () => {
+test("fuzzing reports a program that keeps state between runs", () => {
   const [space] = faultSpacesOf(scenarioWith("remembers") as RuntimeScenario);
   const [{ broken }] = runTrials(space!, 1, 0, 1).failed as [FailedTrial];
   expect(broken).toMatchObject([{ kind: "unsteady", message: expect.stringContaining("digests") }]);
@@ -86,12 +86,12 @@ test("a search for faults tells of a program that keeps something between runs",
   );
 });
 
-test("no thread is used again that knows another environment than the program that asks now", async () => {
+test("a thread is not reused after the environment has changed", async () => {
   const module = join(folder, "thread.mjs");
   writeFileSync(module, "export default () => process.env.TIDE;");
   const tideOf = (variable: string): Promise<unknown> => {
     vi.stubEnv("TIDE", variable);
-    // Each call of a program reads a scenario.
+    // Each call of the API loads a scenario.
     load("quickstart");
     return threads.perform({ name: "tide", module: pathToFileURL(module) }, undefined);
   };
@@ -99,7 +99,7 @@ test("no thread is used again that knows another environment than the program th
   vi.unstubAllEnvs();
 });
 
-test("runs are made anew where a program has read something else, whatever its name is made of", async () => {
+test("cached runs are repeated if a file that a program reads has changed, whatever its name", async () => {
   mkdirSync(join(folder, "tides"));
   const made = async (tide: string, renew = false) => {
     writeFileSync(join(folder, "tides/leith.txt"), tide);
@@ -114,11 +114,11 @@ test("runs are made anew where a program has read something else, whatever its n
   const high = await made("900000");
   expect([low.resumed, high.resumed]).toEqual([0, 0]);
   expect(high.digest).not.toBe(low.digest);
-  // Whoever asks for it knows of a change that nothing shows.
+  // An explicit request to rerun covers changes that cannot be detected.
   expect(await made("900000", true)).toEqual(high);
 });
 
-test("what a program has given to a stream is in its file when the run is over", async () => {
+test("a program's writes to a stream are flushed when the run ends", async () => {
   writeFileSync(
     join(folder, "tells.mts"),
     `import { createWriteStream } from "node:fs";

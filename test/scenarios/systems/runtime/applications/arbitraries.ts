@@ -1,4 +1,7 @@
-/** Applications that might be written, as the plain data of their files: every kind of step and of variable, ordinary and extreme. */
+/**
+ * Generates the content of application files, with every kind of step and variable and both ordinary and
+ * extreme values.
+ */
 
 import fc from "fast-check";
 import { LANGUAGES, LOG_OPERATIONS, STORE_KINDS } from "../../../../../models/applications/application.ts";
@@ -11,7 +14,7 @@ const one = <T>(...values: readonly T[]) => fc.constantFrom(...values);
 const aNumber = one<unknown>(0, 1, 5, 4096, 1e9, "0B", "3KiB", "64KB");
 const aTime = one("0ns", "1ns", "20us", "1ms", "5ms", "100h");
 
-/** A distribution, as fields of scenarios have them. */
+/** Generates a distribution in file syntax. */
 function drawn(value: fc.Arbitrary<unknown>): fc.Arbitrary<unknown> {
   const simple = fc.oneof(
     fc.record({ constant: value }),
@@ -22,7 +25,7 @@ function drawn(value: fc.Arbitrary<unknown>): fc.Arbitrary<unknown> {
         { requiredKeys: ["median", "sigma"] },
       ),
     }),
-    // Values that are equal do not descend.
+    // Quantile values must not decrease, but may be equal.
     value.map((each) => ({ quantiles: { "0%": each, "50%": each, "100%": each } })),
     value.map((each) => ({ uniform: { low: each, high: each } })),
   );
@@ -49,7 +52,7 @@ const anAmount = product(one<unknown>(0, 2, 1e9, 1e300));
 const aSize = product(aNumber);
 const aDuration = fc.oneof(aTime, drawn(aTime), fc.tuple(aTime, factor));
 
-/** Steps of a body that may call `callees`, wait for branches if `parallel`, and use the log if `log`. */
+/** Generates steps that may call `callees`, use `parallel` if allowed, and use the log if `log` is true. */
 function steps(callees: readonly string[], parallel: boolean, log: boolean): fc.Arbitrary<unknown[]> {
   const queueing = fc.oneof(
     one("queue.push", "queue.pop"),
@@ -103,7 +106,7 @@ function steps(callees: readonly string[], parallel: boolean, log: boolean): fc.
   })).steps;
 }
 
-/** `log`: whether there is one that functions may use. */
+/** `log` is whether the system has a shared log. */
 export function anApplication(log: boolean): fc.Arbitrary<Content> {
   const aFunction = (callees: readonly string[]) =>
     one(...LANGUAGES).chain((language) =>

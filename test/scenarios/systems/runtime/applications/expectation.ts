@@ -1,29 +1,29 @@
 /**
- * What a request of an application comes to on average, computed from its compiled code without running it: every outcome of a
- * draw or a branch is followed with its probability. A second reading of the code, independent of models/applications/execution.ts.
+ * Computes the expected work of a request from its compiled code, by following every sample and branch with
+ * its probability. It is a second interpreter, independent of models/applications/execution.ts.
  */
 
 import type { Amount, Application, Code } from "../../../../../models/applications/application.ts";
 import type { Distribution } from "../../../../../sim/random/distribution.ts";
 
-/** Means per request, by the names in the application's file; what does not happen has no entry. */
+/** Means per request, keyed by the names in the application file. Zero entries are omitted. */
 interface Expectation {
-  /** Of functions, internal and external ones. */
+  /** Function calls, both internal and external. */
   calls: Record<string, number>;
-  /** Calls that come in by the gateway: of the client, a web server or a queue's consumer. */
+  /** Calls through the gateway, from a client, a web server or a queue consumer. */
   external: number;
   /** Calls that functions make. */
   internal: number;
-  /** Dependent requests to a store, by its name; a message to a queue counts for the queue. */
+  /** Dependent requests per store. Messages to a queue count under the queue's name. */
   roundTrips: Record<string, number>;
 }
 
 interface ExpectationOptions {
-  /** Every call is the first one of its worker; otherwise none is. */
+  /** Whether to treat every call as its worker's first. Otherwise none is. */
   readonly first?: boolean;
 }
 
-/** Rarer outcomes of a geometric draw count as the last one that is followed. */
+/** Rarer outcomes of a geometric sample are merged into the last one that is followed. */
 const TAIL = 1e-12;
 
 export function expectationOf(
@@ -79,7 +79,7 @@ class Walk {
     }
   }
 
-  /** Follows code from `pc` up to `until`, exclusively, or its `end`. */
+  /** Follows the code from `pc` to `until` (exclusive) or to its `end`. */
   run(
     code: Code,
     pc: number,
@@ -123,7 +123,7 @@ class Walk {
           break;
         }
         case "ifLast": {
-          // Of so many arrivals one is the last, whichever.
+          // Exactly one of a join's arrivals is the last.
           const others = share * (1 - 1 / arrivals);
           if (others > 0) this.run(code, step.otherwise, until, variables, others, caller, arrivals);
           share /= arrivals;
@@ -159,7 +159,7 @@ class Walk {
   }
 }
 
-/** Whole numbers with their probabilities. */
+/** Returns a distribution's integer values with their probabilities. */
 function outcomes(distribution: Distribution): (readonly [value: number, probability: number])[] {
   switch (distribution.kind) {
     case "constant":
@@ -169,7 +169,7 @@ function outcomes(distribution: Distribution): (readonly [value: number, probabi
       return Array.from({ length: high - low }, (_, i) => [low + i, 1 / (high - low)]);
     }
     case "exponential": {
-      // Rounded down: geometric.
+      // An exponential sample rounded down is geometric.
       const stay = Math.exp(-1 / distribution.mean);
       const found: [number, number][] = [];
       let left = 1;

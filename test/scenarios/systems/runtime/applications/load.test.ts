@@ -32,7 +32,7 @@ const codeOf = (steps: string, language = "cpp") =>
   loadApplication(small(steps).replace("cpp", language), "app.yaml").methods[0]!.code;
 
 describe("an application file", () => {
-  test("becomes numbers and lists of instructions", () => {
+  test("compiles to indices and instruction lists", () => {
     const application = loadApplication(GUESTBOOK, "guestbook.yaml", { mix: "visitors" });
     expect(application).toMatchObject({
       name: "guestbook",
@@ -69,7 +69,7 @@ describe("an application file", () => {
     ]);
   });
 
-  test("has jumps where its steps nest", () => {
+  test("compiles nested steps to jumps", () => {
     expect(
       codeOf(`
           - branch: { share: 40%, steps: [{ call: F.Two }], otherwise: [{ work: { json: 3 } }] }
@@ -130,13 +130,13 @@ describe("an application file", () => {
     [
       "branches at the same time in C++",
       "[{ parallel: [[]] }]",
-      "C++ functions do one thing after the other",
+      "C++ functions cannot run steps in parallel",
     ],
-    ["a function that calls itself", "[{ call: F.One }]", "F.One is called while it runs"],
+    ["a function that calls itself", "[{ call: F.One }]", "F.One is called recursively"],
     [
       "an amount that is none",
       "[{ repeat: { times: { a: 1 }, steps: [] } }]",
-      "found a mapping, which is neither a number, nor a variable",
+      "found a mapping, which is not a number, a variable",
     ],
     [
       "more rounds than can be run",
@@ -155,11 +155,11 @@ describe("an application file", () => {
       "[{ branch: { share: 5, steps: [] } }]",
       "found 5, but it must be from 0% to 100%",
     ],
-  ])("says where there is %s", (_what, steps, message) => {
+  ])("reports the position of %s", (_what, steps, message) => {
     expect(problemsOf(small(steps)).join("\n")).toContain(message);
   });
 
-  test("takes many ways through the same functions for what they are: no circle", () => {
+  test("does not mistake several call paths through the same functions for recursion", () => {
     const layers = Array.from({ length: 80 }, (_, i) => {
       const below = i === 79 ? "" : `{ call: F${i + 1}.M }, { call: F${i + 1}.M }`;
       return `  F${i}: { language: go, methods: { M: { steps: [${below}] } } }`;
@@ -175,18 +175,18 @@ describe("an application file", () => {
     ["a list of two times", "[2ms, 3ms]", "found a list with several times"],
     ["a product with no variable of that name", "[2ms, y]", 'there is no variable "y"'],
     ["a slip in a distribution", "{ uniform: { low: 1ms } }", "high: is missing"],
-  ])("says where a time is %s", (_what, time, message) => {
+  ])("reports the position of a time that is %s", (_what, time, message) => {
     for (const step of ["cpu", "sleep"])
       expect(problemsOf(small(`[{ ${step}: ${time} }]`, "variables: { x: 1 }")).join()).toContain(message);
   });
 
-  test("says how to write a time where work has one", () => {
+  test("suggests a cpu step if work is given a time", () => {
     expect(problemsOf(small("[{ work: { compute: 2ms } }]")).join()).toContain(
-      'found "2ms", which is a time, and work has amounts; computation of a known length is a step of its own: "cpu: 2ms"',
+      'found "2ms", which is a time, but work takes amounts; for a known CPU time, use the step "cpu: 2ms"',
     );
   });
 
-  test("has times that are drawn and multiplied", () => {
+  test("accepts times that are sampled and multiplied", () => {
     const steps =
       "[{ sample: { x: { integer: [1, 3] } } }, { cpu: 2ms }, { sleep: uniform 1ms 3ms }, { cpu: [2, 1ms, x] }]";
     const once = { factor: 1, variables: [] };
@@ -200,7 +200,7 @@ describe("an application file", () => {
     ]);
   });
 
-  test("has sizes with their units wherever bytes are counted", () => {
+  test("accepts sizes with units wherever bytes are counted", () => {
     const steps = "[{ work: { json: 4KiB } }, { sample: { x: { integer: [1KiB, 2KiB] }, y: 3KB } }]";
     expect(codeOf(steps)).toMatchObject([
       { amount: { factor: 4_096 } },
@@ -244,33 +244,33 @@ describe("an application file", () => {
         ],
       },
     ],
-  ])("draws a variable from %s", (written, value) => {
+  ])("samples a variable from %s", (written, value) => {
     const { requests } = loadApplication(small("[]", `variables: { x: ${written} }`), "app.yaml");
     expect(requests[0]!.draws).toEqual([{ variable: 0, value }]);
   });
 
   test.each([
-    ["2.5", "found 2.5, but it must be a whole number"],
+    ["2.5", "found 2.5, but it must be an integer"],
     ["2e9", "found 2000000000, but it must be at most 1,000,000,000"],
     ["4kib", 'has the unknown unit "kib"; a number is in B, KB, KiB, MB, MiB, GB, GiB; did you mean "4KiB"?'],
-    ["{ integer: [6, 1] }", "the least must not be above the greatest"],
-    ["{ weighted: { 5: 0 } }", "one number must have a share of more than 0"],
+    ["{ integer: [6, 1] }", "the minimum must not be greater than the maximum"],
+    ["{ weighted: { 5: 0 } }", "at least one value must have a weight greater than 0"],
     ["{ weighted: { five: 1 } }", 'found "five", which is not a number'],
-    ["{ geometric: .inf }", "found Infinity, which is not a mean above 0"],
+    ["{ geometric: .inf }", "found Infinity, which is not a mean greater than 0"],
     ["{ lognormal: { median: 5, sigma: 51 } }", "found 51, but it must be at most 50"],
     ["{ lognorml: { median: 5, sigma: 1 } }", 'did you mean "lognormal"?'],
-  ])("says what is wrong with a variable that is %s", (written, message) => {
+  ])("rejects a variable that is %s", (written, message) => {
     expect(problemsOf(small("[]", `variables: { x: ${written} }`)).join()).toContain(message);
   });
 
-  test("says that clients cannot go to web servers and to functions", () => {
+  test("rejects a mix of web and direct requests", () => {
     const both = small("[]").replace("{ go: { call: F.One } }", "{ go: { call: F.One }, page: { web: [] } }");
     expect(problemsOf(both)).toEqual([
-      '10:42 requests.page.web: found "web", but go has "call": all clients go to web servers, or all call functions themselves',
+      '10:42 requests.page.web: found "web", but go has "call": either all requests use "web" or all use "call"',
     ]);
   });
 
-  test("says that a pool cannot have more workers at least than at most", () => {
+  test("rejects minWorkers greater than maxWorkers", () => {
     const bounds = small("[]").replace(
       "language: cpp",
       "language: cpp\n    minWorkers: 9\n    maxWorkers: 3",
@@ -278,21 +278,21 @@ describe("an application file", () => {
     expect(problemsOf(bounds)).toEqual(["7:17 functions.F.maxWorkers: found 3, but minWorkers is 9"]);
   });
 
-  test("says that a broker has nowhere to write, and that only clients have numbers", () => {
+  test("rejects a broker without bookkeeper stores, and client numbers in steps", () => {
     const broker = small("[]").replace("kind: redis", "kind: pulsar");
-    expect(problemsOf(broker).join()).toContain("writes to stores of the kind bookkeeper; there is none");
+    expect(problemsOf(broker).join()).toContain("needs a store of kind bookkeeper");
     expect(problemsOf(broker.replace("stores: {", "stores: { bookie: { kind: bookkeeper },"))).toEqual([]);
     const [drawn] = problemsOf(small("[{ sample: { who: { client: 4 } } }]"));
     expect(drawn).toContain('found "client", which only variables of the application have');
   });
 
-  test("says what its name may be made of", () => {
+  test("rejects an invalid name", () => {
     expect(problemsOf(small("[]").replace("name: small", "name: Größe"))).toEqual([
-      '1:7 name: found "Größe", which is not a name of the letters a to z, digits, dashes and underscores',
+      '1:7 name: found "Größe", which is not a valid name; use the letters a to z, digits, dashes and underscores',
     ]);
   });
 
-  test("says what is wrong with its mixes", () => {
+  test("rejects invalid mixes", () => {
     const mixes = small("[]", "mixes: { a: { go: 1 }, b: { gone: 1 } }");
     expect(problemsOf(mixes, "a").join()).toContain(
       '11:35 mixes.b.gone: there is no request "gone"; there are: go',

@@ -1,4 +1,4 @@
-/** Holds an application file against what the published port of the application does for a request, on average. */
+/** Compares an application file with the mean calls per request of the authors' port of that application. */
 
 import { readFileSync } from "node:fs";
 import { expect } from "vitest";
@@ -13,7 +13,7 @@ interface PublishedRequest {
   readonly roundTrips: Readonly<Record<string, number>>;
 }
 
-/** Published means come from counts over finite data, such as 2.001 for a uniform draw of 1, 2 or 3. */
+/** Published means are counts over finite data, such as 2.001 for a uniform sample of 1, 2 or 3. */
 const TOLERANCE = 0.005;
 
 export const loadShipped = (name: string, mix: string, variables: Readonly<Record<string, number>> = {}) =>
@@ -30,7 +30,7 @@ export function expectPublished(
   expectClose(roundTrips, published.roundTrips);
 }
 
-/** The same names, and values that differ by less than the tolerance. */
+/** Asserts that the names are equal and that the values differ by less than the tolerance. */
 export function expectClose(
   found: Readonly<Record<string, number>>,
   wanted: Readonly<Record<string, number>>,

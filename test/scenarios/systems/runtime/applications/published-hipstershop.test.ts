@@ -1,4 +1,7 @@
-/** HipsterShop, as the published port of the application makes its calls. Functions have the names of our file. */
+/**
+ * Checks the call counts of HipsterShop against the authors' port. Functions are named as in our application
+ * file.
+ */
 
 import { describe, expect, test } from "vitest";
 import { expectationOf } from "./expectation.ts";
@@ -16,7 +19,7 @@ describe("HipsterShop", () => {
     expect(application.functions).toHaveLength(13);
   });
 
-  test("shows its home page with two times a random key and its list of ads", () => {
+  test("shows its home page, fetching a random key and its list of ads twice", () => {
     expectPublished(application, "home", {
       calls: { home: 1, Currency: 1, ProductCatalog: 1, Cart: 1, Ad: 1 },
       external: 1,
@@ -34,7 +37,7 @@ describe("HipsterShop", () => {
     });
   });
 
-  test("shows a cart with a product more for each of its items", () => {
+  test("shows a cart with one more product call per item", () => {
     expectPublished(application, "viewCart", {
       calls: { viewCart: 1, Currency: 1, Cart: 1, Recommendation: 1, ProductCatalog: 7, Shipping: 1 },
       external: 1,
@@ -54,7 +57,7 @@ describe("HipsterShop", () => {
     });
   });
 
-  test("checks out with a product and a conversion more for each item", () => {
+  test("checks out with one more product call and conversion per item", () => {
     expectPublished(application, "checkout", {
       calls: {
         checkout: 1,
@@ -73,7 +76,7 @@ describe("HipsterShop", () => {
     expect(expectationOf(withItems, "checkout").internal).toBeCloseTo(13, 9);
   });
 
-  test("has the published means over its mix, 85.1 % of the calls internal", () => {
+  test("matches the published means over its mix, with 85.1% internal calls", () => {
     const { external, internal, roundTrips } = meanOfMix(application);
     expectClose({ external, internal, roundTrips }, { external: 1, internal: 5.7, roundTrips: 5.3003 });
     expect(internal / (external + internal)).toBeCloseTo(0.8507, 3);

@@ -1,4 +1,7 @@
-/** HotelReservation, as the published port of the application makes its calls. Functions have the names of our file. */
+/**
+ * Checks the call counts of HotelReservation against the authors' port. Functions are named as in our
+ * application file.
+ */
 
 import { describe, expect, test } from "vitest";
 import { expectationOf } from "./expectation.ts";
@@ -40,7 +43,7 @@ describe("HotelReservation", () => {
     });
   });
 
-  test("reserves with three cache requests and one insert a night", () => {
+  test("reserves with three cache requests and one insert per night", () => {
     expectPublished(application, "reserve", {
       calls: { reservation: 1, users: 1, Reservation: 1 },
       external: 1,
@@ -49,19 +52,19 @@ describe("HotelReservation", () => {
     });
   });
 
-  test("has the published means over its mix, 79.1 % of the calls internal", () => {
+  test("matches the published means over its mix, with 79.1% internal calls", () => {
     const { external, internal, roundTrips } = meanOfMix(application);
     expectClose({ external, internal, roundTrips }, { external: 1, internal: 3.795, roundTrips: 7.6182 });
     expect(internal / (external + internal)).toBeCloseTo(0.7914, 3);
   });
 
-  test("loads a table from the database at a worker's first call where the port does", () => {
+  test("loads a table from the database on a worker's first call, as the port does", () => {
     const loads = (request: string) =>
       expectationOf(application, request, { first: true }).roundTrips.mongodb ?? 0;
     expect(loads("search")).toBeCloseTo(1, 9);
     expect(loads("recommend")).toBeCloseTo(1, 9);
     expect(loads("login")).toBeCloseTo(1, 9);
-    // Beside the inserts, which are 3 on average.
+    // In addition to the inserts, which average 3.
     expect(loads("reserve")).toBeCloseTo(4, 9);
   });
 });

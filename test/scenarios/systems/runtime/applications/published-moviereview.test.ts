@@ -1,4 +1,7 @@
-/** MovieReview, as the published port of the application makes its calls. Functions have the names of our file. */
+/**
+ * Checks the call counts of MovieReview against the authors' port. Functions are named as in our application
+ * file.
+ */
 
 import { describe, test } from "vitest";
 import { expectPublished, loadShipped } from "./published-calls.ts";

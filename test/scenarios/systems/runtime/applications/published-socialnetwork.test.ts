@@ -1,11 +1,14 @@
-/** SocialNetwork, as the published port of the application makes its calls. Functions have the names of our file. */
+/**
+ * Checks the call counts of SocialNetwork against the authors' port. Functions are named as in our
+ * application file.
+ */
 
 import { describe, expect, test } from "vitest";
 import { expectClose, expectPublished, loadShipped, meanOfMix } from "./published-calls.ts";
 
-/** What the clients of the mixed runs send. */
+/** The variables of the mixed workload. */
 const MIXED = { text: 64, shortPosts: 1 };
-/** Calls of a post that has been written, in both mixes. */
+/** The calls that writing a post causes, in both mixes. */
 const COMPOSE = {
   calls: {
     ComposePost: 6,
@@ -48,7 +51,7 @@ describe("SocialNetwork", () => {
     });
     expectPublished(mixed, "compose_post", {
       ...COMPOSE,
-      // The writer's timeline is in the cache, as reads have put it there.
+      // Earlier reads have put the writer's timeline in the cache.
       roundTrips: { ...roundTrips, "user-memcached": 2, "user-timeline-redis": 2 },
     });
   });
@@ -77,7 +80,7 @@ describe("SocialNetwork", () => {
     });
   });
 
-  test("has the published means over its mix", () => {
+  test("matches the published means over its mix", () => {
     const { external, internal } = meanOfMix(mixed);
     expectClose({ external, internal }, { external: 2.2, internal: 3.65 });
   });

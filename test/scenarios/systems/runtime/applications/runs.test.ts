@@ -1,4 +1,4 @@
-/** What is found right can be run: applications of every kind of step and value, on every system that runs them. */
+/** Every application that passes validation can run, on every system that hosts applications. */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -35,7 +35,7 @@ function run(application: unknown, system: string, duration = "3ms") {
 }
 
 describe.each(RUNTIMES)("any application on %s", (system) => {
-  test("runs, if it is found right, and breaks no invariant", () => {
+  test("runs without violating an invariant if it is valid", () => {
     fc.assert(
       fc.property(anApplication(system === "nightcore-boki"), (application) => {
         const { events, violations } = run(application, system);
@@ -46,14 +46,14 @@ describe.each(RUNTIMES)("any application on %s", (system) => {
     );
   });
 
-  test("sleeps as long as it says", () => {
+  test("sleeps for the given time", () => {
     const request = sleeper({ language: "go", minWorkers: 40 }, system);
     expect(request.count).toBeGreaterThan(100);
     expect(request.p50Nanos).toBeGreaterThan(5.1e6);
   });
 });
 
-test("what is found right is right by the schema that editors have, too", () => {
+test("a valid application also matches the JSON Schema for editors", () => {
   const validate = new Ajv2020({ strict: false }).compile(applicationJsonSchema());
   fc.assert(
     fc.property(anApplication(true), (application) => {
@@ -64,7 +64,7 @@ test("what is found right is right by the schema that editors have, too", () => 
   );
 });
 
-test("anything may have a name that every object has", () => {
+test("names such as those of Object.prototype's members are allowed", () => {
   const body = { steps: [{ cpu: "10us" }] };
   const call = "toString.valueOf";
   const { operations } = run(
@@ -80,9 +80,9 @@ test("anything may have a name that every object has", () => {
   expect(operations.map(({ operation }) => operation)).toEqual(["request", "request other"]);
 });
 
-test("a worker that sleeps takes no other call", () => {
+test("a sleeping worker accepts no other call", () => {
   const { count } = sleeper({ language: "cpp", minWorkers: 1, maxWorkers: 1 }, "nightcore");
-  // 5.1 ms each, one after the other, for 100 ms.
+  // Sequential calls of 5.1 ms each, for 100 ms.
   expect(count).toBeGreaterThan(10);
   expect(count).toBeLessThanOrEqual(20);
 });
