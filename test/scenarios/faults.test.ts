@@ -250,7 +250,7 @@ describe("validation of", () => {
     ],
     [
       "{ crash: primary }",
-      '30:10  faults.0: needs a time: "at", or "every" for one that comes again and again',
+      '30:10  faults.0: needs a time: "at" for a single fault, or "every" for a recurring one',
     ],
     [
       "{ at: 1s, every: 1s, for: 1ms, crash: primary }",

@@ -531,7 +531,7 @@ describe("a scenario", () => {
   });
 
   test("that is nested too deeply is rejected", () => {
-    expect(mistakes(`a: ${"[".repeat(60)}${"]".repeat(60)}`)[0]).toContain("nested more than 50 deep");
+    expect(mistakes(`a: ${"[".repeat(60)}${"]".repeat(60)}`)[0]).toContain("nested more than 50 levels");
   });
 
   test("whose aliases expand to millions of values is rejected", () => {

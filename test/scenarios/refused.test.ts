@@ -16,7 +16,7 @@ test("merge keys that expand exponentially are cut off", () => {
 
 test("lists nested beyond the parser's depth are rejected", () => {
   const [found] = mistakes(`${EXAMPLE}\nvariants: ${"[".repeat(20_000)}${"]".repeat(20_000)}`);
-  expect(found).toContain("nested more than 50 deep");
+  expect(found).toContain("nested more than 50 levels");
 });
 
 test("a text is parsed only once for all of its runs", () => {
@@ -71,7 +71,7 @@ test("more function workers or connections than fit in memory are rejected", () 
   const load = (text: string) =>
     loadAny(text, "many.yaml", { set: [], applications: { "many.app.yaml": application } });
   expect(() => load(runtime(""))).toThrow(
-    "found 800 functions on 60 nodes, which may have 3072000 workers together",
+    "found 800 functions on 60 nodes, which may have 3072000 workers",
   );
   expect(load(runtime("workers: { max: 4 }\n")).name).toBe("many");
   expect(() => load(runtime("workers: { min: 30, max: 30 }\n"))).toThrow(

@@ -122,7 +122,7 @@ describe("a clockError", () => {
 
   test("of an unmeasured operation causes a warning that suggests a measured one", () => {
     expect(remarksOn(`${READS}measured: { readNext.p50: 1ms }\n`, "clockError.readPrev=1ms")).toEqual([
-      expect.stringMatching(/^--set \S+ {2}clockError.readPrev has no effect.* of "readPrev"; .*readNext/),
+      expect.stringMatching(/^--set \S+ {2}clockError.readPrev has no effect.*"readPrev"; .*readNext/),
     ]);
     expect(remarksOn(`${SITE}clockError: { request: 1ms }\n`)).toEqual([
       expect.stringContaining('clockError.request has no effect: `measured` has no entry for "request"'),
