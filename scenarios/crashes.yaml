@@ -4,7 +4,7 @@
 #
 # It takes seconds to notice, whoever dies: ZooKeeper waits for 4 s of silence and then for the next tick of its clock. What differs is who has
 # to wait meanwhile: everybody for a primary or a storage node, nobody for a backup, its own functions for an engine.
-# docs/guides/faults.md has the pictures.
+# docs/results/studies.md has the pictures.
 
 name: crashes
 summary: "What it costs when a primary, a backup, a storage node or an engine crashes"

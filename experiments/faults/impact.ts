@@ -1,6 +1,6 @@
 /**
  * Measures the impact of a fault from the completion times of operations: throughput and latency before,
- * during and after the fault, the recovery time, and the longest outage (docs/guides/faults.md).
+ * during and after the fault, the recovery time, and the longest outage (docs/reference/results.md).
  *
  * The "baseline" is the throughput or latency before the fault. The "horizon" is the time until which the
  * fault is observed.

@@ -1,5 +1,5 @@
 /**
- * Counts the operations that a fault made fail or left unanswered (docs/guides/faults.md). Throughput can
+ * Counts the operations that a fault made fail or left unanswered (docs/reference/results.md). Throughput can
  * hide them, because it is averaged over long windows. Latency never shows them, because it covers only
  * successful operations.
  */

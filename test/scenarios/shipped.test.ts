@@ -137,7 +137,7 @@ const blocksOf = (page: string): string[] =>
     .filter((text) => !text.startsWith("name: broken"));
 
 test("the scenario fragments in the guides are valid", () => {
-  const blocks = blocksOf("docs/guides/scenarios.md");
+  const blocks = ["docs/guides/scenarios.md", "docs/guides/faults.md"].flatMap(blocksOf);
   const [first] = blocks as [string];
   expect(loadAny(first, "first.yaml").name).toBe("first");
   const { workload } = parse(first);
