@@ -13,7 +13,7 @@ import {
   removeLeftovers,
   type Target,
   targetOf,
-} from "../scenarios/format/files/whole-file.ts";
+} from "../scenarios/format/files/atomic-write.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 
 /** Whether to use colour on a stream. Respects NO_COLOR (no-color.org) and FORCE_COLOR. */

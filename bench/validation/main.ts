@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT, read } from "../../build/docs/markdown.ts";
 import { chartSvg } from "../../reports/render/svg.ts";
-import { writeWhole } from "../../scenarios/format/files/whole-file.ts";
+import { writeWhole } from "../../scenarios/format/files/atomic-write.ts";
 import { errorChart } from "./chart.ts";
 import { summaryTable, updatePage } from "./page.ts";
 import { type Point, pointsOf } from "./points.ts";

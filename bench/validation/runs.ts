@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { simulate } from "../../experiments/run/library.ts";
 import type { ScenarioResult } from "../../experiments/run/result.ts";
 import { catalogue } from "../../scenarios/format/catalogue.ts";
-import { writeWhole } from "../../scenarios/format/files/whole-file.ts";
+import { writeWhole } from "../../scenarios/format/files/atomic-write.ts";
 import { SETS, setOf } from "./points.ts";
 
 /**

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { InvalidArgumentError } from "@commander-js/extra-typings";
-import { makeDirectory, writeWhole } from "../../scenarios/format/files/whole-file.ts";
+import { makeDirectory, writeWhole } from "../../scenarios/format/files/atomic-write.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { parseQuantity, parseShare, TIME } from "../../scenarios/format/quantity.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";

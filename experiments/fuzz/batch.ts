@@ -3,7 +3,7 @@
 import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import type { Failure } from "../../models/system/fuzz/verdict.ts";
-import { drawCase } from "../../scenarios/cases/draw-case.ts";
+import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
 import type { Batch } from "./driver.ts";
 

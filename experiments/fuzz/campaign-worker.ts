@@ -1,7 +1,7 @@
 /** The worker side of a campaign: runs batches, shrinks failing cases, and searches for injected bugs. */
 
 import { fuzzTargetOf } from "../../models/registry.ts";
-import { drawCase } from "../../scenarios/cases/draw-case.ts";
+import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { shrinkCase } from "../../scenarios/cases/shrink.ts";
 import { onThread } from "../runner/on-thread.ts";
 import { runBatch } from "./batch.ts";

@@ -3,9 +3,9 @@
 import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign, Case } from "../../models/system/fuzz/case.ts";
 import { kindOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
-import { drawCase } from "../../scenarios/cases/draw-case.ts";
-import type { SmallerCase } from "../../scenarios/cases/make-small.ts";
+import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
+import type { SmallerCase } from "../../scenarios/cases/shrink-loop.ts";
 import { type CaseBatch, type FailedRun, NONDETERMINISM } from "./batch.ts";
 import { CAMPAIGN, type CampaignTask } from "./campaign-work.ts";
 import { type DriverOptions, driveFuzzing, type FailureGroup, type SearchTarget } from "./driver.ts";

@@ -5,7 +5,7 @@
 import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { kindOf } from "../../models/system/fuzz/verdict.ts";
-import { drawCase } from "../../scenarios/cases/draw-case.ts";
+import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { shrinkCase } from "../../scenarios/cases/shrink.ts";
 import { sizeOf } from "../../scenarios/cases/size.ts";
 import { runBatch } from "./batch.ts";

@@ -8,7 +8,7 @@
 
 import { readdir, readFile, rm, rmdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { makeDirectory, writeWhole } from "../../scenarios/format/files/whole-file.ts";
+import { makeDirectory, writeWhole } from "../../scenarios/format/files/atomic-write.ts";
 import { pack, unpack } from "./queue/serialize.ts";
 
 /** Keys are 32 hexadecimal digits. Values are JSON data. */

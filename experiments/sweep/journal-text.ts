@@ -2,8 +2,8 @@
 
 import { createReadStream } from "node:fs";
 import { readFile } from "node:fs/promises";
+import { withPath } from "../../scenarios/format/files/atomic-write.ts";
 import { decodeText } from "../../scenarios/format/files/text-file.ts";
-import { withPath } from "../../scenarios/format/files/whole-file.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 
 const LINE_END = 0x0a;

@@ -12,7 +12,7 @@ import { existsSync } from "node:fs";
 import { copyFile, rename } from "node:fs/promises";
 import { dirname, join, parse } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { makeDirectory, writeWhole } from "../../scenarios/format/files/whole-file.ts";
+import { makeDirectory, writeWhole } from "../../scenarios/format/files/atomic-write.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { type ResultStore, resultStore } from "../runner/result-store.ts";
 import {

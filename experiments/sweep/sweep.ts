@@ -5,7 +5,7 @@
  */
 
 import { dirname } from "node:path";
-import { makeDirectory } from "../../scenarios/format/files/whole-file.ts";
+import { makeDirectory } from "../../scenarios/format/files/atomic-write.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { shownMetric, withPlainMetric } from "../../scenarios/format/metric-names.ts";
 import { ScenarioError, suggestion } from "../../scenarios/format/problems.ts";

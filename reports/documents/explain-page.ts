@@ -1,7 +1,7 @@
 /** Writes the data, page and waterfall chart of an explanation. */
 
 import { join } from "node:path";
-import { type Content, makeDirectory, writeTogether } from "../../scenarios/format/files/whole-file.ts";
+import { type Content, makeDirectory, writeTogether } from "../../scenarios/format/files/atomic-write.ts";
 import type { Explanation } from "../../scenarios/tracing/explanation.ts";
 import type { Chart } from "../charts/common/chart.ts";
 import { explanationResources, explanationWaterfall } from "../charts/explanation.ts";

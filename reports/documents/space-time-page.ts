@@ -6,7 +6,7 @@ import {
   makeDirectory,
   writeTogether,
   writeWhole,
-} from "../../scenarios/format/files/whole-file.ts";
+} from "../../scenarios/format/files/atomic-write.ts";
 import type { SpaceTime } from "../../scenarios/tracing/space-time.ts";
 import type { Chart } from "../charts/common/chart.ts";
 import { spaceTimeChart } from "../charts/space-time.ts";

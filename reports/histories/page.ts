@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import type { Clock } from "../../histories/history.ts";
-import { type Content, makeDirectory, writeTogether } from "../../scenarios/format/files/whole-file.ts";
+import { type Content, makeDirectory, writeTogether } from "../../scenarios/format/files/atomic-write.ts";
 import type { Chart } from "../charts/common/chart.ts";
 import { historyChart } from "../charts/history.ts";
 import { escaped } from "../render/html-text.ts";

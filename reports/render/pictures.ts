@@ -10,7 +10,7 @@ import {
   makeDirectory,
   writeTogether,
   writeWhole,
-} from "../../scenarios/format/files/whole-file.ts";
+} from "../../scenarios/format/files/atomic-write.ts";
 import type { Chart } from "../charts/common/chart.ts";
 import { fontData } from "./font.ts";
 import { escaped } from "./html-text.ts";

@@ -13,9 +13,9 @@ import type { TimedFault } from "../../sim/faults/fault.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { MICROSECOND, type Nanos } from "../../sim/units.ts";
 import { valueAt } from "../format/findings.ts";
-import { makeSmall, type SmallerCase } from "./make-small.ts";
 import { oneByOne, type Pass, shorter } from "./pass.ts";
 import { runCase } from "./run-case.ts";
+import { makeSmall, type SmallerCase } from "./shrink-loop.ts";
 
 export interface ShrinkOptions {
   /** The maximum number of runs. */
@@ -122,7 +122,7 @@ export function passesFor<Subject extends Case>(system: Simpler<Subject>): reado
 type Fitting<Subject> = (changed: Subject, before: Subject) => Subject | undefined;
 type Change<Subject> = (of: Subject) => Subject | undefined;
 
-// ---- Items of lists --------------------------------------------------------------------------------------------------
+// ---- Items of lists ---------------------------------------------------------------------------------------
 
 const itemsOf = (of: Case, name: string) => of[name as keyof Case] as unknown as readonly object[];
 
@@ -158,7 +158,7 @@ function keepOnly(items: readonly object[], kept: ReadonlySet<string>, before = 
   });
 }
 
-// ---- Processes and settings ------------------------------------------------------------------------------------------
+// ---- Processes and settings -------------------------------------------------------------------------------
 
 function fewerProcesses<Subject extends Case>(
   subject: Subject,
@@ -202,7 +202,7 @@ function fewerSettings<Subject extends Case>(
   ];
 }
 
-// ---- Times and other values ------------------------------------------------------------------------------------------
+// ---- Times and other values -------------------------------------------------------------------------------
 
 /** The simpler values to try for the fields that all systems' cases share. */
 const SIMPLER: Simpler["simpler"] = {

@@ -9,7 +9,10 @@ import { RATE, TIME } from "./quantity.ts";
 const CLIENTS_MAX = 1_000_000;
 
 export const clients = count(
-  { description: "Number of clients. On Boki, each client is one long-running function call and occupies a worker." },
+  {
+    description:
+      "Number of clients. On Boki, each client is one long-running function call and occupies a worker.",
+  },
   1,
   CLIENTS_MAX,
 );
@@ -35,12 +38,13 @@ export const arrivalFields = choice(
     closedLoop: z
       .strictObject({
         clients,
-        think: TIMES.meta({ description: "Think time between the end of one operation and the start of the next." }).prefault(
-          "0us",
-        ),
+        think: TIMES.meta({
+          description: "Think time between the end of one operation and the start of the next.",
+        }).prefault("0us"),
       })
       .meta({
-        description: "Closed loop: each client starts its next operation after the previous one has finished and the think time has passed.",
+        description:
+          "Closed loop: each client starts its next operation after the previous one has finished and the think time has passed.",
       }),
     paced: z
       .strictObject({

@@ -44,7 +44,10 @@ export function workloadNamesDiffer({
       return [];
     }
     return [
-      { path: ["workload", i, "name"], message: `found "${name}", which is already the name of another workload` },
+      {
+        path: ["workload", i, "name"],
+        message: `found "${name}", which is already the name of another workload`,
+      },
     ];
   });
 }

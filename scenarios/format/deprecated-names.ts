@@ -1,7 +1,8 @@
 /**
- * Resolves the deprecated names of fields and values in scenario, application and case files. A field declares its old
- * name with `formerName`, and the old names of its values with `formerValues`. No other code knows the old names, and
- * fields that do not declare them, such as the settings of a user's system, are not affected.
+ * Resolves the deprecated names of fields and values in scenario, application and case files. A field
+ * declares its old name with `formerName`, and the old names of its values with `formerValues`. No other code
+ * knows the old names, and fields that do not declare them, such as the settings of a user's system, are not
+ * affected.
  */
 
 import { type Finding, type Path, valueAt } from "./findings.ts";
@@ -12,7 +13,10 @@ export interface Standardized<Content> {
   readonly content: Content;
   /** One error for each field that is set under both of its names. */
   readonly duplicates: readonly Finding[];
-  /** Translates a path in `content` to the names that the user wrote, so that an error points at the right text. */
+  /**
+   * Translates a path in `content` to the names that the user wrote, so that an error points at the right
+   * text.
+   */
   writtenPath(path: Path): Path;
   /** Applies `writtenPath` to the paths of a finding. */
   asWritten(finding: Finding): Finding;
@@ -64,8 +68,8 @@ export const duplicateMessage = (one: string, other: string): string =>
   `"${one}" and "${other}" are two names for the same field; remove one of them`;
 
 /**
- * Returns a dotted path with its last field named as `content` already names it. An override then replaces the file's
- * value, whichever of the two names each of them uses.
+ * Returns a dotted path with its last field named as `content` already names it. An override then replaces
+ * the file's value, whichever of the two names each of them uses.
  */
 export function spelledAsIn(content: unknown, format: Format | undefined, dotted: string): string {
   const steps = dotted.trim().split(".");
@@ -85,7 +89,9 @@ export function isDeprecatedName(format: Format | undefined, path: Path): boolea
   return standardName(format?.schemasAt(path.slice(0, -1)) ?? [], name) !== name;
 }
 
-/** Returns the standard name of a mapping's field. A declared field takes precedence over another's old name. */
+/**
+ * Returns the standard name of a mapping's field. A declared field takes precedence over another's old name.
+ */
 function standardName(mapping: readonly FieldSchema[], name: string): string {
   if (mapping.some(({ properties = {} }) => Object.hasOwn(properties, name))) return name;
   const fields = mapping.flatMap(({ properties = {} }) => Object.entries(properties));

@@ -43,7 +43,8 @@ export function distributionKinds(kind: QuantityKind) {
     uniform: z
       .strictObject({ low: value("Minimum."), high: value("Maximum.") })
       .check(({ value: { low, high }, issues }) => {
-        if (low > high) issues.push({ code: "custom", input: low, message: "low must not be greater than high" });
+        if (low > high)
+          issues.push({ code: "custom", input: low, message: "low must not be greater than high" });
       })
       .meta({ description: "Uniform between low and high." })
       .optional(),
@@ -74,12 +75,7 @@ export function distributionKinds(kind: QuantityKind) {
       .optional(),
   };
   const mixture = z
-    .array(
-      choiceAnd(
-        { weight: weight({ description: "Relative weight of this component." }) },
-        kinds,
-      ),
-    )
+    .array(choiceAnd({ weight: weight({ description: "Relative weight of this component." }) }, kinds))
     .min(1, { error: "a mixture needs at least one component" })
     .check(({ value: parts, issues }) => {
       if (parts.length > 0 && parts.every((part) => part.weight === 0)) {

@@ -94,7 +94,9 @@ export const commonFields = {
     1,
     1_000,
   ).prefault(1),
-  check: onOff({ description: "Checks the system's invariants during the run, which makes it slower." }).prefault("off"),
+  check: onOff({
+    description: "Checks the system's invariants during the run, which makes it slower.",
+  }).prefault("off"),
   profile: word(
     {
       description:
@@ -127,10 +129,16 @@ export const commonFields = {
     .optional(),
   expect: z
     .array(
-      text({ description: "A condition, such as `append.p99 < 2ms`." }, /\S/, "append.p99 < 2ms", "is not an expectation"),
+      text(
+        { description: "A condition, such as `append.p99 < 2ms`." },
+        /\S/,
+        "append.p99 < 2ms",
+        "is not an expectation",
+      ),
     )
     .meta({
-      description: "Conditions that must hold in every variant. If one fails, the command exits with status 1.",
+      description:
+        "Conditions that must hold in every variant. If one fails, the command exits with status 1.",
     })
     .prefault([]),
   measured: z

@@ -1,4 +1,6 @@
-/** Attributes errors to a user's program, and keeps the program from ending bokisim or corrupting its output. */
+/**
+ * Attributes errors to a user's program, and keeps the program from ending bokisim or corrupting its output.
+ */
 
 import { Console } from "node:console";
 import { relative } from "node:path";
@@ -7,7 +9,9 @@ import { fileURLToPath } from "node:url";
 const BOKISIM = new URL("../..", import.meta.url).href;
 const FRAME = /(file:\/\/\S+?):(\d+):\d+/g;
 
-/** Returns the innermost stack frame in a user's file, such as `my-log.ts:12`, or undefined if there is none. */
+/**
+ * Returns the innermost stack frame in a user's file, such as `my-log.ts:12`, or undefined if there is none.
+ */
 export function placeInProgram({ stack = "" }: Error): string | undefined {
   const [, file, line] = [...stack.matchAll(FRAME)].find(([, each]) => isOfUser(each!)) ?? [];
   return file === undefined ? undefined : `${relative(process.cwd(), fileURLToPath(file))}:${line}`;
@@ -20,8 +24,9 @@ const FRAMES = 100;
 let isGuarded = false;
 
 /**
- * Lengthens stack traces, turns a program's `process.exit()` into an error, and sends `console` output to standard
- * error, because standard output may be JSON. Call this only on threads and processes that bokisim owns.
+ * Lengthens stack traces, turns a program's `process.exit()` into an error, and sends `console` output to
+ * standard error, because standard output may be JSON. Call this only on threads and processes that bokisim
+ * owns.
  */
 export function guardAgainstPrograms(): void {
   if (isGuarded) return;

@@ -91,8 +91,8 @@ export const loadedPrograms = (): LoadedPrograms => loaded;
 export const hasPrograms = (): boolean => loaded.files.length > 0;
 
 /**
- * Throws unless this thread loaded the same code as the main thread. Threads start throughout an experiment, so
- * an edit in between would mix runs of two versions of a program.
+ * Throws unless this thread loaded the same code as the main thread. Threads start throughout an experiment,
+ * so an edit in between would mix runs of two versions of a program.
  */
 export function expectSamePrograms({ files, codeHash }: LoadedPrograms): void {
   if (codeHash === loaded.codeHash) return;

@@ -5,7 +5,7 @@ import { standardize } from "../format/deprecated-names.ts";
 import type { Path } from "../format/findings.ts";
 import { type Finding, findingsOf, misspeltOf, overlap, valueAt } from "../format/findings.ts";
 import type { AnyScenario } from "../format/scenario.ts";
-import type { From, ScenarioSyntax } from "./form.ts";
+import type { From, ScenarioSyntax } from "./scenario-syntax.ts";
 
 export type Checked =
   | { readonly ok: true; readonly scenario: AnyScenario; readonly remarks: readonly Finding[] }

@@ -7,15 +7,15 @@ import { type Definition, loadPrograms, programHash } from "../programs/programs
 
 /**
  * Loads programs that define systems or function code, as `--load` does. A program's default export is
- * `defineSystem({ ... })`, `defineFunctions({ ... })`, or a list of those. Scenarios and applications can then
- * refer to them by name:
+ * `defineSystem({ ... })`, `defineFunctions({ ... })`, or a list of those. Scenarios and applications can
+ * then refer to them by name:
  *
  *     await loadSystems([new URL("my-log.ts", import.meta.url)]);
  *     const result = await simulate("my.yaml");
  *
  * The function takes files instead of values because runs execute on other threads, which must import the
- * programs too. Paths are relative to the working directory. A file is loaded only once. Throws `ProgramError`
- * if a program is invalid.
+ * programs too. Paths are relative to the working directory. A file is loaded only once. Throws
+ * `ProgramError` if a program is invalid.
  */
 export function loadSystems(files: readonly (string | URL)[]): Promise<void> {
   return loadPrograms(files, {

@@ -25,7 +25,7 @@ import {
   type VariantPlan,
 } from "../format/variants.ts";
 import { type Checked, check } from "./check.ts";
-import type { ScenarioSyntax } from "./form.ts";
+import type { ScenarioSyntax } from "./scenario-syntax.ts";
 import { scenarioSyntaxOf } from "./syntax.ts";
 
 export interface Overrides {

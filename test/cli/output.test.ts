@@ -16,7 +16,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { defaultDirectory } from "../../cli/output.ts";
-import { removeLeftovers, writeNew, writeWhole } from "../../scenarios/format/files/whole-file.ts";
+import { removeLeftovers, writeNew, writeWhole } from "../../scenarios/format/files/atomic-write.ts";
 import { builtCommand } from "../package/built.ts";
 import { command } from "./command.ts";
 
@@ -131,7 +131,7 @@ describe("bokisim run", () => {
   );
 
   test("writes its files even if the working directory is removed or recreated during the run", async () => {
-    const files = new URL("../../scenarios/format/files/whole-file.ts", import.meta.url).pathname;
+    const files = new URL("../../scenarios/format/files/atomic-write.ts", import.meta.url).pathname;
     const program = `const { makeDirectory, writeWhole } = await import(${JSON.stringify(files)});
       const fs = await import("node:fs");
       for (const [name, isMadeAnew] of [["a", false], ["b", true]]) {

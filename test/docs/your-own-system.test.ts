@@ -9,7 +9,7 @@ import { runReplication } from "../../experiments/run/replication.ts";
 import { fuzzTargetOf, useSystem } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { renderTimeline } from "../../reports/documents/timeline.ts";
-import { drawCase } from "../../scenarios/cases/draw-case.ts";
+import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { shrinkCase } from "../../scenarios/cases/shrink.ts";
 import { tellCase } from "../../scenarios/cases/timeline.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";

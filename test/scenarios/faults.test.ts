@@ -226,10 +226,7 @@ describe("validation of", () => {
       "{ at: 1s, disk: { of: storages } }",
       "30:20  faults.0.disk: a disk fault needs at least one of slow, stalled, full, writeErrors, unsyncedLoss, torn, misdirected, corrupt, readErrors",
     ],
-    [
-      "{ at: 1s, clock: { of: storages } }",
-      "30:20  faults.0.clock: a clock fault needs offset or drift",
-    ],
+    ["{ at: 1s, clock: { of: storages } }", "30:20  faults.0.clock: a clock fault needs offset or drift"],
     [
       "{ at: 1s, disk: { of: storages, slow: 10 } }",
       "30:48  faults.0.disk.slow: found 10, which has no unit; a slowdown is written as 10x",
@@ -277,12 +274,18 @@ describe("validation of", () => {
       '30:25  faults.0.for: found "exponential 5", which has "5", which has no unit; a time is written as 5us, 5ms or 5s',
     ],
     ["{ at: 1s, for: 0s, crash: primary }", "30:25  faults.0.for: must be more than 0"],
-    ["{ at: 1s, for: 1s, reset: primary }", "30:25  faults.0.for: a reset is instantaneous, so it cannot have a duration"],
+    [
+      "{ at: 1s, for: 1s, reset: primary }",
+      "30:25  faults.0.for: a reset is instantaneous, so it cannot have a duration",
+    ],
     [
       "{ at: 3s, crash: primary }",
       "30:16  faults.0.at: found 3s, but the run ends after 2.5s (warmup + duration)",
     ],
-    ["{ every: 1s, crash: primary }", "30:19  faults.0.every: a recurring fault needs `for`, the duration of each occurrence"],
+    [
+      "{ every: 1s, crash: primary }",
+      "30:19  faults.0.every: a recurring fault needs `for`, the duration of each occurrence",
+    ],
     ["{ every: 5us, for: 1us, crash: primary }", "30:19  faults.0.every: must be at least 10us on average"],
     [
       "{ every: 1s, for: 1ms, until: 400ms, crash: primary }",

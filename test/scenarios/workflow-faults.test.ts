@@ -126,24 +126,27 @@ test.for(["bokiflow", "beldi"])("on %s no effect is lost or duplicated", (librar
   expect(payments).toBeGreaterThan(10);
 });
 
-test.for(["bokiflow", "beldi"])("on %s a re-executed workflow gets the arguments of its original request", (library) => {
-  const loans = tablesAfter(
-    {
-      ...scenario,
-      application: "loans.app.yaml",
-      duration: "3s",
-      workload: [{ name: "readers", arrival: { poisson: { rate: "100/s" } }, stop: "1s" }],
-      faults: [{ every: "300ms", for: "20ms", until: "1s", crash: "any running worker of Library" }],
-    },
-    library,
-  ).get("loans")!;
-  const rows = [...loans.values()].flatMap((item) => [...item.values()]);
-  // Beldi has rows without a value.
-  const pairs = rows.flatMap(({ V }) => (V === undefined ? [] : [V as number[]]));
-  expect(pairs.length).toBeGreaterThan(10);
-  for (const [own, called] of pairs) expect(own).toBe(called);
-  expect(Math.min(...pairs.flat())).toBeGreaterThan(0);
-});
+test.for(["bokiflow", "beldi"])(
+  "on %s a re-executed workflow gets the arguments of its original request",
+  (library) => {
+    const loans = tablesAfter(
+      {
+        ...scenario,
+        application: "loans.app.yaml",
+        duration: "3s",
+        workload: [{ name: "readers", arrival: { poisson: { rate: "100/s" } }, stop: "1s" }],
+        faults: [{ every: "300ms", for: "20ms", until: "1s", crash: "any running worker of Library" }],
+      },
+      library,
+    ).get("loans")!;
+    const rows = [...loans.values()].flatMap((item) => [...item.values()]);
+    // Beldi has rows without a value.
+    const pairs = rows.flatMap(({ V }) => (V === undefined ? [] : [V as number[]]));
+    expect(pairs.length).toBeGreaterThan(10);
+    for (const [own, called] of pairs) expect(own).toBe(called);
+    expect(Math.min(...pairs.flat())).toBeGreaterThan(0);
+  },
+);
 
 test("the unsafe library loses or duplicates effects", () => {
   expect(leftBehind("unsafe").broken).not.toEqual([]);

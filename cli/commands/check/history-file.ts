@@ -2,7 +2,7 @@
 
 import { open, realpath } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { targetOf, writeWhole } from "../../../scenarios/format/files/whole-file.ts";
+import { targetOf, writeWhole } from "../../../scenarios/format/files/atomic-write.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import { overwritesAny, tryWriting } from "../../output.ts";
 

@@ -7,7 +7,7 @@
 import { existsSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { makeDirectory, writeNew, writeWhole } from "../../../scenarios/format/files/whole-file.ts";
+import { makeDirectory, writeNew, writeWhole } from "../../../scenarios/format/files/atomic-write.ts";
 
 export interface CaseFileWriter {
   /** Writes a case and returns its path. Replaces the file that this campaign wrote earlier under `name`. */

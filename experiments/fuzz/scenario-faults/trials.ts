@@ -1,7 +1,7 @@
 /** Executes consecutive trials of a fault search on one thread, and shrinks failing trials. */
 
-import { makeSmall } from "../../../scenarios/cases/make-small.ts";
 import { oneByOne, type Pass, shorter } from "../../../scenarios/cases/pass.ts";
+import { makeSmall } from "../../../scenarios/cases/shrink-loop.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import type { Batch } from "../driver.ts";

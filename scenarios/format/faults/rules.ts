@@ -57,7 +57,8 @@ function timesMakeSense(fields: TimedFields, fault: FaultFields, path: Path): Fi
     findings.push({ path: [...path, name], related, message });
   const end = endOf(fields);
   const isReset = fault.reset !== undefined;
-  if (isReset && length !== undefined) add("for", "a reset is instantaneous, so it cannot have a duration", [...path, "reset"]);
+  if (isReset && length !== undefined)
+    add("for", "a reset is instantaneous, so it cannot have a duration", [...path, "reset"]);
   if (!isReset && length !== undefined && largest(length) === 0) add("for", "must be more than 0");
   if (at !== undefined) {
     if (length !== undefined && constantOf(length) === undefined) {
@@ -111,7 +112,9 @@ export function healMakesSense(fields: TimedFields): Finding[] {
   const { heal, faults } = fields;
   if (heal === undefined) return [];
   if (faults.length === 0)
-    return [{ path: ["heal"], related: [["faults"]], message: "has no effect, because the scenario has no faults" }];
+    return [
+      { path: ["heal"], related: [["faults"]], message: "has no effect, because the scenario has no faults" },
+    ];
   const end = endOf(fields);
   if (heal <= end) return [];
   const message = `found ${time(heal)}, but the run ends after ${time(end)} ${END_TEXT}`;

@@ -29,7 +29,10 @@ const DRIFT: QuantityKind = {
 
 const slowdown = (description: string) => quantity(SLOWDOWN, { description }, { least: [1, "1x"] });
 const of = selector({ description: "The target processes." });
-const to = selector({ description: "Affects only messages sent to these processes.", otherwise: "all other processes" }).optional();
+const to = selector({
+  description: "Affects only messages sent to these processes.",
+  otherwise: "all other processes",
+}).optional();
 const bothWays = onOff({ description: "Also affects messages in the opposite direction." }).prefault("off");
 
 /** Returns the schema of a fault on network links. `shape` has the fault's own parameters. */
@@ -62,7 +65,10 @@ const partitionFields = z
     selector({ description: "The target processes." }),
     z.strictObject({
       of,
-      from: selector({ description: "The processes on the other side of the partition.", otherwise: "all other processes" }).optional(),
+      from: selector({
+        description: "The processes on the other side of the partition.",
+        otherwise: "all other processes",
+      }).optional(),
       shape: word(
         {
           description:
@@ -79,11 +85,15 @@ const resetFields = z
     selector({ description: "The target processes." }),
     z.strictObject({
       of,
-      and: selector({ description: "The other end of the connections.", otherwise: "all other processes" }).optional(),
+      and: selector({
+        description: "The other end of the connections.",
+        otherwise: "all other processes",
+      }).optional(),
     }),
   ])
   .meta({
-    description: "Resets connections once, dropping the messages in flight in both directions. A reset is instantaneous.",
+    description:
+      "Resets connections once, dropping the messages in flight in both directions. A reset is instantaneous.",
   });
 
 const diskFields = z
@@ -146,15 +156,23 @@ export const faultKinds = {
   reset: resetFields.optional(),
   partition: partitionFields.optional(),
   loss: linkFault("Drops messages.", { share: shareOf("Fraction of messages dropped.") }).optional(),
-  duplicate: linkFault("Delivers messages twice.", { share: shareOf("Fraction of messages duplicated.") }).optional(),
+  duplicate: linkFault("Delivers messages twice.", {
+    share: shareOf("Fraction of messages duplicated."),
+  }).optional(),
   corrupt: linkFault("Corrupts messages in transit. The receiver detects the corruption and drops them.", {
     share: shareOf("Fraction of messages corrupted."),
   }).optional(),
-  delay: linkFault("Delays messages. With `of: zookeeper`, it delays ZooKeeper's replies and notifications.", {
-    by: TIMES.meta({ description: "Added to the delay of each message." }),
-  }).optional(),
+  delay: linkFault(
+    "Delays messages. With `of: zookeeper`, it delays ZooKeeper's replies and notifications.",
+    {
+      by: TIMES.meta({ description: "Added to the delay of each message." }),
+    },
+  ).optional(),
   reorder: z
-    .union([selector({ description: "The processes whose messages are reordered." }), z.strictObject({ of, to, bothWays })])
+    .union([
+      selector({ description: "The processes whose messages are reordered." }),
+      z.strictObject({ of, to, bothWays }),
+    ])
     .meta({ description: "Reorders messages, even within one connection." })
     .optional(),
   bandwidth: linkFault("Reduces the bandwidth of network interfaces.", {

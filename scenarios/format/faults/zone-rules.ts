@@ -58,7 +58,9 @@ function nameFits(
   // Faults can target zones by name, so a zone name must not also select processes.
   const selector = parseSelector(name);
   const isTaken = selector.names === undefined || whyMissing(selector) === undefined;
-  return isTaken ? complain("is already the name of a process or role; choose another name for the zone") : [];
+  return isTaken
+    ? complain("is already the name of a process or role; choose another name for the zone")
+    : [];
 }
 
 function membersExist(members: readonly WrittenSelector[], path: Path, whyMissing: WhyMissing): Finding[] {

@@ -40,7 +40,8 @@ export const zonesFields = z
     apart: apart("Extra one-way latency between any two zones."),
     spread: members(
       {
-        description: "With `count`: the roles or processes whose hosts are assigned to the zones round-robin. All other hosts are in the first zone.",
+        description:
+          "With `count`: the roles or processes whose hosts are assigned to the zones round-robin. All other hosts are in the first zone.",
         otherwise: "all replicas: engines, storage nodes, sequencers, worker servers",
       },
       "sequencers",

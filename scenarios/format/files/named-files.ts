@@ -1,6 +1,6 @@
 /**
- * The files that a scenario names, such as its application. Their text is kept with the scenario, so that a result
- * or a sweep stays reproducible if the files change.
+ * The files that a scenario names, such as its application. Their text is kept with the scenario, so that a
+ * result or a sweep stays reproducible if the files change.
  */
 
 import { dirname, isAbsolute, join } from "node:path";

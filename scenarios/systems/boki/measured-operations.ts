@@ -1,4 +1,3 @@
-
 import { operationsOfClients } from "../../../models/system/run/operation-names.ts";
 import type { ScenarioFields } from "./schema.ts";
 

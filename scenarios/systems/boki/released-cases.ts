@@ -18,11 +18,11 @@ import type { CommonCase } from "../../../models/system/fuzz/case.ts";
 import type { Failure as AnyFailure, Verdict as AnyVerdict } from "../../../models/system/fuzz/verdict.ts";
 import { rulesOf } from "../../../models/system/fuzz/verdict.ts";
 import { type Expected, formatCase as formatAny, readCase } from "../../cases/case-file.ts";
-import { drawCase } from "../../cases/draw-case.ts";
+import { drawCase } from "../../cases/generate-case.ts";
 import { asBefore, upgraded } from "../../cases/layout.ts";
-import type { SmallerCase } from "../../cases/make-small.ts";
 import { runCase } from "../../cases/run-case.ts";
 import { type ShrinkOptions, shrinkCase } from "../../cases/shrink.ts";
+import type { SmallerCase } from "../../cases/shrink-loop.ts";
 import { sizeOf as sizeOfAny } from "../../cases/size.ts";
 import { BOKI_CASE_SYNTAX } from "./case-syntax.ts";
 

@@ -34,7 +34,8 @@ const popularity = (things: string, least: number) =>
   z.strictObject({
     count: count({ description: `Number of ${things}.` }, least, THINGS_MAX).prefault(1),
     zipf: decimal({
-      description: "Zipf exponent of their popularity: 0 is uniform, and about 1 is typical of web workloads.",
+      description:
+        "Zipf exponent of their popularity: 0 is uniform, and about 1 is typical of web workloads.",
     }).prefault(0),
   });
 
@@ -42,8 +43,7 @@ const readFields = z
   .union([
     word(
       {
-        description:
-          "`anywhere` reads uniformly over the log. `next` follows the log record by record.",
+        description: "`anywhere` reads uniformly over the log. `next` follows the log record by record.",
       },
       ["anywhere", "next"],
       ["{ recent: 1000 }"],
@@ -70,9 +70,7 @@ export const workloadFields = z
     ),
     arrival: arrivalFields,
     mix: mixFields.prefault({ append: "100%" }),
-    logBooks: popularity("LogBooks", 1)
-      .meta({ description: "The LogBooks that calls use." })
-      .prefault({}),
+    logBooks: popularity("LogBooks", 1).meta({ description: "The LogBooks that calls use." }).prefault({}),
     tags: popularity("tags", 0).meta({ description: "The tags of each LogBook." }).prefault({}),
     tagsPerRecord: count(
       { description: "Number of tags on an appended record.", otherwise: "1, or 0 if `tags.count` is 0" },
@@ -92,9 +90,9 @@ export const workloadFields = z
     nested: share({
       description: "Fraction of operations that run in a nested call on the same engine.",
     }).prefault("0%"),
-    start: quantity(TIME, { description: "When the workload starts, counted from the start of the warm-up." }).prefault(
-      "0s",
-    ),
+    start: quantity(TIME, {
+      description: "When the workload starts, counted from the start of the warm-up.",
+    }).prefault("0s"),
     stop: quantity(TIME, {
       description: "When the workload stops, counted from the start of the warm-up.",
       otherwise: "end of the run",

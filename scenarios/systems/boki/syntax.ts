@@ -1,11 +1,11 @@
 /** The syntax of scenarios of Boki's log. */
 
 import type { BokiScenario } from "../../../models/boki/scenario.ts";
-import type { ScenarioSyntax } from "../form.ts";
-import { remarksOn } from "./remarks.ts";
+import type { ScenarioSyntax } from "../scenario-syntax.ts";
 import { resolve } from "./resolve.ts";
 import { rulesBroken } from "./rules.ts";
 import { type ScenarioFields, scenarioFormat, scenarioReader } from "./schema.ts";
+import { remarksOn } from "./warnings.ts";
 
 export const BOKI_SYNTAX: ScenarioSyntax<ScenarioFields, BokiScenario> = {
   fields: scenarioReader,

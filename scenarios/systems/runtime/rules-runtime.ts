@@ -116,21 +116,13 @@ function processesFit(fields: RuntimeFields, application: Application): Finding[
   if (!isNightcore(fields.system)) return [];
   const processes = nodes * functions.reduce((sum, each) => sum + processesOf(each), 0);
   if (processes > PROCESSES_MAX)
-    return refused(
-      `which may have ${processes} workers in total`,
-      PROCESSES_MAX,
-      "; lower workers.max",
-    );
+    return refused(`which may have ${processes} workers in total`, PROCESSES_MAX, "; lower workers.max");
   // Except in C++, all workers of a function on a node share one process.
   const startedOf = ({ language, minWorkers = INITIAL_WORKERS }: FunctionSpec) =>
     LAUNCHER + (language === "cpp" ? minWorkers : 1);
   const started = nodes * functions.reduce((sum, each) => sum + startedOf(each), 0);
   return started > STARTED_MAX
-    ? refused(
-        `where ${started} processes start at once`,
-        STARTED_MAX,
-        "; lower workers.min",
-      )
+    ? refused(`where ${started} processes start at once`, STARTED_MAX, "; lower workers.min")
     : [];
 }
 
@@ -173,7 +165,9 @@ function costsExist({ costs }: RuntimeFields): Finding[] {
       return [{ path, at: "key", message: `unknown cost${suggestion(name, names)}` }];
     }
     if (isFactor === name.startsWith("factor")) return [];
-    const message = isFactor ? "must be a time, such as 1.5us" : "must be a factor, a plain number such as 1.5";
+    const message = isFactor
+      ? "must be a time, such as 1.5us"
+      : "must be a factor, a plain number such as 1.5";
     return [{ path, message }];
   });
 }
@@ -202,7 +196,13 @@ function checkable({ system, check }: RuntimeFields): Finding[] {
 
 function hasBugs({ mutation, system }: RuntimeFields): Finding[] {
   if (mutation === 0 || isNightcore(system)) return [];
-  return [{ path: ["mutation"], related: [["system"]], message: `found ${mutation}; ${system} has no bugs to inject` }];
+  return [
+    {
+      path: ["mutation"],
+      related: [["system"]],
+      message: `found ${mutation}; ${system} has no bugs to inject`,
+    },
+  ];
 }
 
 /**
@@ -270,7 +270,8 @@ function targetsExist(fields: RuntimeFields, whyMissing: WhyMissing): Finding[] 
     ...targetsOf(fault, ["faults", i]).flatMap(({ path, target }): Finding[] => {
       const missing = whyMissing(target.selector, zones && zoneNames(zones));
       const wrong =
-        missing ?? (fault.disk !== undefined && !hasLog ? "no process of this system has a modelled disk" : undefined);
+        missing ??
+        (fault.disk !== undefined && !hasLog ? "no process of this system has a modelled disk" : undefined);
       if (wrong === undefined) return [];
       return [
         { path, related: [["cluster"], ["application"]], message: `found "${target.written}"; ${wrong}` },

@@ -1,4 +1,6 @@
-/** The systems that host applications share one scenario format, so that a variant can switch between them. */
+/**
+ * The systems that host applications share one scenario format, so that a variant can switch between them.
+ */
 
 import type { Application } from "../../../models/applications/application.ts";
 import { measurableOperations } from "../../../models/applications/hosting/measured-operations.ts";

@@ -66,7 +66,9 @@ const rate = z
     z
       .array(
         z.strictObject({
-          from: quantity(TIME, { description: "When this rate starts, counted from the start of the warm-up." }),
+          from: quantity(TIME, {
+            description: "When this rate starts, counted from the start of the warm-up.",
+          }),
           rate: quantity(RATE, { description: "Requests per second." }),
         }),
       )
@@ -83,7 +85,10 @@ const rate = z
   });
 const connections = (value: number) =>
   number(
-    { description: "Number of connections. Each has at most one request in flight, and further requests queue in the client." },
+    {
+      description:
+        "Number of connections. Each has at most one request in flight, and further requests queue in the client.",
+    },
     value,
     1,
     1_000_000,
@@ -94,11 +99,16 @@ const arrivalFields = choice(
     timetable: z
       .strictObject({
         rate,
-        connections: count({ description: "Number of connections, each with its own schedule." }, 1, 1_000_000),
+        connections: count(
+          { description: "Number of connections, each with its own schedule." },
+          1,
+          1_000_000,
+        ),
         threads: timetableThreads,
       })
       .meta({
-        description: "The load generator of the papers' experiments. Each connection follows a fixed schedule.",
+        description:
+          "The load generator of the papers' experiments. Each connection follows a fixed schedule.",
       }),
     poisson: z
       .strictObject({ rate, connections: connections(1_000) })
@@ -109,7 +119,9 @@ const arrivalFields = choice(
     closedLoop: z
       .strictObject({
         clients: count({ description: "Number of clients, each with one connection." }, 1, 1_000_000),
-        think: TIMES.meta({ description: "Think time between a response and the next request." }).prefault("0us"),
+        think: TIMES.meta({ description: "Think time between a response and the next request." }).prefault(
+          "0us",
+        ),
         generator: word(
           {
             description:
@@ -119,7 +131,8 @@ const arrivalFields = choice(
         ).prefault("ideal"),
       })
       .meta({
-        description: "Closed loop: each client sends its next request after it has received the previous response and the think time has passed.",
+        description:
+          "Closed loop: each client sends its next request after it has received the previous response and the think time has passed.",
       }),
   },
   { description: "The arrival process, which determines when requests start." },
@@ -135,7 +148,10 @@ const workloadFields = z
     ),
     arrival: arrivalFields,
     mix: text(
-      { description: "Name of one of the application's request mixes.", otherwise: "the application's only mix" },
+      {
+        description: "Name of one of the application's request mixes.",
+        otherwise: "the application's only mix",
+      },
       /\S/,
       "write",
       "is not the name of a mix",
@@ -152,7 +168,9 @@ export const runtimeFields = z
     system: word({ description: "The system that runs the application." }, RUNTIMES),
     ...commonFields,
     application: text(
-      { description: "Path of the application file, relative to this file; see docs/guides/applications.md." },
+      {
+        description: "Path of the application file, relative to this file; see docs/guides/applications.md.",
+      },
       /\S/,
       "apps/guestbook.yaml",
       "is not the path of a file",
@@ -163,9 +181,16 @@ export const runtimeFields = z
       .prefault({}),
     workers: z
       .strictObject({
-        min: count({ description: "Minimum number of workers.", otherwise: "the application's value" }, 0, 16_383).optional(),
+        min: count(
+          { description: "Minimum number of workers.", otherwise: "the application's value" },
+          0,
+          16_383,
+        ).optional(),
         max: count(
-          { description: "Maximum number of workers; 0 means unlimited.", otherwise: "the application's value" },
+          {
+            description: "Maximum number of workers; 0 means unlimited.",
+            otherwise: "the application's value",
+          },
           0,
           16_383,
         ).optional(),
@@ -177,9 +202,15 @@ export const runtimeFields = z
         z.string(),
         count({ description: "Fixed number of workers of this function on each node." }, 1, 16_383),
       )
-      .meta({ description: "Fixed worker pool sizes for individual functions, for example to match a measured deployment." })
+      .meta({
+        description:
+          "Fixed worker pool sizes for individual functions, for example to match a measured deployment.",
+      })
       .prefault({}),
-    cluster: sectionOf(CLUSTER_SETTINGS, "The hosts of the deployment and the connections between them.").prefault({}),
+    cluster: sectionOf(
+      CLUSTER_SETTINGS,
+      "The hosts of the deployment and the connections between them.",
+    ).prefault({}),
     nightcore: nightcoreFields.prefault({}),
     workflows: workflowFields.prefault({}),
     log: logFields.prefault({}),

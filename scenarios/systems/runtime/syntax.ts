@@ -2,13 +2,13 @@
 
 import type { Finding, Path } from "../../format/findings.ts";
 import { suggestion } from "../../format/problems.ts";
-import type { ScenarioSyntax } from "../form.ts";
+import type { ScenarioSyntax } from "../scenario-syntax.ts";
 import { compileRead, type ReadApplication, readApplication } from "./applications/load.ts";
-import { runtimeRemarksOn } from "./remarks.ts";
 import { resolveRuntime } from "./resolve-runtime.ts";
 import { runtimeRulesBroken } from "./rules-runtime.ts";
 import type { RuntimeScenario } from "./scenario.ts";
 import { type RuntimeFields, runtimeFormat, runtimeReader } from "./schema-runtime.ts";
+import { runtimeRemarksOn } from "./warnings.ts";
 
 export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
   fields: runtimeReader,

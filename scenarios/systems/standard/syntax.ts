@@ -1,4 +1,7 @@
-/** The standard scenario syntax: the rules between its fields, and their translation into a `StandardScenario`. */
+/**
+ * The standard scenario syntax: the rules between its fields, and their translation into a
+ * `StandardScenario`.
+ */
 
 import { buildFailure } from "../../../models/system/defined/processes.ts";
 import type { StandardScenario } from "../../../models/system/scenario.ts";
@@ -18,10 +21,10 @@ import { resolveZones, zoneNames } from "../../format/faults/zones.ts";
 import type { Finding, Path } from "../../format/findings.ts";
 import { measuredExist, resolveMeasured } from "../../format/measured.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
-import { rarelyDue } from "../../format/rarely-due.ts";
 import type { Loaded } from "../../format/scenario.ts";
+import { rarelyDue } from "../../format/timetable-warning.ts";
 import { formatOf } from "../../format/zod-format.ts";
-import type { ScenarioSyntax } from "../form.ts";
+import type { ScenarioSyntax } from "../scenario-syntax.ts";
 import { type StandardFields, standardFields } from "./fields.ts";
 import { type Population, selectorAmong } from "./selectors.ts";
 

@@ -3,7 +3,7 @@ import { runCampaign } from "../../../experiments/fuzz/campaign.ts";
 import type { CampaignTask } from "../../../experiments/fuzz/campaign-work.ts";
 import { type Workers, WorkLost } from "../../../experiments/runner/workers.ts";
 import { fuzzTargetOf } from "../../../models/registry.ts";
-import { drawCase } from "../../../scenarios/cases/draw-case.ts";
+import { drawCase } from "../../../scenarios/cases/generate-case.ts";
 
 test("if a batch crashes its process, the campaign isolates the responsible run and its case", async () => {
   const campaign = { system: "boki", seed: 5, mutation: "none", calm: false, given: {} };

@@ -1,7 +1,7 @@
 /** Helpers that run a few fuzzer-generated cases against a shared log. */
 
 import { fuzzTargetOf } from "../../../models/registry.ts";
-import { drawCase } from "../../../scenarios/cases/draw-case.ts";
+import { drawCase } from "../../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
 
 /** Returns the invariants that a case violates. */

@@ -11,7 +11,7 @@ import { callIdOf } from "../../../models/nightcore/protocol/messages.ts";
 import type { BugName } from "../../../models/nightcore/protocol/mutations.ts";
 import type { Observation } from "../../../models/nightcore/protocol/observations.ts";
 import { nightcore as RUNTIME } from "../../../models/nightcore/system.ts";
-import { drawCase } from "../../../scenarios/cases/draw-case.ts";
+import { drawCase } from "../../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
 import type { Observed } from "../../../sim/machine.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { fuzzTargetOf } from "../../../models/registry.ts";
-import { drawCase } from "../../../scenarios/cases/draw-case.ts";
+import { drawCase } from "../../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
 import { traceCase } from "../../../scenarios/cases/trace.ts";
 import type { Trace, TraceRequest } from "../../../scenarios/tracing/trace.ts";

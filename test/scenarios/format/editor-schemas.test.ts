@@ -1,4 +1,7 @@
-/** yaml-language-server applies `propertyNames` to a YAML key as it is typed, so the key of `200: 50%` is a number. */
+/**
+ * yaml-language-server applies `propertyNames` to a YAML key as it is typed, so the key of `200: 50%` is a
+ * number.
+ */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { Ajv } from "ajv";

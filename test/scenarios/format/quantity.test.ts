@@ -55,7 +55,11 @@ describe("a quantity", () => {
     [TIME, "", 'is not a time, such as "300us"'],
     [TIME, "us", 'is not a time, such as "300us"'],
     [TIME, "3 weeks", 'has the unknown unit "weeks"; the units of a time are ns, us, ms, s, min, h'],
-    [SIZE, "3constructor", 'has the unknown unit "constructor"; the units of a size are B, KB, KiB, MB, MiB, GB, GiB'],
+    [
+      SIZE,
+      "3constructor",
+      'has the unknown unit "constructor"; the units of a size are B, KB, KiB, MB, MiB, GB, GiB',
+    ],
     [TIME, "-1us", "must not be negative"],
     [TIME, "0.5ns", "must be a whole number of nanoseconds"],
     [SIZE, "0.3B", "must be a whole number of B"],

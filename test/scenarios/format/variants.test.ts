@@ -120,7 +120,10 @@ describe("variants", () => {
       '30:30  variants.a.set.workload.foo.nested: workload has no entry "foo"; it has: writers, calls',
     ],
     ["[{ name: a, set: { name: b } }]", "30:30  variants.a.set.name: a variant cannot change name"],
-    ["[{ name: a }, { name: a }]", '30:25  variants.a: found the name "a", which another variant already has'],
+    [
+      "[{ name: a }, { name: a }]",
+      '30:25  variants.a: found the name "a", which another variant already has',
+    ],
     ["[{ set: {} }]", "30:12  variants.0.name: is missing; for example: 100us"],
     ["a", '30:11  variants: found "a", which is not a list; each entry of a list begins with "- "'],
   ])("%s are rejected at the variant's line", (variants, message) => {
@@ -187,10 +190,7 @@ describe("a sweep", () => {
       "{ path: seed, values: [1, 1] }",
       '30:34  sweep.values.1: found the name "seed=1", which another variant already has',
     ],
-    [
-      "{ path: seed, values: [1, x] }",
-      '30:34  seed: found "x", which is not an integer [variant "seed=x"]',
-    ],
+    ["{ path: seed, values: [1, x] }", '30:34  seed: found "x", which is not an integer [variant "seed=x"]'],
     ["{ path: sead, values: [1] }", '30:31  sead: unknown field; did you mean "seed"? [variant "sead=1"]'],
     ["3", "30:8  sweep: found 3, which is neither a mapping nor a list"],
   ])("%s is rejected", (sweep, message) => {

@@ -143,8 +143,7 @@ class Compiler {
     this.checkPools();
     this.checkBrokers();
     this.checkEntries(requests);
-    if (requests.length === 0)
-      this.find(["requests"], "must have at least one request");
+    if (requests.length === 0) this.find(["requests"], "must have at least one request");
     const application: Application = {
       name: fields.name,
       functions: functions.map(([name, { language, minWorkers, maxWorkers }]) => ({
@@ -423,7 +422,8 @@ class Compiler {
   }
 
   private log({ operation, tag, size, at }: NonNullable<WrittenStep["log"]>, path: Path): Instruction {
-    if (this.method < 0) this.find(path, "only functions can use the log; web servers and consumers must call a function");
+    if (this.method < 0)
+      this.find(path, "only functions can use the log; web servers and consumers must call a function");
     return {
       op: "log",
       operation,
@@ -467,7 +467,10 @@ class Compiler {
 
   private storeSpec(name: string, { kind, machine, items }: ApplicationFields["stores"][string]): StoreSpec {
     if (kind !== "dynamodb" && Object.keys(items).length > 0)
-      this.find(["stores", name, "items"], `${name} is of kind ${kind}, but only a dynamodb store can have items`);
+      this.find(
+        ["stores", name, "items"],
+        `${name} is of kind ${kind}, but only a dynamodb store can have items`,
+      );
     return { name, kind, machine, items };
   }
 

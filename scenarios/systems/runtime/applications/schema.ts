@@ -82,9 +82,7 @@ const bytesOf: ParseText = (found) => parseQuantity(SIZE, found);
 /** Parses an amount of work, which may be a size. A time suggests that the user wants a `cpu` step. */
 const workOf: ParseText = (found) =>
   parseQuantity(TIME, found).ok
-    ? wrong(
-        `is a time, but work takes amounts; for a known CPU time, use the step "cpu: ${found}"`,
-      )
+    ? wrong(`is a time, but work takes amounts; for a known CPU time, use the step "cpu: ${found}"`)
     : bytesOf(found);
 const bytes = (description: string, value: string) =>
   amount({ description: `${description} May be a variable or a product.` }, bytesOf).prefault(value);
@@ -109,7 +107,11 @@ const valueFields = z
           .tuple([value({ description: "Minimum." }), value({ description: "Maximum." })])
           .check(({ value: [low, high], issues }) => {
             if (low <= high) return;
-            issues.push({ code: "custom", input: low, message: "the minimum must not be greater than the maximum" });
+            issues.push({
+              code: "custom",
+              input: low,
+              message: "the minimum must not be greater than the maximum",
+            });
           })
           .meta({
             description: "Uniform over the integers in an inclusive range: `integer: [1, 6]`.",
@@ -133,7 +135,8 @@ const valueFields = z
           .transform((written, context): Distribution => {
             const weights = Object.values(written);
             const complain = (message: string) => context.addIssue({ code: "custom", message });
-            if (!weights.some((each) => each > 0)) complain("at least one value must have a weight greater than 0");
+            if (!weights.some((each) => each > 0))
+              complain("at least one value must have a weight greater than 0");
             const parts = Object.keys(written).map((name): Distribution => {
               const parsed = parseValue(name);
               if (!parsed.ok) complain(complaint(name, parsed.reason));
@@ -201,7 +204,10 @@ const duration = (description: string): z.ZodType<WrittenDuration> =>
           }
           return { nanos: nanos[0]!, times };
         })
-        .meta({ kind: "product", description: "A list of one time and the numbers and variables to multiply it by." }),
+        .meta({
+          kind: "product",
+          description: "A list of one time and the numbers and variables to multiply it by.",
+        }),
     ])
     .meta({ description });
 
@@ -291,7 +297,8 @@ const steps: z.ZodType<readonly WrittenStep[]> = z
 const step: z.ZodType<WrittenStep> = choice(
   {
     work: z.record(z.string(), amount({ description: "Amount of this kind of work." }, workOf)).meta({
-      description: "Computation given as amounts of calibrated kinds of work, such as `work: {regexScan: [2, text]}`.",
+      description:
+        "Computation given as amounts of calibrated kinds of work, such as `work: {regexScan: [2, text]}`.",
     }),
     cpu: duration(
       "Computation that takes this much CPU time in any language: `2ms`, a distribution, or a product such as `[2ms, pages]`.",
@@ -302,14 +309,10 @@ const step: z.ZodType<WrittenStep> = choice(
     store: z
       .strictObject({
         to: text({ description: "Name of the store." }, NAME, "users-redis", "is not the name of a store"),
-        command: text(
-          { description: "The command to send." },
-          NAME,
-          "get",
-          "is not the name of a command",
-        ),
+        command: text({ description: "The command to send." }, NAME, "get", "is not the name of a command"),
         units: amount({
-          description: "The size of the command in its own unit, such as pipelined commands, documents or items.",
+          description:
+            "The size of the command in its own unit, such as pipelined commands, documents or items.",
         }).prefault(1),
         request: bytes("Size of the request.", "64B"),
         reply: bytes("Size of the reply.", "64B"),
@@ -334,7 +337,8 @@ const step: z.ZodType<WrittenStep> = choice(
       .strictObject({
         operation: word({ description: "The log operation." }, LOG_OPERATIONS),
         tag: amount({
-          description: "The tag to append with or to filter by. 0 appends without a tag, and matches all records.",
+          description:
+            "The tag to append with or to filter by. 0 appends without a tag, and matches all records.",
         }).prefault(0),
         size: bytes("Size of the appended record or auxiliary data.", "1KiB"),
         at: word(
@@ -349,7 +353,8 @@ const step: z.ZodType<WrittenStep> = choice(
         ).optional(),
       })
       .meta({
-        description: "Performs one shared-log operation and waits for its result. Needs the system `nightcore-boki`.",
+        description:
+          "Performs one shared-log operation and waits for its result. Needs the system `nightcore-boki`.",
       }),
     run: z
       .union([
@@ -372,14 +377,20 @@ const step: z.ZodType<WrittenStep> = choice(
     branch: z
       .strictObject({
         share: amount(
-          { description: "Probability of running `steps`. For a variable that holds a percentage, write `[0.01, name]`." },
+          {
+            description:
+              "Probability of running `steps`. For a variable that holds a percentage, write `[0.01, name]`.",
+          },
           parseShare,
         ),
         steps: steps.meta({ description: "The steps to run if the branch is taken." }),
         otherwise: steps.meta({ description: "The steps to run otherwise." }).prefault([]),
       })
       .meta({ description: "Chooses at random between two lists of steps." }),
-    ifLast: steps.meta({ description: "Runs these steps if the latest `store` step with `arrivalOf` was the last request of its join." }),
+    ifLast: steps.meta({
+      description:
+        "Runs these steps if the latest `store` step with `arrivalOf` was the last request of its join.",
+    }),
     once: steps.meta({ description: "Runs these steps only the first time that each worker reaches them." }),
     repeat: z
       .strictObject({
@@ -435,7 +446,10 @@ export const applicationFields = z
       .record(
         z.string(),
         z.strictObject({
-          kind: word({ description: "The kind of service, which determines its commands and their costs." }, STORE_KINDS),
+          kind: word(
+            { description: "The kind of service, which determines its commands and their costs." },
+            STORE_KINDS,
+          ),
           machine: text(
             { description: "Name of the host. Services with the same host name share it." },
             NAME,
@@ -468,8 +482,15 @@ export const applicationFields = z
           consumer: z
             .strictObject({
               name: text({ description: "Name of the consumer." }, NAME, "TimelineWriter", NO_NAME),
-              threads: count({ description: "Number of messages processed concurrently." }, 1, 10_000).prefault(1),
-              steps: steps.meta({ description: "The steps to run for each message. Calls enter through the gateway, like external calls." }),
+              threads: count(
+                { description: "Number of messages processed concurrently." },
+                1,
+                10_000,
+              ).prefault(1),
+              steps: steps.meta({
+                description:
+                  "The steps to run for each message. Calls enter through the gateway, like external calls.",
+              }),
             })
             .meta({ description: "The process that consumes the queue's messages." }),
         }),
@@ -485,7 +506,10 @@ export const applicationFields = z
             call: call("The method that the client calls directly.").optional(),
             web: steps
               .optional()
-              .meta({ description: "The steps that a web server runs for the request. Its calls enter through the gateway." }),
+              .meta({
+                description:
+                  "The steps that a web server runs for the request. Its calls enter through the gateway.",
+              }),
             input: bytes("Size of the client's request.", "256B"),
           })
           .check(({ value, issues }) => {

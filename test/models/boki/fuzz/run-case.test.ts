@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { EMPTY_LOG_CASE, type LogCase } from "../../../../models/boki/fuzz/case.ts";
 import { boki as LOG } from "../../../../models/boki/system.ts";
 import { caseDiagram } from "../../../../scenarios/cases/diagram.ts";
-import { drawCase } from "../../../../scenarios/cases/draw-case.ts";
+import { drawCase } from "../../../../scenarios/cases/generate-case.ts";
 import { runCase as run } from "../../../../scenarios/cases/run-case.ts";
 import { openCase } from "../../../../scenarios/systems/open-case.ts";
 import { MILLISECOND, SECOND } from "../../../../sim/units.ts";

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { EMPTY_LOG_CASE, type LogCase, namesIn } from "../../../../models/boki/fuzz/case.ts";
 import type { MutationName } from "../../../../models/boki/protocol/mutations.ts";
 import { boki as LOG } from "../../../../models/boki/system.ts";
-import { drawCase } from "../../../../scenarios/cases/draw-case.ts";
+import { drawCase } from "../../../../scenarios/cases/generate-case.ts";
 import { runCase as run } from "../../../../scenarios/cases/run-case.ts";
 import { passesFor, type ShrinkOptions, shrinkCase as shrink } from "../../../../scenarios/cases/shrink.ts";
 import { sizeOf as size } from "../../../../scenarios/cases/size.ts";

@@ -6,7 +6,7 @@ import { counter } from "../../../../models/libraries/state-machines/counter.ts"
 import { MUTATIONS_OF_LISTS } from "../../../../models/libraries/state-machines/mutations.ts";
 import { fuzzTargetOf } from "../../../../models/registry.ts";
 import { defaultsOf } from "../../../../models/system/settings.ts";
-import { drawCase } from "../../../../scenarios/cases/draw-case.ts";
+import { drawCase } from "../../../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../../../scenarios/cases/run-case.ts";
 import { MILLISECOND } from "../../../../sim/units.ts";
 import { runLog } from "../../logs/log-run.ts";

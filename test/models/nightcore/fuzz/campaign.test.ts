@@ -11,7 +11,7 @@ import { RUNTIME_MARKS } from "../../../../models/nightcore/fuzz/marks.ts";
 import { nightcore as RUNTIME } from "../../../../models/nightcore/system.ts";
 import { formatCase } from "../../../../scenarios/cases/case-file.ts";
 import { caseDiagram } from "../../../../scenarios/cases/diagram.ts";
-import { drawCase } from "../../../../scenarios/cases/draw-case.ts";
+import { drawCase } from "../../../../scenarios/cases/generate-case.ts";
 import { runCase as run } from "../../../../scenarios/cases/run-case.ts";
 import { shrinkCase } from "../../../../scenarios/cases/shrink.ts";
 import { ScenarioError } from "../../../../scenarios/format/problems.ts";

@@ -68,7 +68,9 @@ describe("a text file", () => {
   });
 
   test("with binary or damaged content is rejected with the reason", () => {
-    expect(messageOf(Buffer.from("PK\x03\x04abc\0\0\0"))).toBe("a.yaml  is not a text file: it contains NUL bytes");
+    expect(messageOf(Buffer.from("PK\x03\x04abc\0\0\0"))).toBe(
+      "a.yaml  is not a text file: it contains NUL bytes",
+    );
     expect(messageOf(Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]))).toContain("is in UTF-32");
     expect(messageOf(Buffer.from([0xff, 0xfe, 0x61]))).toContain("is damaged: it starts as UTF-16LE");
   });

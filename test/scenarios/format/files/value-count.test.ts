@@ -12,9 +12,12 @@ test.each([
   expect(offsetOfValue(text, values + 1)).toBe(undefined);
 });
 
-test.each(["[", "]", '"a" ', "&a ", "? a\n", "---\n"])("endless repetition of %j reaches the limit", (part) => {
-  expect(offsetOfValue(part.repeat(100), 10)).toBeLessThan(25 * part.length);
-});
+test.each(["[", "]", '"a" ', "&a ", "? a\n", "---\n"])(
+  "endless repetition of %j reaches the limit",
+  (part) => {
+    expect(offsetOfValue(part.repeat(100), 10)).toBeLessThan(25 * part.length);
+  },
+);
 
 test("a text with too many values is rejected at the right position without being parsed", () => {
   // The parser would report the unclosed bracket instead.

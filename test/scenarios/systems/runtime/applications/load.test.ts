@@ -252,7 +252,10 @@ describe("an application file", () => {
   test.each([
     ["2.5", "found 2.5, but it must be an integer"],
     ["2e9", "found 2000000000, but it must be at most 1,000,000,000"],
-    ["4kib", 'has the unknown unit "kib"; the units of a number are B, KB, KiB, MB, MiB, GB, GiB; did you mean "4KiB"?'],
+    [
+      "4kib",
+      'has the unknown unit "kib"; the units of a number are B, KB, KiB, MB, MiB, GB, GiB; did you mean "4KiB"?',
+    ],
     ["{ integer: [6, 1] }", "the minimum must not be greater than the maximum"],
     ["{ weighted: { 5: 0 } }", "at least one value must have a weight greater than 0"],
     ["{ weighted: { five: 1 } }", 'found "five", which is not a number'],

@@ -1,8 +1,8 @@
 /** Warnings for scenarios of applications, about settings that are valid but have no effect. */
 
 import type { Finding } from "../../format/findings.ts";
-import { rarelyDue } from "../../format/rarely-due.ts";
-import { idleNodes, without } from "../boki/remarks.ts";
+import { rarelyDue } from "../../format/timetable-warning.ts";
+import { idleNodes, without } from "../boki/warnings.ts";
 import type { Runtime } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
 

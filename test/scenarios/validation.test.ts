@@ -91,9 +91,7 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
   [
     "read: next",
     "logBooks: 10",
-    [
-      "26:15  workload.calls.logBooks: found 10, which is not a mapping of fields; valid fields: count, zipf",
-    ],
+    ["26:15  workload.calls.logBooks: found 10, which is not a mapping of fields; valid fields: count, zipf"],
   ],
   [
     "  - append.p50 < 2ms",
@@ -231,7 +229,11 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
       '13:13  network.latency.quantiles: found the quantile "median"; quantiles are written as "0%", "50%", "99.9%", "100%"',
     ],
   ],
-  ["latency: 50us", "latency: {mixture: []}", ["13:13  network.latency.mixture: a mixture needs at least one component"]],
+  [
+    "latency: 50us",
+    "latency: {mixture: []}",
+    ["13:13  network.latency.mixture: a mixture needs at least one component"],
+  ],
   [
     "latency: 50us",
     "latency: {mixture: [{weight: 1}]}",
@@ -371,7 +373,11 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
       "22:5  workload.writers.recordSize: 2481B and 2 tags of 8B are 2497B, which exceeds the append limit of 2496B (boki.appendSizeLimit)",
     ],
   ],
-  ["recordSize: 1KiB", "recordSize: 0B", ["22:17  workload.writers.recordSize: a record must be at least 1B"]],
+  [
+    "recordSize: 1KiB",
+    "recordSize: 0B",
+    ["22:17  workload.writers.recordSize: a record must be at least 1B"],
+  ],
   [
     "recordSize: 1KiB",
     "auxSize: 3KiB",
@@ -448,7 +454,9 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
   [
     "name: example",
     "name: my example",
-    ['1:7  name: found "my example", which is not a valid name; use letters, digits, dots, dashes and underscores'],
+    [
+      '1:7  name: found "my example", which is not a valid name; use letters, digits, dots, dashes and underscores',
+    ],
   ],
   ["summary: Appends and reads", "seed: 1.5", ["2:7  seed: found 1.5, which is not an integer"]],
   ["summary: Appends and reads", "seed: -1", ["2:7  seed: found -1, but it must be at least 0"]],

@@ -7,7 +7,7 @@ import {
   type OperationField,
 } from "../../../models/workloads/operations.ts";
 import type { Finding, Path } from "../../format/findings.ts";
-import { rarelyDue } from "../../format/rarely-due.ts";
+import { rarelyDue } from "../../format/timetable-warning.ts";
 import { loopingClients } from "./rules.ts";
 import type { ScenarioFields } from "./schema.ts";
 

@@ -1,4 +1,6 @@
-/** A scenario format: its fields, the rules between them, and their translation into what a system receives. */
+/**
+ * A scenario format: its fields, the rules between them, and their translation into what a system receives.
+ */
 
 import type { z } from "zod";
 import type { Scenario } from "../../models/system/scenario.ts";
@@ -11,7 +13,9 @@ import type { Loaded } from "../format/scenario.ts";
 export interface ScenarioSyntax<Fields = unknown, S extends Scenario = Scenario> {
   readonly fields: z.ZodType<Fields>;
   readonly format: Format;
-  /** Checks the rules between fields that are valid individually. Returns the errors, or else the scenario. */
+  /**
+   * Checks the rules between fields that are valid individually. Returns the errors, or else the scenario.
+   */
   settle(fields: Fields, from: From, written: Readonly<Record<string, unknown>>): Settled<Loaded<S>>;
   /** Returns warnings about values that are valid but probably unintended, including defaults. */
   remarksOn(fields: Fields): Finding[];

@@ -70,9 +70,7 @@ test("more function workers or connections than fit in memory are rejected", () 
     `name: many\nsystem: nightcore\napplication: many.app.yaml\nduration: 1s\ncluster: { nodes: 60 }\n${workers}workload:\n  - { name: v, arrival: { poisson: { rate: 1/s } }, mix: all }\n`;
   const load = (text: string) =>
     loadAny(text, "many.yaml", { set: [], applications: { "many.app.yaml": application } });
-  expect(() => load(runtime(""))).toThrow(
-    "found 800 functions on 60 nodes, which may have 3072000 workers",
-  );
+  expect(() => load(runtime(""))).toThrow("found 800 functions on 60 nodes, which may have 3072000 workers");
   expect(load(runtime("workers: { max: 4 }\n")).name).toBe("many");
   expect(() => load(runtime("workers: { min: 30, max: 30 }\n"))).toThrow(
     "found 800 functions on 60 nodes, where 1488000 processes start at once",
