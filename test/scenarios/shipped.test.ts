@@ -5,10 +5,12 @@ import { basename, join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
+import { systemOf } from "../../models/registry.ts";
 import { catalogue } from "../../scenarios/format/catalogue.ts";
 import { applicationJsonSchema, scenarioJsonSchema } from "../../scenarios/systems/formats.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { loadApplication } from "../../scenarios/systems/runtime/applications/load.ts";
+import { hasStandardSyntax } from "../../scenarios/systems/syntax.ts";
 import { EXAMPLE, edited } from "./example.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -40,9 +42,13 @@ describe.each(files)("%s", (name) => {
     const scenario = loadAny(text, file);
     accepts(scenario.written);
     expect(accepts.errors).toBe(null);
+    // A variant that switches to another syntax cannot inherit the base system's defaults.
+    const syntaxOf = (each) => hasStandardSyntax(systemOf(each));
+    const switches = scenario.variants.some((each) => syntaxOf(each.scenario) !== syntaxOf(scenario));
+    const expected = switches ? loadAny(text, file, { set: ["variants=[]"] }) : scenario;
+    const again = loadAny(JSON.stringify(expected.written), file);
     // Only the source text differs.
-    const again = loadAny(JSON.stringify(scenario.written), file);
-    expect({ ...again, source: scenario.source }).toEqual(scenario);
+    expect({ ...again, source: expected.source }).toEqual(expected);
   });
 });
 

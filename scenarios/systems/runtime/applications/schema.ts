@@ -504,12 +504,10 @@ export const applicationFields = z
         z
           .strictObject({
             call: call("The method that the client calls directly.").optional(),
-            web: steps
-              .optional()
-              .meta({
-                description:
-                  "The steps that a web server runs for the request. Its calls enter through the gateway.",
-              }),
+            web: steps.optional().meta({
+              description:
+                "The steps that a web server runs for the request. Its calls enter through the gateway.",
+            }),
             input: bytes("Size of the client's request.", "256B"),
           })
           .check(({ value, issues }) => {
