@@ -105,7 +105,7 @@ export const LOG_ROWS: Readonly<Record<BokiMessage["kind"] | Timer, PhaseRow | r
     {
       at: "storage",
       way: "primary to storage",
-      waiting: "wait for the record's place in the log",
+      waiting: "wait for the record to be ordered",
       waitingWith: { metalogs: EARLIER_ENTRY },
       takesUp: ["readAt", "metalogs"],
       sends: ["readResult"],
@@ -123,7 +123,7 @@ export const LOG_ROWS: Readonly<Record<BokiMessage["kind"] | Timer, PhaseRow | r
   readResult: { way: "storage or index to engine" },
   "#engine": {
     way: INDEX,
-    waiting: "limit of blocking reads",
+    waiting: "blocking read timeout",
     takesUp: ["read", "remoteRead"],
   },
   storeAux: { way: ENGINE_TO_STORAGE },
@@ -151,18 +151,18 @@ export const LOG_ROWS: Readonly<Record<BokiMessage["kind"] | Timer, PhaseRow | r
   complete: { way: "engine to gateway" },
   reply: { way: "gateway to client" },
   arrival: { way: "client", waiting: "client" },
-  giveUp: { way: "time-out of the call", waiting: "time-out of the call" },
+  giveUp: { way: "call timeout", waiting: "call timeout" },
   "#client": { way: "client", waiting: "client" },
 
   // Timers of functions and of nodes.
   sleep: { way: "function sleeps", waiting: "function sleeps" },
-  retry: { way: FUNCTION_TO_ENGINE, waiting: "pause before the next try" },
-  timeout: { way: "time-out of the operation", waiting: "time-out of the operation" },
+  retry: { way: FUNCTION_TO_ENGINE, waiting: "retry back-off" },
+  timeout: { way: "operation timeout", waiting: "operation timeout" },
   flush: { way: "flush", waiting: "flush", takesUp: ["replicate", "metalogs"] },
-  collect: { way: "collection of what was trimmed", waiting: "collection of what was trimmed" },
+  collect: { way: "garbage collection", waiting: "garbage collection" },
 
   // Views.
-  tables: { way: RECONFIGURATION, waiting: "tables of the view", ...ifNothingElse(HELD) },
+  tables: { way: RECONFIGURATION, waiting: "wait for database tables", ...ifNothingElse(HELD) },
   "#operator": { way: RECONFIGURATION, waiting: RECONFIGURATION },
   zkEvents: {
     way: RECONFIGURATION,

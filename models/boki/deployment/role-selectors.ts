@@ -52,7 +52,8 @@ export function playersOf(
   deployment: Pick<Deployment, "simulation" | "zooKeeper" | "engines" | "storages" | "sequencers">,
 ): Address[] {
   const wanted = readPart(part);
-  if (wanted === undefined) throw new Error(`Boki has no part "${part}"`);
+  if (wanted === undefined)
+    throw new Error(`unknown selector "${part}"; expected primary, backups, nodes or processes`);
   const { simulation, engines, storages, sequencers } = deployment;
   if (wanted.part === "nodes") return [...sequencers, ...storages, ...engines];
   if (wanted.part === "processes") {

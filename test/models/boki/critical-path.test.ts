@@ -316,7 +316,7 @@ describe("the critical path of an append", () => {
         nanos: 60 * MILLISECOND,
       }),
     );
-    const discarded = appends.filter(({ phases }) => phases.has("pause before the next try"));
+    const discarded = appends.filter(({ phases }) => phases.has("retry back-off"));
     expect(discarded.length).toBeGreaterThan(0);
     for (const each of discarded) {
       expectWhole(each);

@@ -90,6 +90,6 @@ describe("a role selector", () => {
   });
 
   test("that does not exist throws an error", () => {
-    expect(() => playersOf("king", deploy())).toThrow('Boki has no part "king"');
+    expect(() => playersOf("king", deploy())).toThrow('"king"');
   });
 });
