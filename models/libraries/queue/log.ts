@@ -19,7 +19,7 @@ type Message =
   | { readonly kind: "operate"; readonly operation: LogRequest; readonly request?: number }
   | { readonly kind: "result"; readonly result: LogResult };
 
-export interface LogState {
+export interface FuzzLogState {
   readonly records: LogRecord[];
   /** For each tag, the indices of its records. `TAG_ALL` lists every record. */
   readonly tagged: Map<Tag, IntList>;
@@ -31,7 +31,7 @@ export const FIRST = join(logspaceId(0, 1), 0);
 const NOTHING = { seqnum: 0, record: undefined, aux: undefined };
 
 /** Executes one log operation at a time. Aux data is best-effort, so 25% of reads omit it. */
-export const log: Machine<undefined, LogState, Message> = {
+export const log: Machine<undefined, FuzzLogState, Message> = {
   start: () => ({ records: [], tagged: new Map([[TAG_ALL, intList()]]), aux: new Map(), trimmed: new Map() }),
   receive(state, from, message, out) {
     if (message.kind !== "operate")
@@ -51,7 +51,7 @@ export const log: Machine<undefined, LogState, Message> = {
 };
 
 function operate(
-  { records, tagged, aux, trimmed }: LogState,
+  { records, tagged, aux, trimmed }: FuzzLogState,
   request: LogRequest,
   keepsAux: () => boolean,
 ): LogResult {

@@ -35,7 +35,7 @@ import {
   sleep,
   unknown,
 } from "../../system/requests.ts";
-import type { LogClient, ReadResult, TailInput } from "./log.ts";
+import type { LogClient, LogReadResult, TailInput } from "./log.ts";
 
 export interface BokiTopology {
   readonly engine: Address;
@@ -129,19 +129,19 @@ function* staleTail(send: Send): Step<Seqnum | undefined> {
 }
 
 /** Reads the first record at or after a position that is known to be below the tail. */
-function* readFrom(send: Send, position: Seqnum): Step<ReadResult | undefined> {
+function* readFrom(send: Send, position: Seqnum): Step<LogReadResult | undefined> {
   const result = yield* readNext(send, position);
   // An empty result comes from an index that lags behind an earlier call of this server.
   return result?.content === undefined ? undefined : result;
 }
 
 /** Reads the first record that no trim marker covers. */
-function* readFirst(send: Send): Step<ReadResult | undefined> {
+function* readFirst(send: Send): Step<LogReadResult | undefined> {
   const start = yield* trimmedBelow(send, 0);
   return start === undefined ? undefined : yield* readNext(send, start);
 }
 
-function* readNext(send: Send, position: Seqnum): Step<ReadResult | undefined> {
+function* readNext(send: Send, position: Seqnum): Step<LogReadResult | undefined> {
   const result = yield* send({ op: "readNext", tag: TAG_ALL, seqnum: position });
   if (result?.outcome === "empty") return { position };
   if (result?.outcome === "trimmed") return { position, content: "trimmed" };

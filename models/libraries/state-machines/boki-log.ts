@@ -11,7 +11,7 @@ import { MESSAGE_COSTS } from "../../system/costs.ts";
 import type { Conflict } from "../../system/definition.ts";
 import type { Setting, ValuesOf } from "../../system/settings.ts";
 import { type BokiTopology, bokiClient } from "./boki-client.ts";
-import type { Log } from "./log.ts";
+import type { SharedLog } from "./log.ts";
 import { SHARED_SETTINGS } from "./shared-settings.ts";
 
 const cutInterval = (setting: Setting<number>): Setting<number> => ({
@@ -54,7 +54,7 @@ type Values = ValuesOf<typeof settings>;
 
 const SERVER_COSTS = embeddedWorkerCosts(MESSAGE_COSTS);
 
-export const bokiLog: Log<typeof settings, BokiTopology> = {
+export const bokiLog: SharedLog<typeof settings, BokiTopology> = {
   settings,
   conflicts,
   startUpNanos: START_UP_NANOS,

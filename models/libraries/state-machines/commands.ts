@@ -29,7 +29,7 @@ export interface Replica {
 }
 
 /** A replica's state after all records below `next`. */
-export interface Snapshot {
+export interface ReplicaSnapshot {
   readonly machine: number;
   readonly next: number;
   readonly state: unknown;
@@ -45,8 +45,8 @@ export interface Saved {
 export const UNSAVED: Saved = { next: 0, atNanos: -1 };
 
 /** An entry of a log record. */
-export type Item = Command | Snapshot;
-export const isSnapshot = (item: Item): item is Snapshot => "next" in item;
+export type RecordItem = Command | ReplicaSnapshot;
+export const isSnapshot = (item: RecordItem): item is ReplicaSnapshot => "next" in item;
 
 /** At least this many recent commands are deduplicated. A retry of an older command is applied again. */
 const RESULTS_MIN = 50_000;
@@ -81,7 +81,7 @@ export const snapshotOf = (
   machine: number,
   { state, results, olderResults }: Replica,
   next: number,
-): Snapshot => ({
+): ReplicaSnapshot => ({
   machine,
   next,
   state: cloneState(state),
@@ -89,7 +89,7 @@ export const snapshotOf = (
   olderResults: [...entries(olderResults)],
 });
 
-export const replicaOf = ({ state, next, results, olderResults }: Snapshot): Replica => ({
+export const replicaOf = ({ state, next, results, olderResults }: ReplicaSnapshot): Replica => ({
   state: cloneState(state),
   next,
   results: growMap(results),

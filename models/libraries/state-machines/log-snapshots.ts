@@ -6,11 +6,11 @@
  * snapshot of each state machine and all later commands.
  */
 
-import { digestOf, type Item, isSnapshot, type Snapshot } from "./commands.ts";
+import { digestOf, isSnapshot, type RecordItem, type ReplicaSnapshot } from "./commands.ts";
 import type { Out, ServerState } from "./server-state.ts";
 
 /** Notes a snapshot that the server has found while replaying. */
-export function noteSaved({ inLog: { saved } }: ServerState, snapshot: Snapshot, out: Out): void {
+export function noteSaved({ inLog: { saved } }: ServerState, snapshot: ReplicaSnapshot, out: Out): void {
   const { machine, next, state } = snapshot;
   if (next <= (saved.get(machine)?.next ?? 0)) return;
   saved.set(machine, { next, atNanos: out.now });
@@ -32,8 +32,8 @@ export function beginAt({ inLog, buffered }: ServerState, position: number): voi
 /** Collects the snapshots in a record. Returns them once there is a usable one for each replica. */
 export function find(
   { inLog, replicas }: ServerState,
-  items: readonly Item[],
-): readonly Snapshot[] | undefined {
+  items: readonly RecordItem[],
+): readonly ReplicaSnapshot[] | undefined {
   const { found, first } = inLog;
   for (const item of items) {
     if (!isSnapshot(item) || !replicas.has(item.machine)) continue;

@@ -12,7 +12,7 @@ import type { Settings, ValuesOf } from "../../system/settings.ts";
  * A shared log that state machines can run on. `Topology` is what a server needs to know about it, such as
  * addresses and timeouts.
  */
-export interface Log<S extends Settings, Topology> {
+export interface SharedLog<S extends Settings, Topology> {
   readonly settings: S;
   conflicts?(settings: ValuesOf<S>, servers: number): readonly Conflict<S>[];
   /** Adds the log's nodes. Returns a function that adds one server; `add` creates the server's process. */
@@ -55,7 +55,7 @@ export interface TailInput {
   readonly mayBeStale: boolean;
 }
 
-export interface ReadResult {
+export interface LogReadResult {
   readonly position: number;
   /** Undefined if the log ends before `position`. */
   readonly content?: LogRecord | "junk" | "nothing" | "trimmed";

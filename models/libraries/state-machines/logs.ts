@@ -8,16 +8,18 @@ import { scalog } from "../../logs/scalog/scalog.ts";
 import type { Conflict, Deployment, SystemDefinition } from "../../system/definition.ts";
 import { oneOf, type Setting, type Settings } from "../../system/settings.ts";
 import { bokiLog } from "./boki-log.ts";
-import type { AttachServer, Log, LogClient } from "./log.ts";
+import type { AttachServer, LogClient, SharedLog } from "./log.ts";
 import { SHARED_SETTINGS } from "./shared-settings.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: each log has its own settings and topology.
-type AnyLog = Log<any, any>;
+type AnyLog = SharedLog<any, any>;
 
 /**
  * Adapts a log that is a defined system. Servers run on their own hosts and use the log's client operations.
  */
-function fromSystem<S extends Settings, Topology>(system: SystemDefinition<S, Topology>): Log<S, Topology> {
+function fromSystem<S extends Settings, Topology>(
+  system: SystemDefinition<S, Topology>,
+): SharedLog<S, Topology> {
   // Erwin's `append` returns no position; its `place` does.
   const { append, place = append, read, tail, trim } = system.operations;
   return {

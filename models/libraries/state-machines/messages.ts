@@ -1,7 +1,7 @@
 /** The messages between clients, servers and the snapshot store. */
 
 import type { Bytes } from "../../../sim/units.ts";
-import type { Command, Saved, Snapshot } from "./commands.ts";
+import type { Command, ReplicaSnapshot, Saved } from "./commands.ts";
 
 export type ServerMessage =
   /** From clients. */
@@ -22,11 +22,11 @@ export type SnapshotMessage =
   /** Requests the position of each state machine's latest snapshot. */
   | { readonly kind: "listSnapshots" }
   | { readonly kind: "saved"; readonly saved: readonly Saved[] }
-  | { readonly kind: "save"; readonly snapshots: readonly Snapshot[]; readonly bytes: Bytes }
+  | { readonly kind: "save"; readonly snapshots: readonly ReplicaSnapshot[]; readonly bytes: Bytes }
   /** Snapshots cover the log below the position `below`. */
   | { readonly kind: "kept"; readonly below: number }
   | { readonly kind: "load"; readonly machines: readonly number[] }
-  | { readonly kind: "loaded"; readonly snapshots: readonly Snapshot[]; readonly bytes: Bytes };
+  | { readonly kind: "loaded"; readonly snapshots: readonly ReplicaSnapshot[]; readonly bytes: Bytes };
 
 export type Message<Kind extends (ServerMessage | SnapshotMessage)["kind"]> = Extract<
   ServerMessage | SnapshotMessage,

@@ -5,11 +5,11 @@ import {
   apply,
   type Command,
   digestOf,
-  type Item,
   isSnapshot,
+  type RecordItem,
+  type ReplicaSnapshot,
   replicaOf,
   resultOf,
-  type Snapshot,
 } from "./commands.ts";
 import { noteSaved } from "./log-snapshots.ts";
 import type { ServerMessage } from "./messages.ts";
@@ -17,7 +17,7 @@ import type { Out, PendingQuery, ServerState } from "./server-state.ts";
 import { type AnyStateMachine, cloneResult } from "./state-machine.ts";
 
 /** Restores replicas from those snapshots that are ahead of them. */
-export function restoreFrom(state: ServerState, snapshots: readonly Snapshot[]): void {
+export function restoreFrom(state: ServerState, snapshots: readonly ReplicaSnapshot[]): void {
   const { replicas, buffered } = state;
   for (const snapshot of snapshots) {
     if (snapshot.next > Math.max(state.applied, replicas.get(snapshot.machine)!.next))
@@ -75,7 +75,12 @@ function skipGap(state: ServerState, out: Out): void {
 }
 
 /** Applies one record, which contains either commands or snapshots. */
-function applyRecord(machine: AnyStateMachine, state: ServerState, items: readonly Item[], out: Out): void {
+function applyRecord(
+  machine: AnyStateMachine,
+  state: ServerState,
+  items: readonly RecordItem[],
+  out: Out,
+): void {
   for (const snapshot of items) if (isSnapshot(snapshot)) noteSaved(state, snapshot, out);
   const commands = items.filter((item): item is Command => !isSnapshot(item));
   const { replicas, applied, config, requesters } = state;

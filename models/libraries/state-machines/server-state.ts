@@ -4,7 +4,7 @@ import type { Address, Effects, Tagged } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { Requester } from "../../logs/requester.ts";
 import { type Coroutines, noCoroutines } from "../../system/coroutines.ts";
-import type { Command, Item, Replica, Saved, Snapshot } from "./commands.ts";
+import type { Command, RecordItem, Replica, ReplicaSnapshot, Saved } from "./commands.ts";
 import type { Message } from "./messages.ts";
 import type { Mutation } from "./mutations.ts";
 
@@ -47,10 +47,14 @@ export interface TailCheck {
 }
 
 /** The purpose of one of the server's coroutines. */
-export type Task =
-  | { readonly kind: "append"; readonly items: readonly Item[] }
+export type ServerTask =
+  | { readonly kind: "append"; readonly items: readonly RecordItem[] }
   /** Appends snapshots that need `partsLeft` more records. */
-  | { readonly kind: "appendPart"; readonly partsLeft: number; readonly snapshots: readonly Snapshot[] }
+  | {
+      readonly kind: "appendPart";
+      readonly partsLeft: number;
+      readonly snapshots: readonly ReplicaSnapshot[];
+    }
   | { readonly kind: "read"; readonly position: number }
   | ({ readonly kind: "tail" } & Omit<TailCheck, "end">)
   | { readonly kind: "restore" }
@@ -69,10 +73,10 @@ export interface LogSnapshots {
   /** The server needs snapshots that reach this position, because the log is trimmed below it. */
   first: number;
   /** The snapshots that the server has found so far to restore from. */
-  readonly found: Map<number, Snapshot>;
+  readonly found: Map<number, ReplicaSnapshot>;
 }
 
-export interface ServerState extends Coroutines<Task> {
+export interface ServerState extends Coroutines<ServerTask> {
   readonly config: ServerConfig;
   /** The replicas, by the number of their state machine. */
   readonly replicas: Map<number, Replica>;
@@ -95,7 +99,7 @@ export interface ServerState extends Coroutines<Task> {
   end: number;
   reading: number;
   /** Records that have been read but not yet applied, by position. */
-  readonly buffered: Map<number, readonly Item[]>;
+  readonly buffered: Map<number, readonly RecordItem[]>;
   /** Gaps in the log at or after `applied`: maps an unused position to that of the next record. */
   readonly gaps: Map<number, number>;
   /** Commands that wait for a record. */

@@ -17,15 +17,15 @@ import type { OperationResult } from "../../system/requests.ts";
 import {
   apply,
   emptyReplica,
-  type Item,
   isSnapshot,
+  type RecordItem,
+  type ReplicaSnapshot,
   replicaOf,
   resultOf,
   type Saved,
-  type Snapshot,
   snapshotOf,
 } from "./commands.ts";
-import type { LogClient, ReadResult, TailInput } from "./log.ts";
+import type { LogClient, LogReadResult, TailInput } from "./log.ts";
 import { beginAt, coveredBelow, find } from "./log-snapshots.ts";
 import type { Message, ServerMessage } from "./messages.ts";
 import { answerQuery, noteGap, replay, restoreFrom, sendResult } from "./replay.ts";
@@ -34,7 +34,7 @@ import {
   type Out,
   type ServerConfig,
   type ServerState,
-  type Task,
+  type ServerTask,
   type Timer,
 } from "./server-state.ts";
 import { list, restore, save } from "./snapshot-client.ts";
@@ -49,7 +49,7 @@ export function createServer(
   { correlation = BY_REQUEST_FIELD, ...log }: LogClient<unknown>,
 ): Machine<ServerConfig, ServerState, Tagged, Timer> {
   const programs = { ...log, seek: log.read, appendPart: log.append, restore, list, save };
-  const running = coroutineDriver<Task, ServerState, OperationResult>({
+  const running = coroutineDriver<ServerTask, ServerState, OperationResult>({
     programs,
     describe: () => "a server",
     onReturn: onTaskDone,
@@ -109,7 +109,7 @@ export function createServer(
     },
   };
 
-  function begin(state: ServerState, task: Task, input: unknown, out: Out): void {
+  function begin(state: ServerState, task: ServerTask, input: unknown, out: Out): void {
     const number = state.next++;
     const id = number * PROCESSES_MAX + (out.self % PROCESSES_MAX);
     running.start(state, number, task.kind, { topology: state.config.log, id, input }, task, out);
@@ -151,7 +151,7 @@ export function createServer(
     }
   }
 
-  function appendRecord(state: ServerState, items: readonly Item[], out: Out): void {
+  function appendRecord(state: ServerState, items: readonly RecordItem[], out: Out): void {
     state.appending++;
     begin(state, { kind: "append", items }, { value: items }, out);
   }
@@ -184,7 +184,7 @@ export function createServer(
 
   function onTaskDone(
     state: ServerState,
-    task: Task,
+    task: ServerTask,
     { outcome, output }: OperationResult,
     _: string,
     effects: unknown,
@@ -205,7 +205,7 @@ export function createServer(
       }
       case "read":
         state.reading--;
-        onRead(state, task.position, outcome === "ok" ? (output as ReadResult) : undefined, out);
+        onRead(state, task.position, outcome === "ok" ? (output as LogReadResult) : undefined, out);
         advance(state, out);
         return;
       case "tail": {
@@ -226,13 +226,13 @@ export function createServer(
         return;
       }
       case "restore":
-        restoreFrom(state, output as readonly Snapshot[]);
+        restoreFrom(state, output as readonly ReplicaSnapshot[]);
         requestTail(state, out);
         advance(state, out);
         return;
       case "seek":
         state.inLog.isSeeking = false;
-        onSeek(state, outcome === "ok" ? (output as ReadResult) : undefined, out);
+        onSeek(state, outcome === "ok" ? (output as LogReadResult) : undefined, out);
         advance(state, out);
         return;
       case "appendPart":
@@ -252,7 +252,7 @@ export function createServer(
     }
   }
 
-  function onRead(state: ServerState, position: number, found: ReadResult | undefined, out: Out): void {
+  function onRead(state: ServerState, position: number, found: LogReadResult | undefined, out: Out): void {
     if (position < state.applied || state.buffered.has(position)) return;
     if (found === undefined) {
       state.reading++;
@@ -269,7 +269,7 @@ export function createServer(
       state.queries.push(...checks.flatMap(({ end, queries }) => (end > position ? queries : [])));
       if (state.queries.length > 0) requestTail(state, out);
     } else {
-      const { value = [] } = Object(found.content) as { readonly value?: readonly Item[] };
+      const { value = [] } = Object(found.content) as { readonly value?: readonly RecordItem[] };
       const { foundAt = position } = found;
       if (foundAt > position) noteGap(state, position, foundAt);
       state.buffered.set(foundAt, value);
@@ -279,7 +279,7 @@ export function createServer(
     }
   }
 
-  function onSeek(state: ServerState, found: ReadResult | undefined, out: Out): void {
+  function onSeek(state: ServerState, found: LogReadResult | undefined, out: Out): void {
     if (found === undefined || found.content === "trimmed") {
       snapshotTasks.restore(state, out);
       return;

@@ -4,7 +4,7 @@ import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { ClientArgs } from "../../system/definition.ts";
 import { ask, failed, type OperationResult, ok, type Step, sleep } from "../../system/requests.ts";
-import type { Snapshot } from "./commands.ts";
+import type { ReplicaSnapshot } from "./commands.ts";
 import type { Message, SnapshotMessage } from "./messages.ts";
 
 interface Store {
@@ -18,7 +18,7 @@ export interface RestoreInput extends Store {
 }
 
 export interface SaveInput extends Store {
-  readonly snapshots: readonly Snapshot[];
+  readonly snapshots: readonly ReplicaSnapshot[];
   readonly bytes: Bytes;
 }
 

@@ -10,7 +10,7 @@ import type { Effects, Machine } from "../../../sim/machine.ts";
 import type { Bytes } from "../../../sim/units.ts";
 import { type GroupCommit, onSynced, whenSynced } from "../../logs/group-commit.ts";
 import { type Requester, reply, requesterOf } from "../../logs/requester.ts";
-import { digestOf, type Saved, type Snapshot, UNSAVED } from "./commands.ts";
+import { digestOf, type ReplicaSnapshot, type Saved, UNSAVED } from "./commands.ts";
 import type { SnapshotMessage } from "./messages.ts";
 
 export interface SnapshotsConfig {
@@ -22,7 +22,7 @@ export interface SnapshotsConfig {
 /** A save that waits for the disk. */
 interface PendingSave {
   readonly requester: Requester;
-  readonly snapshots: readonly Snapshot[];
+  readonly snapshots: readonly ReplicaSnapshot[];
 }
 
 export interface SnapshotsState extends GroupCommit<PendingSave> {
@@ -87,7 +87,7 @@ export const snapshots: Machine<SnapshotsConfig, SnapshotsState, SnapshotMessage
   },
 };
 
-function load(machine: number, out: Pick<Out, "get">): Snapshot | undefined {
+function load(machine: number, out: Pick<Out, "get">): ReplicaSnapshot | undefined {
   const found = out.get(SNAPSHOTS, machine);
-  return damageOf(found) === undefined ? (found as Snapshot | undefined) : undefined;
+  return damageOf(found) === undefined ? (found as ReplicaSnapshot | undefined) : undefined;
 }

@@ -3,14 +3,14 @@
  * runs one save at a time, because saves would otherwise pile up on a slow log.
  */
 
-import { type Item, type Saved, type Snapshot, snapshotOf, UNSAVED } from "./commands.ts";
-import type { Out, ServerState, Task } from "./server-state.ts";
+import { type RecordItem, type ReplicaSnapshot, type Saved, snapshotOf, UNSAVED } from "./commands.ts";
+import type { Out, ServerState, ServerTask } from "./server-state.ts";
 import type { RestoreInput, SaveInput } from "./snapshot-client.ts";
 
 /** `begin` starts a coroutine of the server, and `appendRecord` appends one record. */
 export function createSnapshotTasks(
-  begin: (state: ServerState, task: Task, input: unknown, out: Out) => void,
-  appendRecord: (state: ServerState, items: readonly Item[], out: Out) => void,
+  begin: (state: ServerState, task: ServerTask, input: unknown, out: Out) => void,
+  appendRecord: (state: ServerState, items: readonly RecordItem[], out: Out) => void,
 ) {
   return { saveIfDue, save, append, trim, restore };
 
@@ -37,7 +37,7 @@ export function createSnapshotTasks(
   ): void {
     const { replicas, config, applied, changed, isRestoring, inLog } = state;
     const { snapshots: store, snapshotEveryNanos, snapshotBytes, requestTimeoutNanos, mutation } = config;
-    const snapshots: Snapshot[] = [];
+    const snapshots: ReplicaSnapshot[] = [];
     for (const [machine, replica] of replicas) {
       const saved = savedOf(machine) ?? UNSAVED;
       const isRecent = saved.atNanos >= 0 && out.now - saved.atNanos < snapshotEveryNanos / 2;
@@ -63,7 +63,7 @@ export function createSnapshotTasks(
    * Appends the records of a snapshot one at a time, so that commands can go in between. The last record
    * contains the data; the others only account for its size.
    */
-  function append(state: ServerState, parts: number, snapshots: readonly Snapshot[], out: Out): void {
+  function append(state: ServerState, parts: number, snapshots: readonly ReplicaSnapshot[], out: Out): void {
     if (parts <= 1) appendRecord(state, snapshots, out);
     else begin(state, { kind: "appendPart", partsLeft: parts - 1, snapshots }, { value: [] }, out);
   }

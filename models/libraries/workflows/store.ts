@@ -5,7 +5,7 @@
 import type { Machine } from "../../../sim/machine.ts";
 import { answerOfTables, type Item, type Tables, type Update } from "../../stores/items.ts";
 import { replyTo } from "../../system/requests.ts";
-import type { WorkerMessage } from "./worker.ts";
+import type { FuzzWorkerMessage } from "./worker.ts";
 
 /** The observation that the store emits for each successful update. `before` is the previous item. */
 export interface Updated {
@@ -14,11 +14,11 @@ export interface Updated {
   readonly before: Item | undefined;
 }
 
-export interface StoreState {
+export interface FuzzStoreState {
   readonly tables: Tables;
 }
 
-export const store: Machine<undefined, StoreState, WorkerMessage> = {
+export const store: Machine<undefined, FuzzStoreState, FuzzWorkerMessage> = {
   start: () => ({ tables: new Map() }),
   receive({ tables }, from, message, out) {
     if (message.kind !== "command")

@@ -11,7 +11,7 @@ import { sequentialRole } from "../../system/coroutines.ts";
 import { defineSystem } from "../../system/definition.ts";
 import { ask, choose, type OperationResult, ok, type Step, sleep, unknown } from "../../system/requests.ts";
 import { count, time, type ValuesOf } from "../../system/settings.ts";
-import { type LogState, log } from "../queue/log.ts";
+import { type FuzzLogState, log } from "../queue/log.ts";
 import { ACCOUNTS, FUZZ_WORKFLOWS, type Move } from "./fuzz-workflows.ts";
 import { type Id, idOf, inEnvelope } from "./invocation.ts";
 import {
@@ -23,9 +23,9 @@ import {
 } from "./mutations.ts";
 import { restart } from "./restart.ts";
 import { WORKFLOW_DEFAULTS, type WorkflowSettings } from "./settings.ts";
-import { type StoreState, store } from "./store.ts";
+import { type FuzzStoreState, store } from "./store.ts";
 import { isQuiescent, type SimulationView, workflowChecks } from "./system-checks.ts";
-import { createWorker, type WorkerMessage, type WorkerState } from "./worker.ts";
+import { createWorker, type FuzzWorkerMessage, type FuzzWorkerState } from "./worker.ts";
 import { workflow } from "./workflow.ts";
 
 interface Topology {
@@ -163,11 +163,11 @@ const viewOf = (
   stateOf: (address: number) => unknown,
 ): SimulationView => ({
   workflows,
-  records: () => (stateOf(log) as LogState).records,
-  tables: () => (stateOf(store) as StoreState).tables,
+  records: () => (stateOf(log) as FuzzLogState).records,
+  tables: () => (stateOf(store) as FuzzStoreState).tables,
   isBusy: () =>
     workers.some((each) =>
-      (stateOf(each) as WorkerState | undefined)?.open.items.some(
+      (stateOf(each) as FuzzWorkerState | undefined)?.open.items.some(
         (call) => call !== undefined && call.message.method !== RESTART,
       ),
     ),
@@ -206,8 +206,8 @@ function* call(topology: Topology, method: string, instance: Id, input?: unknown
 
 function* askWorker({ workers }: Topology, withinNanos: Nanos, method: string, value?: unknown) {
   const to = workers[yield* choose(workers.length)]!;
-  const message: WorkerMessage = { kind: "call", method, value, isAsync: false };
-  return yield* ask<Extract<WorkerMessage, { kind: "returned" }>>(to, message, withinNanos);
+  const message: FuzzWorkerMessage = { kind: "call", method, value, isAsync: false };
+  return yield* ask<Extract<FuzzWorkerMessage, { kind: "returned" }>>(to, message, withinNanos);
 }
 
 interface RestarterConfig {

@@ -22,7 +22,7 @@ import type { Command } from "../../stores/items.ts";
 import { firstNumber } from "../../system/first-number.ts";
 import { replyTo } from "../../system/requests.ts";
 
-export interface WorkerConfig {
+export interface FuzzWorkerConfig {
   readonly log: Address;
   readonly store: Address;
   /** All workers, including this one. */
@@ -32,7 +32,7 @@ export interface WorkerConfig {
 }
 
 /** The messages between clients, workers, the log and the store. `request` matches a reply to its request. */
-export type WorkerMessage = (
+export type FuzzWorkerMessage = (
   | { readonly kind: "call"; readonly method: string; readonly value: unknown; readonly isAsync: boolean }
   | { readonly kind: "operate"; readonly operation: LogRequest }
   | { readonly kind: "command"; readonly command: Command; readonly question: unknown }
@@ -54,7 +54,7 @@ interface Call {
   readonly run: ProgramRun<RunArguments, RequestResult>;
   /** The caller. `message` is its request. */
   readonly from: Address;
-  readonly message: Extract<WorkerMessage, { kind: "call" }>;
+  readonly message: Extract<FuzzWorkerMessage, { kind: "call" }>;
   results: (RequestResult | undefined)[];
   missing: number;
   isList: boolean;
@@ -70,15 +70,15 @@ interface PendingRequest {
   readonly onTimeout: RequestResult;
 }
 
-export interface WorkerState {
-  readonly config: WorkerConfig;
+export interface FuzzWorkerState {
+  readonly config: FuzzWorkerConfig;
   /** The next ID for a call or request. Each incarnation starts from a different number. */
   next: number;
   readonly open: InFlight<Call>;
   readonly asked: InFlight<PendingRequest>;
 }
 
-type Out = Effects<WorkerMessage, number>;
+type Out = Effects<FuzzWorkerMessage, number>;
 type Code = (args: RunArguments) => Generator<FunctionRequest, unknown, RequestResult>;
 type RunProgress = Progress<FunctionRequest, unknown>;
 
@@ -92,7 +92,7 @@ const TIMED_OUT: LogResult = { outcome: "timedOut", seqnum: 0, record: undefined
  */
 export function createWorker(
   methods: Readonly<Record<string, Code>>,
-): Machine<WorkerConfig, WorkerState, WorkerMessage, number> {
+): Machine<FuzzWorkerConfig, FuzzWorkerState, FuzzWorkerMessage, number> {
   return {
     start: (config, out) => ({
       config,
@@ -135,7 +135,12 @@ export function createWorker(
    * Handles a reply, or a timeout if `result` is undefined. A reply that arrives after its timeout is
    * ignored.
    */
-  function onReply(state: WorkerState, request: number, result: RequestResult | undefined, out: Out): void {
+  function onReply(
+    state: FuzzWorkerState,
+    request: number,
+    result: RequestResult | undefined,
+    out: Out,
+  ): void {
     const asked = remove(state.asked, request);
     if (asked === undefined) return;
     if (result !== undefined) out.cancelTimer(request);
@@ -149,7 +154,7 @@ export function createWorker(
   }
 
   /** Runs a function and issues its requests, until it has to wait or has finished. */
-  function advance(state: WorkerState, number: number, first: () => RunProgress, out: Out): void {
+  function advance(state: FuzzWorkerState, number: number, first: () => RunProgress, out: Out): void {
     const call = find(state.open, number)!;
     for (let nextStep = first; ; ) {
       let progress: RunProgress;
@@ -182,7 +187,7 @@ export function createWorker(
 const resultsOf = ({ isList, results }: Call): RequestResult =>
   isList ? [...(results as RequestResult[])] : results[0]!;
 
-function end(state: WorkerState, number: number, reply: Reply, out: Out): void {
+function end(state: FuzzWorkerState, number: number, reply: Reply, out: Out): void {
   const { from, message } = remove(state.open, number)!;
   out.observe?.({ kind: "ended", run: number, ...reply });
   if (!message.isAsync) out.send(from, replyTo(message, { kind: "returned", ...reply }));
@@ -190,7 +195,7 @@ function end(state: WorkerState, number: number, reply: Reply, out: Out): void {
 
 /** Sends a function's request to the log, the store or a random worker, and starts its timeout. */
 function send(
-  state: WorkerState,
+  state: FuzzWorkerState,
   of: Pick<PendingRequest, "call" | "index">,
   asked: FunctionRequest,
   out: Out,

@@ -11,9 +11,9 @@ import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import { ask, askAll, type Step } from "../../system/requests.ts";
 import { requestsTo } from "../retry.ts";
-import type { Content, CorfuReply, UnitMessage } from "./messages.ts";
+import type { CorfuReply, SlotContent, UnitMessage } from "./messages.ts";
 import type { CorfuMutation } from "./mutations.ts";
-import { type Chain, chainOf, type Projection } from "./projection.ts";
+import { chainOf, type Projection, type ReplicaChain } from "./projection.ts";
 
 export interface WriterConfig {
   /** Timeout of one request to a storage unit. */
@@ -38,9 +38,9 @@ export type WriteOutcome = "written" | "overwritten" | "trimmed" | "badEpoch" | 
 export function* writeChain(
   config: WriterConfig,
   { epoch }: Projection,
-  chain: Chain,
+  chain: ReplicaChain,
   position: number,
-  content: Content,
+  content: SlotContent,
 ): Step<WriteOutcome> {
   const { requestTimeoutNanos, recordBytes, mutation } = config;
   const bytes = content === "junk" ? 0 : recordBytes;

@@ -8,7 +8,7 @@ import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { Checks } from "../../system/definition.ts";
 import { checkLog, contentsSeen, LOG_INVARIANTS } from "../log-invariants.ts";
-import type { Content } from "./messages.ts";
+import type { SlotContent } from "./messages.ts";
 import { chainOf, type Projection } from "./projection.ts";
 
 export const CORFU_INVARIANTS = {
@@ -29,7 +29,7 @@ export const CORFU_INVARIANTS = {
 type InvariantName = keyof typeof CORFU_INVARIANTS;
 
 interface Stored {
-  readonly content: Content;
+  readonly content: SlotContent;
   readonly atNanos: Nanos;
 }
 
@@ -48,7 +48,7 @@ export function corfuChecks(
   const hasTrimmed = (unit: Address, position: number, byNanos = Infinity): boolean =>
     trims.get(unit)?.some(({ below, atNanos }) => below > position && atNanos <= byNanos) === true;
   /** For each record, the position at which it was most recently written to the head of a chain. */
-  const begun = new Map<Content, { readonly epoch: number; readonly position: number }>();
+  const begun = new Map<SlotContent, { readonly epoch: number; readonly position: number }>();
 
   /**
    * Returns the content that all replicas of a position held at `byNanos`, ignoring replicas that have
@@ -58,7 +58,7 @@ export function corfuChecks(
     projection: Projection,
     position: number,
     byNanos = Infinity,
-  ): Content | "trimmed" | undefined => {
+  ): SlotContent | "trimmed" | undefined => {
     const on = stored[position];
     const chain = chainOf(projection, position).filter((unit) => !hasTrimmed(unit, position, byNanos));
     if (chain.length === 0) return "trimmed";
@@ -70,7 +70,7 @@ export function corfuChecks(
     return content !== undefined && chain.every(has) ? content : undefined;
   };
   /** Returns whether `content` was on the whole chain in any epoch that had begun by `byNanos`. */
-  const wasComplete = (position: number, content: Content, byNanos: Nanos): boolean =>
+  const wasComplete = (position: number, content: SlotContent, byNanos: Nanos): boolean =>
     projections.some(
       ({ projection, atNanos }) =>
         atNanos <= byNanos && ["trimmed", content].includes(completeIn(projection, position, byNanos)!),
@@ -80,7 +80,7 @@ export function corfuChecks(
     const { kind, epoch, position, content } = observation as Observed & {
       readonly epoch: number;
       readonly position: number;
-      readonly content: Content;
+      readonly content: SlotContent;
     };
     const what = `${content} at position ${position} in epoch ${epoch}`;
     stored[position] ??= new Map();
@@ -175,7 +175,7 @@ export function corfuChecks(
         }
       }
       for (const { isRead, position, content, timeNanos } of contentsSeen(history)) {
-        if (content === "trimmed" || wasComplete(position, content as Content, timeNanos)) continue;
+        if (content === "trimmed" || wasComplete(position, content as SlotContent, timeNanos)) continue;
         reportViolation(
           isRead ? "readWhole" : "acknowledgedWhole",
           `a client saw ${content} at position ${position} before the whole chain had it`,

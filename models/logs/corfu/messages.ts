@@ -9,10 +9,11 @@ import { idOf, type LogRecord } from "../records.ts";
 import type { Projection } from "./projection.ts";
 
 /** The content of a position: a record, or the junk value that fills a hole. */
-export type Content = LogRecord | "junk";
+export type SlotContent = LogRecord | "junk";
 
 /** Returns the record's ID, or `junk`. Use it to compare contents. */
-export const nameOf = (content: Content): number | "junk" => (content === "junk" ? content : idOf(content));
+export const nameOf = (content: SlotContent): number | "junk" =>
+  content === "junk" ? content : idOf(content);
 
 interface WithEpoch {
   readonly epoch: number;
@@ -35,13 +36,13 @@ export type UnitMessage =
   | ({
       readonly kind: "write";
       readonly position: number;
-      readonly content: Content;
+      readonly content: SlotContent;
       readonly bytes: Bytes;
     } & WithEpoch)
   | { readonly kind: "written" }
   | { readonly kind: "overwritten" }
   | ({ readonly kind: "read"; readonly position: number } & WithEpoch)
-  | { readonly kind: "content"; readonly content: Content; readonly bytes: Bytes }
+  | { readonly kind: "content"; readonly content: SlotContent; readonly bytes: Bytes }
   | { readonly kind: "unwritten" }
   /** Discards all positions below `below`. */
   | ({ readonly kind: "trim"; readonly below: number } & WithEpoch)

@@ -10,18 +10,18 @@
 import type { Address } from "../../../sim/machine.ts";
 
 /** The storage units that replicate the same positions, in write order. */
-export type Chain = readonly Address[];
+export type ReplicaChain = readonly Address[];
 
-export interface Range {
+export interface PositionRange {
   readonly from: number;
   /** Positions are assigned to the chains round-robin. Every range has the same number of chains. */
-  readonly chains: readonly Chain[];
+  readonly chains: readonly ReplicaChain[];
 }
 
 export interface Projection {
   readonly epoch: number;
   /** In ascending order. The last range is unbounded. */
-  readonly ranges: readonly Range[];
+  readonly ranges: readonly PositionRange[];
   readonly sequencer: Address;
   /** The first position that the sequencer issues in this epoch. */
   readonly next: number;
@@ -40,7 +40,7 @@ export interface JoiningUnit {
   readonly below: number;
 }
 
-export function chainOf({ ranges }: Projection, position: number): Chain {
+export function chainOf({ ranges }: Projection, position: number): ReplicaChain {
   let i = ranges.length - 1;
   while (ranges[i]!.from > position) i--;
   const { chains } = ranges[i]!;
@@ -66,7 +66,7 @@ export function nextJoiningUnit({ ranges }: Projection): JoiningUnit | undefined
   return undefined;
 }
 
-export interface Reconfiguration {
+export interface ProjectionChange {
   readonly survivors: ReadonlySet<Address>;
   readonly sequencer: Address;
   readonly next: number;
@@ -81,7 +81,7 @@ export interface Reconfiguration {
  * Returns the next epoch's projection. It drops failed units, and refills the chains with spares from
  * position `next` on.
  */
-export function successor(current: Projection, change: Reconfiguration): Projection {
+export function successor(current: Projection, change: ProjectionChange): Projection {
   const { survivors, sequencer, next, joining, replicas } = change;
   const ranges = current.ranges.map(({ from, chains }) => ({
     from,
@@ -104,8 +104,8 @@ export function successor(current: Projection, change: Reconfiguration): Project
 }
 
 /** Drops empty ranges and merges adjacent ranges that have the same chains. */
-function merged(ranges: readonly Range[]): Range[] {
-  const result: Range[] = [];
+function merged(ranges: readonly PositionRange[]): PositionRange[] {
+  const result: PositionRange[] = [];
   for (const [i, range] of ranges.entries()) {
     const isEmpty = range.from === ranges[i + 1]?.from;
     const before = result.at(-1);

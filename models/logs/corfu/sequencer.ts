@@ -10,13 +10,13 @@ import type { Machine } from "../../../sim/machine.ts";
 import { replyTo } from "../../system/requests.ts";
 import type { SequencerMessage } from "./messages.ts";
 
-export interface SequencerState {
+export interface CorfuSequencerState {
   /** The epoch that it serves, or -1 for none. */
   epoch: number;
   next: number;
 }
 
-export const sequencer: Machine<{ readonly isFirst: boolean }, SequencerState, SequencerMessage> = {
+export const sequencer: Machine<{ readonly isFirst: boolean }, CorfuSequencerState, SequencerMessage> = {
   // Only at time 0 is the log known to be empty. A sequencer that boots later has lost its counter.
   start: ({ isFirst }, out) => ({ epoch: isFirst && out.now === 0 ? 0 : -1, next: 0 }),
 

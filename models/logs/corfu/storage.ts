@@ -13,7 +13,7 @@ import type { Address, Effects, Machine, Observed } from "../../../sim/machine.t
 import type { Bytes } from "../../../sim/units.ts";
 import { replyTo } from "../../system/requests.ts";
 import { type GroupCommit, onSynced, whenSynced } from "../group-commit.ts";
-import { type Content, nameOf, type UnitMessage } from "./messages.ts";
+import { nameOf, type SlotContent, type UnitMessage } from "./messages.ts";
 import type { CorfuMutation } from "./mutations.ts";
 
 export interface UnitConfig {
@@ -97,7 +97,7 @@ export const storage: Machine<UnitConfig, UnitState, UnitMessage, "synced"> = {
           reply({ kind: "trimmed", below: trimmedBelow });
           return;
         }
-        const there = out.get(LOG, position) as Content | undefined;
+        const there = out.get(LOG, position) as SlotContent | undefined;
         if (damageOf(there) !== undefined) return;
         if (there !== undefined && !(mutation === "replacesJunk" && there === "junk")) {
           // A duplicate write succeeds. It comes from a retry, or from a reader that is completing the chain.
@@ -133,7 +133,7 @@ export const storage: Machine<UnitConfig, UnitState, UnitMessage, "synced"> = {
           reply({ kind: "trimmed", below: trimmedBelow });
           return;
         }
-        const content = out.get(LOG, position) as Content | undefined;
+        const content = out.get(LOG, position) as SlotContent | undefined;
         if (damageOf(content) !== undefined) return;
         if (content === undefined || !isDurable(state, position)) {
           reply({ kind: "unwritten" });
@@ -204,7 +204,7 @@ function deliver(state: UnitState, { to, reply, observed, trimsBelow = 0 }: Pend
 const holds = (
   kind: "stored" | "shown",
   { epoch, position }: { readonly epoch: number; readonly position: number },
-  content: Content,
+  content: SlotContent,
 ): Observed => ({ kind, epoch, position, content: nameOf(content) });
 
 function isDurable({ syncing, waiting }: UnitState, position: number): boolean {

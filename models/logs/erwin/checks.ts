@@ -14,7 +14,7 @@ import {
   LOG_INVARIANTS,
   ONCE,
 } from "../log-invariants.ts";
-import type { ErwinView, Placed } from "./messages.ts";
+import type { ErwinView, OrderedIds } from "./messages.ts";
 
 export const ERWIN_INVARIANTS = {
   ...LOG_INVARIANTS,
@@ -40,7 +40,7 @@ type Observation =
   | { readonly kind: "stable"; readonly below: number; readonly members: readonly Address[] }
   /** A storage server accepted a batch from `epoch` while `newest` was the highest epoch that it had seen. */
   | { readonly kind: "order"; readonly epoch: number; readonly newest: number }
-  | { readonly kind: "stored"; readonly records: Placed }
+  | { readonly kind: "stored"; readonly records: OrderedIds }
   | { readonly kind: "trimmed"; readonly below: number }
   | { readonly kind: "shown"; readonly position: number };
 

@@ -18,7 +18,7 @@ import type { AuxiliaryMessage } from "../auxiliary.ts";
 import { ATTEMPTS, askWithRetries, requestsTo } from "../retry.ts";
 import type { ErwinMessage, ErwinView, Message } from "./messages.ts";
 
-export interface ControllerConfig {
+export interface ErwinControllerConfig {
   readonly auxiliary: Address;
   readonly replicas: readonly Address[];
   readonly shards: readonly (readonly Address[])[];
@@ -34,7 +34,7 @@ export interface ControllerConfig {
 /** With fewer members, a single failure could lose acknowledged records. */
 const MEMBERS_MIN = 2;
 
-export function* manage(config: ControllerConfig): Step<void> {
+export function* manage(config: ErwinControllerConfig): Step<void> {
   const { auxiliary, detectionNanos, probeEveryNanos, replicas } = config;
   const newest = yield* ask<Extract<AuxiliaryMessage<ErwinView>, { kind: "projection" }>>(
     auxiliary,
@@ -60,7 +60,7 @@ export function* manage(config: ControllerConfig): Step<void> {
   yield* sleep(probeEveryNanos);
 }
 
-function* changeView(config: ControllerConfig, current: ErwinView, up: readonly Address[]): Step<void> {
+function* changeView(config: ErwinControllerConfig, current: ErwinView, up: readonly Address[]): Step<void> {
   const { auxiliary, shards, members, detectionNanos, agreementNanos } = config;
   if (up.length < MEMBERS_MIN) return;
   // Each attempt uses a new epoch, because the recovery replica of an earlier attempt may still be flushing

@@ -14,7 +14,7 @@ export interface ErwinView {
 }
 
 /** IDs of ordered records, with their positions. */
-export type Placed = readonly (readonly [id: number, position: number])[];
+export type OrderedIds = readonly (readonly [id: number, position: number])[];
 
 interface WithEpoch {
   readonly epoch: number;
@@ -59,7 +59,7 @@ export type ReplicaMessage =
       readonly kind: "flushed";
       readonly next: number;
       readonly stable: number;
-      readonly placed: Placed;
+      readonly placed: OrderedIds;
       readonly bytes: Bytes;
     }
   | {
@@ -67,7 +67,7 @@ export type ReplicaMessage =
       readonly view: ErwinView;
       readonly next: number;
       readonly stable: number;
-      readonly placed: Placed;
+      readonly placed: OrderedIds;
       readonly bytes: Bytes;
     }
   /** Tells the first member to start leading, once all members have started the view. */

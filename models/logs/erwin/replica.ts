@@ -13,7 +13,7 @@ import { append, type List, list, slice } from "../../../sim/structures/list.ts"
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import { recordOf } from "../records.ts";
 import { type Requester, reply, requesterOf } from "../requester.ts";
-import type { ErwinMessage, ErwinView, Message, Placed, ReplicaMessage } from "./messages.ts";
+import type { ErwinMessage, ErwinView, Message, OrderedIds, ReplicaMessage } from "./messages.ts";
 import type { ErwinMutation } from "./mutations.ts";
 
 export interface ReplicaConfig {
@@ -246,7 +246,7 @@ function startBatch(state: ReplicaState, what: Omit<Batch, "phase" | "missing">,
 }
 
 /** Returns the batch's records that belong to `shard`. Positions are assigned to shards round-robin. */
-const recordsOf = ({ first, ids }: Pick<Batch, "first" | "ids">, shard: number, shards: number): Placed =>
+const recordsOf = ({ first, ids }: Pick<Batch, "first" | "ids">, shard: number, shards: number): OrderedIds =>
   ids.map((id, i) => [id, first + i] as const).filter(([, position]) => position % shards === shard);
 
 function sendBatch({ config, values }: ReplicaState, batch: Batch, out: Out): void {

@@ -12,7 +12,7 @@ import type { Bytes } from "../../../sim/units.ts";
 import { type GroupCommit, onSynced, whenSynced } from "../group-commit.ts";
 import { idOf, type LogRecord } from "../records.ts";
 import { type Requester, reply, requesterOf } from "../requester.ts";
-import type { ErwinMessage, Message, Placed, ShardMessage } from "./messages.ts";
+import type { ErwinMessage, Message, OrderedIds, ShardMessage } from "./messages.ts";
 import type { ErwinMutation } from "./mutations.ts";
 
 export interface ShardConfig {
@@ -27,7 +27,7 @@ export interface ShardConfig {
 interface PendingReply {
   readonly requester: Requester;
   readonly message: ErwinMessage;
-  readonly records: Placed;
+  readonly records: OrderedIds;
   /** The trim point that takes effect when the reply is sent. */
   readonly trimsBelow?: number;
 }

@@ -15,12 +15,12 @@ import { whenSynced } from "../group-commit.ts";
 import { becomeLeader } from "./leader.ts";
 import { lastIndex, termAt, writeHardState } from "./log.ts";
 import type { Message } from "./messages.ts";
-import { diskOf, type NodeState, type Out, resetElectionTimer, sendDurably } from "./state.ts";
+import { diskOf, type Out, type RaftNodeState, resetElectionTimer, sendDurably } from "./state.ts";
 
 /**
  * Starts a PreVote round. Called when the election timeout expires, on a follower or after a failed election.
  */
-export function startPreVote(state: NodeState, out: Out): void {
+export function startPreVote(state: RaftNodeState, out: Out): void {
   state.role = "candidate";
   state.leader = undefined;
   resetElectionTimer(state, out);
@@ -31,11 +31,11 @@ export function startPreVote(state: NodeState, out: Out): void {
  * Sends RequestVote to all other nodes. The candidate's new term and its vote for itself must already be
  * durable.
  */
-export function requestVotes(state: NodeState, out: Out): void {
+export function requestVotes(state: RaftNodeState, out: Out): void {
   broadcastRequestVote(state, false, out);
 }
 
-function broadcastRequestVote(state: NodeState, isPreVote: boolean, out: Out): void {
+function broadcastRequestVote(state: RaftNodeState, isPreVote: boolean, out: Out): void {
   const { config, log, term } = state;
   state.isPreVoting = isPreVote;
   state.votes = [];
@@ -52,14 +52,14 @@ function broadcastRequestVote(state: NodeState, isPreVote: boolean, out: Out): v
   countVote(state, out.self, out);
 }
 
-function countVote(state: NodeState, from: Address, out: Out): void {
+function countVote(state: RaftNodeState, from: Address, out: Out): void {
   if (!state.votes.includes(from)) state.votes.push(from);
   if (2 * state.votes.length <= state.config.nodes.length) return;
   if (state.isPreVoting) startElection(state, out);
   else becomeLeader(state, out);
 }
 
-function startElection(state: NodeState, out: Out): void {
+function startElection(state: RaftNodeState, out: Out): void {
   state.isPreVoting = false;
   state.votes = [];
   state.term++;
@@ -71,7 +71,7 @@ function startElection(state: NodeState, out: Out): void {
 }
 
 export function onRequestVote(
-  state: NodeState,
+  state: RaftNodeState,
   from: Address,
   message: Message<"requestVote">,
   out: Out,
@@ -102,7 +102,12 @@ export function onRequestVote(
   );
 }
 
-export function onVoteReply(state: NodeState, from: Address, message: Message<"voteReply">, out: Out): void {
+export function onVoteReply(
+  state: RaftNodeState,
+  from: Address,
+  message: Message<"voteReply">,
+  out: Out,
+): void {
   const { role, isPreVoting, term } = state;
   const isAwaited = role === "candidate" && message.isPreVote === isPreVoting;
   const isForThisTerm = message.term === (isPreVoting ? term + 1 : term);

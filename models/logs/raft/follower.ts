@@ -9,10 +9,10 @@
 import type { Address } from "../../../sim/machine.ts";
 import { lastIndex, replace, termAt, truncateFrom } from "./log.ts";
 import type { Message } from "./messages.ts";
-import { addEntries, commitThrough, diskOf, type NodeState, type Out, sendDurably } from "./state.ts";
+import { addEntries, commitThrough, diskOf, type Out, type RaftNodeState, sendDurably } from "./state.ts";
 
 export function onAppendEntries(
-  state: NodeState,
+  state: RaftNodeState,
   from: Address,
   message: Message<"appendEntries">,
   out: Out,
@@ -56,7 +56,7 @@ export function onAppendEntries(
 }
 
 export function onInstallSnapshot(
-  state: NodeState,
+  state: RaftNodeState,
   from: Address,
   message: Message<"installSnapshot">,
   out: Out,
@@ -72,7 +72,7 @@ export function onInstallSnapshot(
   sendDurably(state, { kind: "send", to: from, message: ack, through: prevLogIndex }, out);
 }
 
-function drop(state: NodeState, index: number, out: Out): void {
+function drop(state: RaftNodeState, index: number, out: Out): void {
   out.observe?.({ kind: "dropped", index, isLeader: false });
   truncateFrom(state.log, index, diskOf(state, out));
 }

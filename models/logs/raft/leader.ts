@@ -23,9 +23,9 @@ import {
   diskOf,
   type FollowerProgress,
   type LeaderState,
-  type NodeState,
   type Out,
   quorumValue,
+  type RaftNodeState,
   stepDown,
 } from "./state.ts";
 
@@ -37,7 +37,7 @@ const IN_FLIGHT_BYTES_MAX: Bytes = 1 << 20;
 /** After this many unanswered heartbeats, the leader probes a follower's log before it sends more entries. */
 const MISSED_HEARTBEATS_MAX = 3;
 
-export function becomeLeader(state: NodeState, out: Out): void {
+export function becomeLeader(state: RaftNodeState, out: Out): void {
   const { config, log, term } = state;
   if (config.mutation === "dropsUncommitted" && state.commitIndex < lastIndex(log)) {
     out.observe?.({ kind: "dropped", index: state.commitIndex + 1, isLeader: true });
@@ -87,7 +87,7 @@ function indexIds(log: RaftLog): GrowMap<number, number> {
   return indexById;
 }
 
-export function propose(state: NodeState, from: Address, message: Message<"propose">, out: Out): void {
+export function propose(state: RaftNodeState, from: Address, message: Message<"propose">, out: Out): void {
   const { leaderState, log, term, commitIndex, config } = state;
   const { id, trimBelow } = message;
   const requester = requesterOf(from, message);
@@ -111,7 +111,12 @@ export function propose(state: NodeState, from: Address, message: Message<"propo
   add(leaderState.proposals, position, [...(find(leaderState.proposals, position) ?? []), requester]);
 }
 
-export function appendAsLeader(state: NodeState, leaderState: LeaderState, entry: RaftEntry, out: Out): void {
+export function appendAsLeader(
+  state: RaftNodeState,
+  leaderState: LeaderState,
+  entry: RaftEntry,
+  out: Out,
+): void {
   addEntries(state, [entry], out);
   scheduleBatch(leaderState, out);
 }
@@ -127,7 +132,7 @@ function scheduleBatch(leaderState: LeaderState, out: Out): void {
  * Sends new entries to the followers and syncs them locally, in parallel. Does nothing while a sync is in
  * progress.
  */
-export function sendBatch(state: NodeState, out: Out): void {
+export function sendBatch(state: RaftNodeState, out: Out): void {
   const { leaderState, log, config, term } = state;
   if (leaderState === undefined) return;
   leaderState.isBatchScheduled = false;
@@ -148,13 +153,13 @@ export function sendBatch(state: NodeState, out: Out): void {
  * Records that the leader's own log is durable up to `through`. The leader counts toward the quorum like a
  * follower.
  */
-export function onOwnLogDurable(state: NodeState, through: number, out: Out): void {
+export function onOwnLogDurable(state: RaftNodeState, through: number, out: Out): void {
   out.observe?.({ kind: "durable", through });
   state.leaderState!.durableIndex = through;
   advanceCommitIndex(state, out);
 }
 
-function sendAppendEntries(state: NodeState, to: Address, follower: FollowerProgress, out: Out): void {
+function sendAppendEntries(state: RaftNodeState, to: Address, follower: FollowerProgress, out: Out): void {
   const { log, term, commitIndex, config } = state;
   const { round } = state.leaderState!;
   follower.commitIndex = commitIndex;
@@ -191,7 +196,7 @@ function sendAppendEntries(state: NodeState, to: Address, follower: FollowerProg
 
 /** Returns the index after the last entry that may be sent to this follower now. */
 function endOfBatch(
-  { leaderState, config }: NodeState,
+  { leaderState, config }: RaftNodeState,
   { nextIndex, matchIndex, isProbing }: FollowerProgress,
 ): number {
   if (isProbing) return nextIndex;
@@ -201,7 +206,7 @@ function endOfBatch(
 }
 
 export function onAppendReply(
-  state: NodeState,
+  state: RaftNodeState,
   from: Address,
   message: Message<"appendAck"> | Message<"appendReject">,
   out: Out,
@@ -232,7 +237,7 @@ export function onAppendReply(
   }
 }
 
-function advanceCommitIndex(state: NodeState, out: Out): void {
+function advanceCommitIndex(state: RaftNodeState, out: Out): void {
   const { leaderState, log, term, config, commitIndex } = state;
   const quorumIndex = quorumValue([
     leaderState!.durableIndex,
@@ -256,7 +261,7 @@ function advanceCommitIndex(state: NodeState, out: Out): void {
  * until a majority has acknowledged a heartbeat round that started after the request arrived. One round
  * serves all requests that are waiting when it starts. `next` is the tail as this node knows it.
  */
-export function readIndex(state: NodeState, requester: Requester, next: number, out: Out): void {
+export function readIndex(state: RaftNodeState, requester: Requester, next: number, out: Out): void {
   const { leaderState, commitIndex, config } = state;
   if (config.mutation === "tailUnconfirmed") {
     reply(requester, { kind: "tail", next }, out);
@@ -269,14 +274,14 @@ export function readIndex(state: NodeState, requester: Requester, next: number, 
   }
 }
 
-function confirmLeadership(state: NodeState, leaderState: LeaderState, out: Out): void {
+function confirmLeadership(state: RaftNodeState, leaderState: LeaderState, out: Out): void {
   leaderState.isConfirming = true;
   leaderState.round++;
   for (const [to, follower] of leaderState.followers) sendAppendEntries(state, to, follower, out);
   completeReads(state, leaderState, out);
 }
 
-function completeReads(state: NodeState, leaderState: LeaderState, out: Out): void {
+function completeReads(state: RaftNodeState, leaderState: LeaderState, out: Out): void {
   const { round, followers } = leaderState;
   const confirmed = quorumValue([round, ...[...followers.values()].map((follower) => follower.round)]);
   if (!leaderState.isConfirming || confirmed < round) return;
@@ -293,7 +298,7 @@ function completeReads(state: NodeState, leaderState: LeaderState, out: Out): vo
  * Sends heartbeats. Once per election timeout it also runs CheckQuorum: the leader steps down unless a
  * majority has replied since the last check.
  */
-export function sendHeartbeats(state: NodeState, out: Out): void {
+export function sendHeartbeats(state: RaftNodeState, out: Out): void {
   const { leaderState, config, term } = state;
   const { heartbeatNanos, electionTimeoutNanos } = config;
   if (leaderState === undefined) return;

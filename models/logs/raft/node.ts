@@ -16,21 +16,21 @@ import type { Message, RaftMessage } from "./messages.ts";
 import {
   bytesOf,
   contentOf,
-  type NodeConfig,
-  type NodeState,
   type Out,
   type PendingAction,
+  type RaftNodeConfig,
+  type RaftNodeState,
   resetElectionTimer,
   sendNow,
   stepDown,
   type Timer,
 } from "./state.ts";
 
-export const node: Machine<NodeConfig, NodeState, RaftMessage, Timer> = {
+export const node: Machine<RaftNodeConfig, RaftNodeState, RaftMessage, Timer> = {
   start(config, out) {
     const isNew = out.now === 0;
     const found = config.durable ? load(out) : undefined;
-    const state: NodeState = {
+    const state: RaftNodeState = {
       config,
       status: isNew ? "serving" : found === undefined ? "dataLost" : "recovering",
       log: found?.log ?? emptyLog(),
@@ -112,7 +112,7 @@ export const node: Machine<NodeConfig, NodeState, RaftMessage, Timer> = {
 };
 
 function onLeaderMessage(
-  state: NodeState,
+  state: RaftNodeState,
   from: Address,
   message: Message<"appendEntries"> | Message<"installSnapshot">,
   out: Out,
@@ -131,7 +131,7 @@ function onLeaderMessage(
   else onInstallSnapshot(state, from, message, out);
 }
 
-function deliver(state: NodeState, action: PendingAction, out: Out): void {
+function deliver(state: RaftNodeState, action: PendingAction, out: Out): void {
   if (action.kind === "send") sendNow(action, out);
   else if (action.term !== state.term) return;
   else if (action.kind === "leaderDurable") {
@@ -140,7 +140,7 @@ function deliver(state: NodeState, action: PendingAction, out: Out): void {
 }
 
 /** Serves a read of one position. Any node can do so, because committed entries never change. */
-function read(state: NodeState, from: Address, message: Message<"read">, out: Out): void {
+function read(state: RaftNodeState, from: Address, message: Message<"read">, out: Out): void {
   const { log, commitIndex, config } = state;
   const { position } = message;
   const { below } = log.snapshot;

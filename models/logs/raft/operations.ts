@@ -33,7 +33,7 @@ export interface RaftTopology {
   readonly operationTimeoutNanos: Nanos;
 }
 
-export interface ClientState extends ReadProgress {
+export interface RaftClientState extends ReadProgress {
   /** The presumed leader, which the client tries first. */
   readonly leader: Address;
   readonly suspects: Suspects;
@@ -179,11 +179,14 @@ export function* deadlineOf({ operationTimeoutNanos }: RaftTopology): Step<Nanos
   return (yield* now()) + operationTimeoutNanos;
 }
 
-export function* clientState({ nodes }: RaftTopology): Step<ClientState> {
-  return (yield* recall<ClientState>()) ?? { leader: nodes[0]!, suspects: [], readBelow: 0, end: 0 };
+export function* clientState({ nodes }: RaftTopology): Step<RaftClientState> {
+  return (yield* recall<RaftClientState>()) ?? { leader: nodes[0]!, suspects: [], readBelow: 0, end: 0 };
 }
 
-export function* learn<More extends ClientState>(topology: RaftTopology, news: Partial<More>): Step<void> {
+export function* learn<More extends RaftClientState>(
+  topology: RaftTopology,
+  news: Partial<More>,
+): Step<void> {
   const before = yield* clientState(topology);
   yield* remember({
     ...before,

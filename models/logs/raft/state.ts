@@ -14,7 +14,7 @@ import { add, entryAt, type LogDisk, lastIndex, type RaftLog, trim, writeHardSta
 import type { Message, RaftEntry, RaftMessage } from "./messages.ts";
 import type { RaftMutation } from "./mutations.ts";
 
-export interface NodeConfig {
+export interface RaftNodeConfig {
   /** All nodes, this one included. */
   readonly nodes: readonly Address[];
   /** Makes the node start an election at time 0, instead of waiting for its election timeout. */
@@ -35,8 +35,8 @@ export type PendingAction =
   /** Send RequestVote, now that the candidate's vote for itself is durable. */
   | { readonly kind: "requestVotes"; readonly term: number };
 
-export interface NodeState extends GroupCommit<PendingAction> {
-  readonly config: NodeConfig;
+export interface RaftNodeState extends GroupCommit<PendingAction> {
+  readonly config: RaftNodeConfig;
   /**
    * `recovering`: the node has restarted and is syncing the writes that survived in the page cache.
    * `dataLost`: the node has lost acknowledged writes and never replies again.
@@ -97,7 +97,7 @@ export interface FollowerProgress {
 export type Timer = "synced" | "batch" | "heartbeat" | "electionTimeout";
 export type Out = Effects<RaftMessage, Timer>;
 
-export const diskOf = ({ config }: NodeState, out: Out): LogDisk => (config.durable ? out : undefined);
+export const diskOf = ({ config }: RaftNodeState, out: Out): LogDisk => (config.durable ? out : undefined);
 
 /** Given one value per node, returns the highest value that a majority has reached. Sorts its argument. */
 export function quorumValue(reached: number[]): number {
@@ -107,7 +107,7 @@ export function quorumValue(reached: number[]): number {
 
 /** Sends a message once all of this node's writes are durable, or immediately if `durable` is off. */
 export function sendDurably(
-  state: NodeState,
+  state: RaftNodeState,
   action: Extract<PendingAction, { readonly kind: "send" }>,
   out: Out,
 ): void {
@@ -129,7 +129,7 @@ export function sendNow(
  * Restarts the election timer with a random duration of one to two election timeouts, which makes split votes
  * rare.
  */
-export function resetElectionTimer({ config }: NodeState, out: Out): void {
+export function resetElectionTimer({ config }: RaftNodeState, out: Out): void {
   const { electionTimeoutNanos } = config;
   out.setTimer("electionTimeout", electionTimeoutNanos + (out.choose(STEPS) * electionTimeoutNanos) / STEPS);
 }
@@ -139,7 +139,7 @@ const STEPS = 1_000;
  * Reverts to follower, because a higher term has started, another node won the election, or CheckQuorum
  * failed.
  */
-export function stepDown(state: NodeState, term: number, out: Out): void {
+export function stepDown(state: RaftNodeState, term: number, out: Out): void {
   if (term > state.term) {
     state.term = term;
     state.votedFor = undefined;
@@ -159,7 +159,7 @@ export function stepDown(state: NodeState, term: number, out: Out): void {
   state.role = "follower";
 }
 
-export function addEntries(state: NodeState, entries: readonly RaftEntry[], out: Out): void {
+export function addEntries(state: RaftNodeState, entries: readonly RaftEntry[], out: Out): void {
   const { log, config } = state;
   if (out.observe !== undefined) observeEntries(state, entries, out.observe);
   add(log, entries, (entry) => bytesOf(entry, config.recordBytes), diskOf(state, out));
@@ -170,7 +170,7 @@ export const bytesOf = ({ id, trimBelow, command }: RaftEntry, recordBytes: Byte
   NUMBERS_BYTES + (command?.bytes ?? (id === undefined || trimBelow !== undefined ? 0 : recordBytes));
 
 function observeEntries(
-  { log }: NodeState,
+  { log }: RaftNodeState,
   entries: readonly RaftEntry[],
   observe: (observation: Observed) => void,
 ) {
@@ -183,7 +183,7 @@ function observeEntries(
 }
 
 /** Advances `commitIndex` to `through`, and applies the trim entries that this commits. */
-export function commitThrough(state: NodeState, through: number, out: Out): void {
+export function commitThrough(state: RaftNodeState, through: number, out: Out): void {
   const { log } = state;
   while (state.commitIndex < through) {
     const index = ++state.commitIndex;

@@ -70,13 +70,13 @@ export interface Report {
 }
 
 /** A request to the ordering leader, which replies `trimmed` once a committed cut includes the trim point. */
-export interface Trim {
+export interface TrimRequest {
   readonly kind: "trim";
   readonly below: number;
 }
 
-export type ScalogMessage = DataServerMessage | Report | Trim | RaftMessage;
-export type Message<Kind extends (DataServerMessage | Report | Trim)["kind"]> = Extract<
-  DataServerMessage | Report | Trim,
+export type ScalogMessage = DataServerMessage | Report | TrimRequest | RaftMessage;
+export type Message<Kind extends (DataServerMessage | Report | TrimRequest)["kind"]> = Extract<
+  DataServerMessage | Report | TrimRequest,
   { readonly kind: Kind }
 >;

@@ -22,12 +22,12 @@ import { positionOf } from "../log-clients.ts";
 import {
   askLeader,
   askNode,
-  type ClientState,
   candidates,
   clientState,
   deadlineOf,
   findTail,
   learn,
+  type RaftClientState,
   type RaftTopology,
   tail as raftTail,
 } from "../raft/operations.ts";
@@ -41,7 +41,7 @@ export interface ScalogTopology extends RaftTopology {
   readonly mutation: ScalogMutation | undefined;
 }
 
-interface ScalogClientState extends ClientState {
+interface ScalogClientState extends RaftClientState {
   /** Shards that the client knows to be finalized. */
   readonly finalized?: readonly number[];
 }

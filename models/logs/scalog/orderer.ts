@@ -17,14 +17,14 @@ import { appendAsLeader, readIndex } from "../raft/leader.ts";
 import { entryAt } from "../raft/log.ts";
 import type { RaftMessage } from "../raft/messages.ts";
 import { node } from "../raft/node.ts";
-import type { NodeConfig, NodeState, Timer as RaftTimer } from "../raft/state.ts";
+import type { RaftNodeConfig, RaftNodeState, Timer as RaftTimer } from "../raft/state.ts";
 import { type Requester, reply, requesterOf } from "../requester.ts";
 import { type Cut, cutAfter, orderedIn, trimmedIn } from "./cuts.ts";
-import type { Message, Report, ScalogMessage, Trim } from "./messages.ts";
+import type { Message, Report, ScalogMessage, TrimRequest } from "./messages.ts";
 import type { ScalogMutation } from "./mutations.ts";
 
 export interface OrdererConfig {
-  readonly raft: NodeConfig;
+  readonly raft: RaftNodeConfig;
   /** The storage servers of each shard. */
   readonly shards: readonly (readonly Address[])[];
   readonly cutEveryNanos: Nanos;
@@ -35,7 +35,7 @@ export interface OrdererConfig {
 
 export interface OrdererState {
   readonly config: OrdererConfig;
-  readonly raft: NodeState;
+  readonly raft: RaftNodeState;
   /** The cuts that this node knows to be committed. */
   cuts: List<Cut>;
   /** The index of the last Raft entry that was applied (Raft's lastApplied). */
@@ -66,7 +66,7 @@ type Timer = RaftTimer | "cut";
 type Out = Effects<ScalogMessage, Timer>;
 const CUTS_PER_MESSAGE = 1_000;
 
-export const orderer: Machine<OrdererConfig, OrdererState, Report | Trim | RaftMessage, Timer> = {
+export const orderer: Machine<OrdererConfig, OrdererState, Report | TrimRequest | RaftMessage, Timer> = {
   start: (config, out) => ({
     config,
     raft: node.start(config.raft, out),
@@ -122,7 +122,7 @@ function applyCommitted(state: OrdererState, out: Out): void {
   for (const each of servers) out.send(each, { kind: "cuts", cuts, bytes: newest?.bytes ?? 0 });
 }
 
-function trim(state: OrdererState, requester: Requester, { below }: Trim, out: Out): void {
+function trim(state: OrdererState, requester: Requester, { below }: TrimRequest, out: Out): void {
   const { ordering, raft, cuts, config } = state;
   if (raft.status !== "serving") return;
   if (ordering === undefined || raft.leaderState === undefined) replyNotLeader(state, requester, out);

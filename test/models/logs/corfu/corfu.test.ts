@@ -3,7 +3,7 @@ import { NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import type { AuxiliaryState } from "../../../../models/logs/auxiliary.ts";
 import { corfu } from "../../../../models/logs/corfu/corfu.ts";
 import type { Projection } from "../../../../models/logs/corfu/projection.ts";
-import type { SequencerState } from "../../../../models/logs/corfu/sequencer.ts";
+import type { CorfuSequencerState } from "../../../../models/logs/corfu/sequencer.ts";
 import type { Script } from "../../../../models/system/arrivals.ts";
 import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import { createPhases } from "../../../../models/system/phases.ts";
@@ -132,7 +132,7 @@ describe("reconfiguration replaces", () => {
     const { epoch, sequencer, next } = newestOf(result);
     expect([epoch, result.simulation.processes[sequencer]!.name]).toEqual([1, "sequencer-2"]);
     expect(next).toBeGreaterThan(5);
-    expect((result.simulation.stateOf(sequencer) as SequencerState).next).toBeGreaterThan(next + 10);
+    expect((result.simulation.stateOf(sequencer) as CorfuSequencerState).next).toBeGreaterThan(next + 10);
     expect(result.violated).toEqual([]);
   });
 
@@ -143,7 +143,7 @@ describe("reconfiguration replaces", () => {
       faults: { timed: [crash("sequencer-1", 10 * MILLISECOND, 10 * MILLISECOND)] },
     });
     const { sequencer, next } = newestOf(result);
-    expect((result.simulation.stateOf(sequencer) as SequencerState).next).toBeGreaterThan(next + 10);
+    expect((result.simulation.stateOf(sequencer) as CorfuSequencerState).next).toBeGreaterThan(next + 10);
     expect(result.violated).toEqual([]);
   });
 

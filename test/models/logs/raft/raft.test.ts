@@ -4,7 +4,7 @@ import { raftChecks } from "../../../../models/logs/raft/checks.ts";
 import { entryAt, lastIndex } from "../../../../models/logs/raft/log.ts";
 import type { RaftMutation } from "../../../../models/logs/raft/mutations.ts";
 import { raft } from "../../../../models/logs/raft/raft.ts";
-import type { NodeState } from "../../../../models/logs/raft/state.ts";
+import type { RaftNodeState } from "../../../../models/logs/raft/state.ts";
 import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import type { ValuesOf } from "../../../../models/system/settings.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
@@ -45,7 +45,7 @@ const down = (name: string, fromNanos: number, forNanos: number): TimedFault => 
   fault: { kind: "crash", of: { names: [name] }, wholeHost: true },
 });
 const nodesOf = ({ simulation, topology }: ReturnType<typeof run>) =>
-  topology.nodes.map((node) => simulation.stateOf(node) as NodeState);
+  topology.nodes.map((node) => simulation.stateOf(node) as RaftNodeState);
 
 describe("the latency of an operation is", () => {
   const latencies = (mix: Record<string, number>, settings: Partial<ValuesOf<typeof raft.settings>>) =>
