@@ -21,7 +21,7 @@ import { formatOf } from "../format/zod-format.ts";
 import { BOKISIM_VERSION } from "../version.ts";
 import type { CaseSyntax } from "./case-fields.ts";
 import { caseFields, expectedFields } from "./case-fields.ts";
-import { placeBefore, upgraded } from "./layout.ts";
+import { downgradedPath, upgraded } from "./layout.ts";
 
 const FORMAT = "bokisim-case-2";
 
@@ -91,7 +91,7 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
     format === undefined && system !== undefined ? systems.syntaxOf(system).firstLayout : undefined;
   const problemOf = (path: Path, message: string): Problem => {
     const place =
-      layout === undefined || path[0] !== "case" ? path : ["case", ...placeBefore(path.slice(1), layout)];
+      layout === undefined || path[0] !== "case" ? path : ["case", ...downgradedPath(path.slice(1), layout)];
     return problemAt(source, nearestSpan(place), place.join("."), message);
   };
   const mistake = (path: Path, message: string) => new ScenarioError([problemOf(path, message)]);
@@ -126,7 +126,7 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
     );
   }
   const subject = { ...system.fuzz.empty, ...parsed.data.case } as Case;
-  const wrong = system.fuzz.validate(subject) ?? strangerIn(subject, system.fuzz.namesIn(subject));
+  const wrong = system.fuzz.validate(subject) ?? unknownTargetIn(subject, system.fuzz.namesIn(subject));
   if (wrong !== undefined) throw mistake(writtenPath(["case", ...wrong.path]), wrong.message);
   return { system, case: subject, expected: parsed.data.expected };
 
@@ -140,7 +140,7 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
 }
 
 /** Returns an error for the first fault that targets an unknown process. */
-function strangerIn({ faults }: Case, there: readonly string[]): Mistake | undefined {
+function unknownTargetIn({ faults }: Case, there: readonly string[]): Mistake | undefined {
   for (const list of ["timed", "repeated"] as const) {
     for (const [i, { fault }] of (faults[list] ?? []).entries()) {
       const unknown = namesOf(fault).find((name) => !there.includes(name));

@@ -12,7 +12,7 @@ import { MICROSECOND, type Nanos } from "../../sim/units.ts";
 import { diagramOf, type SpaceTime } from "../tracing/space-time.ts";
 import { processesOf, stepsOf, type TraceStep } from "../tracing/trace.ts";
 import { BOKISIM_VERSION } from "../version.ts";
-import { wholeAt } from "./run-case.ts";
+import { healedAt } from "./run-case.ts";
 import { tellCase } from "./timeline.ts";
 
 /** More messages make the diagram unreadable. */
@@ -47,7 +47,7 @@ export function caseDiagram<Subject extends Case>(
     .filter(({ operation }) => unended.has(operation))
     .map(({ startNanos, ...rest }) => ({ ...rest, startNanos: startNanos - startUpNanos }));
   // A liveness failure is detected long after its cause.
-  const isLate = failure === undefined || (open.length > 0 && failure.atNanos >= wholeAt(system, subject));
+  const isLate = failure === undefined || (open.length > 0 && failure.atNanos >= healedAt(system, subject));
   const processes = processesOf({ simulation });
   const steps = stepsOf(tracer!, startUpNanos, simulation.nowNanos).filter(
     (step) => !BACKGROUND.has(String(step.name)) && sentAt(step) >= 0,

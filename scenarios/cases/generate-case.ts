@@ -15,7 +15,7 @@ import type { FuzzTarget } from "../../models/system/system.ts";
 import { numbered } from "../../sim/faults/injector.ts";
 import { streamFor } from "../../sim/random/streams.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
-import { askedUntil } from "./run-case.ts";
+import { lastRequestAt } from "./run-case.ts";
 
 /** The fraction of cases that have faults. The others show which failures need no fault. */
 const FAULTY = 0.65;
@@ -45,7 +45,9 @@ export function drawCase<Subject extends Case>(
   const drawing: Drawing = { streamOf, spanNanos: drawnNanos, isFaulty, calm, costs, given };
   const subject = { ...system.fuzz.empty, ...common, ...system.fuzz.draw(drawing) } as Subject;
   if (!isFaulty) return subject;
-  const spanNanos = system.fuzz.fillsSpan ? drawnNanos : Math.max(MILLISECOND, askedUntil(system, subject));
+  const spanNanos = system.fuzz.fillsSpan
+    ? drawnNanos
+    : Math.max(MILLISECOND, lastRequestAt(system, subject));
   const draw = streamOf("faults");
   const { leastNanos, ...faults } = drawFaults(draw, system.fuzz.risks(draw, subject), spanNanos);
   const staysDown = system.fuzz.lose?.(streamOf("lost"), subject, faults) ?? [];

@@ -9,7 +9,7 @@ export interface Layout {
   /** The current path of each moved field, by its old name: `nodes` is now `population.nodes`. */
   readonly moved: Readonly<Record<string, string>>;
   /** The current fields that the old layout does not have. */
-  readonly unsaid: readonly string[];
+  readonly absent: readonly string[];
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -25,7 +25,7 @@ export function upgraded(fields: Fields, { moved }: Layout): Fields {
 }
 
 /** Converts a full or partial case from the current layout to the old one. */
-export function asBefore(fields: object, { moved, unsaid }: Layout): Fields {
+export function asBefore(fields: object, { moved, absent: unsaid }: Layout): Fields {
   const before: Record<string, unknown> = Object.fromEntries(
     Object.entries(fields).filter(([field]) => !unsaid.includes(field)),
   );
@@ -39,7 +39,7 @@ export function asBefore(fields: object, { moved, unsaid }: Layout): Fields {
 }
 
 /** Converts a path from the current layout to the old one. */
-export function placeBefore(path: Path, { moved }: Layout): Path {
+export function downgradedPath(path: Path, { moved }: Layout): Path {
   for (const [old, now] of Object.entries(moved)) {
     const steps = now.split(".");
     if (steps.every((step, i) => path[i] === step)) return [old, ...path.slice(steps.length)];

@@ -32,7 +32,7 @@ export function runCase<Subject extends Case>(
     counts[name] = (counts[name] ?? 0) + 1;
     failures.push({ name, atNanos: nowNanos - startUpNanos, message });
   };
-  const wholeNanos = startUpNanos + wholeAt(system, subject);
+  const wholeNanos = startUpNanos + healedAt(system, subject);
   let periods: readonly FaultPeriod[] = [];
   const deployed = system.fuzz.deploy(subject, {
     fail,
@@ -52,7 +52,7 @@ export function runCase<Subject extends Case>(
     simulation.run(wholeNanos);
     settledNanos = settle(simulation, wholeNanos, deployed, periods);
     if (settledNanos === undefined && endless !== undefined)
-      stuck = [endless.name, simulation.nowNanos, describeOpen(simulation, periods, deployed)];
+      stuck = [endless.name, simulation.nowNanos, describePending(simulation, periods, deployed)];
     simulation.run(deployed.lastNanos?.(simulation.nowNanos) ?? simulation.nowNanos);
     invariants.finish(simulation.nowNanos);
   } catch (error) {
@@ -82,15 +82,15 @@ export function runCase<Subject extends Case>(
 /**
  * Returns the time, after start-up, at which all faults have healed and all requests have started. @internal
  */
-export const wholeAt = <Subject extends Case>(system: FuzzTarget<Subject>, subject: Subject): Nanos =>
+export const healedAt = <Subject extends Case>(system: FuzzTarget<Subject>, subject: Subject): Nanos =>
   Math.max(
     subject.healNanos,
-    askedUntil(system, subject),
+    lastRequestAt(system, subject),
     ...(system.fuzz.ordersIn?.(subject) ?? []).map(({ fromNanos }) => fromNanos),
   );
 
 /** Returns the time, after start-up, at which the last request starts. @internal */
-export const askedUntil = <Subject extends Case>(
+export const lastRequestAt = <Subject extends Case>(
   { fuzz: { lengthOf } }: FuzzTarget<Subject>,
   { requests }: Subject,
 ): Nanos => Math.max(0, ...requests.map((each) => each.atNanos + (lengthOf?.(each) ?? 0)));
@@ -100,12 +100,12 @@ export const askedUntil = <Subject extends Case>(
  * except for the crashes of processes in `staysDown`.
  */
 function planOf({ faults, healNanos, staysDown }: Case, startUpNanos: Nanos): FaultPlan {
-  const forGood = ({ fault }: TimedFault): boolean =>
+  const isPermanent = ({ fault }: TimedFault): boolean =>
     fault.kind === "crash" && (fault.of.names ?? []).some((name) => staysDown.includes(name));
   const timed = faults.timed.map((each): TimedFault => {
     const { forNanos, ...rest } = { ...each, atNanos: startUpNanos + each.atNanos };
     // Crash the whole host, because other processes on it would wait forever for the one that never restarts.
-    if (forGood(each)) return { ...rest, fault: { ...rest.fault, wholeHost: true } as Fault };
+    if (isPermanent(each)) return { ...rest, fault: { ...rest.fault, wholeHost: true } as Fault };
     const leftNanos = Math.max(0, healNanos - each.atNanos);
     return each.fault.kind === "reset"
       ? rest
@@ -123,7 +123,7 @@ function planOf({ faults, healNanos, staysDown }: Case, startUpNanos: Nanos): Fa
 }
 
 /** Returns the message for a liveness failure, which lists the first pending operations. */
-function describeOpen(
+function describePending(
   simulation: Simulation,
   periods: readonly FaultPeriod[],
   { settleNanos }: Deployed,

@@ -20,7 +20,7 @@ const SEEDS = [1, 2];
 const MANY_SEEDS = Array.from({ length: 30 }, (_, i) => i + 1);
 const HUNDREDS = Array.from({ length: 300 }, (_, i) => i + 1);
 
-interface Making<Subject, Judged> {
+interface ShrinkLoopOptions<Subject, Judged> {
   readonly subject: Subject;
   readonly run: (subject: Subject) => Judged;
   readonly hasFailed: (verdict: Judged) => boolean;
@@ -42,7 +42,7 @@ export function makeSmall<Subject extends { readonly seed: number }, Judged>({
   attempts,
   seeds: stages = [SEEDS, MANY_SEEDS, HUNDREDS],
   isMeaningful = () => true,
-}: Making<Subject, Judged>): SmallerCase<Subject, Judged> {
+}: ShrinkLoopOptions<Subject, Judged>): SmallerCase<Subject, Judged> {
   let best = subject;
   let verdict = run(subject);
   let spent = 1;

@@ -49,8 +49,8 @@ export function passesFor<Subject extends Case>(system: Simpler<Subject>): reado
    * impossible.
    */
   const fitting = (changed: Subject, before: Subject): Subject | undefined => {
-    const mended = system.mended === undefined ? changed : system.mended(changed, before);
-    return mended && aimedAt(mended, system.namesIn(mended));
+    const repaired = system.mended === undefined ? changed : system.mended(changed, before);
+    return repaired && aimedAt(repaired, system.namesIn(repaired));
   };
   const { lists = ["requests"] } = system;
   const fewer =

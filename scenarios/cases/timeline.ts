@@ -13,7 +13,7 @@ import type { Nanos } from "../../sim/units.ts";
 import { runCase } from "./run-case.ts";
 
 /** A finished run with its timeline. */
-export interface ToldRun {
+export interface RunWithTimeline {
   readonly verdict: Verdict;
   readonly timeline: readonly Happening[];
   readonly simulation: Simulation;
@@ -24,7 +24,7 @@ export function tellCase<Subject extends Case>(
   system: FuzzTarget<Subject>,
   subject: Subject,
   { onBuilt, onEnd }: CaseWatcher = {},
-): ToldRun {
+): RunWithTimeline {
   let simulation: Simulation | undefined;
   let periods: readonly FaultPeriod[] = [];
   const verdict = runCase(system, subject, {

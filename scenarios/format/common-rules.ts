@@ -53,7 +53,7 @@ export function workloadNamesDiffer({
 }
 
 /** Validates `expect`. `mixes` are the paths of the fields that determine which operations exist. */
-export function expectationsBroken(
+export function expectationErrors(
   expect: readonly string[],
   operations: readonly string[],
   mixes: readonly Path[],

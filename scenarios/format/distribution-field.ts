@@ -35,7 +35,7 @@ export function distributionOf(kind: QuantityKind, id: string) {
  */
 export function distributionKinds(kind: QuantityKind) {
   // Samples are rounded where they are used, so parameters may be fractions of the unit.
-  const fine: QuantityKind = { ...kind, whole: false };
+  const fine: QuantityKind = { ...kind, integer: false };
   const value = (description: string) => quantity(fine, { description });
   const floor = value("Added to every sample.").optional();
   const kinds = {
@@ -103,7 +103,7 @@ export function distributionFrom(written: WrittenDistribution): Distribution {
  * `parseConstant` replaces the parser for constants, if they have stricter rules than parameters.
  */
 export function plainDistribution(given: QuantityKind, parseConstant?: (text: string) => Parsed<number>) {
-  const kind: QuantityKind = { ...given, whole: false };
+  const kind: QuantityKind = { ...given, integer: false };
   const bare = quantityPattern(kind).slice(1, -1);
   const json = {
     description: `A constant ${kind.noun.replace(/^an? /, "")}, \`uniform LOW HIGH\` or \`exponential MEAN\`.`,
@@ -211,7 +211,7 @@ function quantilesOf(
 /** Converts a distribution back to its file syntax. */
 export function writtenDistribution(kind: QuantityKind, distribution: Distribution): unknown {
   const text = (value: number) =>
-    isUnitless(kind) ? value : formatQuantity({ ...kind, whole: false }, value);
+    isUnitless(kind) ? value : formatQuantity({ ...kind, integer: false }, value);
   const floor = (value: number | undefined) => (value === undefined ? {} : { floor: text(value) });
   switch (distribution.kind) {
     case "constant":

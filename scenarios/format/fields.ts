@@ -53,7 +53,7 @@ export function scalar<T>(doc: ScalarDoc, example: unknown, parse: (found: unkno
       const parsed = found === undefined ? undefined : parse(found);
       if (parsed?.ok) return parsed.value;
       const message =
-        parsed === undefined ? `is missing; for example: ${example}` : complaint(found, parsed.reason);
+        parsed === undefined ? `is missing; for example: ${example}` : foundMessage(found, parsed.reason);
       context.addIssue({ code: "custom", message });
       return z.NEVER;
     })
@@ -61,7 +61,7 @@ export function scalar<T>(doc: ScalarDoc, example: unknown, parse: (found: unkno
 }
 
 /** Builds a message such as `found "x", which is not a time`. */
-export function complaint(found: unknown, reason: string): string {
+export function foundMessage(found: unknown, reason: string): string {
   return `found ${shown(found)}, ${reason.startsWith("must") ? "but it" : "which"} ${reason}`;
 }
 
@@ -74,8 +74,8 @@ interface QuantityRange {
   /** Rejects zero. */
   readonly positive?: boolean;
   /** Each bound as a parsed number and as text for messages. */
-  readonly most?: readonly [number, string];
-  readonly least?: readonly [number, string];
+  readonly max?: readonly [number, string];
+  readonly min?: readonly [number, string];
   /** Replaces the example of the quantity's kind. */
   readonly example?: string;
   /** A keyword that is also accepted, and the number that it maps to. */
@@ -84,7 +84,7 @@ interface QuantityRange {
 
 /** A quantity with its unit. */
 export function quantity(kind: QuantityKind, doc: FieldDoc, range: QuantityRange = {}) {
-  const { positive, most, least, word, example = kind.example } = range;
+  const { positive, max: most, min: least, word, example = kind.example } = range;
   const pattern = quantityPattern(kind, word?.[0]);
   const json = {
     ...doc,

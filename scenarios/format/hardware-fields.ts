@@ -8,7 +8,7 @@ import { sectionOf } from "./setting-fields.ts";
 /** A `network` section: the system's own settings, and zones. */
 export const networkOf = <S extends Settings>(settings: S) =>
   sectionOf(settings, "Delays of network links, pipes and schedulers, and the placement of hosts in zones.", {
-    beside: { zones: zonesFields.optional() },
+    extra: { zones: zonesFields.optional() },
   });
 
 export const diskFields = sectionOf(DISK_SETTINGS, "The disk of each storage node.");

@@ -34,7 +34,7 @@ function readMeasured(written: string): Pick<Measurement, "operation" | "metric"
  * Checks that each measurement names an operation of the scenario. `example` is a valid key for the error
  * message.
  */
-export function measuredExist(
+export function measurementErrors(
   { measured, clockError }: MeasuredFields,
   operations: readonly string[],
   example: string,
@@ -56,7 +56,7 @@ export function measuredExist(
 }
 
 /** Returns a warning if an operation has a `clockError` but no measurement. */
-export function idleClockError(operation: string, measured: readonly string[]): Finding | undefined {
+export function unusedClockError(operation: string, measured: readonly string[]): Finding | undefined {
   if (measured.includes(operation)) return undefined;
   const message = `has no effect: \`measured\` has no entry for "${operation}"${suggestion(operation, measured, "it has")}`;
   return { path: ["clockError", operation], at: "key", message };

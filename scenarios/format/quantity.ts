@@ -15,13 +15,13 @@ export interface QuantityKind {
   readonly hints: readonly string[];
   readonly example: string;
   /** Whether the parsed number must be an integer. */
-  readonly whole: boolean;
+  readonly integer: boolean;
   /** The maximum number of decimals when formatting. */
   readonly decimals: number;
   /** The maximum. A run with a larger value would never finish. */
-  readonly most?: number;
+  readonly max?: number;
   /** The minimum for values other than 0. */
-  readonly least?: number;
+  readonly min?: number;
 }
 
 export type Parsed<T> =
@@ -36,12 +36,12 @@ export const TIME: QuantityKind = {
   aliases: { µs: "us", μs: "us" },
   hints: ["us", "ms", "s"],
   example: "300us",
-  whole: true,
+  integer: true,
   decimals: 1,
 };
 
 /** In fractional nanoseconds, since a per-byte cost can be less than 1 ns. */
-export const FINE_TIME: QuantityKind = { ...TIME, example: "1.5us", whole: false, decimals: 3 };
+export const FINE_TIME: QuantityKind = { ...TIME, example: "1.5us", integer: false, decimals: 3 };
 
 /** In bytes. */
 export const SIZE: QuantityKind = {
@@ -58,7 +58,7 @@ export const SIZE: QuantityKind = {
   aliases: { kB: "KB" },
   hints: ["B", "KiB", "MiB"],
   example: "1KiB",
-  whole: true,
+  integer: true,
   decimals: 0,
 };
 
@@ -69,11 +69,11 @@ export const RATE: QuantityKind = {
   aliases: { "K/s": "k/s" },
   hints: ["/s", "k/s"],
   example: "20k/s",
-  whole: false,
+  integer: false,
   decimals: 3,
-  most: 100_000_000,
+  max: 100_000_000,
   // The interval between arrivals must stay finite.
-  least: 1e-200,
+  min: 1e-200,
 };
 
 /** In bits per second, as networks are measured. */
@@ -92,7 +92,7 @@ export const BIT_RATE: QuantityKind = {
   aliases: { kbps: "Kbps", "kB/s": "KB/s" },
   hints: ["Mbps", "Gbps"],
   example: "10Gbps",
-  whole: true,
+  integer: true,
   decimals: 1,
 };
 
@@ -113,7 +113,7 @@ export const BYTE_RATE: QuantityKind = {
   aliases: { GBps: "GB/s", MBps: "MB/s", "kB/s": "KB/s" },
   hints: ["MB/s", "GB/s"],
   example: "1GB/s",
-  whole: true,
+  integer: true,
   decimals: 1,
 };
 
@@ -124,7 +124,7 @@ export const FACTOR: QuantityKind = {
   aliases: {},
   hints: [],
   example: "0.97",
-  whole: false,
+  integer: false,
   decimals: 9,
 };
 
@@ -135,7 +135,7 @@ export const AMOUNT: QuantityKind = {
   aliases: SIZE.aliases,
   hints: [],
   example: "500",
-  whole: true,
+  integer: true,
   decimals: 0,
 };
 
@@ -170,10 +170,10 @@ export function parseQuantity(kind: QuantityKind, text: string): Parsed<number> 
   const isWhole = Math.abs(exact - rounded) <= (factor === 1 ? 0 : ROUNDING * Math.abs(exact));
   if (exact < 0) return wrong("must not be negative");
   if (exact > Number.MAX_SAFE_INTEGER) return wrong("is too large");
-  if (exact > 0 && exact < (kind.least ?? 0)) return wrong("is too small");
-  if (kind.most !== undefined && exact > kind.most)
-    return wrong(`is too large; the maximum is ${formatQuantity(kind, kind.most)}`);
-  if (kind.whole && !isWhole) {
+  if (exact > 0 && exact < (kind.min ?? 0)) return wrong("is too small");
+  if (kind.max !== undefined && exact > kind.max)
+    return wrong(`is too large; the maximum is ${formatQuantity(kind, kind.max)}`);
+  if (kind.integer && !isWhole) {
     const least = kind.units === TIME.units ? "nanoseconds" : units[0];
     return wrong(least === "" ? "must be an integer" : `must be a whole number of ${least}`);
   }

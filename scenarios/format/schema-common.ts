@@ -79,7 +79,7 @@ export const commonFields = {
   duration: quantity(
     TIME,
     { description: "Length of the measured period, in simulated time." },
-    { positive: true, example: "2s", most: [RUN_NANOS_MAX, "7 days"] },
+    { positive: true, example: "2s", max: [RUN_NANOS_MAX, "7 days"] },
   ),
   warmup: quantity(
     TIME,
@@ -87,7 +87,7 @@ export const commonFields = {
       description:
         "Warm-up period, simulated before `duration` and excluded from the results. With `auto`, a pilot run determines how long the system takes to reach steady state.",
     },
-    { most: [RUN_NANOS_MAX, "7 days"], word: ["auto", WARMUP_AUTO] },
+    { max: [RUN_NANOS_MAX, "7 days"], word: ["auto", WARMUP_AUTO] },
   ).prefault("500ms"),
   replications: count(
     { description: "Number of runs with different seeds. Confidence intervals need at least two." },

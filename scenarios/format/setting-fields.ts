@@ -26,18 +26,18 @@ export const settingFields = (settings: Settings) =>
   );
 
 /** The parsed values of a section. The `Open` settings are absent unless the file sets them. */
-type Section<S extends Settings, Open extends keyof S, Beside extends z.ZodRawShape> = Omit<
+type Section<S extends Settings, Open extends keyof S, Extra extends z.ZodRawShape> = Omit<
   ValuesOf<S>,
   Open
 > &
   Partial<Pick<ValuesOf<S>, Open>> &
-  z.output<z.ZodObject<Beside>>;
+  z.output<z.ZodObject<Extra>>;
 
-interface SectionOptions<Open extends PropertyKey, Beside extends z.ZodRawShape> {
+interface SectionOptions<Open extends PropertyKey, Extra extends z.ZodRawShape> {
   /** Settings whose default depends on other fields, each with a description of that default. */
   readonly open?: Readonly<Record<Open, string>>;
   /** Additional fields that are not settings. */
-  readonly beside?: Beside;
+  readonly extra?: Extra;
 }
 
 /**
@@ -48,8 +48,8 @@ export function sectionOf<
   S extends Settings,
   Open extends keyof S = never,
   // biome-ignore lint/complexity/noBannedTypes: no fields.
-  Beside extends z.ZodRawShape = {},
->(settings: S, description: string, { open, beside }: SectionOptions<Open, Beside> = {}) {
+  Extra extends z.ZodRawShape = {},
+>(settings: S, description: string, { open, extra: beside }: SectionOptions<Open, Extra> = {}) {
   const otherwise: Readonly<Record<string, string>> = open ?? {};
   const names = new Map(Object.keys(settings).map((name) => [nameInFile(name), name]));
   const fields = [...names].map(([written, name]) => [
@@ -63,7 +63,7 @@ export function sectionOf<
       const given = Object.entries(values).filter(([, value]) => value !== undefined);
       return Object.fromEntries(
         given.map(([written, value]) => [names.get(written) ?? written, value]),
-      ) as Section<S, Open, Beside>;
+      ) as Section<S, Open, Extra>;
     });
 }
 
@@ -135,9 +135,9 @@ const KINDS: Readonly<Record<Setting["kind"], Kind>> = {
     written: itself,
   },
   factor: amount(FACTOR),
-  factors: drawn(FACTORS, FACTOR),
+  factors: distributionKind(FACTORS, FACTOR),
   time: amount(TIME),
-  times: drawn(TIMES, TIME),
+  times: distributionKind(TIMES, TIME),
   cost: amount(FINE_TIME),
   size: amount(SIZE),
   bitRate: amount(BIT_RATE, ["unlimited", 0]),
@@ -154,17 +154,17 @@ function amount(of: QuantityKind, instead?: readonly [string, number]): Kind {
       quantity(of, doc, {
         // For an integer quantity, a minimum of 1 means "positive". If a keyword stands for 0, a literal 0 is
         // rejected.
-        ...(instead !== undefined || (least === 1 && of.whole)
+        ...(instead !== undefined || (least === 1 && of.integer)
           ? { positive: true }
-          : least !== undefined && { least: [least, text(least)] }),
-        ...(most !== undefined && { most: [most, text(most)] }),
+          : least !== undefined && { min: [least, text(least)] }),
+        ...(most !== undefined && { max: [most, text(most)] }),
         ...(instead !== undefined && { word: instead }),
       }),
     written: (value) => (isUnitless(of) ? value : text(value as number)),
   };
 }
 
-function drawn(field: typeof TIMES, of: QuantityKind): Kind {
+function distributionKind(field: typeof TIMES, of: QuantityKind): Kind {
   return {
     field: (doc) => field.meta({ ...doc }),
     written: (value) => writtenDistribution(of, value as Distribution),

@@ -21,7 +21,7 @@ interface Load {
   readonly stop?: number | undefined;
 }
 
-export function rarelyDue({
+export function timetableWarnings({
   warmup,
   duration,
   workload,

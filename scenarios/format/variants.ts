@@ -96,11 +96,12 @@ export function findNamed<One>(
   name: string,
 ): One | undefined {
   return (
-    all.find((one) => nameOf(one) === name) ?? all.find((one) => takenFor(nameOf(one)) === takenFor(name))
+    all.find((one) => nameOf(one) === name) ??
+    all.find((one) => asYamlValue(nameOf(one)) === asYamlValue(name))
   );
 }
 
-function takenFor(name: string): string {
+function asYamlValue(name: string): string {
   if (/^(true|false)$/i.test(name)) return name.toLowerCase();
   return /^[-+.\d]/.test(name) && !Number.isNaN(Number(name)) ? String(Number(name)) : name;
 }

@@ -23,7 +23,7 @@ export interface Program {
 }
 
 /** Converts an error from `import` into a `ProgramError` that has the position in the user's code. */
-export function notLoaded(error: unknown, program: Program): ProgramError {
+export function loadError(error: unknown, program: Program): ProgramError {
   if (!(error instanceof Error)) return new ProgramError(`${program.path} throws ${wordsOf(error)}`);
   const [message = ""] = error.message.split("\n");
   const { code, url } = error as Error & { readonly code?: string; readonly url?: string };

@@ -8,7 +8,7 @@ import { relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { userCodeError } from "../../models/system/user-code-error.ts";
 import { prepareModules } from "./modules.ts";
-import { notLoaded, type Program, ProgramError } from "./program-error.ts";
+import { loadError, type Program, ProgramError } from "./program-error.ts";
 import { hashModules } from "./program-hash.ts";
 
 /** One value that a program exports. */
@@ -58,7 +58,7 @@ export async function defaultExport(path: string, expected: string): Promise<unk
     throw new ProgramError(`${path} is not a program; the file name must end in .ts, .mts, .js or .mjs`);
   prepareModules();
   const module: { readonly default?: unknown } = await import(pathToFileURL(file).href).catch((error) => {
-    throw notLoaded(error, { path, file });
+    throw loadError(error, { path, file });
   });
   if (module.default === undefined)
     throw new ProgramError(`${path} has no default export; it needs ${expected}`);

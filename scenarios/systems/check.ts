@@ -5,14 +5,18 @@ import { standardize } from "../format/deprecated-names.ts";
 import type { Path } from "../format/findings.ts";
 import { type Finding, findingsOf, misspeltOf, overlap, valueAt } from "../format/findings.ts";
 import type { AnyScenario } from "../format/scenario.ts";
-import type { From, ScenarioSyntax } from "./scenario-syntax.ts";
+import type { ScenarioOrigin, ScenarioSyntax } from "./scenario-syntax.ts";
 
 export type Checked =
   | { readonly ok: true; readonly scenario: AnyScenario; readonly remarks: readonly Finding[] }
   | { readonly ok: false; readonly findings: readonly Finding[] };
 
 /** Returns the loaded scenario, or all of its errors. Variants are not expanded. */
-export function check(form: ScenarioSyntax, written: Readonly<Record<string, unknown>>, from: From): Checked {
+export function check(
+  form: ScenarioSyntax,
+  written: Readonly<Record<string, unknown>>,
+  from: ScenarioOrigin,
+): Checked {
   const { content, duplicates, asWritten } = standardize(form.format, written);
   const checked = checkStandardized(form, content, from);
   if (checked.ok && duplicates.length === 0) return { ...checked, remarks: checked.remarks.map(asWritten) };
@@ -22,18 +26,20 @@ export function check(form: ScenarioSyntax, written: Readonly<Record<string, unk
 function checkStandardized(
   form: ScenarioSyntax,
   content: Readonly<Record<string, unknown>>,
-  from: From,
+  from: ScenarioOrigin,
 ): Checked {
   const parsed = form.fields.safeParse(content);
   if (parsed.success) {
     const written = form.format.withDefaults(content) as Record<string, unknown>;
-    const { findings, scenario } = form.settle(parsed.data, from, written);
+    const { findings, scenario } = form.resolve(parsed.data, from, written);
     if (scenario === undefined) return { ok: false, findings: findings! };
-    const remarks = form.remarksOn(parsed.data).filter(({ path }) => isChosen(form, content, written, path));
+    const remarks = form
+      .warningsFor(parsed.data)
+      .filter(({ path }) => isChosen(form, content, written, path));
     return { ok: true, scenario, remarks };
   }
   const findings = findingsOf(parsed.error.issues, content, form.format.fieldNamesAt);
-  return { ok: false, findings: [...findings, ...rulesBrokenElsewhere(form, content, from, findings)] };
+  return { ok: false, findings: [...findings, ...remainingRuleErrors(form, content, from, findings)] };
 }
 
 /** Whether the user set a field to a value other than its default. */
@@ -54,10 +60,10 @@ function isChosen(
  * go. Invalid fields are replaced by defaults or placeholders, and errors that involve them or a misspelt
  * field are dropped.
  */
-function rulesBrokenElsewhere(
-  { fields, format, settle }: ScenarioSyntax,
+function remainingRuleErrors(
+  { fields, format, resolve: settle }: ScenarioSyntax,
   content: Readonly<Record<string, unknown>>,
-  from: From,
+  from: ScenarioOrigin,
   findings: readonly Finding[],
 ): Finding[] {
   const rest = structuredClone(content);
@@ -65,9 +71,9 @@ function rulesBrokenElsewhere(
   const parsed = fields.safeParse(rest);
   if (!parsed.success) return [];
   const { findings: broken = [] } = settle(parsed.data, from, {});
-  const told = findings.flatMap((each) => [each.path, misspeltOf(each, content) ?? each.path]);
+  const reported = findings.flatMap((each) => [each.path, misspeltOf(each, content) ?? each.path]);
   return broken.filter(({ path, related = [] }) =>
-    [path, ...related].every((each) => told.every((other) => !overlap(each, other))),
+    [path, ...related].every((each) => reported.every((other) => !overlap(each, other))),
   );
 }
 

@@ -60,7 +60,7 @@ export function timesAsMuch({ kind, written }: Constant, factor: number): unknow
     const parsed = parseQuantity(BIT_RATE, String(written));
     return parsed.ok ? formatQuantity(BIT_RATE, Math.round(factor * parsed.value)) : undefined;
   }
-  return longer(written, factor);
+  return scaleTimes(written, factor);
 }
 
 const TIMES = /\d[\d.]*(?:e[+-]?\d+)?\s*(?:h|min|s|ms|us|µs|μs|ns)\b/g;
@@ -71,7 +71,7 @@ const WHOLE_NANOS_MIN = 100;
  * Scales every time in a value, such as `5us`, `exponential 5us` or `{ lognormal: { median: 5us, sigma: 0.5 }
  * }`.
  */
-function longer(written: unknown, factor: number): unknown {
+function scaleTimes(written: unknown, factor: number): unknown {
   if (typeof written === "string") {
     return written.replaceAll(TIMES, (text) => {
       const parsed = parseQuantity(FINE_TIME, text);
@@ -80,9 +80,11 @@ function longer(written: unknown, factor: number): unknown {
       return formatQuantity(FINE_TIME, nanos >= WHOLE_NANOS_MIN ? Math.round(nanos) : short(nanos));
     });
   }
-  if (Array.isArray(written)) return written.map((each) => longer(each, factor));
+  if (Array.isArray(written)) return written.map((each) => scaleTimes(each, factor));
   if (typeof written !== "object" || written === null) return written;
-  return Object.fromEntries(Object.entries(written).map(([name, value]) => [name, longer(value, factor)]));
+  return Object.fromEntries(
+    Object.entries(written).map(([name, value]) => [name, scaleTimes(value, factor)]),
+  );
 }
 
 /** Scales the sigma of a lognormal factor and preserves its mean. */

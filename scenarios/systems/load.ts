@@ -12,7 +12,7 @@ import { keyOf, problemAt, readSource, type Source, spanAt } from "../format/fil
 import type { Path } from "../format/findings.ts";
 import { type Finding, overlap, unknownAmong, valueAt } from "../format/findings.ts";
 import type { Problem } from "../format/input-error.ts";
-import { idleClockError } from "../format/measured.ts";
+import { unusedClockError } from "../format/measured.ts";
 import { ScenarioError, shown, suggestion } from "../format/problems.ts";
 import type { AnyScenario, VariantOf } from "../format/scenario.ts";
 import { type Applied, applySetting, readSetting } from "../format/settings.ts";
@@ -46,7 +46,7 @@ interface Override {
 }
 
 /** An override from the command line. */
-interface Given extends Override {
+interface CommandLineOverride extends Override {
   readonly origin: { readonly text: string };
   readonly dotted: string;
   readonly value: unknown;
@@ -97,16 +97,16 @@ export function loadAny(text: string, file: string, overrides: Overrides = { set
   const loader = new Loader(source, applications);
   const content = loader.applyCommandLine(overrides);
   const scenario = loader.checkBase(content);
-  const checked = loader.withRemarks(loader.checkVariants(content, overrides.variant));
+  const checked = loader.withWarnings(loader.checkVariants(content, overrides.variant));
   const variants = loader.onlyWanted(checked, overrides.variant);
   if (loader.problems.length > 0 || scenario === undefined) throw new ScenarioError(loader.problems);
   const named = Object.keys(applications.texts).length > 0 && { applications: applications.texts };
-  const remarked = loader.withIdleClocks({ ...scenario, variants }, checked);
+  const remarked = loader.withUnusedClockWarnings({ ...scenario, variants }, checked);
   return { ...remarked, source: { text, ...overrides, ...named } };
 }
 
 /** A warning about a variant. */
-interface Remark {
+interface VariantWarning {
   readonly problem: Problem;
   /** Whether one of the variant's own overrides causes the warning. */
   readonly isOwn: boolean;
@@ -125,13 +125,13 @@ class Loader {
   readonly problems: Problem[] = [];
   private readonly source: Source;
   private readonly applications: NamedFiles;
-  private readonly commandLine: Given[] = [];
+  private readonly commandLine: CommandLineOverride[] = [];
   /** Fields without a value, in the file and on the command line. */
   private readonly empty: Path[];
   /** The errors of the base scenario, which are not reported again for each variant. */
   private readonly known = new Set<string>();
   /** Keyed by variant name. */
-  private readonly remarks = new Map<string, readonly Remark[]>();
+  private readonly remarks = new Map<string, readonly VariantWarning[]>();
   private readonly clocks: Clock[] = [];
 
   constructor(source: Source, applications: NamedFiles) {
@@ -236,9 +236,9 @@ class Loader {
    * Attaches each warning to the variant that causes it. A warning that all variants share is attached only
    * to the first.
    */
-  withRemarks(variants: readonly VariantOf<AnyScenario>[]): VariantOf<AnyScenario>[] {
-    const of = (name: string): readonly Remark[] => this.remarks.get(name) ?? [];
-    const isEverywhere = ({ problem }: Remark): boolean =>
+  withWarnings(variants: readonly VariantOf<AnyScenario>[]): VariantOf<AnyScenario>[] {
+    const of = (name: string): readonly VariantWarning[] => this.remarks.get(name) ?? [];
+    const isEverywhere = ({ problem }: VariantWarning): boolean =>
       variants.every(({ name }) => of(name).some((other) => other.problem.message === problem.message));
     return variants.map((variant, i) => {
       const remarks = of(variant.name).filter((each) =>
@@ -254,13 +254,13 @@ class Loader {
    * Warns about unused `clockError` entries. An entry counts as used if any variant in `all` measures its
    * operation, even one that is not run.
    */
-  withIdleClocks(scenario: AnyScenario, all: readonly VariantOf<AnyScenario>[]): AnyScenario {
+  withUnusedClockWarnings(scenario: AnyScenario, all: readonly VariantOf<AnyScenario>[]): AnyScenario {
     const scenarios = all.length === 0 ? [scenario] : all.map((each) => each.scenario);
     const measurements = scenarios.flatMap((each) => each.measurements);
     const measured = [...new Set(measurements.map(({ operation }) => operation))];
     const remarked = <T extends AnyScenario>(one: T, isIts: (clock: Clock) => boolean): T => {
       const added = this.clocks.filter(isIts).flatMap(({ operation, place }) => {
-        const finding = idleClockError(operation, measured);
+        const finding = unusedClockError(operation, measured);
         return finding === undefined ? [] : [place(finding)];
       });
       return added.length === 0 ? one : { ...one, remarks: [...(one.remarks ?? []), ...added] };
@@ -408,12 +408,11 @@ class Loader {
     const { path, related = [], message } = finding;
     const paths = [path, ...related];
     const field = this.shownPath(path, content);
-    const guilty = overrides.findLast((each) => paths.some((one) => overlap(each.path, one)));
-    if (guilty !== undefined && "text" in guilty.origin)
-      return { where: guilty.origin.text, path: field, message };
+    const cause = overrides.findLast((each) => paths.some((one) => overlap(each.path, one)));
+    if (cause !== undefined && "text" in cause.origin)
+      return { where: cause.origin.text, path: field, message };
     const given = paths.find((each) => this.source.places.has(keyOf(each)));
-    const at =
-      guilty !== undefined && "at" in guilty.origin ? guilty.origin.at : (otherwise ?? given ?? path);
+    const at = cause !== undefined && "at" in cause.origin ? cause.origin.at : (otherwise ?? given ?? path);
     // The variant itself may come from the command line.
     const lists = this.commandLine.filter(({ path: [first] }) => first === "variants" || first === "sweep");
     const list = lists.findLast((each) => overlap(each.path, at));

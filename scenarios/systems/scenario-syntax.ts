@@ -16,17 +16,21 @@ export interface ScenarioSyntax<Fields = unknown, S extends Scenario = Scenario>
   /**
    * Checks the rules between fields that are valid individually. Returns the errors, or else the scenario.
    */
-  settle(fields: Fields, from: From, written: Readonly<Record<string, unknown>>): Settled<Loaded<S>>;
+  resolve(
+    fields: Fields,
+    from: ScenarioOrigin,
+    written: Readonly<Record<string, unknown>>,
+  ): Resolution<Loaded<S>>;
   /** Returns warnings about values that are valid but probably unintended, including defaults. */
-  remarksOn(fields: Fields): Finding[];
+  warningsFor(fields: Fields): Finding[];
 }
 
 /** The origin of a scenario. */
-export interface From {
+export interface ScenarioOrigin {
   readonly file: string;
   readonly named: NamedFiles;
 }
 
-export type Settled<S> =
+export type Resolution<S> =
   | { readonly findings: readonly Finding[]; readonly scenario?: undefined }
   | { readonly findings?: undefined; readonly scenario: S };

@@ -49,7 +49,7 @@ const RESOURCE_OF = new Map<Part, Resource>(
 );
 
 /** Returns the model's causal dependencies: the steps that resume work which an earlier input started. */
-export function takesUpIn({ simulation, phases }: PhasedRun): CausalDependencyOf {
+export function causalDependenciesOf({ simulation, phases }: PhasedRun): CausalDependencyOf {
   return (process, kind, name) => phases.takenUpBy(simulation.processes[process]!.role, kind, name);
 }
 
@@ -71,7 +71,7 @@ export class PathCollector {
     this.running = running;
     this.operation = operation;
     this.fromNanos = fromNanos;
-    this.takesUp = takesUpIn(running);
+    this.takesUp = causalDependenciesOf(running);
   }
 
   take(tracer: Tracer, operation: TracedOperation): void {

@@ -10,7 +10,7 @@ import { followPath } from "../../sim/trace/critical-path.ts";
 import type { InputId, Moment, TracedInput, TracedOperation } from "../../sim/trace/records.ts";
 import type { Tracer } from "../../sim/trace/tracer.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { type PhasedRun, phaseOf, takesUpIn } from "./paths.ts";
+import { causalDependenciesOf, type PhasedRun, phaseOf } from "./paths.ts";
 
 /** Selects the content of a trace. Times count from the start of the warm-up. */
 export interface TraceRequest {
@@ -231,7 +231,7 @@ function sampleOf(
 ): SampledOperation {
   const { startUpNanos } = running;
   const { operation, name, process, startNanos, endNanos, outcome, begunBy, completedBy } = traced;
-  const { pieces, complete } = followPath(tracer, traced, takesUpIn(running));
+  const { pieces, complete } = followPath(tracer, traced, causalDependenciesOf(running));
   const byPhase: Record<string, Nanos> = {};
   for (const piece of pieces) {
     const phase = phaseOf(running, tracer, piece);

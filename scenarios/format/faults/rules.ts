@@ -15,12 +15,12 @@ const EVERY_NANOS_MIN = 10_000;
 type TimedFields = Pick<CommonFields, "faults" | "heal" | "warmup" | "duration">;
 
 /** Returns the errors in the times of `faults` and `heal`. */
-export function faultTimesBroken(fields: TimedFields): Finding[] {
+export function faultTimeErrors(fields: TimedFields): Finding[] {
   // The length of the run is unknown. `timesNeedWarmup` reports that.
   if (fields.warmup === WARMUP_AUTO) return [];
   return [
-    ...fields.faults.flatMap((fault, i) => timesMakeSense(fields, fault, ["faults", i])),
-    ...healMakesSense(fields),
+    ...fields.faults.flatMap((fault, i) => timingErrors(fields, fault, ["faults", i])),
+    ...healErrors(fields),
   ];
 }
 
@@ -50,7 +50,7 @@ export function targetsOf(fault: FaultFields, path: Path): Target[] {
 export const isSelector = (value: unknown): value is WrittenSelector =>
   typeof value === "object" && value !== null && "selector" in value;
 
-function timesMakeSense(fields: TimedFields, fault: FaultFields, path: Path): Finding[] {
+function timingErrors(fields: TimedFields, fault: FaultFields, path: Path): Finding[] {
   const { at, every, for: length, from, until } = fault;
   const findings: Finding[] = [];
   const add = (name: string, message: string, ...related: Path[]) =>
@@ -108,7 +108,7 @@ function timesMakeSense(fields: TimedFields, fault: FaultFields, path: Path): Fi
   return findings;
 }
 
-export function healMakesSense(fields: TimedFields): Finding[] {
+export function healErrors(fields: TimedFields): Finding[] {
   const { heal, faults } = fields;
   if (heal === undefined) return [];
   if (faults.length === 0)

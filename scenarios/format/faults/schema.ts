@@ -13,7 +13,7 @@ const SLOWDOWN: QuantityKind = {
   aliases: { "×": "x" },
   hints: ["x"],
   example: "10x",
-  whole: false,
+  integer: false,
   decimals: 3,
 };
 /** Clock drift in parts per million. */
@@ -23,11 +23,11 @@ const DRIFT: QuantityKind = {
   aliases: {},
   hints: ["ppm"],
   example: "200ppm",
-  whole: false,
+  integer: false,
   decimals: 3,
 };
 
-const slowdown = (description: string) => quantity(SLOWDOWN, { description }, { least: [1, "1x"] });
+const slowdown = (description: string) => quantity(SLOWDOWN, { description }, { min: [1, "1x"] });
 const of = selector({ description: "The target processes." });
 const to = selector({
   description: "Affects only messages sent to these processes.",
@@ -212,15 +212,15 @@ export const faultFields = z
       issues.push({ code: "custom", input: value, message });
     };
     // An unknown field has already been reported, and may be a misspelling of the missing one.
-    const wasSaid = issues.length > 0;
+    const hasErrors = issues.length > 0;
     const kinds = FAULT_KIND_NAMES.filter((name) => value[name] !== undefined);
-    if (kinds.length > 1 || (kinds.length === 0 && !wasSaid)) {
+    if (kinds.length > 1 || (kinds.length === 0 && !hasErrors)) {
       const found = kinds.length === 0 ? "no fault" : kinds.join(" and ");
       complain(`found ${found}; exactly one of ${FAULT_KIND_NAMES.join(", ")} is needed`);
     }
     const { at, every } = value;
     if (at !== undefined && every !== undefined) complain("found both at and every; use only one of them");
-    if (at === undefined && every === undefined && !wasSaid)
+    if (at === undefined && every === undefined && !hasErrors)
       complain('needs a time: "at" for a single fault, or "every" for a recurring one');
   })
   .meta({ description: "A fault and its timing." });

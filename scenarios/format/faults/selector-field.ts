@@ -73,7 +73,7 @@ export function parseSelector(written: string): Selector {
   const word = singular ?? singularOf(plural!);
   const isPart = word === "node" || word === "backup" || word === "process";
   // Only backups can be limited to a log: "engines of log 2" is invalid.
-  if (!isSaid(quantifier, singular !== undefined) || (ofLog !== "" && word !== "backup")) {
+  if (!quantifierAgrees(quantifier, singular !== undefined) || (ofLog !== "" && word !== "backup")) {
     return { names: [written] };
   }
   const role = word === "web server" ? "web" : word;
@@ -91,13 +91,13 @@ function parseRuntimePart(written: string): Selector | undefined {
   const match = RUNTIME_PART.exec(written);
   if (match === null) return undefined;
   const [, quantifier = "all", one, many, where] = match;
-  if (!isSaid(quantifier, one !== undefined)) return undefined;
+  if (!quantifierAgrees(quantifier, one !== undefined)) return undefined;
   const which = one ?? (many === "processes" ? "process" : many!.slice(0, -"s".length));
   return { part: `${which === "process" ? "processes" : which}${where}`, ...counted(quantifier) };
 }
 
 /** "any storage", "any 2 storages" and "storages" are valid. "all storage" and a bare "storage" are not. */
-const isSaid = (quantifier: string, isOne: boolean): boolean => isOne === (quantifier === "any");
+const quantifierAgrees = (quantifier: string, isOne: boolean): boolean => isOne === (quantifier === "any");
 
 const counted = (quantifier: string): { count?: number } =>
   quantifier === "all" ? {} : { count: Number(quantifier.slice("any ".length) || 1) };

@@ -14,7 +14,7 @@ const NAME = /^[A-Za-z][\w-]*$/;
 /** Returns the reason why a selector matches no process of the deployment, or undefined if it is valid. */
 export type WhyMissing = (selector: Selector) => string | undefined;
 
-export function zoneRulesBroken(zones: ZonesFields | undefined, whyMissing: WhyMissing): Finding[] {
+export function zoneErrors(zones: ZonesFields | undefined, whyMissing: WhyMissing): Finding[] {
   if (zones === undefined) return [];
   const names = zoneNames(zones);
   return [

@@ -24,7 +24,7 @@ export type Content = string | Uint8Array | Iterable<string> | AsyncIterable<str
 
 /** Creates an output directory and its parents. Returns the first directory that it created, if any. */
 export async function makeDirectory(path: string): Promise<string | undefined> {
-  returnToPlace();
+  restoreWorkingDirectory();
   let first: string | undefined;
   for (let each = path; !existsSync(each) && each !== dirname(each); each = dirname(each)) first = each;
   // Create the first missing directory on its own: `recursive` loops forever on file systems that reject new
@@ -46,7 +46,7 @@ export async function makeDirectory(path: string): Promise<string | undefined> {
  * Recreates and re-enters the working directory if it has been deleted or replaced. Otherwise relative paths
  * fail, and a recursive `mkdir` loops forever.
  */
-function returnToPlace(): void {
+function restoreWorkingDirectory(): void {
   // Node caches this path, so it is still available after the directory is deleted.
   const place = process.cwd();
   const there = statSync(place, { throwIfNoEntry: false });
@@ -56,7 +56,7 @@ function returnToPlace(): void {
 }
 
 export async function writeWhole(path: string, content: Content): Promise<void> {
-  const place = await writeBeside(path, content);
+  const place = await prepareFile(path, content);
   await place();
 }
 
@@ -65,8 +65,8 @@ export async function writeWhole(path: string, content: Content): Promise<void> 
  * exactly one succeeds.
  */
 export async function writeNew(path: string, content: Content): Promise<boolean> {
-  returnToPlace();
-  const beside = await writePart(path, MODE_DEFAULT, content, path);
+  restoreWorkingDirectory();
+  const beside = await writeTemporary(path, MODE_DEFAULT, content, path);
   try {
     try {
       linkSync(beside, path);
@@ -98,9 +98,9 @@ export async function writeTogether(files: AsyncIterable<readonly [path: string,
   } catch (error) {
     fail(error);
   }
-  const places: Place[] = [];
+  const places: Commit[] = [];
   for (const [path, content] of made) {
-    await writeBeside(path, content).then((place) => void places.push(place), fail);
+    await prepareFile(path, content).then((place) => void places.push(place), fail);
   }
   // Start all renames in one tick, so that another run is unlikely to interleave its own.
   await Promise.all(places.map(async (place) => place()).map((placed) => placed.catch(fail)));
@@ -111,11 +111,11 @@ export async function writeTogether(files: AsyncIterable<readonly [path: string,
  * Makes temporary names unique. Process IDs would not do, because containers that share a directory can have
  * the same ones.
  */
-const OWN = randomBytes(6).toString("hex");
+const PROCESS_TAG = randomBytes(6).toString("hex");
 let written = 0;
 
 /** A temporary file older than this is assumed to be abandoned. */
-const LEFT_MILLIS = 3_600_000;
+const ABANDONED_MILLIS = 3_600_000;
 
 /**
  * Deletes temporary files left by killed processes. They are hidden and can be large enough to fill a disk.
@@ -125,15 +125,15 @@ export async function removeLeftovers(directory: string): Promise<void> {
     if (!/^\.bokisim-[\w-]+(\.part)?$/.test(name)) continue;
     const file = join(directory, name);
     const found = await stat(file).catch(() => undefined);
-    if (found?.isFile() && Date.now() - found.mtimeMs > LEFT_MILLIS) await rm(file).catch(() => {});
+    if (found?.isFile() && Date.now() - found.mtimeMs > ABANDONED_MILLIS) await rm(file).catch(() => {});
   }
 }
 
 /** Moves a prepared file into place. This is synchronous, unless the target must be written directly. */
-type Place = () => void | Promise<void>;
+type Commit = () => void | Promise<void>;
 
-async function writeBeside(path: string, content: Content): Promise<Place> {
-  returnToPlace();
+async function prepareFile(path: string, content: Content): Promise<Commit> {
+  restoreWorkingDirectory();
   const { file, mode, isReplaced } = await targetOf(path);
   if (!isReplaced) {
     return () =>
@@ -142,7 +142,7 @@ async function writeBeside(path: string, content: Content): Promise<Place> {
         if (error.code !== "EPIPE") throw withPath(error, path);
       });
   }
-  const beside = await writePart(file, mode, content, path);
+  const beside = await writeTemporary(file, mode, content, path);
   return () => {
     try {
       renameSync(beside, file);
@@ -154,9 +154,9 @@ async function writeBeside(path: string, content: Content): Promise<Place> {
 }
 
 /** Writes a temporary file next to `file` and returns its path. `path` is the name to use in errors. */
-async function writePart(file: string, mode: number, content: Content, path: string): Promise<string> {
+async function writeTemporary(file: string, mode: number, content: Content, path: string): Promise<string> {
   // Adding a suffix to the target's name could exceed the maximum name length.
-  const beside = join(dirname(file), `.bokisim-${OWN}-${written++}.part`);
+  const beside = join(dirname(file), `.bokisim-${PROCESS_TAG}-${written++}.part`);
   try {
     const handle = await open(beside, "w", mode);
     try {

@@ -28,7 +28,7 @@ export interface Span {
 }
 
 /** The position of a value and, in a mapping, of its key. */
-export interface Place {
+export interface FieldPosition {
   readonly key: Span | undefined;
   readonly value: Span;
 }
@@ -39,7 +39,7 @@ export interface Source {
   readonly lines: LineCounter;
   /** The parsed content. Fields without a value are omitted. */
   readonly value: Record<string, unknown>;
-  readonly places: ReadonlyMap<string, Place>;
+  readonly places: ReadonlyMap<string, FieldPosition>;
   /** The paths of the fields that have no value. */
   readonly empty: readonly Path[];
 }
@@ -67,8 +67,8 @@ interface ReadSource {
  * An LRU cache of parsed files. Sweeps load the same scenario and applications for thousands of runs, and
  * parsing can take longer than a run.
  */
-const lastRead = new Map<string, ReadSource>();
-const KEPT_MAX = 8;
+const cache = new Map<string, ReadSource>();
+const CACHE_MAX = 8;
 
 /**
  * Parses YAML 1.2. If there are problems, the value is unreliable. The result is cached and shared, so
@@ -76,10 +76,10 @@ const KEPT_MAX = 8;
  */
 export function readSource(text: string, file: string): ReadSource {
   const key = `${file}\0${text}`;
-  const read = lastRead.get(key) ?? parseSource(text, file);
-  lastRead.delete(key);
-  lastRead.set(key, read);
-  if (lastRead.size > KEPT_MAX) lastRead.delete(lastRead.keys().next().value!);
+  const read = cache.get(key) ?? parseSource(text, file);
+  cache.delete(key);
+  cache.set(key, read);
+  if (cache.size > CACHE_MAX) cache.delete(cache.keys().next().value!);
   return read;
 }
 
@@ -103,7 +103,7 @@ function targetsOf(document: Document): ReadonlyMap<Alias, Node> {
 function parseSource(given: string, file: string): ReadSource {
   const text = given.replaceAll(OTHER_SPACES, " ");
   const lines = new LineCounter();
-  const places = new Map<string, Place>();
+  const places = new Map<string, FieldPosition>();
   const problems: Problem[] = [];
   const empty: Path[] = [];
   const source = { file, text, lines, value: {} as Record<string, unknown>, places, empty };
@@ -121,9 +121,9 @@ function parseSource(given: string, file: string): ReadSource {
   const isOurs = ({ code }: YAMLError): boolean => Object.hasOwn(SYNTAX_MESSAGES, code);
   const errors = [...document.errors, ...document.warnings].sort((a, b) => a.pos[0] - b.pos[0]);
   // Report only the first syntax error, because later ones usually follow from it.
-  const firstSlip = errors.find((error) => !isOurs(error));
+  const firstSyntaxError = errors.find((error) => !isOurs(error));
   for (const error of errors) {
-    if (!isOurs(error) && error !== firstSlip) continue;
+    if (!isOurs(error) && error !== firstSyntaxError) continue;
     const [start, end] = error.pos;
     problems.push(problemAt(source, { start, end }, "", syntaxMessage(error)));
   }
@@ -145,7 +145,7 @@ function parseSource(given: string, file: string): ReadSource {
     const complain = (message: string): undefined => {
       problems.push(problemAt(source, value, path.join("."), message));
     };
-    if (isTooMuch(value)) return undefined;
+    if (isOverLimit(value)) return undefined;
     if (path.length > DEPTH_MAX) return complain(`values are nested more than ${DEPTH_MAX} levels deep`);
     // Errors inside an aliased value point to the anchor, while errors about the field itself point to the
     // alias.
@@ -168,7 +168,7 @@ function parseSource(given: string, file: string): ReadSource {
   /**
    * Counts one value or merged mapping. Returns true once the limit is reached, after which conversion stops.
    */
-  function isTooMuch(at: Span): boolean {
+  function isOverLimit(at: Span): boolean {
     if (++values === VALUES_MAX) problems.push(problemAt(source, at, "", TOO_MANY));
     return values >= VALUES_MAX;
   }
@@ -188,7 +188,7 @@ function parseSource(given: string, file: string): ReadSource {
         problems.push(problemAt(source, keySpan, path.join("."), "a field's name must be a plain word"));
         continue;
       }
-      if (isTwice(name, names, keySpan)) continue;
+      if (isDuplicate(name, names, keySpan)) continue;
       if (name === "<<") {
         merged.push({ node: pair.value, key: keySpan });
         continue;
@@ -204,7 +204,7 @@ function parseSource(given: string, file: string): ReadSource {
   }
 
   /** Reports a duplicate key once, however many aliases refer to its mapping. */
-  function isTwice(name: string, before: Set<string>, at: Span): boolean {
+  function isDuplicate(name: string, before: Set<string>, at: Span): boolean {
     if (!before.has(name)) {
       before.add(name);
       return false;
@@ -224,7 +224,7 @@ function parseSource(given: string, file: string): ReadSource {
     const target = isAlias(node) ? resolved(node) : node;
     const parts = isSeq(target) ? target.items : [node];
     for (const part of parts) {
-      if (isTooMuch(key)) return;
+      if (isOverLimit(key)) return;
       const map = isAlias(part) ? resolved(part) : part;
       if (!isMap(map) || open.has(map)) {
         problems.push(
@@ -303,7 +303,7 @@ const SYNTAX_MESSAGES: Readonly<Partial<Record<YAMLError["code"], string>>> = {
 };
 
 /** Clearer messages for syntax errors that share one error code, matched by the library's message. */
-const SLIPS: readonly (readonly [theirs: RegExp, ours: string])[] = [
+const MESSAGE_REWRITES: readonly (readonly [theirs: RegExp, ours: string])[] = [
   [/^Implicit (map )?keys need/, 'a field is written as "name: value", with a space after the colon'],
   [
     /^Nested mappings are not allowed/,
@@ -318,7 +318,7 @@ const SLIPS: readonly (readonly [theirs: RegExp, ours: string])[] = [
 ];
 
 function syntaxMessage({ code, message }: YAMLError): string {
-  const ours = SYNTAX_MESSAGES[code] ?? SLIPS.find(([theirs]) => theirs.test(message))?.[1];
+  const ours = SYNTAX_MESSAGES[code] ?? MESSAGE_REWRITES.find(([theirs]) => theirs.test(message))?.[1];
   return ours ?? `not valid YAML: ${message.charAt(0).toLowerCase()}${message.slice(1)}`;
 }
 

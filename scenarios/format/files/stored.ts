@@ -40,8 +40,8 @@ export function storedAs<Content>(schema: Schema<Content>, found: unknown): Stor
   if (value === undefined) return { ok: false, mistake: `${where} is missing` };
   const wanted =
     issue.code === "invalid_type" ? (WANTED[String(issue.expected)] ?? issue.expected) : undefined;
-  const mistake = `${where} is ${shown(value)}${wanted === undefined ? "" : ` but should be ${wanted}`}`;
-  return { ok: false, mistake };
+  const error = `${where} is ${shown(value)}${wanted === undefined ? "" : ` but should be ${wanted}`}`;
+  return { ok: false, mistake: error };
 }
 
 const WANTED: Readonly<Record<string, string>> = {

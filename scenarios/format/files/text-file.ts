@@ -18,7 +18,7 @@ export async function readTextFile(file: string): Promise<string> {
   // The length of a pipe or device is not known in advance.
   if (found !== undefined && !found.isFile() && !found.isDirectory())
     return readTextStream(createReadStream(file), file);
-  return decodeText(await readFile(file).catch((error: unknown) => refuseLong(error, file)), file);
+  return decodeText(await readFile(file).catch((error: unknown) => rejectIfTooLong(error, file)), file);
 }
 
 /** Like `readTextFile`, for a stream that may never end. */
@@ -28,7 +28,7 @@ export async function readTextStream(input: AsyncIterable<Buffer>, file: string)
   for await (const chunk of input) {
     chunks.push(chunk);
     length += chunk.length;
-    if (length > constants.MAX_STRING_LENGTH) throw refusal(file, TOO_LONG);
+    if (length > constants.MAX_STRING_LENGTH) throw rejection(file, TOO_LONG);
   }
   return decodeText(Buffer.concat(chunks), file);
 }
@@ -38,22 +38,22 @@ export function readTextFileSync(file: string): string {
   try {
     return decodeText(readFileSync(file), file);
   } catch (error) {
-    return refuseLong(error, file);
+    return rejectIfTooLong(error, file);
   }
 }
 
 /** Translates the error that Node throws for files over 2 GiB. */
-function refuseLong(error: unknown, file: string): never {
-  throw (error as NodeJS.ErrnoException).code === "ERR_FS_FILE_TOO_LARGE" ? refusal(file, TOO_LONG) : error;
+function rejectIfTooLong(error: unknown, file: string): never {
+  throw (error as NodeJS.ErrnoException).code === "ERR_FS_FILE_TOO_LARGE" ? rejection(file, TOO_LONG) : error;
 }
 
 const TOO_LONG = "is too long: the limit is 500 MB";
 
 /** Decodes a file's bytes, removes the byte-order mark, and replaces a lone "\r" with "\n". */
 export function decodeText(bytes: Uint8Array, file: string): string {
-  if (bytes.length > constants.MAX_STRING_LENGTH) throw refusal(file, TOO_LONG);
+  if (bytes.length > constants.MAX_STRING_LENGTH) throw rejection(file, TOO_LONG);
   const encoding = encodingOf(bytes);
-  if (encoding === undefined) throw refusal(file, "is in UTF-32, which is not supported; save it as UTF-8");
+  if (encoding === undefined) throw rejection(file, "is in UTF-32, which is not supported; save it as UTF-8");
   let text: string;
   try {
     // Fast path: most files are ASCII, and `TextDecoder` is ten times slower.
@@ -64,14 +64,14 @@ export function decodeText(bytes: Uint8Array, file: string): string {
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
     if (encoding !== "utf-8")
-      throw refusal(file, `is damaged: it starts as ${encoding.toUpperCase()} but contains invalid bytes`);
+      throw rejection(file, `is damaged: it starts as ${encoding.toUpperCase()} but contains invalid bytes`);
     throw new ScenarioError([notUtf8(bytes, file)]);
   }
-  if (text.includes("\0")) throw refusal(file, "is not a text file: it contains NUL bytes");
+  if (text.includes("\0")) throw rejection(file, "is not a text file: it contains NUL bytes");
   return text.includes("\r") ? text.replaceAll(/\r(?!\n)/g, "\n") : text;
 }
 
-const refusal = (file: string, message: string): ScenarioError =>
+const rejection = (file: string, message: string): ScenarioError =>
   new ScenarioError([{ where: file, path: "", message }]);
 
 /**

@@ -267,8 +267,8 @@ function faultIn(of: GeneratedCluster, draft: FaultDraft): TimedFault | undefine
   // Use the first nodes of each role, up to the budget. That is enough to include a primary.
   const victims = roles(budget);
   if (draft.kind === "crash" && victims.length === 0) return undefined;
-  const isSpoilt = draft.diskRule.corruptShare !== undefined;
-  const disks = named("storage", isSpoilt ? budget.storages : cluster.storages);
+  const corrupts = draft.diskRule.corruptShare !== undefined;
+  const disks = named("storage", corrupts ? budget.storages : cluster.storages);
   if (draft.kind === "disk" && disks.length === 0) return undefined;
   const several = pick(roles(cluster), draft.nodes.length);
   const fault = ((): Fault => {

@@ -52,7 +52,7 @@ export const BOKI_CASE_SYNTAX: CaseSyntax = {
   // The public API still uses this layout (released-cases.ts).
   firstLayout: {
     moved: { cluster: "population", boki: "settings", calls: "requests" },
-    unsaid: ["system"],
+    absent: ["system"],
   },
   omitsSystemInFileName: true,
 };

@@ -6,15 +6,15 @@ import type { FaultFields } from "../../format/faults/resolve.ts";
 import {
   END_TEXT,
   endOf,
-  faultTimesBroken,
-  healMakesSense,
+  faultTimeErrors,
+  healErrors,
   isSelector,
   type Target,
   targetsOf,
   time,
 } from "../../format/faults/rules.ts";
 import { SELECTOR_WORDS } from "../../format/faults/selector-field.ts";
-import { zoneRulesBroken } from "../../format/faults/zone-rules.ts";
+import { zoneErrors } from "../../format/faults/zone-rules.ts";
 import type { ZonesFields } from "../../format/faults/zone-schema.ts";
 import { zoneNames, zoneWith } from "../../format/faults/zones.ts";
 import type { Finding, Path } from "../../format/findings.ts";
@@ -23,24 +23,24 @@ import type { ScenarioFields } from "./schema.ts";
 
 type Names = ReturnType<typeof processNames>;
 
-export function faultRulesBroken(fields: ScenarioFields): Finding[] {
+export function faultErrors(fields: ScenarioFields): Finding[] {
   const { faults, reconfigure, network, workload, cluster } = fields;
   if (faults.length === 0 && reconfigure.length === 0 && network.zones === undefined) {
-    return healMakesSense(fields);
+    return healErrors(fields);
   }
   const names = processNames(
     cluster,
     workload.map(({ name }) => name),
   );
   return [
-    ...zoneRulesBroken(network.zones, (selector) => whyMissing(fields, names, selector)),
+    ...zoneErrors(network.zones, (selector) => whyMissing(fields, names, selector)),
     ...faults.flatMap((fault, i) => [
       ...targetsExist(fields, names, fault, ["faults", i]),
-      ...targetsCanSuffer(fault, ["faults", i]),
+      ...targetsSupportFault(fault, ["faults", i]),
       ...zoneCanCrash(network.zones, fault, ["faults", i]),
     ]),
-    ...faultTimesBroken(fields),
-    ...fields.reconfigure.flatMap((_, i) => ordersMakeSense(fields, i)),
+    ...faultTimeErrors(fields),
+    ...fields.reconfigure.flatMap((_, i) => reconfigurationErrors(fields, i)),
   ];
 }
 
@@ -103,7 +103,7 @@ function knownNames(
 const GROUP_EXAMPLES = "primary, backups, nodes, storages, any storage, any 2 storages and so on";
 
 /** Rejects faults that the model does not define for their target. */
-function targetsCanSuffer(fault: FaultFields, path: Path): Finding[] {
+function targetsSupportFault(fault: FaultFields, path: Path): Finding[] {
   const names = (target: Target, name: string): boolean =>
     target.target.selector.names?.includes(name) === true;
   const [first] = targetsOf(fault, path);
@@ -147,7 +147,7 @@ function hasDisk({ names, role, part }: Selector): boolean {
   return part !== undefined || role === "storage" || role === "sequencer";
 }
 
-function ordersMakeSense(fields: ScenarioFields, i: number): Finding[] {
+function reconfigurationErrors(fields: ScenarioFields, i: number): Finding[] {
   const { at, sequencers } = fields.reconfigure[i]!;
   const path: Path = ["reconfigure", i];
   const findings: Finding[] = [];

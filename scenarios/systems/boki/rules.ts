@@ -2,13 +2,13 @@
 
 import { AUX_BYTES_MAX } from "../../../models/boki/protocol/config.ts";
 import { largest } from "../../../sim/random/distribution.ts";
-import { expectationsBroken, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
+import { expectationErrors, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
 import type { Finding, Path } from "../../format/findings.ts";
-import { measuredExist } from "../../format/measured.ts";
+import { measurementErrors } from "../../format/measured.ts";
 import { formatQuantity, SIZE, TIME } from "../../format/quantity.ts";
 import { operationsOf } from "./measured-operations.ts";
 import { tagsPerRecordOf } from "./resolve.ts";
-import { faultRulesBroken } from "./rules-faults.ts";
+import { faultErrors } from "./rules-faults.ts";
 import type { ScenarioFields } from "./schema.ts";
 
 const BYTES_PER_TAG = 8;
@@ -17,17 +17,17 @@ const TAGS_PER_PUSH = 2;
 
 type Workload = ScenarioFields["workload"][number];
 
-export function rulesBroken(fields: ScenarioFields): Finding[] {
+export function bokiErrors(fields: ScenarioFields): Finding[] {
   return [
     ...replicasFit(fields),
     ...workersFit(fields),
     ...workersSuffice(fields),
     ...workloadNamesDiffer(fields),
     ...fields.workload.flatMap((workload, i) => workloadFits(fields, workload, ["workload", i])),
-    ...faultRulesBroken(fields),
+    ...faultErrors(fields),
     ...timesNeedWarmup(fields),
-    ...expectationsMakeSense(fields),
-    ...measuredExist(fields, operationsOf(fields.workload), "append.p50"),
+    ...bokiExpectationErrors(fields),
+    ...measurementErrors(fields, operationsOf(fields.workload), "append.p50"),
   ];
 }
 
@@ -152,9 +152,9 @@ function workloadFits(fields: ScenarioFields, workload: Workload, path: Path): F
   return findings;
 }
 
-function expectationsMakeSense({ expect, workload, faults, reconfigure }: ScenarioFields): Finding[] {
+function bokiExpectationErrors({ expect, workload, faults, reconfigure }: ScenarioFields): Finding[] {
   const operations = operationsOf(workload);
   const mixes: Path[] = workload.map((_, i) => ["workload", i, "mix"]);
   const disturbed = { faults: faults.length > 0, reconfigurations: reconfigure.length > 0 };
-  return expectationsBroken(expect, operations, mixes, disturbed);
+  return expectationErrors(expect, operations, mixes, disturbed);
 }

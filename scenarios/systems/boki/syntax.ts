@@ -3,16 +3,16 @@
 import type { BokiScenario } from "../../../models/boki/scenario.ts";
 import type { ScenarioSyntax } from "../scenario-syntax.ts";
 import { resolve } from "./resolve.ts";
-import { rulesBroken } from "./rules.ts";
+import { bokiErrors } from "./rules.ts";
 import { type ScenarioFields, scenarioFormat, scenarioReader } from "./schema.ts";
-import { remarksOn } from "./warnings.ts";
+import { bokiWarnings } from "./warnings.ts";
 
 export const BOKI_SYNTAX: ScenarioSyntax<ScenarioFields, BokiScenario> = {
   fields: scenarioReader,
   format: scenarioFormat,
-  remarksOn,
-  settle(fields, { file }, written) {
-    const findings = rulesBroken(fields);
+  warningsFor: bokiWarnings,
+  resolve(fields, { file }, written) {
+    const findings = bokiErrors(fields);
     return findings.length > 0 ? { findings } : { scenario: resolve(fields, file, written) };
   },
 };

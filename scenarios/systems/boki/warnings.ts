@@ -7,22 +7,22 @@ import {
   type OperationField,
 } from "../../../models/workloads/operations.ts";
 import type { Finding, Path } from "../../format/findings.ts";
-import { rarelyDue } from "../../format/timetable-warning.ts";
+import { timetableWarnings } from "../../format/timetable-warning.ts";
 import { loopingClients } from "./rules.ts";
 import type { ScenarioFields } from "./schema.ts";
 
 /** The caller drops the warnings about fields that the user did not set. */
-export function remarksOn(fields: ScenarioFields): Finding[] {
+export function bokiWarnings(fields: ScenarioFields): Finding[] {
   const { cluster, boki, workload, faults, reconfigure } = fields;
-  const isCalm = faults.length + reconfigure.length === 0;
+  const isFaultFree = faults.length + reconfigure.length === 0;
   return [
-    ...(isCalm ? idleNodes(cluster, boki, "cluster") : []),
+    ...(isFaultFree ? idleNodes(cluster, boki, "cluster") : []),
     ...idleLogs(fields),
-    ...without(boki.engineCache, ["boki", "engineCacheSize"], "boki.engineCache is off"),
-    ...without(boki.propagateAuxData, ["boki", "storageAuxCacheSize"], "boki.propagateAuxData is off"),
+    ...noEffectUnless(boki.engineCache, ["boki", "engineCacheSize"], "boki.engineCache is off"),
+    ...noEffectUnless(boki.propagateAuxData, ["boki", "storageAuxCacheSize"], "boki.propagateAuxData is off"),
     ...workload.flatMap((each, i) => idleSizes(each, ["workload", i])),
     ...crowdedEngines(fields),
-    ...rarelyDue(fields),
+    ...timetableWarnings(fields),
   ];
 }
 
@@ -47,7 +47,7 @@ function crowdedEngines({ boki, cluster, workload }: ScenarioFields): Finding[] 
 }
 
 /** Returns a "has no effect" warning unless the setting's precondition `isThere` holds. */
-export const without = (isThere: boolean, path: Path, why: string, ...related: Path[]): Finding[] =>
+export const noEffectUnless = (isThere: boolean, path: Path, why: string, ...related: Path[]): Finding[] =>
   isThere ? [] : [{ path, related, message: `has no effect: ${why}` }];
 
 type Nodes = Pick<ScenarioFields["cluster"], "sequencers" | "spareSequencers" | "spareStorages"> & {
@@ -64,14 +64,14 @@ export function idleNodes(
   const used = Math.min(nodes.sequencers, physicalLogs + metalogReplicas - 1);
   const logs = physicalLogs === 1 ? "the metalog has" : `${physicalLogs} metalogs have`;
   return [
-    ...without(
+    ...noEffectUnless(
       used === nodes.sequencers,
       [section, "sequencers"],
       `${logs} ${metalogReplicas} replicas (boki.metalogReplicas), so ${nodes.sequencers - used} of ${nodes.sequencers} sequencers are idle until another fails`,
       ["boki", "metalogReplicas"],
     ),
     ...(["spareEngines", "spareStorages", "spareSequencers"] as const).flatMap((name) =>
-      without(
+      noEffectUnless(
         (nodes[name] ?? 0) === 0,
         [section, name],
         "spares replace failed nodes, and the scenario has no faults",
@@ -95,7 +95,7 @@ const FIELDS: readonly OperationField[] = ["recordSize", "tagsPerRecord", "auxSi
 function idleSizes({ mix }: ScenarioFields["workload"][number], path: Path): Finding[] {
   return FIELDS.flatMap((name) => {
     const operations = OPERATION_NAMES.filter((each) => usesOf(OPERATIONS[each]).includes(name));
-    return without(
+    return noEffectUnless(
       operations.some((operation) => (mix[operation] ?? 0) > 0),
       [...path, name],
       `the mix has no ${operations.join(" or ")}`,

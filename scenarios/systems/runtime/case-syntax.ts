@@ -54,6 +54,6 @@ export const NIGHTCORE_CASE_SYNTAX: CaseSyntax = {
       )
       .min(1),
   },
-  firstLayout: { moved: { nodes: "population.nodes", loads: "requests" }, unsaid: ["staysDown"] },
+  firstLayout: { moved: { nodes: "population.nodes", loads: "requests" }, absent: ["staysDown"] },
   omitsSystemInFileName: true,
 };

@@ -13,13 +13,13 @@ import { COSTS } from "../../../models/nightcore/deployment/costs.ts";
 import { readPart } from "../../../models/nightcore/deployment/role-selectors.ts";
 import { INITIAL_WORKERS } from "../../../models/nightcore/protocol/config.ts";
 import type { Selector } from "../../../sim/faults/fault.ts";
-import { expectationsBroken, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
-import { faultTimesBroken, targetsOf } from "../../format/faults/rules.ts";
+import { expectationErrors, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
+import { faultTimeErrors, targetsOf } from "../../format/faults/rules.ts";
 import { parseSelector } from "../../format/faults/selector-field.ts";
-import { zoneRulesBroken } from "../../format/faults/zone-rules.ts";
+import { zoneErrors } from "../../format/faults/zone-rules.ts";
 import { zoneNames } from "../../format/faults/zones.ts";
 import type { Finding, Path } from "../../format/findings.ts";
-import { measuredExist } from "../../format/measured.ts";
+import { measurementErrors } from "../../format/measured.ts";
 import { suggestion } from "../../format/problems.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
 import { zoneCanCrash } from "../boki/rules-faults.ts";
@@ -28,11 +28,11 @@ import { isNightcore, measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
 
 /** The roles that faults can target. Every system has the first list, and the others depend on the system. */
-const AROUND: readonly string[] = ["store", "queue", "consumer", "web", "client"];
+const COMMON_ROLES: readonly string[] = ["store", "queue", "consumer", "web", "client"];
 const NIGHTCORE_ROLES: readonly string[] = ["engine", "launcher", "worker"];
 const LOG_ROLES: readonly string[] = ["sequencer", "storage", "controller"];
 
-export function runtimeRulesBroken(fields: RuntimeFields, application: Application): Finding[] {
+export function runtimeErrors(fields: RuntimeFields, application: Application): Finding[] {
   const disturbed = { faults: fields.faults.length > 0, reconfigurations: false };
   const mixes: Path[] = fields.workload.map((_, i) => ["workload", i, "mix"]);
   const whyMissing = missingFrom(fields, application);
@@ -50,11 +50,11 @@ export function runtimeRulesBroken(fields: RuntimeFields, application: Applicati
     ...logFits(fields, application),
     ...workflowsFit(fields, application),
     ...targetsExist(fields, whyMissing),
-    ...zoneRulesBroken(fields.network.zones, whyMissing),
-    ...faultTimesBroken(fields),
+    ...zoneErrors(fields.network.zones, whyMissing),
+    ...faultTimeErrors(fields),
     ...timesNeedWarmup(fields),
-    ...measuredExist(fields, measurableOn(fields.system, application), "request.p50"),
-    ...expectationsBroken(fields.expect, measurableOn(fields.system, application), mixes, disturbed),
+    ...measurementErrors(fields, measurableOn(fields.system, application), "request.p50"),
+    ...expectationErrors(fields.expect, measurableOn(fields.system, application), mixes, disturbed),
   ];
 }
 
@@ -219,7 +219,7 @@ function missingFrom(fields: RuntimeFields, application: Application): WhyMissin
   const roles = [
     ...(isNightcore(system) ? NIGHTCORE_ROLES : BASELINE_ROLES[system]),
     ...(hasLog ? LOG_ROLES : []),
-    ...AROUND,
+    ...COMMON_ROLES,
   ];
   const processes = [
     ...(hasLog ? logProcesses(fields) : []),

@@ -5,23 +5,23 @@ import { suggestion } from "../../format/problems.ts";
 import type { ScenarioSyntax } from "../scenario-syntax.ts";
 import { compileRead, type ReadApplication, readApplication } from "./applications/load.ts";
 import { resolveRuntime } from "./resolve-runtime.ts";
-import { runtimeRulesBroken } from "./rules-runtime.ts";
+import { runtimeErrors } from "./rules-runtime.ts";
 import type { RuntimeScenario } from "./scenario.ts";
 import { type RuntimeFields, runtimeFormat, runtimeReader } from "./schema-runtime.ts";
-import { runtimeRemarksOn } from "./warnings.ts";
+import { runtimeWarnings } from "./warnings.ts";
 
 export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
   fields: runtimeReader,
   format: runtimeFormat,
-  remarksOn: runtimeRemarksOn,
-  settle(fields, { file, named }, written) {
+  warningsFor: runtimeWarnings,
+  resolve(fields, { file, named }, written) {
     const read = named.read(fields.application, readApplication);
     if (!read.ok) return { findings: [{ path: ["application"], message: read.reason }] };
     const unknown = namesUnknown(fields, read.content.fields);
     if (unknown.length > 0) return { findings: unknown };
     const { variables } = fields;
     const applications = fields.workload.map(({ mix }) => compileRead(read.content, { mix, variables }));
-    const findings = runtimeRulesBroken(fields, applications[0]!);
+    const findings = runtimeErrors(fields, applications[0]!);
     return findings.length > 0
       ? { findings }
       : { scenario: resolveRuntime(fields, applications, file, written) };

@@ -1,24 +1,24 @@
 /** Warnings for scenarios of applications, about settings that are valid but have no effect. */
 
 import type { Finding } from "../../format/findings.ts";
-import { rarelyDue } from "../../format/timetable-warning.ts";
-import { idleNodes, without } from "../boki/warnings.ts";
+import { timetableWarnings } from "../../format/timetable-warning.ts";
+import { idleNodes, noEffectUnless } from "../boki/warnings.ts";
 import type { Runtime } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
 
-export function runtimeRemarksOn(fields: RuntimeFields): Finding[] {
+export function runtimeWarnings(fields: RuntimeFields): Finding[] {
   const { system, log, boki, faults } = fields;
   const hasLog = system === "nightcore-boki";
   return [
     ...(hasLog && faults.length === 0 ? idleNodes(log, boki, "log") : []),
     ...SECTIONS.flatMap(([name, systems]) =>
-      without(
+      noEffectUnless(
         systems.includes(system),
         [name],
         `system is ${system}, and this section applies only to ${systems.join(", ")}`,
       ),
     ),
-    ...rarelyDue(fields),
+    ...timetableWarnings(fields),
   ];
 }
 

@@ -31,7 +31,7 @@ export function standardCaseSyntax(system: System): CaseSyntax {
     },
     firstLayout: {
       moved: { operations: "requests", latency: "network.latency" },
-      unsaid: ["population", "staysDown"],
+      absent: ["population", "staysDown"],
     },
   };
 }
@@ -60,10 +60,10 @@ function settingOf({
       : kind === "word"
         ? words.join(" or ")
         : `${kind === "count" ? "an integer" : "a number"} from ${from} to ${to}`;
-  const isRight = (value: unknown): boolean => {
+  const isValid = (value: unknown): boolean => {
     if (value === byDefault || drawn.includes(value)) return true;
     if (kind === "onOff") return typeof value === "boolean";
     return kind === "word" ? words.includes(value as string) : isNumber(value);
   };
-  return z.unknown().refine(isRight, { error: `but it must be ${wanted}` });
+  return z.unknown().refine(isValid, { error: `but it must be ${wanted}` });
 }

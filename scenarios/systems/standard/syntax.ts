@@ -12,17 +12,17 @@ import {
   resolveWarmup,
   withoutUndefined,
 } from "../../format/common-resolve.ts";
-import { expectationsBroken, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
+import { expectationErrors, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
 import { resolveFaults } from "../../format/faults/resolve.ts";
-import { faultTimesBroken } from "../../format/faults/rules.ts";
+import { faultTimeErrors } from "../../format/faults/rules.ts";
 import type { WrittenSelector } from "../../format/faults/selector-field.ts";
-import { zoneRulesBroken } from "../../format/faults/zone-rules.ts";
+import { zoneErrors } from "../../format/faults/zone-rules.ts";
 import { resolveZones, zoneNames } from "../../format/faults/zones.ts";
 import type { Finding, Path } from "../../format/findings.ts";
-import { measuredExist, resolveMeasured } from "../../format/measured.ts";
+import { measurementErrors, resolveMeasured } from "../../format/measured.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
 import type { Loaded } from "../../format/scenario.ts";
-import { rarelyDue } from "../../format/timetable-warning.ts";
+import { timetableWarnings } from "../../format/timetable-warning.ts";
 import { formatOf } from "../../format/zod-format.ts";
 import type { ScenarioSyntax } from "../scenario-syntax.ts";
 import { type StandardFields, standardFields } from "./fields.ts";
@@ -30,19 +30,19 @@ import { type Population, selectorAmong } from "./selectors.ts";
 
 /** Returns a system's standard syntax, which is built once and cached. */
 export function standardSyntax(system: System): ScenarioSyntax<StandardFields, StandardScenario> {
-  let form = FORMS.get(system);
-  if (form === undefined) FORMS.set(system, (form = createForm(system)));
+  let form = SYNTAXES.get(system);
+  if (form === undefined) SYNTAXES.set(system, (form = createSyntax(system)));
   return form;
 }
-const FORMS = new WeakMap<System, ScenarioSyntax<StandardFields, StandardScenario>>();
+const SYNTAXES = new WeakMap<System, ScenarioSyntax<StandardFields, StandardScenario>>();
 
-function createForm(system: System): ScenarioSyntax<StandardFields, StandardScenario> {
+function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardScenario> {
   const fields = standardFields(system);
   return {
     fields,
     format: formatOf(fields),
-    remarksOn: (given) => [...rarelyDue(given), ...checksNothing(system, given)],
-    settle(given, { file }, written) {
+    warningsFor: (given) => [...timetableWarnings(given), ...checksNothing(system, given)],
+    resolve(given, { file }, written) {
       const conflicts = (system.conflicts?.(given.settings) ?? []).map(
         ({ field, related = [], message }): Finding => ({
           path: ["settings", field],
@@ -55,7 +55,7 @@ function createForm(system: System): ScenarioSyntax<StandardFields, StandardScen
       const built = populationOf(system, given);
       if (!built.ok) return { findings: [built.finding] };
       const { population } = built;
-      const { value: aimed, findings: missing } = aim(
+      const { value: aimed, findings: missing } = resolveTargets(
         { faults: given.faults, zones: given.network.zones },
         population,
       );
@@ -63,20 +63,20 @@ function createForm(system: System): ScenarioSyntax<StandardFields, StandardScen
       const disturbed = { faults: given.faults.length > 0, reconfigurations: false };
       const findings = [
         ...missing,
-        ...zoneRulesBroken(aimed.zones, ({ names = [] }) =>
-          names.every((name) => isSomebody(name, population)) ? undefined : "there is no such process",
+        ...zoneErrors(aimed.zones, ({ names = [] }) =>
+          names.every((name) => isProcessOrRole(name, population)) ? undefined : "there is no such process",
         ),
         ...workloadNamesDiffer(given),
         ...timesFit(given),
-        ...faultTimesBroken(given),
+        ...faultTimeErrors(given),
         ...timesNeedWarmup(given),
-        ...expectationsBroken(
+        ...expectationErrors(
           given.expect,
           operations,
           given.workload.map((_, i) => ["workload", i, "mix"]),
           disturbed,
         ),
-        ...measuredExist(given, operations, `${operations[0]}.p50`),
+        ...measurementErrors(given, operations, `${operations[0]}.p50`),
       ];
       if (findings.length > 0) return { findings };
       const { name, summary, seed, duration, replications, check, mutation, settings, disk } = given;
@@ -160,11 +160,14 @@ function populationOf(system: System, { settings, workload, network }: StandardF
   }
 }
 
-const isSomebody = (name: string, { roles }: Population): boolean =>
+const isProcessOrRole = (name: string, { roles }: Population): boolean =>
   [...roles].some(([role, names]) => role === name || names.includes(name));
 
 /** Resolves every selector in a value to the system's process names. */
-function aim<T>(value: T, population: Population): { readonly value: T; readonly findings: Finding[] } {
+function resolveTargets<T>(
+  value: T,
+  population: Population,
+): { readonly value: T; readonly findings: Finding[] } {
   const findings: Finding[] = [];
   const inside = (each: unknown, path: Path): unknown => {
     if (typeof each !== "object" || each === null) return each;

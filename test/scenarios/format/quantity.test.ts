@@ -93,8 +93,8 @@ describe("a quantity", () => {
         .tuple(fc.integer({ min: 1, max: 999 }), fc.constantFrom(...Object.values(kind.units)))
         .map(([a, b]) => a * b),
     );
-    const any = kind.whole ? whole : fc.oneof(whole, fc.double({ min: 0, max: 1e12, noNaN: true }));
-    const { most = Number.MAX_SAFE_INTEGER, least = 0 } = kind;
+    const any = kind.integer ? whole : fc.oneof(whole, fc.double({ min: 0, max: 1e12, noNaN: true }));
+    const { max: most = Number.MAX_SAFE_INTEGER, min: least = 0 } = kind;
     const value = any.map((number) => (number < least ? 0 : Math.min(number, most)));
     fc.assert(
       fc.property(value, (number) => {

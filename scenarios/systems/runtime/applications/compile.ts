@@ -92,7 +92,7 @@ class Compiler {
       ),
       queues: numbersOf(this.queues),
     };
-    this.collectDrawn();
+    this.collectSampled();
   }
 
   compile(mix: string | undefined): Compiled {
@@ -143,7 +143,7 @@ class Compiler {
     this.checkPools();
     this.checkBrokers();
     this.checkEntries(requests);
-    if (requests.length === 0) this.find(["requests"], "must have at least one request");
+    if (requests.length === 0) this.report(["requests"], "must have at least one request");
     const application: Application = {
       name: fields.name,
       functions: functions.map(([name, { language, minWorkers, maxWorkers }]) => ({
@@ -172,14 +172,14 @@ class Compiler {
     if (other === undefined) return;
     const [own, theirs] = other.entry === "web" ? ["web", "call"] : ["call", "web"];
     const message = `"${own}", but ${first!.name} has "${theirs}": either all requests use "web" or all use "call"`;
-    this.find(["requests", other.name, own], `found ${message}`);
+    this.report(["requests", other.name, own], `found ${message}`);
   }
 
   private checkPools(): void {
     for (const [name, { minWorkers = 0, maxWorkers = 0 }] of Object.entries(this.fields.functions)) {
       if (maxWorkers === 0 || minWorkers <= maxWorkers) continue;
       const path = ["functions", name, "maxWorkers"];
-      this.find(path, `found ${maxWorkers}, but minWorkers is ${minWorkers}`);
+      this.report(path, `found ${maxWorkers}, but minWorkers is ${minWorkers}`);
     }
   }
 
@@ -188,15 +188,15 @@ class Compiler {
     const broker = stores.find(([, { kind }]) => kind === "pulsar");
     if (broker === undefined || stores.some(([, { kind }]) => kind === "bookkeeper")) return;
     const message = "found pulsar, but a Pulsar broker also needs a store of kind bookkeeper";
-    this.find(["stores", broker[0], "kind"], message);
+    this.report(["stores", broker[0], "kind"], message);
   }
 
-  private find(path: Path, message: string): void {
+  private report(path: Path, message: string): void {
     this.findings.push({ path, message });
   }
 
   /** Allocates the variables that only `sample` steps define. */
-  private collectDrawn(): void {
+  private collectSampled(): void {
     const add = (steps: readonly WrittenStep[]): void => {
       for (const { sample, parallel = [], branch, ifLast = [], once = [], repeat } of steps) {
         for (const name of Object.keys(sample ?? {})) {
@@ -227,25 +227,25 @@ class Compiler {
     for (const [name, shares] of Object.entries(mixes)) {
       for (const request of Object.keys(shares)) {
         if (!names.includes(request)) {
-          this.find(
+          this.report(
             ["mixes", name, request],
             `there is no request "${request}"${suggestion(request, names, "there are")}`,
           );
         }
       }
       if (!Object.values(shares).some((share) => share > 0)) {
-        this.find(["mixes", name], "at least one request must have a weight greater than 0");
+        this.report(["mixes", name], "at least one request must have a weight greater than 0");
       }
     }
     const chosen = mix ?? (mixNames.length === 1 ? mixNames[0] : undefined);
     if (chosen === undefined) {
       if (mixNames.length > 1)
-        this.find(["mixes"], `a workload has to choose one with "mix": ${mixNames.join(", ")}`);
+        this.report(["mixes"], `a workload has to choose one with "mix": ${mixNames.join(", ")}`);
       return names.map(() => 1);
     }
     const shares = ownOf(mixes, chosen);
     if (shares === undefined) {
-      this.find(["mixes"], `there is no mix "${chosen}"${suggestion(chosen, mixNames, "there are")}`);
+      this.report(["mixes"], `there is no mix "${chosen}"${suggestion(chosen, mixNames, "there are")}`);
       return [];
     }
     return names.map((name) => ownOf(shares, name) ?? 0);
@@ -260,7 +260,7 @@ class Compiler {
         const variable = this.variables.indexOf(each);
         if (variable >= 0) variables.push(variable);
         else
-          this.find(path, `there is no variable "${each}"${suggestion(each, this.variables, "there are")}`);
+          this.report(path, `there is no variable "${each}"${suggestion(each, this.variables, "there are")}`);
       }
     }
     return { factor, variables };
@@ -269,7 +269,7 @@ class Compiler {
   private share(written: WrittenAmount, path: Path): Amount {
     const share = this.amount(written, path);
     if (share.variables.length === 0 && share.factor > 1)
-      this.find(path, `found ${share.factor}, but it must be from 0% to 100%`);
+      this.report(path, `found ${share.factor}, but it must be from 0% to 100%`);
     return share;
   }
 
@@ -277,7 +277,7 @@ class Compiler {
     const method = this.methods.findIndex(({ name }) => name === to);
     if (method < 0) {
       const names = this.methods.map(({ name }) => name);
-      this.find(path, `there is no method "${to}"${suggestion(to, names, "there are")}`);
+      this.report(path, `there is no method "${to}"${suggestion(to, names, "there are")}`);
       return 0;
     }
     if (this.method >= 0) {
@@ -299,7 +299,7 @@ class Compiler {
       for (const callee of callees) {
         if (numbers[callee.method] !== numbers[method] || cyclic.has(callee.method)) continue;
         cyclic.add(callee.method);
-        this.find(
+        this.report(
           callee.path,
           `${this.methods[callee.method]!.name} is called recursively, directly or through other methods; recursive calls can occupy all workers and deadlock`,
         );
@@ -329,7 +329,7 @@ class Compiler {
       for (const [work, amount] of Object.entries(step.work)) {
         const at: Path = [...path, "work", work];
         if (!kinds.includes(work))
-          this.find(at, `there is no kind of work "${work}"${suggestion(work, kinds, "there are")}`);
+          this.report(at, `there is no kind of work "${work}"${suggestion(work, kinds, "there are")}`);
         code.push({ op: "work", work, amount: this.amount(amount, at) });
       }
     } else if (step.cpu !== undefined || step.sleep !== undefined) {
@@ -347,7 +347,7 @@ class Compiler {
       const { to, size } = step.publish;
       const queue = this.queues.indexOf(to);
       if (queue < 0) {
-        this.find(
+        this.report(
           [...path, "publish", "to"],
           `there is no queue "${to}"${suggestion(to, this.queues, "there are")}`,
         );
@@ -359,7 +359,7 @@ class Compiler {
       code.push(this.run(step.run, [...path, "run"]));
     } else if (step.parallel !== undefined) {
       if (this.language === "cpp") {
-        this.find(
+        this.report(
           [...path, "parallel"],
           "C++ functions cannot run steps in parallel: a worker has one thread, which blocks on each call",
         );
@@ -400,7 +400,7 @@ class Compiler {
       const timesPath: Path = [...path, "repeat", "times"];
       const times = this.amount(step.repeat.times, timesPath);
       if (times.variables.length === 0 && times.factor > ROUNDS_MAX)
-        this.find(
+        this.report(
           timesPath,
           `found ${times.factor}, but it must be at most ${ROUNDS_MAX.toLocaleString("en")}`,
         );
@@ -412,7 +412,7 @@ class Compiler {
     } else {
       for (const [name, value] of Object.entries(step.sample!)) {
         if (value.kind === "client")
-          this.find(
+          this.report(
             [...path, "sample", name],
             'found "client", which is allowed only in the top-level variables',
           );
@@ -423,7 +423,7 @@ class Compiler {
 
   private log({ operation, tag, size, at }: NonNullable<WrittenStep["log"]>, path: Path): Instruction {
     if (this.method < 0)
-      this.find(path, "only functions can use the log; web servers and consumers must call a function");
+      this.report(path, "only functions can use the log; web servers and consumers must call a function");
     return {
       op: "log",
       operation,
@@ -441,13 +441,13 @@ class Compiler {
       const names = Object.keys(known).sort((a, b) => Number(a.includes(".")) - Number(b.includes(".")));
       const near = suggestion(program, names, "there are");
       const own = near.endsWith("?") ? "" : "; load your own programs with --load";
-      this.find(path, `there is no program "${program}"${near}${own}`);
+      this.report(path, `there is no program "${program}"${near}${own}`);
     }
     const names = Object.keys(found?.arguments ?? {});
     for (const name of found === undefined ? [] : Object.keys(given)) {
       if (names.includes(name)) continue;
       const others = names.length === 0 ? "; it takes no arguments" : suggestion(name, names, "it has");
-      this.find([...path, "with", name], `${program} has no argument "${name}"${others}`);
+      this.report([...path, "with", name], `${program} has no argument "${name}"${others}`);
     }
     const arguments_ = { ...found?.arguments, ...given };
     return {
@@ -467,7 +467,7 @@ class Compiler {
 
   private storeSpec(name: string, { kind, machine, items }: ApplicationFields["stores"][string]): StoreSpec {
     if (kind !== "dynamodb" && Object.keys(items).length > 0)
-      this.find(
+      this.report(
         ["stores", name, "items"],
         `${name} is of kind ${kind}, but only a dynamodb store can have items`,
       );
@@ -480,12 +480,12 @@ class Compiler {
   ): Instruction {
     const store = this.stores.indexOf(to);
     if (store < 0) {
-      this.find([...path, "to"], `there is no store "${to}"${suggestion(to, this.stores, "there are")}`);
+      this.report([...path, "to"], `there is no store "${to}"${suggestion(to, this.stores, "there are")}`);
     } else {
       const { kind } = this.fields.stores[to]!;
       const commands: readonly string[] = COMMANDS[kind];
       if (!commands.includes(command)) {
-        this.find(
+        this.report(
           [...path, "command"],
           `${to} is ${kind} and has no command "${command}"${suggestion(command, commands, "it has")}`,
         );

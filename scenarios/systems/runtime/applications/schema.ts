@@ -24,9 +24,9 @@ import {
 import { TIMES } from "../../../format/distribution-fields.ts";
 import {
   choice,
-  complaint,
   count,
   type FieldDoc,
+  foundMessage,
   quantity,
   scalar,
   text,
@@ -90,7 +90,7 @@ const bytes = (description: string, value: string) =>
 const VALUE_MOST = [VARIABLE_MAX, "1,000,000,000"] as const;
 
 /** An integer, optionally written as a size with a unit. */
-export const value = (doc: FieldDoc) => quantity(AMOUNT, doc, { most: VALUE_MOST });
+export const value = (doc: FieldDoc) => quantity(AMOUNT, doc, { max: VALUE_MOST });
 
 function parseValue(written: string): Parsed<number> {
   const parsed = parseQuantity(AMOUNT, written);
@@ -139,7 +139,7 @@ const valueFields = z
               complain("at least one value must have a weight greater than 0");
             const parts = Object.keys(written).map((name): Distribution => {
               const parsed = parseValue(name);
-              if (!parsed.ok) complain(complaint(name, parsed.reason));
+              if (!parsed.ok) complain(foundMessage(name, parsed.reason));
               return { kind: "constant", value: parsed.ok ? parsed.value : 0 };
             });
             return { kind: "mixture", weights, parts };
