@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Append throughput against the number of clients.
+# Append throughput and latency as the number of clients grows.
 #
-# Each client is a function that appends 1 KiB records one after the other, as fast as the log lets it. Latency is set by
-# timers and hops, so a single client gets about a thousand appends a second and throughput first grows in proportion to the
-# clients. From 256 clients on the flush threads of the storage nodes are full: throughput stays near 127 k/s and latency rises.
+# Each client is a function that appends 1 KiB records in a closed loop. Timers and network hops determine the
+# latency, so throughput at first grows in proportion to the clients. Once the flush threads of the storage
+# nodes are saturated, throughput levels off and latency rises.
 name: append-clients
 summary: Append throughput and latency from 1 to 512 closed-loop clients
 seed: 1

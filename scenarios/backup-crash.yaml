@@ -1,13 +1,12 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# A backup sequencer dies under load.
+# A backup sequencer crashes under load.
 #
-# A cut needs two of three sequencers, and the primary and the other backup are two: appends go on. Seconds later ZooKeeper gives the
-# session up, and the controller replaces the backup in a new view. Expect nothing at the crash, and a stop of some 20 ms at the
-# reconfiguration: what it costs to replace a sequencer that nobody waited for.
-
+# A cut needs two of the three sequencers, so appends continue with the primary and the other backup. Seconds
+# later the backup's ZooKeeper session expires, and the controller replaces it in a new view. The crash itself
+# causes no outage, but the reconfiguration briefly stops appends.
 name: backup-crash
-summary: "A backup sequencer crashes under load: nobody waits until it is replaced"
+summary: A backup sequencer crashes under load; appends continue
 seed: 1
 duration: 9s
 warmup: 500ms

@@ -1,10 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# CORFU's clients write each record to a chain of storage units themselves, at the position that a sequencer gave them. When the sequencer is
-# gone nobody can append until a manager has missed it for a second, sealed the units and put another one in its place. Reads of what is there go on.
-
+# CORFU under load, with a crash of its sequencer.
+#
+# A client gets a position from the sequencer and writes the record to a chain of storage units itself. After
+# the crash, appends stop until a manager detects the failure, seals the units and installs a new sequencer.
+# Reads of existing records continue.
+#
+# The CORFU model is not calibrated (docs/results/studies.md).
 name: corfu
-summary: "CORFU, another shared log: latency of its chains, and what it costs to lose the sequencer"
+summary: "CORFU: latency of appends and reads, and a crash of the sequencer"
 system: corfu
 seed: 1
 duration: 4s

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Who dies, side by side: the primary sequencer, a backup, a storage node, an engine, each under the same load and replaced by a spare.
+# Compares crashes of the primary sequencer, a backup, a storage node and an engine. Each variant has the same
+# load, and a spare replaces the crashed node.
 #
-# It takes seconds to notice, whoever dies: ZooKeeper waits for 4 s of silence and then for the next tick of its clock. What differs is who has
-# to wait meanwhile: everybody for a primary or a storage node, nobody for a backup, its own functions for an engine.
-# docs/results/studies.md has the pictures.
-
+# Detection takes seconds in every variant, because ZooKeeper waits for 4 s of silence and then for its next
+# tick. Meanwhile, a crashed primary or storage node blocks all appends, a crashed backup blocks none, and a
+# crashed engine affects only its own functions. docs/results/studies.md discusses the results.
 name: crashes
-summary: "What it costs when a primary, a backup, a storage node or an engine crashes"
+summary: The outage after a crash of the primary, a backup, a storage node or an engine
 seed: 1
 duration: 9s
 warmup: 500ms

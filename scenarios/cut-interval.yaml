@@ -1,11 +1,13 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Append latency against the cut interval.
+# Append latency as a function of the cut interval.
 #
-# A record waits for the progress report of the slowest of its three storage nodes, three quarters of an interval on average,
-# and for the primary's next cut, half an interval. So the mean append grows by about 1.2 us for each us of interval, on top of
-# five network hops. Below the time a metalog quorum takes (about 120 us) shorter cuts gain little, because the primary
-# has at most one entry outstanding; they only cost messages.
+# A record waits for the progress report of the slowest of its three storage nodes (on average 75% of an
+# interval), and then for the primary's next cut (50% of an interval). The mean latency therefore grows
+# linearly with the interval, on top of five network hops.
+#
+# The primary has at most one metalog entry in flight. An interval below the round trip to a quorum therefore
+# adds messages and gains little.
 name: cut-interval
 summary: Append latency with local and global cuts every 50 us to 2 ms
 seed: 1

@@ -1,13 +1,12 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# An engine dies under load with all the functions that run on its host, and a spare takes its place.
+# An engine crashes under load, together with the functions on its host. A spare replaces it.
 #
-# The others go on: nobody waits for an engine's index. Its calls are lost, and their clients start anew once the gateway learns of it
-# when the engine's session expires, 2.7 to 6 s later. Expect an eighth less throughput until then, a stop of all appends of some 20 ms at the
-# reconfiguration, and the throughput of before from then on.
-
+# The other seven engines continue. The crashed engine's calls are lost, and their clients resume only when
+# its ZooKeeper session expires and the gateway is notified. Throughput is lower by one engine's load until
+# then. The reconfiguration briefly stops all appends, and throughput then recovers.
 name: engine-crash
-summary: "An engine crashes with its functions: an eighth of the load is gone until the view changes"
+summary: An engine crashes with its functions; their load is missing until the next view
 seed: 1
 duration: 9s
 warmup: 500ms

@@ -1,10 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Erwin answers an append when it is in the memory of all replicas, two hops away, and orders it later. Who needs the position waits several times as
-# long ("place"). When a replica is gone nobody can append until there is a view without it, a second later.
-
+# Erwin (LazyLog) under load, with a crash of one replica.
+#
+# Erwin acknowledges an `append` once all replicas hold it in memory, which takes two network hops, and orders
+# it later. A `place` also waits for the record's position, so it takes longer. After the crash, appends stop
+# until a new view excludes the replica.
+#
+# The Erwin model is not calibrated (docs/results/studies.md).
 name: erwin
-summary: "Erwin (LazyLog): appends that are ordered later, what a position costs, and a lost replica"
+summary: "Erwin (LazyLog): appends with and without a position, and a crash of a replica"
 system: erwin
 seed: 1
 duration: 4s

@@ -1,12 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
-# The pool of one function when its load goes from 700 to 1,000 and then to 6,000 requests a second. As released, a pool asks for another
-# worker only within 200 ms of the last time that it needed one: after a pause it never grows again. As designed it asks at most once in 200 ms.
 #
-# Expect the released pool to stay at 5 workers for ever, which carry less than 4,000 requests a second, so that the queue grows until the end; the
-# designed one to go on to some 20, by one every 200 ms, so that calls wait at first; and the one without a throttle to have 26 after a fifth of a
-# second. The chart "Workers of Resize over time, by variant" shows it.
+# How a function's worker pool grows when the load rises from 700 to 1,000 and then to 6,000 req/s. See the
+# report's chart of the workers of `Resize` over time.
+#
+# - released: the pool requests a worker only within 200 ms of the last time that it needed one. After a
+#   longer gap it never grows again, so the queue of calls grows until the run ends.
+# - as designed: the pool requests at most one worker every 200 ms. Calls queue until it has caught up.
+# - no throttle: the pool grows as fast as workers can start.
 name: frozen-pool
-summary: A worker pool that stops growing, as released, and one that follows the load
+summary: A worker pool that stops growing, as released, and pools that follow the load
 system: nightcore
 application: apps/step.yaml
 duration: 6s

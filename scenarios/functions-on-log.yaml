@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Functions that use the shared log, end to end: a client asks Nightcore's gateway over HTTP, an engine gives the call to a worker, and what
-# the function does is an append or a read of Boki's log by that same engine. A deposit calls a second function, which sees what its
-# caller has seen.
+# Functions that use the shared log, end to end.
+#
+# A client sends an HTTP request to Nightcore's gateway, and an engine dispatches the call to a worker. The
+# function appends to or reads from Boki's log through the same engine. A deposit also calls a second
+# function, whose reads see every record that its caller has seen.
 name: functions-on-log
-summary: Functions that append to and read from the shared log, from an HTTP client to the disks and back
+summary: Functions that append to and read from the shared log, called over HTTP
 system: nightcore-boki
 application: apps/ledger.yaml
 duration: 2s

@@ -4,8 +4,8 @@
 # microbenchmark of the Boki paper, but the node and client counts are our guesses, and no published figure is
 # attached (docs/results/reproducing.md).
 #
-# One LogBook lives on one physical log, so a single primary sequencer orders every record. The `scaling` scenario
-# adds physical logs instead.
+# One LogBook lives on one physical log, so a single primary sequencer orders every record. The `scaling`
+# scenario adds physical logs instead.
 name: logbook-append-scaling
 summary: Append throughput of one LogBook, from 4 to 32 storage nodes
 warmup: 50ms

@@ -1,11 +1,13 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Read latency of a LogBook at light load, by where the index and the record are. It follows a microbenchmark of the
-# Boki paper, but the workload is our guess, and no published figure is attached (docs/results/reproducing.md).
+# Read latency of a LogBook at light load, by where the index and the record are. It follows a microbenchmark
+# of the Boki paper, but the workload is our guess, and no published figure is attached
+# (docs/results/reproducing.md).
 #
-# A read needs an index lookup and then the record. It crosses the network 0 times if the function's own engine has
-# both, 2 times if a storage node must supply the record or another engine has both, and 3 times if neither is local
-# or cached. The `reads-by-path` scenario adds more load, and reads from the storage nodes' database and disk.
+# A read needs an index lookup and then the record. It crosses the network 0 times if the function's own
+# engine has both, 2 times if a storage node must supply the record or another engine has both, and 3 times if
+# neither is local or cached. The `reads-by-path` scenario adds more load, and reads from the storage nodes'
+# database and disk.
 name: logbook-read-latency
 summary: Read latency of a LogBook with a local or remote index, and a cache hit or miss
 warmup: 300ms

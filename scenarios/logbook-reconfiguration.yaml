@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Latency through a planned reconfiguration: the operator moves the log to three other sequencers under load. It
-# follows a microbenchmark of the Boki paper, but the workload is our guess, and no published figure is attached
-# (docs/results/reproducing.md).
+# Latency through a planned reconfiguration: the operator moves the log to three other sequencers under load.
+# It follows a microbenchmark of the Boki paper, but the workload is our guess, and no published figure is
+# attached (docs/results/reproducing.md).
 #
-# The controller seals the old metalog and publishes a new view. Nothing has crashed, so no failure detector has to
-# time out first; `primary-crash` shows that case.
+# The controller seals the old metalog and publishes a new view. Nothing has crashed, so no failure detector
+# has to time out first; `primary-crash` shows that case.
 name: logbook-reconfiguration
 summary: Append and read latency while the operator replaces all sequencers
 warmup: 100ms
@@ -19,7 +19,8 @@ boki:
   storageThreads: 2
   sequencerThreads: 2
   engineCache: on
-# Readers and writers are separate clients. A client that did both would stop reading while its append is blocked.
+# Readers and writers are separate clients. A client that did both would stop reading while its append is
+# blocked.
 workload:
   - name: writers
     arrival: { closedLoop: { clients: 16 } }

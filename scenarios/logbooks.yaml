@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# One LogBook against many on one physical log.
+# Compares one LogBook with many on a single physical log.
 #
-# A LogBook is an entry in the index and nothing else: all of them share the shards, the cuts and the metalog of their
-# physical log. So throughput and the latency of appends hardly move from one LogBook to ten thousand. Reads of the tail get
-# faster from a thousand on, but only because most LogBooks are still empty: "nothing" comes from the engine's own index.
+# A LogBook is only an entry in the index. All LogBooks of a physical log share its shards, cuts and metalog,
+# so their number has little effect on appends. Tail reads get faster with very many LogBooks, but only
+# because most of them are still empty, which the engine can tell from its own index.
 name: logbooks
 summary: Appends and tail reads on 1 to 10,000 LogBooks of one physical log
 seed: 1

@@ -1,13 +1,16 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What does distance do to a log? An append takes as many times the way from one machine to another as its protocol has hops: two in Erwin, four in Raft,
-# seven in Scalog, eight in CORFU. At half a millisecond, as between zones, that is nearly all of its latency.
+# How does network distance affect append latency? The sweep, labelled `way`, sets the one-way delay.
 #
-# Where does the rest go? `npx bokisim explain logs-apart --op append --variant "CORFU, way=100us"` says it: to three writes to disk, one after the other.
+# An append pays that delay once per network hop: two hops in Erwin, four in Raft, seven in Scalog and eight
+# in CORFU. Across zones, the hops account for nearly all of the latency. This command shows where the rest
+# goes:
+#
+#     npx bokisim explain logs-apart --op append --variant "CORFU, way=100us"
 #
 # These models are not calibrated. Use them to compare designs, not implementations (docs/results/studies.md).
 name: logs-apart
-summary: "Latency of appends to four shared logs on one rack, in one zone, and across zones"
+summary: Append latency of four shared logs within a rack, within a zone and across zones
 system: corfu
 seed: 1
 duration: 300ms

@@ -30,11 +30,9 @@ variants:
     set: { settings: { durable: off, recordSize: 1KiB } }
   - name: Scalog
     set:
-      {
-        system: scalog,
-        settings: { durable: off, recordSize: 1KiB, reportEvery: 300us, cutEvery: 300us },
-        faults.0.crash: orderer-1,
-      }
+      system: scalog
+      settings: { durable: off, recordSize: 1KiB, reportEvery: 300us, cutEvery: 300us }
+      faults.0.crash: orderer-1
   - name: Raft
     set: { system: raft, settings: { durable: off, recordSize: 1KiB }, faults.0.crash: node-1 }
   - name: Erwin

@@ -2,10 +2,11 @@
 #
 # Compares the throughput of the Scalog, CORFU and Erwin models with their papers (docs/results/studies.md).
 #
-# These models are not calibrated. Where storage servers are the bottleneck, they are up to three times too fast. Where
-# the sequencer is the bottleneck they agree, but only because its speed was taken from the same papers.
+# These models are not calibrated. Where storage servers are the bottleneck, they are up to three times too
+# fast. Where the sequencer is the bottleneck they agree, but only because its speed was taken from the same
+# papers.
 name: logs-published-throughput
-summary: Appends a second of Scalog, CORFU and Erwin, in the deployments of their papers
+summary: Append throughput of Scalog, CORFU and Erwin in the deployments of their papers
 system: scalog
 seed: 1
 duration: 100ms
@@ -21,10 +22,8 @@ variants:
   - { name: "Scalog, 1 shard", set: { settings.shards: 1, settings.replicas: 2 } }
   - name: "Scalog, 17 shards"
     set: { settings.shards: 17, settings.replicas: 2, workload.writers.arrival.closedLoop.clients: 2000 }
-  - {
-      name: "CORFU, 1 chain",
-      set: { system: corfu, settings: { requestTimeout: 1s, chains: 1, replicas: 2 } },
-    }
+  - name: "CORFU, 1 chain"
+    set: { system: corfu, settings: { requestTimeout: 1s, chains: 1, replicas: 2 } }
   - name: "CORFU, 16 chains"
     set:
       system: corfu

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Compares the latency of the Raft and Scalog models with figures reported for etcd and Scalog. We know those figures
-# only from secondary sources.
+# Compares the latency of the Raft and Scalog models with figures reported for etcd and Scalog. We know those
+# figures only from secondary sources.
 #
-# Neither model is calibrated, and both are too fast (docs/results/studies.md). The reported latencies include etcd's
-# store and slower disks, and the RPC stack of Scalog's release, none of which is modelled.
+# Neither model is calibrated, and both are too fast (docs/results/studies.md). The reported latencies include
+# etcd's store and slower disks, and the RPC stack of Scalog's release, none of which is modelled.
 name: logs-published
-summary: A replicated leader and Scalog beside published figures of etcd and Scalog
+summary: Latency of Raft and Scalog, compared with figures reported for etcd and Scalog
 system: raft
 seed: 1
 duration: 1s

@@ -1,14 +1,16 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What does a read cost near the end of a log, and far behind it? The newest record takes 0.34 to 0.36 ms in a replicated leader, Scalog and CORFU: ask where
-# the log ends, then read. In Erwin it takes 0.86 ms: a new record has no position yet, and readers wait for that. Older ones take 0.09 ms in all but Scalog,
-# whose clients do not know which shard has them (0.13 ms).
+# What does it cost to read the newest record of a log (`latest`), and an older one (`read`)?
 #
-# When writers die in the middle of their appends, only CORFU's readers notice: they wait up to 100 ms at the hole that is left, then fill it.
+# To read the newest record, a client first finds the tail. Erwin's readers must also wait until new records
+# have positions. Scalog's clients do not know which shard holds an older record, which slows those reads.
+#
+# The writers crash in the middle of their appends. This affects only CORFU's readers, which wait at each hole
+# for a timeout and then fill it.
 #
 # These models are not calibrated. Use them to compare designs, not implementations (docs/results/studies.md).
 name: logs-reads
-summary: "Reads of the newest and of older records in four shared logs, also when writers die"
+summary: Reads of the newest and of older records in four shared logs, with a crash of the writers
 system: corfu
 seed: 1
 duration: 1s

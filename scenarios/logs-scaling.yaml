@@ -1,14 +1,17 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Does a log carry more with more storage nodes? Scalog and CORFU do, some 20 k/s more with each node, until whoever gives the order is busy: CORFU's sequencer at
-# 554 k/s, Scalog's leader at 460 k/s, or later with longer intervals between cuts (757 k/s, for 2 ms an append instead of 1.3). Erwin ends at 339 k/s, where
-# the first replica hands all records on. A replicated leader carries less with more nodes: 51 k/s with 3 of them, 41 k/s with 12.
+# Does a log's throughput grow with more storage nodes?
 #
-# 10 clients that think for 1 ms show the latency, 3,000 how much there is room for. All have three copies in memory, Raft as many as it has nodes.
+# Scalog, CORFU and Erwin scale until the node that orders records is saturated: Scalog's ordering leader,
+# CORFU's sequencer, or Erwin's first replica. Longer cut intervals raise Scalog's limit, at the cost of
+# latency. Raft slows down with more nodes, because its leader sends every record to each of them.
+#
+# The points with 10 clients show latency, and those with 3,000 clients show peak throughput. Records are held
+# in memory, on three replicas or on all of Raft's nodes.
 #
 # These models are not calibrated. Use them to compare designs, not implementations (docs/results/studies.md).
 name: logs-scaling
-summary: "Four shared logs on 3, 12 and 48 storage nodes: latency of appends, and how many a second they carry"
+summary: Append latency and throughput of four shared logs on 3, 12 and 48 storage nodes
 system: corfu
 seed: 1
 duration: 100ms
@@ -28,29 +31,42 @@ variants:
     set:
       system: scalog
       settings:
-        { durable: off, recordSize: 1KiB, requestTimeout: 1s, shards: 1, reportEvery: 300us, cutEvery: 300us }
+        durable: off
+        recordSize: 1KiB
+        requestTimeout: 1s
+        shards: 1
+        reportEvery: 300us
+        cutEvery: 300us
   - name: "Scalog, 12 nodes"
     set:
       system: scalog
       settings:
-        { durable: off, recordSize: 1KiB, requestTimeout: 1s, shards: 4, reportEvery: 300us, cutEvery: 300us }
+        durable: off
+        recordSize: 1KiB
+        requestTimeout: 1s
+        shards: 4
+        reportEvery: 300us
+        cutEvery: 300us
   - name: "Scalog, 48 nodes"
     set:
       system: scalog
       settings:
-        {
-          durable: off,
-          recordSize: 1KiB,
-          requestTimeout: 1s,
-          shards: 16,
-          reportEvery: 300us,
-          cutEvery: 300us,
-        }
+        durable: off
+        recordSize: 1KiB
+        requestTimeout: 1s
+        shards: 16
+        reportEvery: 300us
+        cutEvery: 300us
   - name: "Scalog, 48 nodes, slow cuts"
     set:
       system: scalog
       settings:
-        { durable: off, recordSize: 1KiB, requestTimeout: 1s, shards: 16, reportEvery: 1ms, cutEvery: 1ms }
+        durable: off
+        recordSize: 1KiB
+        requestTimeout: 1s
+        shards: 16
+        reportEvery: 1ms
+        cutEvery: 1ms
   - name: "Erwin, 3 nodes"
     set:
       system: erwin

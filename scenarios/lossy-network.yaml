@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# One message in a hundred is lost between storage nodes and everyone else, for two seconds.
+# For two seconds, the network drops 1% of the messages to and from the storage nodes.
 #
-# as designed: what is overdue is sent again within 20 to 40 ms, which the 99th percentile of appends shows; with clients that wait for
-# their appends, throughput is less than half while it lasts. None is lost.
-# as released: nothing is sent twice (P9). The first lost record leaves a gap that nothing fills, and from then on no append of its engine is
-# ordered: within milliseconds all clients wait for ever, and the loss has long ended.
-
+# - as designed: overdue messages are retransmitted. Tail latency rises and throughput falls while the loss
+#   lasts, but every append completes.
+# - as released: nothing is retransmitted (defect P9 in docs/reference/defects.md). A lost record leaves a
+#   permanent gap, and no later append of its engine is ordered. All clients are soon blocked, and they stay
+#   blocked after the loss ends.
 name: lossy-network
-summary: "1 % of all messages are lost, with retransmission and without it, as released"
+summary: 1% message loss at the storage nodes, with and without retransmission
 seed: 1
 duration: 4500ms
 warmup: 500ms

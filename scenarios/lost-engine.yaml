@@ -1,10 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# The machine of an engine loses power for seven seconds while functions use the shared log. Nobody closes its connections: the gateway gives it
-# calls until it knows better. As designed ZooKeeper tells it; by their connections alone it finds out when the engine is back. As released nobody is told what
-# became of the calls that it had, and requests that wait for ever take up all connections of the clients: that variant fails the expectation, and the run ends with exit status 1.
+# An engine's host loses power for seven seconds while functions use the shared log. Its connections are not
+# closed, so the gateway keeps sending it calls until it detects the failure.
+#
+# - by ZooKeeper: the gateway is notified when the engine's session expires.
+# - by connections: the gateway notices only when the host is back.
+# - as released: the calls on the failed engine never get a response, and they eventually occupy all client
+#   connections. This variant fails the expectation on purpose, so the run exits with status 1.
 name: lost-engine
-summary: An engine loses power while functions use the log; ZooKeeper or broken connections reveal it
+summary: An engine's host loses power; the gateway finds out from ZooKeeper or from its connections
 system: nightcore-boki
 application: apps/ledger.yaml
 duration: 12s

@@ -1,9 +1,13 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# HipsterShop, whose functions are in Go, Node.js and Python, on one worker server of 8 processors: on Nightcore and on a gRPC server for each function in a
-# container of its own. There are no web servers: clients call the functions of the front end.
+# HipsterShop (Go, Node.js and Python) on one worker server of 8 vCPUs. It runs as functions on Nightcore, and
+# as one gRPC server per function in containers. Clients call the front-end functions without a web server.
 #
-# Meant for `bokisim capacity nightcore-against-rpc-hipstershop --slo "p99<20ms"`.
+# This command finds the highest load that each sustains with a p99 below 20 ms:
+#
+#     npx bokisim capacity nightcore-against-rpc-hipstershop --slo "p99<20ms"
+#
+# The model of RPC servers is not validated (docs/results/studies.md).
 name: nightcore-against-rpc-hipstershop
 summary: HipsterShop on Nightcore and on RPC servers in containers, on the same machines
 system: nightcore
@@ -12,7 +16,11 @@ duration: 3s
 warmup: 6s
 cluster: { nodes: 1, coresPerNode: 8, gatewayCores: 8, serviceCores: 8 }
 nightcore:
-  { engineThreads: 1, connectionsPerThread: 32, gatewayThreads: 4, balancing: leastLoad, engineFirst: on }
+  engineThreads: 1
+  connectionsPerThread: 32
+  gatewayThreads: 4
+  balancing: leastLoad
+  engineFirst: on
 workload:
   - name: wrk2
     arrival: { poisson: { rate: 2k/s, connections: 200 } }

@@ -1,9 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# MovieReview, which only writes, on one worker server of 8 processors: on Nightcore and on a Thrift server for each function in a container
-# of its own. Reviews are as many as in the published runs at the highest load.
+# MovieReview, a write-only workload, on one worker server of 8 vCPUs. It runs as functions on Nightcore, and
+# as one Thrift server per function in containers. `reviews` has its value from the highest load of
+# published-moviereview.
 #
-# Meant for `bokisim capacity nightcore-against-rpc-moviereview --slo "p99<20ms"`.
+# This command finds the highest load that each sustains with a p99 below 20 ms:
+#
+#     npx bokisim capacity nightcore-against-rpc-moviereview --slo "p99<20ms"
+#
+# The model of RPC servers is not validated (docs/results/studies.md).
 name: nightcore-against-rpc-moviereview
 summary: MovieReview on Nightcore and on RPC servers in containers, on the same machines
 system: nightcore
@@ -11,9 +16,18 @@ application: apps/moviereview.yaml
 duration: 3s
 warmup: 6s
 cluster:
-  { nodes: 1, coresPerNode: 8, gatewayCores: 8, serviceCores: 8, webServers: 4, gatewayConnections: 192 }
+  nodes: 1
+  coresPerNode: 8
+  gatewayCores: 8
+  serviceCores: 8
+  webServers: 4
+  gatewayConnections: 192
 nightcore:
-  { engineThreads: 2, connectionsPerThread: 16, gatewayThreads: 2, balancing: leastLoad, engineFirst: on }
+  engineThreads: 2
+  connectionsPerThread: 16
+  gatewayThreads: 2
+  balancing: leastLoad
+  engineFirst: on
 variables: { reviews: 180 }
 workload:
   - name: wrk2

@@ -1,18 +1,20 @@
 # yaml-language-server: $schema=./scenario.schema.json
-# What each of Nightcore's three ideas gives: SocialNetwork on one node that has just been deployed and meets 4,000 requests a second, first with
-# none of them, then with one more at a time.
 #
-# Without managed concurrency every call that finds no idle worker has one more started, and as many run as there are workers: just when the
-# processors are short, they start hundreds of processes. Without the internal fast path functions call each other through the gateway. Without
-# low-latency channels workers are connected by sockets, with an RPC framework's cost for each message.
+# What does each of Nightcore's three design features contribute? SocialNetwork runs at 4,000 req/s on a
+# freshly deployed node. The first variant has none of the features, and each later variant adds one.
 #
-# Expect a 99th percentile of about 150 ms with none of them, then 13, 10, and 7 with all. The first differs many times over from seed to
-# seed, hence the replications. A longer warm-up does not replace managed concurrency: with `--set warmup=8s --set duration=3s`, three seeds
-# of six have 380 ms or more without it and the others 11 to 13; with it all have 11 to 14.
+# - Without managed concurrency, every call that finds no idle worker starts a new one, and all workers run
+#   concurrently. The node therefore starts many processes just when CPUs are scarce.
+# - Without the internal fast path, functions call each other through the gateway.
+# - Without low-latency channels, workers use sockets, and each message has the cost of an RPC framework.
 #
-# `bokisim capacity nightcore-ideas --slo "p99<20ms"` says how much load each carries.
+# Compare the p99 latencies. The first variant collapses with some seeds and not with others, even after a
+# longer warm-up, which is why there are six replications. This command finds the load that each variant
+# sustains:
+#
+#     npx bokisim capacity nightcore-ideas --slo "p99<20ms"
 name: nightcore-ideas
-summary: Managed concurrency, the internal fast path and low-latency channels, switched on one by one
+summary: Managed concurrency, the internal fast path and low-latency channels, enabled one by one
 system: nightcore
 application: apps/socialnetwork.yaml
 duration: 4s

@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=./scenario.schema.json
-# A guestbook on one Nightcore node: 5,000 readers and writers a second, most of them answered by one function from a cache.
 #
-# Expect a median of 1.3 ms for a read and 1.5 ms for a write, which uses two stores and calls a second function on the same node:
-# 0.8 ms of both is the load generator, whose timers are as coarse as those of the one that it stands for.
-# Nothing is near its limit. `Feed` asks for a few more workers, and `Notes` keeps its four.
+# A guestbook on one Nightcore node at 5,000 req/s, well below saturation.
+#
+# Most requests are reads, which one function serves from a cache. A write uses two stores and calls a second
+# function on the same node. Much of the latency comes from the load generator, which has the coarse timers of
+# wrk2 ("Clients" in docs/models/applications.md).
 name: nightcore-quickstart
-summary: A small application on one Nightcore node, from its clients to its stores
+summary: A small application on one Nightcore node, with its clients and stores
 system: nightcore
 application: apps/guestbook.yaml
 duration: 4s

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# The overhead of a call: one client calls a warm function that does nothing. Nightcore is called from outside and
-# from another function, and is compared with OpenFaaS, Lambda and RPC servers.
+# The overhead of a call: one client calls a warm function that does nothing. Nightcore is called from outside
+# and from another function, and is compared with OpenFaaS, Lambda and RPC servers.
 #
-# These are calibration points, so their agreement is a fit and not a prediction. Nightcore's network delay, wake-up
-# latency and ingress delay were fitted to them, and so was one delay each of OpenFaaS and Lambda.
+# These are calibration points, so their agreement is a fit and not a prediction. Nightcore's network delay,
+# wake-up latency and ingress delay were fitted to them, and so was one delay each of OpenFaaS and Lambda.
 #
 # An internal call is measured as the time of `Caller`'s handler, which does nothing else.
 name: noop
-summary: A warm call that does nothing, on Nightcore, OpenFaaS and Lambda
+summary: The latency of a warm no-op call on Nightcore, OpenFaaS, Lambda and RPC servers
 system: nightcore
 application: apps/noop.yaml
 duration: 60s

@@ -1,11 +1,17 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What if nobody kept what has been worked out of the log?
+# How much does auxiliary (aux) data save BokiStore?
 #
-# Whoever reads an object of BokiStore attaches its document to the newest record as aux data. Engines keep that in their caches, and send it on to the storage
-# nodes, where other engines find it. Without the latter each engine works out every object anew; without a cache every call does.
+# A function that reads an object attaches the resulting document to the object's newest record as aux data,
+# so that later readers need not replay the log.
+#
+# - shared: engines cache aux data and send it to the storage nodes, where other engines find it.
+# - of each engine: engines only cache it, so each engine replays every object itself.
+# - none: engines have no cache, so every call replays the objects that it reads.
+#
+# The workload `before` loads the initial users and posts during the warm-up.
 name: objects-aux-data
-summary: Retwis on BokiStore, with aux data shared, kept by each engine, and not kept
+summary: Retwis on BokiStore with shared aux data, per-engine aux data and no cache
 system: nightcore-boki
 application: apps/retwis.yaml
 warmup: 700ms
@@ -14,14 +20,12 @@ cluster: { nodes: 8, coresPerNode: 8, gatewayCores: 8 }
 nightcore: { engineThreads: 4, gatewayThreads: 2 }
 log: { storages: 3, sequencers: 3 }
 boki:
-  {
-    localCut: 300us,
-    globalCut: 300us,
-    indexReplicas: 8,
-    storageThreads: 2,
-    sequencerThreads: 2,
-    storageAuxCacheSize: 4096MiB,
-  }
+  localCut: 300us
+  globalCut: 300us
+  indexReplicas: 8
+  storageThreads: 2
+  sequencerThreads: 2
+  storageAuxCacheSize: 4096MiB
 workload:
   - { name: before, arrival: { closedLoop: { clients: 32 } }, mix: before, stop: 1us }
   - { name: people, arrival: { poisson: { rate: 2k/s } }, mix: people }

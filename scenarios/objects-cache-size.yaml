@@ -1,11 +1,13 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What if engines had little memory for what they have read?
+# How does the size of the engines' caches affect BokiStore?
 #
-# An engine keeps records and aux data that its functions have used. What it has forgotten comes from a storage node, which has the aux data as well, so a small cache costs a round trip for
-# each read and never a replay.
+# An engine caches the records and aux data that its functions have used. Storage nodes hold the aux data too,
+# so a cache miss costs one round trip and never a replay of the log.
+#
+# The workload `before` loads the initial users and posts during the warm-up.
 name: objects-cache-size
-summary: Retwis on BokiStore, by the size of the engines' caches
+summary: Retwis on BokiStore with engine caches of 16 KiB to 1 GiB
 system: nightcore-boki
 application: apps/retwis.yaml
 warmup: 700ms

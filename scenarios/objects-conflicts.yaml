@@ -1,11 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What if fewer and fewer people wrote all the posts?
+# How often do BokiStore transactions conflict when fewer users write all the posts?
 #
-# A post of Retwis writes to the timelines of four followers in one transaction, which fails if another has written to one of them since it began. Nobody waits for a lock, so
-# what conflicts cost is work that was in vain: the operation `conflict`, beside `request post`, which counts all.
+# A Retwis post writes to the timelines of four followers in one transaction. It aborts if another transaction
+# has written to one of them since it began. There are no locks to wait for, so a conflict costs only wasted
+# work. Compare the count of `conflict` with that of `request post`, which includes aborted posts.
+#
+# The workload `before` loads the initial users and posts during the warm-up.
 name: objects-conflicts
-summary: Transactions of BokiStore that conflict, by how many users write
+summary: Conflicts between BokiStore transactions as fewer users write all posts
 system: nightcore-boki
 application: apps/retwis.yaml
 warmup: 700ms

@@ -1,13 +1,12 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# A storage node loses its way to ZooKeeper, and to nothing else, for seven seconds.
+# A storage node is partitioned from ZooKeeper for seven seconds. It can still reach all other nodes.
 #
-# It serves records and stores new ones as before, so appends go on; but its session expires after 4 to 6 s of silence, and the controller
-# replaces a node that works. Expect no outage before that, one of some 20 ms at the reconfiguration, and none when
-# the partition heals and the node comes back as a spare. The price of judging by sessions is a change of view too many, not a stop.
-
+# Appends continue, but the node's session expires, and the controller replaces a healthy node. That
+# unnecessary reconfiguration causes the only outage, and a brief one. When the partition heals, the node
+# rejoins as a spare.
 name: partition-from-zookeeper
-summary: "A storage node loses only its connection to ZooKeeper: it still works, but is replaced"
+summary: A healthy storage node is partitioned from ZooKeeper and gets replaced
 seed: 1
 duration: 9500ms
 warmup: 500ms

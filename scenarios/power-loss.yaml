@@ -1,15 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# All storage nodes lose power at the same moment, and come back half a second later with their disks.
+# All storage nodes lose power at the same moment, and restart half a second later with their disks intact.
 #
-# journal off: records live in the memory of three nodes, so that one or two of them may fail. When all do, what they had not yet written to
-# their databases is gone, acknowledged or not. The log goes on in a new view, but tens of thousands of acknowledged records are missing:
-# the checker of durability (D1) says so, reads of them are never answered (L1), and the run ends with exit status 1.
-# journal on: a record is acknowledged once it is on three disks. The nodes find on them what they had, and every invariant holds.
+# - journal off: a record is acknowledged once three nodes hold it in memory, so records that had not reached
+#   a database are lost. The log continues in a new view, but the checkers report missing acknowledged records
+#   (Boki invariant D1) and reads that never return (L1). The run therefore exits with status 1.
+# - journal on: a record is acknowledged once it is on three disks. The nodes recover their records, and every
+#   invariant holds. In exchange, every append waits for a disk write.
 #
-# The stop is the same in both: half a second without power and a second until the view has changed. The price of the journal is
-# a quarter of a millisecond for every append.
-
+# In both variants, appends stop until the power is back and the view has changed.
 name: power-loss
 summary: "All storage nodes lose power at once, with and without a journal"
 seed: 1

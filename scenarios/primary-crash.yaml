@@ -1,12 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# The primary sequencer dies under load, for good, and a spare takes its place.
+# The primary sequencer crashes permanently under load, and a spare replaces it.
 #
-# From that moment no cut is made and no append completes. ZooKeeper grants sessions of 4 s and ends them at the next tick of its clock, every 2 s,
-# so it gives the primary up 2.7 to 6 s after the crash, as ping and tick fall. The controller then freezes the view, seals its log
-# with what the two backups hold, and publishes the next one, which takes some 20 ms. Appends that waited complete or are tried again in
-# the new view; none fails. Reads of what is indexed go on all the time.
-
+# No cut is made after the crash, so no append completes. Most of the outage is failure detection: a ZooKeeper
+# session times out after 4 s, and expires at the next of ZooKeeper's ticks, which are 2 s apart. The
+# controller then freezes the view, seals the metalog with the entries that the two backups hold, and
+# publishes the next view.
+#
+# Blocked appends complete or are retried in the new view, and none fails. Reads of records that are already
+# indexed continue throughout.
 name: primary-crash
 summary: "The primary sequencer crashes under load: how long appends stop, and why"
 seed: 1

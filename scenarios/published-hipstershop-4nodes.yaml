@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# HipsterShop on four worker servers of 4 cores each, with the flags of its authors. Worker pools grow by themselves,
-# as they do in the release.
+# HipsterShop on four worker servers of 4 cores each, with the flags of its authors. Worker pools grow by
+# themselves, as they do in the release.
 #
 # 5,000/s is a calibration point. The measurement at 4,500/s was withheld from tuning, and is in
 # validation-hipstershop-4node-4500.
 name: published-hipstershop-4nodes
-summary: HipsterShop on four nodes, against one published latency
+summary: HipsterShop on four nodes, compared with one published latency
 system: nightcore
 profile: published
 application: apps/hipstershop.yaml

@@ -1,9 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
-# HipsterShop on one worker server of 8 cores, as the authors of Nightcore ran it. Most of what its functions compute is decoding
-# products and advertisements; a few threads in Go do that for all workers of a function. Pools have the sizes that the logs of the
-# runs show.
+#
+# HipsterShop on one worker server of 8 cores, as Nightcore's authors ran it. Its functions spend most of
+# their CPU time decoding products and advertisements. In Go, a few threads do that for all workers of a
+# function.
+#
+# Worker pool sizes (`pools`) come from the logs of the measured runs.
+#
+# The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
 name: published-hipstershop
-summary: HipsterShop on one node, against published latencies
+summary: HipsterShop on one node, compared with published latencies
 system: nightcore
 profile: published
 application: apps/hipstershop.yaml

@@ -1,9 +1,13 @@
 # yaml-language-server: $schema=./scenario.schema.json
-# HotelReservation on four worker servers of 4 cores each, as the authors of Nightcore ran it. Its p99 is a long chain of cache reads, one
-# after the other, in a Go process of which a few threads carry all workers. Pools have the sizes that the logs of the runs show,
-# on the average of the nodes.
+#
+# HotelReservation on four worker servers of 4 cores each, as Nightcore's authors ran it. The p99 comes from
+# long sequences of cache reads, in a Go process whose workers share a few threads.
+#
+# Worker pool sizes (`pools`) come from the logs of the measured runs, averaged over the nodes.
+#
+# The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
 name: published-hotelreservation-4nodes
-summary: HotelReservation on four nodes, against published latencies
+summary: HotelReservation on four nodes, compared with published latencies
 system: nightcore
 profile: published
 application: apps/hotelreservation.yaml

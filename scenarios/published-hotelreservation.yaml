@@ -1,9 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
-# HotelReservation on one worker server of 8 cores, as the authors of Nightcore ran it. Its p99 is a long chain of cache reads, one
-# after the other, in a Go process of which a few threads carry all workers. Pools have the sizes that the logs of the runs show; of
-# 6,000/s there is no log, and pools are taken as full, as nearly all were at 5,000/s.
+#
+# HotelReservation on one worker server of 8 cores, as Nightcore's authors ran it. The p99 comes from long
+# sequences of cache reads, in a Go process whose workers share a few threads.
+#
+# Worker pool sizes (`pools`) come from the logs of the measured runs. There is no log for 6,000/s, so we
+# assume that its pools were at their maximum, as nearly all were at 5,000/s.
+#
+# The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
 name: published-hotelreservation
-summary: HotelReservation on one node, against published latencies
+summary: HotelReservation on one node, compared with published latencies
 system: nightcore
 profile: published
 application: apps/hotelreservation.yaml

@@ -1,9 +1,11 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Movie reviews as workflows: on BokiFlow, on Beldi and without any guarantee, as the authors of Boki measured it. Nothing here scans, so both
-# libraries do the same work.
+# The movie review workflows of the Boki paper, on BokiFlow, on Beldi and without an exactly-once guarantee.
+# These workflows do not scan tables, so both libraries do the same work, unlike in published-travel.
+#
+# The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
 name: published-movie
-summary: Movie reviews on BokiFlow, on Beldi and without a guarantee, against published latencies
+summary: Movie reviews on BokiFlow, Beldi and a baseline, compared with published latencies
 system: nightcore-boki
 application: apps/movie.yaml
 warmup: 1s

@@ -1,8 +1,11 @@
 # yaml-language-server: $schema=./scenario.schema.json
-# MovieReview on four worker servers of 4 cores each, as the authors of Nightcore ran it. Pools have the sizes that the logs of the runs
-# show, on the average of the nodes.
+#
+# MovieReview on four worker servers of 4 cores each, as Nightcore's authors ran it. Worker pool sizes
+# (`pools`) come from the logs of the measured runs, averaged over the nodes.
+#
+# The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
 name: published-moviereview-4nodes
-summary: MovieReview on four nodes, against published latencies
+summary: MovieReview on four nodes, compared with published latencies
 system: nightcore
 profile: published
 application: apps/moviereview.yaml
@@ -10,7 +13,12 @@ duration: 6s
 warmup: 3s
 workers: { min: 4, max: 12 }
 cluster:
-  { nodes: 4, coresPerNode: 4, gatewayCores: 16, serviceCores: 16, webServers: 8, gatewayConnections: 192 }
+  nodes: 4
+  coresPerNode: 4
+  gatewayCores: 16
+  serviceCores: 16
+  webServers: 8
+  gatewayConnections: 192
 nightcore:
   engineThreads: 1
   connectionsPerThread: 32

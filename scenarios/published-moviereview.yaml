@@ -1,15 +1,25 @@
 # yaml-language-server: $schema=./scenario.schema.json
-# MovieReview on one worker server of 8 cores, as the authors of Nightcore ran it. The documents of 1,000 users and 995 movies grow with
-# every review: `reviews` is their mean over the recorded part of each run. Pools have the sizes that the logs of the runs show.
+#
+# MovieReview on one worker server of 8 cores, as Nightcore's authors ran it.
+#
+# The documents of 1,000 users and 995 movies grow with every review, and `reviews` is their mean length
+# during the measured part of each run. Worker pool sizes (`pools`) come from the logs of those runs.
+#
+# The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
 name: published-moviereview
-summary: MovieReview on one node, against published latencies
+summary: MovieReview on one node, compared with published latencies
 system: nightcore
 profile: published
 application: apps/moviereview.yaml
 duration: 6s
 warmup: 3s
 cluster:
-  { nodes: 1, coresPerNode: 8, gatewayCores: 8, serviceCores: 8, webServers: 4, gatewayConnections: 192 }
+  nodes: 1
+  coresPerNode: 8
+  gatewayCores: 8
+  serviceCores: 8
+  webServers: 4
+  gatewayConnections: 192
 nightcore:
   engineThreads: 2
   connectionsPerThread: 16

@@ -1,11 +1,13 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# The primary sequencer dies, as in primary-crash, but with the code as released.
+# The primary sequencer crashes, as in primary-crash, but Boki behaves like the released code. The P numbers
+# refer to docs/reference/defects.md.
 #
-# Nobody watches the nodes of a view (P8) and the log has no time-outs (P10), so appends stand still until a person notices. Here that
-# person takes three seconds and orders a view of the three sequencers that are left. Expect an outage as long as that; and from then on
-# hardly a read: those that were on their way when the view ended are not answered (P1, P4), and their functions wait.
-
+# The release has no failure detection (P8) and no timeouts (P10), so appends stop until an operator acts.
+# Here the operator reconfigures the log onto the three remaining sequencers after three seconds.
+#
+# Few reads complete after that. Reads that were in flight when the view ended never get a response (P1, P4),
+# and their clients stay blocked.
 name: published-primary-crash
 summary: "The primary sequencer crashes with the released code: appends stop until an operator steps in"
 seed: 1

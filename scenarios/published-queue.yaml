@@ -1,14 +1,19 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# The authors' queue experiment, at the three loads of it that are given.
+# The queue experiment of the Boki paper at three published loads. It simulates the log without the function
+# runtime; queues-compared simulates both.
 #
-# Producers push messages of 1 KiB into a queue at a fixed pace, each into its shards in turn, and every shard has a consumer that empties
-# it and looks again a millisecond after it has found nothing. A push is exactly one append; "delivery" lasts from its beginning to the end
-# of the pop that took the message. With 32 consumers a shard gets a message every 2 ms, which is about as long as a pop takes: delivery
-# then is mostly waiting in the queue. The intervals are those that were kept: sleeps of the producers ended 0.14 to 0.19 ms late, and
-# consumers sleep alike.
+# Producers push 1 KiB messages at a fixed pace, round-robin over the shards. Each shard has one consumer,
+# which drains it and polls again 1 ms after finding it empty. A `push` is one append. A `delivery` lasts from
+# the start of the push to the end of the pop that took the message. With 32 consumers, messages reach a shard
+# about as fast as its consumer pops them, so most of a delivery is queueing.
+#
+# The intervals are those that the measured runs achieved: the producers' sleeps overshot by 0.14 to 0.19 ms,
+# and we assume the same for the consumers.
+#
+# The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
 name: published-queue
-summary: The published queue experiment, message by message, at three loads
+summary: The Boki paper's queue experiment at three loads, on the log alone
 seed: 1
 warmup: 300ms
 duration: 2s

@@ -1,15 +1,21 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Retwis on durable objects of the log (BokiStore) and on MongoDB, as the authors of Boki compared them: 64, 96 and 128 clients in a closed loop.
+# Retwis on BokiStore and on MongoDB with 64, 96 and 128 closed-loop clients, as in the Boki paper.
 #
-# MongoDB is as fast with single reads (login, profile). BokiStore is faster with what takes several (list): its functions read the log on their own machine, and
-# MongoDB's ask the primary each time. Clients spend most of their time outside of what they measure, see "Clients" in docs/models/applications.md.
+# MongoDB is at least as fast for single reads (`login`, `profile`). BokiStore is faster when a request reads
+# several objects (`list`), because its functions read the log on their own host, while MongoDB's query the
+# primary each time. The load generator affects the measurements ("Clients" in docs/models/applications.md).
 #
-# The published runs have 10,000 users and last three minutes, in which timelines fill. Here a fifth of the users is there, with the posts that they have been given on average over such
-# a run (`received` is what they have at its end: 0.0036 for each request a second), so that caches are in their steady state after 6 s.
-# MongoDB is measured for longer: about one of its single reads in a hundred is held up, and a second does not tell their 99th percentile.
+# The measured runs have 10,000 users and last three minutes, during which timelines fill up. To reach a
+# steady state within the warm-up, this scenario has 2,000 users, and the workload `before` preloads their
+# timelines to the average of such a run. `received` is a timeline's length at the end of that run: 0.0036
+# posts for each req/s of throughput.
+#
+# MongoDB runs for longer, because its p99 depends on pauses that hit about 1% of single reads.
+#
+# The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
 name: published-retwis
-summary: BokiStore against MongoDB, by operation and number of clients
+summary: Retwis on BokiStore and on MongoDB, by request and number of clients
 system: nightcore-boki
 application: apps/retwis.yaml
 warmup: 6s
@@ -17,7 +23,11 @@ duration: 3s
 variables: { users: 2000, posts: 4000, received: 27 }
 cluster: { nodes: 8, coresPerNode: 8, gatewayCores: 8, serviceCores: 16 }
 nightcore:
-  { engineThreads: 4, gatewayThreads: 2, balancing: roundRobin, rateExponent: 0.8, goSlotsPerThread: 4 }
+  engineThreads: 4
+  gatewayThreads: 2
+  balancing: roundRobin
+  rateExponent: 0.8
+  goSlotsPerThread: 4
 log: { storages: 3, sequencers: 3 }
 boki:
   localCut: 300us

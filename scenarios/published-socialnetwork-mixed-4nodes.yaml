@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
 # SocialNetwork under a mix of reads and writes on four worker servers of 4 cores each, with the flags of its
-# authors. How often reads find their posts, and where, follows from how much had been written by then. Worker pools
-# grow by themselves, as they do in the release.
+# authors. How often reads find their posts, and where, follows from how much had been written by then. Worker
+# pools grow by themselves, as they do in the release.
 #
 # No measurement of this set-up was used for tuning. The one at 8,000/s is in
 # validation-socialnetwork-mixed-4node-8000.
@@ -15,7 +15,12 @@ duration: 6s
 warmup: 3s
 workers: { min: 4, max: 12 }
 cluster:
-  { nodes: 4, coresPerNode: 4, gatewayCores: 16, serviceCores: 16, webServers: 8, gatewayConnections: 192 }
+  nodes: 4
+  coresPerNode: 4
+  gatewayCores: 16
+  serviceCores: 16
+  webServers: 8
+  gatewayConnections: 192
 nightcore:
   engineThreads: 1
   connectionsPerThread: 32

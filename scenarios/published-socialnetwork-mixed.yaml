@@ -1,12 +1,15 @@
 # yaml-language-server: $schema=./scenario.schema.json
-# SocialNetwork on one worker server of 8 cores under a mix of reads and writes, as the authors of Nightcore ran it: their load
-# generator, their flags, the code as released. One variant for each load of which measurements are published.
 #
-# Two fifths of the requests are fast reads and a third slow writes, so that the median lies on the edge of the reads. How often
-# reads find their posts, and where, follows from how much had been written by then in the recorded part of each run. Pools have
-# the sizes that the logs of the runs show.
+# SocialNetwork with a mix of reads and writes on one worker server of 8 cores. It uses the load generator,
+# the flags and the released behaviour of the runs by Nightcore's authors. Each variant is one measured load.
+#
+# The mix has fast reads and slow writes, and the median lies near the boundary between them. The hit rates in
+# `variables` (see apps/socialnetwork.yaml) follow from how many posts had been written by the measured part
+# of each run. Worker pool sizes (`pools`) come from the logs of those runs.
+#
+# The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
 name: published-socialnetwork-mixed
-summary: SocialNetwork, mixed, on one node, against published latencies
+summary: SocialNetwork, mixed, on one node, compared with published latencies
 system: nightcore
 profile: published
 application: apps/socialnetwork.yaml
@@ -14,7 +17,12 @@ duration: 6s
 warmup: 3s
 replications: 1
 cluster:
-  { nodes: 1, coresPerNode: 8, gatewayCores: 8, serviceCores: 8, webServers: 4, gatewayConnections: 96 }
+  nodes: 1
+  coresPerNode: 8
+  gatewayCores: 8
+  serviceCores: 8
+  webServers: 4
+  gatewayConnections: 96
 nightcore:
   engineThreads: 2
   connectionsPerThread: 16

@@ -1,16 +1,27 @@
 # yaml-language-server: $schema=./scenario.schema.json
-# SocialNetwork on one worker server of 8 cores when every request is a new post, as the authors of Nightcore ran it. The documents of
-# users grow with every post: `posts` is their mean over the recorded part of each run. Pools have the sizes that the logs of the runs show:
-# they grow once and then stay as they are, by chance (`growthThrottle`), and what they came to is not what this is about.
+#
+# SocialNetwork when every request writes a post, on one worker server of 8 cores, as Nightcore's authors ran
+# it.
+#
+# A user's document grows with every post, and `posts` is its mean length during the measured part of each
+# run. Worker pool sizes (`pools`) come from the logs of those runs, because the released pools stop growing
+# at a size that depends on timing (see frozen-pool).
+#
+# The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
 name: published-socialnetwork-write
-summary: SocialNetwork, writes only, on one node, against published latencies
+summary: SocialNetwork, writes only, on one node, compared with published latencies
 system: nightcore
 profile: published
 application: apps/socialnetwork.yaml
 duration: 6s
 warmup: 3s
 cluster:
-  { nodes: 1, coresPerNode: 8, gatewayCores: 8, serviceCores: 8, webServers: 4, gatewayConnections: 96 }
+  nodes: 1
+  coresPerNode: 8
+  gatewayCores: 8
+  serviceCores: 8
+  webServers: 4
+  gatewayConnections: 96
 nightcore:
   engineThreads: 2
   connectionsPerThread: 16

@@ -1,12 +1,16 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Travel reservation as workflows: on BokiFlow, on Beldi and without any guarantee, as the authors of Boki measured it.
+# The travel reservation workflows of the Boki paper, on BokiFlow, on Beldi and without an exactly-once
+# guarantee.
 #
-# The published comparison is not like for like. BokiFlow's scans asked for a table that there is not (`emptyScans`), so every search and every recommendation
-# came back empty, while Beldi went on to read the rates of up to five hotels. "BokiFlow" does as it did then, "BokiFlow, scans that find" what it would have
-# taken, which is some 40 % more at the median. Beldi then takes 2.7 times as long, not 3.8 times.
+# The published comparison is not like for like. BokiFlow's scans named a table that did not exist, so every
+# search and recommendation returned nothing, while Beldi went on to read the rates of up to five hotels. The
+# BokiFlow variants with measurements reproduce this (`emptyScans`). The variant "BokiFlow, scans that find"
+# does the same work as Beldi.
+#
+# The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
 name: published-travel
-summary: Travel reservation on BokiFlow, on Beldi and without a guarantee, against published latencies
+summary: Travel reservation on BokiFlow, Beldi and a baseline, compared with published latencies
 system: nightcore-boki
 application: apps/travel.yaml
 warmup: 1s

@@ -1,12 +1,15 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What is lost with consumers that die, and what does it cost to lose nothing?
+# How many messages are lost when consumers crash, and what does it cost to lose none?
 #
-# Consumers of BokiQueue work 5 ms on each message, and four times a second a process dies in which some of them run. As published, a message belongs
-# to whoever has taken it, and dies with it: "done" is then less often than "push". With leases it goes to another consumer when its time is over.
-# Producers and consumers are calls as long as the run, which never answer; a warning says so. Producers are done after 2.5 s, so that the queue runs empty.
+# BokiQueue consumers work on each message for 5 ms, and a process that runs some of them crashes every
+# 250 ms. In the published design, a popped message is lost with its consumer, so the count of `done` is below
+# that of `push`. With leases, the message is redelivered when its 100 ms lease expires.
+#
+# Producers finish after 2.5 s, so that the queue drains. Consumers are long-running calls that never return,
+# so a warning about unanswered calls is expected. The times in `variables` are in nanoseconds.
 name: queue-dying-consumers
-summary: Messages of consumers that die, as published and with leases
+summary: Messages lost when BokiQueue consumers crash, with and without leases
 system: nightcore-boki
 application: apps/queues.yaml
 warmup: 0s

@@ -1,9 +1,10 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# A queue on the log, used by functions, with and without the engines' cache.
+# Functions that use BokiQueue, with and without the engines' cache.
 #
-# A function that takes a message has to know what the queue holds. It reads the log backwards until it finds a record to which another function
-# has attached what it had worked out. Engines keep such aux data in their cache; without it every function reads the queue from its beginning.
+# To pop a message, a function needs the queue's state. It reads the log backwards until it finds a record to
+# which another function has attached that state as aux data. Engines hold aux data in their cache, so without
+# a cache every pop replays the queue from its beginning.
 name: queue-in-functions
 summary: BokiQueue in functions, with and without the cache that holds its aux data
 system: nightcore-boki

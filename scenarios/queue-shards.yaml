@@ -2,10 +2,11 @@
 #
 # How many shards does a queue need for 32 consumers?
 #
-# A shard is one order of messages, and all who consume it read each other's pops. With one shard for all messages come in the order of the log;
-# with one for each consumer nobody is in anybody's way.
+# Each shard is a FIFO queue, and consumers that share one must read each other's pops from the log. A single
+# shard orders all messages but has the most contention. With one shard per consumer there is no contention.
+# `producerInterval` is in nanoseconds.
 name: queue-shards
-summary: A queue on the log with 32 consumers, and 1 to 32 shards
+summary: BokiQueue with 32 consumers and 1 to 32 shards
 system: nightcore-boki
 application: apps/queues.yaml
 warmup: 300ms

@@ -1,14 +1,20 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Three message queues under the same load: BokiQueue on the shared log, Pulsar and SQS, with one producer for four consumers, as many of both, and
-# four producers for one consumer. It is the authors' comparison: producers and consumers are function calls that last as long as the run, on eight
-# worker servers, and messages have 1 KiB. Pulsar's brokers are on those servers as well; its three bookies, and the log's three storage nodes, have
-# machines of their own.
+# The Boki paper's comparison of BokiQueue, Pulsar and SQS. Each variant's name gives the ratio of producers
+# to consumers.
 #
-# "push" is a producer's call; "delivery" lasts from its beginning until the message is with a consumer. An interval is the published one and
-# the 0.14 to 0.19 ms that sleeps end late. Producers of SQS come less often, because SQS takes no more from so many.
+# Producers and consumers are long-running function calls on eight worker servers, and messages are 1 KiB.
+# Pulsar's brokers run on the same servers. Its three bookies and Boki's three storage nodes have their own
+# hosts.
+#
+# A `push` is the producer's send. A `delivery` lasts from the start of the push until a consumer has the
+# message. Intervals are in nanoseconds, and include the 0.14 to 0.19 ms by which sleeps overshot in the
+# measured runs. SQS's producers use longer intervals, because SQS does not accept messages from them any
+# faster.
+#
+# The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
 name: queues-compared
-summary: BokiQueue, Pulsar and SQS, with few, as many and many producers for their consumers
+summary: BokiQueue, Pulsar and SQS with producers and consumers in ratios of 1:4, 1:1 and 4:1
 system: nightcore-boki
 application: apps/queues.yaml
 seed: 1
@@ -17,7 +23,11 @@ duration: 2s
 replications: 4
 cluster: { nodes: 8, coresPerNode: 8 }
 nightcore:
-  { engineThreads: 4, gatewayThreads: 2, balancing: roundRobin, callTimeout: 0s, goSlotsPerThread: 2 }
+  engineThreads: 4
+  gatewayThreads: 2
+  balancing: roundRobin
+  callTimeout: 0s
+  goSlotsPerThread: 2
 log: { storages: 3, sequencers: 3 }
 boki:
   localCut: 300us

@@ -1,14 +1,13 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# The published deployment of Boki under the load of its queue experiment: 128 producers, each appending a record of
-# 1 KiB every 6 ms, about 20,000 appends a second, and a few clients that read back what was appended.
+# The Boki paper's deployment, under the load of its queue experiment. Each of 128 producers appends a 1 KiB
+# record every 6 ms, and a few clients read recent records.
 #
-# Expect a median append of about 0.85 ms: two fifths of it are waiting for the two cuts, the rest five network hops and
-# the CPU time at their ends. Every engine indexes every record, but has in its cache only those it appended or read: most
-# reads take the two hops to a storage node and back, and a quarter of an append's time.
-
+# An append waits for a local cut and a global cut, and crosses the network five times. Every engine indexes
+# every record, but caches only those that it has appended or read. Most reads therefore make one round trip
+# to a storage node.
 name: quickstart
-summary: The published deployment, 20,000 appends of 1 KiB a second and some reads
+summary: The Boki paper's deployment with 20,000 appends/s of 1 KiB and some reads
 seed: 1
 duration: 1500ms
 warmup: 300ms

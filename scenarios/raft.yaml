@@ -1,10 +1,13 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# The log that most systems use: one leader, whose log is copied to two other nodes. An append takes four hops and one write. Losing a follower costs
-# nothing, and a leader that fails stops all appends until the others have missed it for one to two seconds. Reads go on, at any node.
-
+# A log on a Raft group of three nodes, with a crash of a follower and then of the leader.
+#
+# An append takes four network hops and one disk write. The follower's crash causes no outage. The leader's
+# crash stops appends until an election timeout of one to two seconds has passed. Reads continue at any node.
+#
+# The Raft model is not calibrated (docs/results/studies.md).
 name: raft
-summary: "A log on one replicated leader: latency, and what it costs to lose a follower or the leader"
+summary: "Raft: latency of appends and reads, and crashes of a follower and of the leader"
 system: raft
 seed: 1
 duration: 6s

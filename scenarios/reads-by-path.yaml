@@ -1,15 +1,16 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Reads by path: what a read costs depends on where the index and the record are.
+# The latency of a read depends on where the index and the record are. Each variant forces one path.
 #
-# cached: local index, record in the engine's cache: no network at all, two pipe crossings.
-# storage: local index, record at a storage node: one round trip.
-# remote-cached: another engine's index and cache: one round trip.
-# remote-storage: another engine's index, which lets a storage node answer: three one-way hops.
-# database: as `storage`, but the storage node keeps hardly any record in memory and reads its database.
-# disk: as `database`, with so little memory for its files that most reads go to the disk.
+# - cached: the function's own engine has the index and the record, so the read does not use the network.
+# - storage: the index is local and a storage node has the record, which takes one round trip.
+# - remote-cached: another engine has the index and the record, which takes one round trip.
+# - remote-storage: another engine has the index and forwards the read to a storage node, which takes three
+#   hops.
+# - database: like `storage`, but the storage node holds few records in memory and reads from its database.
+# - disk: like `database`, but with caches so small that most reads go to the disk.
 name: reads-by-path
-summary: Read latency by where the index and the record are
+summary: Read latency by the location of the index and the record
 seed: 1
 warmup: 500ms
 duration: 1s

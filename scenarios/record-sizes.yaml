@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Records from 128 B to 512 KiB.
+# Append latency for records of 128 B to 512 KiB.
 #
-# The released worker library takes at most 2,496 bytes per append, tags included; the limit is raised here to see what the
-# rest of the system would do. An engine sends every record to three storage nodes over one network interface, so a 512 KiB
-# record takes 1.3 ms of a 10 Gbit/s line before its last copy has left.
+# The released worker library accepts at most 2,496 bytes per append, including tags. This scenario raises
+# that limit to show how the rest of the system would behave. An engine sends each record to three storage
+# nodes over one network interface, so transmission time dominates for large records.
 name: record-sizes
 summary: Append latency for records of 128 B to 512 KiB
 seed: 1

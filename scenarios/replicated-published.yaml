@@ -13,15 +13,13 @@ seed: 1
 duration: 200ms
 warmup: 200ms
 settings:
-  {
-    log: corfu,
-    corfuChains: 16,
-    servers: 10,
-    replicas: 10,
-    durable: off,
-    snapshotEvery: 0s,
-    maxReadsInFlight: 1000,
-  }
+  log: corfu
+  corfuChains: 16
+  servers: 10
+  replicas: 10
+  durable: off
+  snapshotEvery: 0s
+  maxReadsInFlight: 1000
 
 workload:
   - { name: clients, arrival: { closedLoop: { clients: 1000 } }, mix: { add: 100% } }

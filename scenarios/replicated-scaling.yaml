@@ -19,9 +19,7 @@ variants:
   - { name: "3 servers, 3 units" }
   - { name: "9 servers, 3 units", set: { settings.servers: 9, settings.replicas: 9 } }
   - { name: "3 servers, 9 units", set: { settings.corfuChains: 3 } }
-  - {
-      name: "9 servers, 9 units",
-      set: { settings.servers: 9, settings.replicas: 9, settings.corfuChains: 3 },
-    }
+  - name: "9 servers, 9 units"
+    set: { settings.servers: 9, settings.replicas: 9, settings.corfuChains: 3 }
 expect:
   - put.failed = 0

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Scaling out: storage nodes, physical logs, engines and clients doubled together.
+# Append throughput when storage nodes, physical logs, engines and clients double together.
 #
-# Each physical log has its own primary sequencer and its own cuts, and LogBooks are spread over the logs by hash.
-# Throughput about doubles with the first step and grows less with the later ones, because every storage node and engine
-# takes part in every physical log. More logs mean more and smaller reports, entries and index messages per node, and
-# every entry names all shards.
+# Each physical log has its own primary sequencer and cuts, and LogBooks are assigned to logs by hash. Scaling
+# is less than linear, because every storage node and engine takes part in every physical log. With more logs,
+# each node handles more and smaller progress reports, metalog entries and index messages, and each entry
+# lists all shards.
 name: scaling
-summary: Append throughput from 3 storage nodes and 1 physical log to 24 and 8
+summary: Append throughput from 3 storage nodes with 1 physical log to 24 with 8
 seed: 1
 warmup: 200ms
 duration: 500ms

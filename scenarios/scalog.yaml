@@ -1,10 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Scalog copies records first and orders them afterwards, so no append waits for a sequencer, but each for a cut. When a storage server is gone only the
-# records of its shard wait, for a second, until that is closed. Without the leader of the ordering group nobody gets an answer for one to two seconds.
-
+# Scalog under load, with a crash of a storage server and then of the ordering leader.
+#
+# Scalog replicates records first and orders them afterwards, so each append waits for a cut. The storage
+# server's crash blocks only the appends to its shard, until that shard is finalized. The leader's crash
+# blocks all appends until the ordering group has elected a new leader.
+#
+# The Scalog model is not calibrated (docs/results/studies.md).
 name: scalog
-summary: "Scalog, another shared log: latency with its cuts, and what it costs to lose a server or the order"
+summary: "Scalog: latency of appends and reads, and crashes of a storage server and of the ordering leader"
 system: scalog
 seed: 1
 duration: 7s

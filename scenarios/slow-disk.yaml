@@ -1,11 +1,9 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# The disk of one storage node becomes fifty times slower for a second, with the journal on and off.
+# The disk of one storage node is 50 times slower for one second.
 #
-# journal off: a record counts once three nodes have it in memory, and a slow disk is not noticed.
-# journal on: a record counts once it is on three disks, so the slowest of them sets the pace: appends take some 25 ms while it lasts, and
-# throughput is a quarter.
-
+# - journal off: a record is acknowledged once three nodes hold it in memory, so appends are not affected.
+# - journal on: a record is acknowledged once it is on three disks, so every append waits for the slow disk.
 name: slow-disk
 summary: A slow disk on one storage node, with and without a journal
 seed: 1

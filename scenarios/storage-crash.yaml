@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# A storage node dies under load, for good, and a spare takes its place.
+# A storage node crashes permanently under load, and a spare replaces it.
 #
-# A cut orders only what all three replicas of a record hold, so no append completes until the controller has replaced the node: the outage is
-# that of the primary's crash, seconds of detection and some 20 ms of seal and next view. Records of the view that ended
-# are still read from the two nodes that are left, one read in three only after the 50 ms that a read waits for the dead one.
-
+# A cut orders a record only when all three replicas hold it, so no append completes until the controller has
+# replaced the node. As in primary-crash, most of the outage is failure detection.
+#
+# The two surviving nodes still serve the records of the old view. One in three reads of those records tries
+# the crashed node first, and is retried after a timeout of 50 ms.
 name: storage-crash
 summary: "A storage node crashes under load: every record has a replica there, so all appends wait"
 seed: 1

@@ -1,12 +1,14 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What trims cost and what they give back: the same load without any, and with one in a hundred operations or so.
+# What do trims cost, and how much storage do they free? In the second variant, about 1% of operations trim a
+# LogBook to its newest 1,000 records.
 #
-# A trim is a metalog entry of its own, made at once and beside the cuts, so it takes a quorum's round trip and no tick: its
-# latency is below an append's, and appends hardly feel it. Storage nodes collect what was given up every 100 ms, from memory
-# and from the database: `storage.recordsReclaimed` and `storage.bytesReclaimed` count it, at each of the three replicas. With a
-# LogBook that keeps its newest 1,000 records, what is reclaimed comes close to what is appended. Indexes only move the bound
-# below which they show nothing: their memory stays.
+# A trim is a separate metalog entry that does not wait for a cut. It takes one round trip to a quorum, so it
+# is faster than an append and has little effect on appends.
+#
+# Storage nodes delete trimmed records from memory and from their databases every 100 ms. The counters
+# `storage.recordsReclaimed` and `storage.bytesReclaimed` include all three replicas. An index only hides
+# trimmed records and does not free their memory.
 name: trim
 summary: The same load with and without trims, and how much storage they free
 seed: 1

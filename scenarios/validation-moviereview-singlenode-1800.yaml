@@ -13,7 +13,12 @@ application: apps/moviereview.yaml
 duration: 6s
 warmup: 3s
 cluster:
-  { nodes: 1, coresPerNode: 8, gatewayCores: 8, serviceCores: 8, webServers: 4, gatewayConnections: 192 }
+  nodes: 1
+  coresPerNode: 8
+  gatewayCores: 8
+  serviceCores: 8
+  webServers: 4
+  gatewayConnections: 192
 nightcore:
   engineThreads: 2
   connectionsPerThread: 16

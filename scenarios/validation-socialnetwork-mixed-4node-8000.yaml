@@ -13,7 +13,12 @@ duration: 6s
 warmup: 3s
 workers: { min: 4, max: 12 }
 cluster:
-  { nodes: 4, coresPerNode: 4, gatewayCores: 16, serviceCores: 16, webServers: 8, gatewayConnections: 192 }
+  nodes: 4
+  coresPerNode: 4
+  gatewayCores: 16
+  serviceCores: 16
+  webServers: 8
+  gatewayConnections: 192
 nightcore:
   engineThreads: 1
   connectionsPerThread: 32
@@ -30,15 +35,13 @@ variants:
   - name: 8,000/s
     set:
       variables:
-        {
-          text: 64,
-          timelineCached: 1000,
-          posts: 275,
-          userFound: 999,
-          userStale: 1,
-          userMiss: 366,
-          homeFound: 980,
-          homeMiss: 473,
-        }
+        text: 64
+        timelineCached: 1000
+        posts: 275
+        userFound: 999
+        userStale: 1
+        userMiss: 366
+        homeFound: 980
+        homeMiss: 473
       workload.wrk2.arrival.timetable.rate: 8000/s
       measured: { request.p50: 2.43ms, request.p99: 6.84ms }

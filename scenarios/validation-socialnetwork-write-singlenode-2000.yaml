@@ -13,7 +13,12 @@ application: apps/socialnetwork.yaml
 duration: 6s
 warmup: 3s
 cluster:
-  { nodes: 1, coresPerNode: 8, gatewayCores: 8, serviceCores: 8, webServers: 4, gatewayConnections: 96 }
+  nodes: 1
+  coresPerNode: 8
+  gatewayCores: 8
+  serviceCores: 8
+  webServers: 4
+  gatewayConnections: 96
 nightcore:
   engineThreads: 2
   connectionsPerThread: 16
@@ -33,13 +38,11 @@ variants:
       workload.wrk2.arrival.timetable.rate: 2000/s
       variables: { posts: 229 }
       pools:
-        {
-          SocialGraph: 9,
-          ComposePost: 20,
-          UserTimeline: 5,
-          UrlShorten: 5,
-          User: 20,
-          Text: 16,
-          UserMention: 5,
-        }
+        SocialGraph: 9
+        ComposePost: 20
+        UserTimeline: 5
+        UrlShorten: 5
+        User: 20
+        Text: 16
+        UserMention: 5
       measured: { request.p50: 6.69ms, request.p99: 10.02ms }

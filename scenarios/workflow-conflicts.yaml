@@ -1,11 +1,13 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What do locks cost when many want the same? A booking locks a hotel and a flight, and gives up if another one has either.
+# What does lock contention cost a workflow? A booking locks a hotel and a flight, and aborts if another
+# transaction holds either lock.
 #
-# Of 100 hotels each, nearly all bookings succeed: 55 a second on BokiFlow, 52 on Beldi. If all want the same hotel, 17 a second do on BokiFlow and 6 on Beldi,
-# because a lock is held as long as a transaction takes, and Beldi's take three times as long. `--details` shows them as `booking`.
+# With 100 hotels, nearly all bookings succeed. With one hotel, the length of a transaction limits the rate of
+# successful bookings, and Beldi's transactions take longer than BokiFlow's. `--details` shows successful
+# bookings as the operation `booking`.
 name: workflow-conflicts
-summary: Bookings of trips when travellers want any of 100 hotels, or all the same
+summary: Lock contention in BokiFlow and Beldi when bookings choose among 100 hotels or one
 system: nightcore-boki
 application: apps/travel.yaml
 warmup: 500ms

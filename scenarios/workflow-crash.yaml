@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What does a crash cost workflows? One of four worker servers loses its power for two seconds.
+# What does a crash cost workflows? One of four worker servers loses power for two seconds.
 #
-# Few requests fail: 2 on BokiFlow, 5 on Beldi, of 770. But workflows on BokiFlow have a log in common: while the server is gone, reads of it take up to 0.29 s on the others
-# as well, and a workflow makes many. The 99th percentile is 0.8 s, and on Beldi, where servers have only the store in common, 0.2 s.
+# Few requests fail on either library, so compare the p99 latencies. BokiFlow's servers share a log, and log
+# reads on the surviving servers are slow while one server is down. Beldi's servers share only the store.
 name: workflow-crash
-summary: Workflows while a worker server is without power, on BokiFlow, on Beldi and without a guarantee
+summary: Workflows on BokiFlow, Beldi and a baseline while a worker server is without power
 system: nightcore-boki
 application: apps/travel.yaml
 warmup: 500ms

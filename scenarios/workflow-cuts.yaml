@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# How much of a workflow's time is the log's ordering? Each step of a workflow waits for an append, and each append for two cuts.
+# How much of a workflow's latency is the log's ordering?
 #
-# A review has 18 appends in a row. With cuts every 100 us it takes 22 ms at the median, with 300 us, as published, 26 ms, with 1 ms 42 ms and with 2 ms 66 ms: every ms between cuts
-# costs 23 ms, and even the slowest log is faster than Beldi, which takes 100 ms.
+# Each step of a workflow waits for an append, and each append waits for a local and a global cut. A review
+# makes its appends in sequence, so its latency grows linearly with the cut interval. The paper's deployment
+# uses 300 us. Beldi does not use the log and serves as the baseline.
 name: workflow-cuts
-summary: Movie reviews on BokiFlow with the log's cuts from 100 us to 2 ms apart, and on Beldi
+summary: Movie reviews on BokiFlow with cut intervals of 100 us to 2 ms, and on Beldi
 system: nightcore-boki
 application: apps/movie.yaml
 warmup: 500ms

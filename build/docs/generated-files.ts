@@ -9,6 +9,7 @@ import { FIELD_PAGES } from "./fields.ts";
 import { INVARIANTS_PAGE } from "./invariants.ts";
 import { type GeneratedFile, read } from "./markdown.ts";
 import { MUTATIONS_PAGE } from "./mutations.ts";
+import { PROGRAMS_PAGE } from "./programs.ts";
 import { withSamples } from "./samples.ts";
 import { SCHEMAS } from "./schemas.ts";
 import { VALIDATION_EXAMPLES } from "./validation-examples.ts";
@@ -20,6 +21,7 @@ export const GENERATED_FILES: readonly GeneratedFile[] = [
   CLI_PAGE,
   API_PAGE,
   CATALOGUE_PAGE,
+  PROGRAMS_PAGE,
   INVARIANTS_PAGE,
   DEFECTS_PAGE,
   MUTATIONS_PAGE,

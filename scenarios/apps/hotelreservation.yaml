@@ -1,11 +1,13 @@
 # yaml-language-server: $schema=../application.schema.json
-# HotelReservation of DeathStarBench, as the authors of Nightcore ported it: 11 functions, all Go, one of which clients call directly. All calls
-# are made one after the other.
+# DeathStarBench's HotelReservation, as Nightcore's authors ported it. All 11 functions are in Go. Clients
+# call the four front-end functions directly, and all nested calls are sequential.
 #
-# A search is of one of two kinds: from half of the places that are asked for no hotel is within 10 km, and from most of the others five are.
-# Its availability check asks for two counts a hotel and night, one after the other, which is what the 99th percentile is made of.
+# About half of the searches find no hotel within 10 km, and most of the others find five. The availability
+# check reads two counters per hotel and night in sequence, which determines the p99 latency.
 #
-# Sizes and work are read from the published port. Front-end functions get and give JSON, in which a hotel takes about 170 bytes.
+# Sizes and amounts of work were read from the published port. The front end receives and returns JSON, with
+# about 170 bytes per hotel. The amounts of `json` and `encode` are bytes, `compute` is in microseconds, and a
+# list such as `[rated, nights]` is a product. A variable that has not been sampled is 0.
 name: hotelreservation
 summary: Searches, recommendations and reservations of hotels; 11 Go functions
 stores:
@@ -22,8 +24,9 @@ functions:
       Call:
         output: [180, rated]
         steps:
-          - { work: { handler: 1, json: 80 } }
-          # Hotels within 10 km, those of them with a rate, and the squares of 500 m that are looked through for them.
+          - work: { handler: 1, json: 80 }
+          # `hits` counts the hotels within 10 km, and `rated` those that have a rate. `squares` counts the
+          # 500 m grid squares that the search examines. `otherwise` is a search that finds no hotel.
           - branch:
               share: 51.7%
               steps:
@@ -32,8 +35,10 @@ functions:
                     rated: { weighted: { 0: 0.4%, 1: 33.8%, 2: 65.8% } }
                     squares: { weighted: { 100: 25%, 370: 25%, 680: 25%, 1110: 25% } }
               otherwise:
-                - sample: { squares: { weighted: { 1500: 25%, 2300: 25%, 3400: 25%, 5100: 25% } } }
+                - sample:
+                    squares: { weighted: { 1500: 25%, 2300: 25%, 3400: 25%, 5100: 25% } }
           - sample:
+              # The length of the stay.
               nights:
                 weighted:
                   1: 22.122%
@@ -51,11 +56,11 @@ functions:
                   13: 1.433%
                   14: 0.921%
                   15: 0.444%
-          - { call: search.Nearby }
-          - { call: Reservation.CheckAvailability }
-          - { call: profile.GetProfiles }
-          - { work: { json: 42 } }
-          - { work: { json: [167, rated] } }
+          - call: search.Nearby
+          - call: Reservation.CheckAvailability
+          - call: profile.GetProfiles
+          - work: { json: 42 }
+          - work: { json: [167, rated] }
   recommendations:
     <<: *pool
     methods:
@@ -63,11 +68,15 @@ functions:
         output: [180, rated]
         steps:
           - work: { handler: 1, json: 60 }
-          # The nearest hotel for a third of the requests, five of the best for another, the cheapest for the last.
+          # A third of the requests each ask for the nearest hotel, the five best rated, and the cheapest.
+          # `rated` is the number of hotels returned.
           - branch:
               share: 33%
-              steps: [{ sample: { byDistance: 1, rated: 1 } }]
-              otherwise: [{ sample: { rated: { weighted: { 1: 34%, 5: 33% } } } }]
+              steps:
+                - sample: { byDistance: 1, rated: 1 }
+              otherwise:
+                - sample:
+                    rated: { weighted: { 1: 34%, 5: 33% } }
           - call: recommendation.GetRecommendations
           - call: profile.GetProfiles
           - work: { json: 42 }
@@ -75,14 +84,18 @@ functions:
   user:
     <<: *pool
     methods:
-      Call: { steps: [{ work: { handler: 1, json: 100 } }, { call: users.CheckUser }] }
+      Call:
+        steps:
+          - work: { handler: 1, json: 100 }
+          - call: users.CheckUser
   reservation:
     <<: *pool
     methods:
       Call:
         steps:
           - work: { handler: 1, json: 250 }
-          - sample: { nights: { integer: [1, 5] } }
+          - sample:
+              nights: { integer: [1, 5] }
           - call: users.CheckUser
           - call: Reservation.MakeReservation
   geo:
@@ -90,11 +103,11 @@ functions:
     methods:
       Nearby:
         steps:
-          # Every worker keeps 1,000 hotels in memory, which it loads at its first call.
+          # Each worker loads 1,000 hotels into memory on its first call.
           - once:
-              - { store: { to: mongodb, command: find, units: 1000, reply: 100KiB } }
-              - { work: { encode: 100000 } }
-          # Squares around the place, ring by ring, until they have more than five hotels or are 20 km away.
+              - store: { to: mongodb, command: find, units: 1000, reply: 100KiB }
+              - work: { encode: 100000 }
+          # Examines grid squares ring by ring, until it has more than five hotels or is 20 km away.
           - work: { handler: 1, lookup: squares }
   profile:
     <<: *pool
@@ -105,15 +118,19 @@ functions:
           - repeat:
               times: rated
               steps:
-                [{ store: { to: memcached-profile, command: get, reply: 500B } }, { work: { json: 484 } }]
+                - store: { to: memcached-profile, command: get, reply: 500B }
+                - work: { json: 484 }
   rate:
     <<: *pool
     methods:
       GetRates:
         steps:
           - work: { handler: 1 }
-          # Every third hotel has a rate; of the others an empty text is stored.
-          - repeat: { times: hits, steps: [{ store: { to: memcached-rate, command: get, reply: 70B } }] }
+          # One hotel in three has a rate. The cache holds an empty string for the others.
+          - repeat:
+              times: hits
+              steps:
+                - store: { to: memcached-rate, command: get, reply: 70B }
           - work: { json: [200, rated] }
   recommendation:
     <<: *pool
@@ -121,23 +138,23 @@ functions:
       GetRecommendations:
         steps:
           - once:
-              - { store: { to: mongodb, command: find, units: 1000, reply: 100KiB } }
-              - { work: { encode: 100000 } }
+              - store: { to: mongodb, command: find, units: 1000, reply: 100KiB }
+              - work: { encode: 100000 }
           - work: { handler: 1 }
-          # Two passes over 1,000 hotels, which compute the distance to each, or only compare a number of each.
+          # Makes two passes over 1,000 hotels. They compute distances, or only compare one number each.
           - branch:
-              {
-                share: byDistance,
-                steps: [{ work: { search: 2000 } }],
-                otherwise: [{ work: { compute: 10 } }],
-              }
+              share: byDistance
+              steps:
+                - work: { search: 2000 }
+              otherwise:
+                - work: { compute: 10 }
   Reservation:
     <<: *pool
     methods:
       CheckAvailability:
         steps:
           - work: { handler: 1 }
-          # Dates as text, for the keys.
+          # Formats the dates for the cache keys, at 0.2 us per hotel and night.
           - work: { compute: [0.2, rated, nights] }
           - repeat:
               times: [rated, nights]
@@ -152,21 +169,32 @@ functions:
               steps:
                 - store: { to: memcached-reserve, command: get, reply: 32B }
                 - store: { to: memcached-reserve, command: get, reply: 32B }
-          - repeat: { times: nights, steps: [{ store: { to: memcached-reserve, command: set } }] }
-          - repeat: { times: nights, steps: [{ store: { to: mongodb, command: insert, request: 200B } }] }
+          - repeat:
+              times: nights
+              steps:
+                - store: { to: memcached-reserve, command: set }
+          - repeat:
+              times: nights
+              steps:
+                - store: { to: mongodb, command: insert, request: 200B }
   search:
     <<: *pool
     methods:
-      Nearby: { steps: [{ work: { handler: 1 } }, { call: geo.Nearby }, { call: rate.GetRates }] }
+      Nearby:
+        steps:
+          - work: { handler: 1 }
+          - call: geo.Nearby
+          - call: rate.GetRates
   users:
     <<: *pool
     methods:
       CheckUser:
         steps:
           - once:
-              - { store: { to: mongodb, command: find, units: 10001, reply: 600KiB } }
-              - { work: { encode: 600000 } }
-          # The password's hash, and a lookup.
+              # Each worker loads all 10,001 users on its first call.
+              - store: { to: mongodb, command: find, units: 10001, reply: 600KiB }
+              - work: { encode: 600000 }
+          # Hashes the password and looks up the user.
           - work: { handler: 1, compute: 0.3, lookup: 1 }
 requests:
   search: { call: hotels.Call }

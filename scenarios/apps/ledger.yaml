@@ -1,11 +1,12 @@
 # yaml-language-server: $schema=../application.schema.json
-# A ledger on the shared log: a deposit appends a record with its account's tag and asks another function to note it; a balance is
-# read backwards from the newest record of the account.
+# A ledger on the shared log. A deposit appends a record with its account's tag, and then calls an audit
+# function. A balance request reads backwards from the account's newest record.
 name: ledger
-summary: Deposits and balances of accounts, kept in the shared log
+summary: Deposits and account balances, stored in the shared log
 variables:
   account: { integer: [1, 1000] }
   book: { integer: [1, 16] }
+# Each request uses one of 16 LogBooks.
 logBook: book
 functions:
   Account:
@@ -22,7 +23,11 @@ functions:
         steps:
           - work: { handler: 1 }
           - log: { operation: readPrev, tag: account, at: tail }
-          - branch: { share: 20%, steps: [{ log: { operation: readPrev, tag: account, at: found } }] }
+          # 20% of requests make a second read, at the position that the first one found.
+          - branch:
+              share: 20%
+              steps:
+                - log: { operation: readPrev, tag: account, at: found }
   Audit:
     language: go
     minWorkers: 16
@@ -30,6 +35,7 @@ functions:
       Note:
         steps:
           - log: { operation: checkTail, tag: account }
+          # Tag 2000 is the audit trail. Accounts use the tags 1 to 1000.
           - log: { operation: append, tag: 2000, size: 128B }
 requests:
   deposit: { call: { to: Account.Deposit, input: 256B } }

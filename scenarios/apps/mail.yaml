@@ -1,14 +1,24 @@
 # yaml-language-server: $schema=../application.schema.json
-# Messages through queues on the shared log (BokiQueue), by functions that begin without knowing anything of the queue.
+# Short-lived functions that use BokiQueue. Each call starts without any state, so a pop must first recover
+# the queue's state from the log.
 name: mail
 summary: Functions that push to and pop from queues on the log
+# Each request uses one of eight queues.
 variables: { shard: { integer: [0, 7] } }
 functions:
   Mail:
     language: go
     methods:
-      Send: { steps: [{ run: { program: queue.push, with: { queue: shard, size: 512B } } }] }
-      Fetch: { steps: [{ run: { program: queue.pop, with: { queue: shard } } }] }
+      Send:
+        steps:
+          - run:
+              program: queue.push
+              with: { queue: shard, size: 512B }
+      Fetch:
+        steps:
+          - run:
+              program: queue.pop
+              with: { queue: shard }
 requests:
   send: { call: Mail.Send }
   fetch: { call: Mail.Fetch }

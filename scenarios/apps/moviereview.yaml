@@ -1,12 +1,17 @@
 # yaml-language-server: $schema=../application.schema.json
-# MovieReview of DeathStarBench, as the authors of Nightcore ported it: 12 C++ functions behind a web server, of which 9 are called
-# once the data is set up. One request: a review of a movie by a user, whose documents grow with every review. Beside their requests
-# the functions do next to nothing: texts and numbers are passed on as they are.
+# DeathStarBench's MovieReview, as Nightcore's authors ported it. It has 12 C++ functions behind a web server.
+# Three of them only load the initial data and are left out.
+#
+# The only request posts a review, which makes the documents of its user and its movie grow. The functions do
+# little besides their calls and store requests.
+#
+# Sizes are in bytes, and a list is a product. For example, `[2, text]` is 2 bytes per character of the
+# review.
 name: moviereview
-summary: Reviews of movies; 9 C++ functions behind a web server
+summary: Movie reviews; 9 C++ functions behind a web server
 variables:
-  text: 256 # characters of a review
-  reviews: 100 # in the documents of a user and of a movie
+  text: 256 # characters in a review
+  reviews: 100 # reviews in the document of a user or a movie
 stores:
   compose-review-memcached: { kind: memcached, machine: cache }
   movie-id-memcached: { kind: memcached, machine: cache }
@@ -23,16 +28,16 @@ functions:
     methods:
       Upload:
         steps:
-          - { work: { handler: 1 } }
-          - { store: { to: user-memcached, command: get } }
-          - { call: ComposeReview.UploadUserId }
+          - work: { handler: 1 }
+          - store: { to: user-memcached, command: get }
+          - call: ComposeReview.UploadUserId
   MovieId:
     <<: *pool
     methods:
       Upload:
         steps:
           - work: { handler: 1 }
-          # The set follows the get whether or not that has found something.
+          # The port writes the cache entry even after a hit.
           - store: { to: movie-id-memcached, command: get }
           - store: { to: movie-id-memcached, command: set }
           - call: ComposeReview.UploadMovieId
@@ -41,11 +46,16 @@ functions:
     <<: *pool
     methods:
       Upload:
-        steps: [{ work: { handler: 1 } }, { call: { to: ComposeReview.UploadText, input: text } }]
+        steps:
+          - work: { handler: 1 }
+          - call: { to: ComposeReview.UploadText, input: text }
   UniqueId:
     <<: *pool
     methods:
-      Upload: { steps: [{ work: { handler: 1 } }, { call: ComposeReview.UploadUniqueId }] }
+      Upload:
+        steps:
+          - work: { handler: 1 }
+          - call: ComposeReview.UploadUniqueId
   Rating:
     <<: *pool
     methods:
@@ -60,14 +70,16 @@ functions:
       UploadUserId: &upload
         steps:
           - work: { handler: 1 }
-          # The count of components, the component, the count again; who brings the fifth goes on with the review.
+          # Creates a counter, stores this part of the review and increments the counter. The call that
+          # delivers the fifth part assembles and stores the review.
           - store: { to: compose-review-memcached, command: add }
           - store: { to: compose-review-memcached, command: add, request: 128B }
           - store: { to: compose-review-memcached, command: increment, arrivalOf: 5 }
           - ifLast:
               - repeat:
                   times: 5
-                  steps: [{ store: { to: compose-review-memcached, command: get, reply: 100B } }]
+                  steps:
+                    - store: { to: compose-review-memcached, command: get, reply: 100B }
               - call: { to: ReviewStorage.Store, input: [1.5, text] }
               - call: UserReview.Upload
               - call: MovieReview.Upload
@@ -88,7 +100,7 @@ functions:
       Upload:
         steps:
           - work: { handler: 1 }
-          # The whole document comes twice, found and changed. Nothing of it is read.
+          # MongoDB returns the whole document twice, at 47 bytes per review. The function ignores it.
           - store: { to: mongodb, command: find, units: reviews, reply: [47, reviews] }
           - store: { to: mongodb, command: findAndModify, units: reviews, reply: [47, reviews] }
           - store: { to: user-review-redis, command: count }

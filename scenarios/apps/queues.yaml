@@ -1,18 +1,20 @@
 # yaml-language-server: $schema=../application.schema.json
-# Producers and consumers of a message queue, each a call that lasts as long as the load, with three queues: BokiQueue on the shared log,
-# Pulsar with a broker on every worker server and three bookies, and SQS. A scenario chooses by its mixes which of them is used.
+# Producers and consumers for three message queues: BokiQueue on the shared log, Pulsar, and SQS. Pulsar has a
+# broker on every worker server and three bookies. A scenario selects the queue through its workloads' mixes.
+#
+# Each producer or consumer is one long-running call of a built-in program (docs/reference/programs.md).
 name: queues
 summary: Producers and consumers of BokiQueue, Pulsar and SQS
 variables:
-  number: { client: 1000000 } # which producer or consumer it is
-  producerInterval: 10000000 # nanoseconds
-  consumerInterval: 1000000 # nanoseconds from a look at an empty BokiQueue to the next
-  consumers: 8
-  shards: 8
-  messages: 0 # of each producer of BokiQueue; 0: as many as there is time for
-  work: 0 # nanoseconds that a consumer of BokiQueue works on a message
-  lease: 0 # nanoseconds that it has for that; 0: the message is its own for good
-  brokers: 8
+  number: { client: 1000000 } # the client's index; the modulus is large enough never to wrap
+  producerInterval: 10000000 # nanoseconds between pushes
+  consumerInterval: 1000000 # nanoseconds between polls of an empty BokiQueue
+  consumers: 8 # Pulsar consumers; must match the number of clients
+  shards: 8 # BokiQueue shards
+  messages: 0 # messages per BokiQueue producer; 0 means no limit
+  work: 0 # nanoseconds that a BokiQueue consumer works on each message
+  lease: 0 # nanoseconds until an unconfirmed message is redelivered; 0 disables leases
+  brokers: 8 # Pulsar brokers in use, from broker-1 upwards
 stores:
   broker-1: { kind: pulsar, machine: node-1 }
   broker-2: { kind: pulsar, machine: node-2 }
@@ -38,8 +40,15 @@ functions:
               program: queue.produce
               with: { shards: shards, interval: producerInterval, messages: messages }
       Pulsar:
-        steps: [{ run: { program: pulsar.produce, with: { brokers: brokers, interval: producerInterval } } }]
-      Sqs: { steps: [{ run: { program: sqs.produce, with: { interval: producerInterval } } }] }
+        steps:
+          - run:
+              program: pulsar.produce
+              with: { brokers: brokers, interval: producerInterval }
+      Sqs:
+        steps:
+          - run:
+              program: sqs.produce
+              with: { interval: producerInterval }
   Consumer:
     language: go
     minWorkers: 32
@@ -53,8 +62,11 @@ functions:
       Pulsar:
         steps:
           - run:
-              { program: pulsar.consume, with: { brokers: brokers, consumer: number, consumers: consumers } }
-      Sqs: { steps: [{ run: sqs.consume }] }
+              program: pulsar.consume
+              with: { brokers: brokers, consumer: number, consumers: consumers }
+      Sqs:
+        steps:
+          - run: sqs.consume
 requests:
   produce-boki: { call: Producer.Boki }
   consume-boki: { call: Consumer.Boki }

@@ -1,26 +1,30 @@
 # yaml-language-server: $schema=../application.schema.json
-# SocialNetwork of DeathStarBench, as the authors of Nightcore ported it: 11 functions, all C++, behind a web server that fans a
-# request out. Graph, counts, sizes and work are read from the published port. What an original service did with threads of its own
-# is done one after the other here. Work of less than a microsecond is left out.
+# DeathStarBench's SocialNetwork, as Nightcore's authors ported it. It has 11 C++ functions behind a web
+# server, which fans each request out. The call graph, counts, sizes and amounts of work were read from the
+# published port. Work that the original services did in parallel threads is sequential here, and work of less
+# than a microsecond is left out.
 #
-# A variable is a count, a size or a share in thousandths. Some of them depend on how much has been written so far, which a scenario
-# sets: how many posts a user's document holds, how often a read finds its post and finds it in the cache.
+# Some variables depend on how many posts have been written, so scenarios set them: the length of a user's
+# document, and the hit rates of reads.
+#
+# A list is a product. `[25, media]` is 25 bytes per attachment, and `[0.001, userFound]` turns a rate per
+# 1,000 into a probability. The amounts of `json` and `encode` are bytes, and `compute` is in microseconds.
 name: socialnetwork
 summary: Posts, timelines and followers; 11 C++ functions behind a web server
 variables:
-  text: 256 # characters of a post, without its mentions and links
+  text: 256 # characters in a post, without its mentions and links
   mentions: { integer: [1, 6] }
   urls: { integer: [1, 6] }
   media: { integer: [1, 5] }
-  shortPosts: 0 # 1: posts have 1 to 3 mentions, links and media each, as in the published mix, which sets text to 64
-  posts: 100 # in the document of a user
-  userFound: 964 # of 1,000 reads of a user's timeline: find a post,
-  userStale: 36 # go to the database for the timeline,
-  userMiss: 375 # and of those that find a post: not in the cache
-  homeFound: 945 # of 1,000 reads of a home timeline
-  homeMiss: 487
-  timelineCached: 0 # of 1,000 writes: the user's timeline is in the cache
-  graphCached: 1000 # of 1,000 follows: the set of followers is
+  shortPosts: 0 # 1 gives a post 1 to 3 mentions, links and media, as in the published mixed workload
+  posts: 100 # posts in a user's document
+  userFound: 964 # user timeline reads per 1,000 that find a post
+  userStale: 36 # user timeline reads per 1,000 that load the timeline from the database
+  userMiss: 375 # cache misses per 1,000 posts found in user timelines
+  homeFound: 945 # home timeline reads per 1,000 that find a post
+  homeMiss: 487 # cache misses per 1,000 posts found in home timelines
+  timelineCached: 0 # writes per 1,000 that find the user's timeline in the cache
+  graphCached: 1000 # follows per 1,000 that find the set of followers in the cache
 stores:
   compose-post-redis: { kind: redis, machine: cache }
   user-timeline-redis: { kind: redis, machine: cache }
@@ -47,28 +51,35 @@ functions:
     methods:
       Upload:
         steps:
-          - { work: { handler: 1 } }
-          - { call: { to: ComposePost.UploadMedia, input: [25, media] } }
+          - work: { handler: 1 }
+          - call: { to: ComposePost.UploadMedia, input: [25, media] }
   User:
     <<: *pool
     methods:
-      UploadCreator: { steps: [{ work: { handler: 1 } }, { call: ComposePost.UploadCreator }] }
+      UploadCreator:
+        steps:
+          - work: { handler: 1 }
+          - call: ComposePost.UploadCreator
   UniqueId:
     <<: *pool
     methods:
-      Upload: { steps: [{ work: { handler: 1 } }, { call: ComposePost.UploadUniqueId }] }
+      Upload:
+        steps:
+          - work: { handler: 1 }
+          - call: ComposePost.UploadUniqueId
   Text:
     <<: *pool
     methods:
       Upload:
         steps:
-          # Two patterns, for mentions and for links, are compiled and run over the whole text: a mention is 14 characters of it, a link 72.
+          # Compiles two regular expressions, for mentions and links, and runs both over the whole text. A
+          # mention adds 14 characters to the text, and a link adds 72.
           - work: { handler: 1, regexCompile: 2, regexScan: [2, text] }
           - work: { regexScan: [28, mentions] }
           - work: { regexScan: [144, urls] }
           - call: { to: UrlShorten.Upload, input: [75, urls] }
           - call: { to: UserMention.Upload, input: [16, mentions] }
-          # The links once more, to put the short ones in their places.
+          # Scans the text again to substitute the shortened links.
           - work: { regexScan: text }
           - work: { regexScan: [14, mentions] }
           - work: { regexScan: [72, urls] }
@@ -88,7 +99,10 @@ functions:
       Upload:
         steps:
           - work: { handler: 1 }
-          - repeat: { times: mentions, steps: [{ store: { to: user-memcached, command: get } }] }
+          - repeat:
+              times: mentions
+              steps:
+                - store: { to: user-memcached, command: get }
           - call: { to: ComposePost.UploadUserMentions, input: [40, mentions] }
   ComposePost:
     <<: *pool
@@ -96,17 +110,18 @@ functions:
       UploadMedia: &upload
         steps:
           - work: { handler: 1 }
-          # One component of the post, the count of components and an expiry, in one pipeline.
+          # One pipeline stores this part of the post, increments the count of parts and sets an expiry.
           - store: { to: compose-post-redis, command: pipeline, units: 3, request: 256B, arrivalOf: 6 }
-          # Whoever brings the sixth component goes on with the post.
+          # The call that delivers the sixth part assembles and stores the post.
           - ifLast: &last
               - store: { to: compose-post-redis, command: pipeline, units: 7, reply: 1KiB }
-              # All components but the text are JSON. The whole post is written as a message; one with a long text and three links is
-              # too long for a message of the runtime.
+              # Parses every part but the text as JSON, and encodes the whole post. A post with a long text
+              # and three links exceeds the inline size of a Nightcore message.
               - work: { json: 44, encode: 1000 }
               - work: { json: [45, mentions] }
               - work: { json: [55, media] }
               - work: { json: [140, urls] }
+              # Approximates the size of the post in bytes, which grows with its text and its links.
               - call: { to: PostStorage.StorePost, input: [1.29, text, urls] }
               - call: UserTimeline.Write
               - publish: { to: write-home-timeline, size: 256B }
@@ -124,7 +139,7 @@ functions:
     methods:
       StorePost:
         steps:
-          # The message read, and the document made of it.
+          # Decodes the post and encodes it as a document.
           - work: { handler: 1, encode: 2000 }
           - store: { to: mongodb, command: insert, request: 1KiB }
       ReadPosts:
@@ -139,11 +154,12 @@ functions:
                     share: [0.001, userMiss]
                     steps: &fill
                       - store: { to: mongodb, command: find, reply: 830B }
-                      # The driver writes the document as JSON, a formatted print for each number; then that is parsed.
+                      # The MongoDB driver formats the document as JSON, which the function then parses.
                       - work: { compute: 12, json: 900 }
                       - store: { to: post-storage-memcached, command: set, request: 900B }
-                    otherwise: [{ work: { json: 900 } }]
-      # The same method, called by readers of another timeline.
+                    otherwise:
+                      - work: { json: 900 }
+      # The same method as ReadPosts, with the hit rates of home timelines.
       ReadHomePosts:
         output: 500B
         steps:
@@ -159,13 +175,14 @@ functions:
       Write:
         steps:
           - work: { handler: 1 }
-          # The whole document, which grows with every post of the user, comes twice: found, and changed. Nothing of it is read.
+          # MongoDB returns the user's whole document twice, at 45 bytes per post. The function ignores it.
           - store: { to: mongodb, command: find, units: posts, reply: [45, posts] }
           - store: { to: mongodb, command: findAndModify, units: posts, reply: [45, posts] }
           - store: { to: user-timeline-redis, command: count }
           - branch:
               share: [0.001, timelineCached]
-              steps: [{ store: { to: user-timeline-redis, command: add } }]
+              steps:
+                - store: { to: user-timeline-redis, command: add }
       Read:
         output: 500B
         steps:
@@ -175,13 +192,13 @@ functions:
               share: [0.001, userStale]
               steps:
                 - store: { to: mongodb, command: find, units: posts, reply: [45, posts] }
-                # Each post is looked for from the beginning of the document.
+                # Searches the document from its beginning for each post.
                 - work: { compute: 40 }
           - call: PostStorage.ReadPosts
           - branch:
               share: [0.001, userStale]
               steps:
-                [{ store: { to: user-timeline-redis, command: pipeline, units: 2, request: [30, posts] } }]
+                - store: { to: user-timeline-redis, command: pipeline, units: 2, request: [30, posts] }
   HomeTimeline:
     <<: *pool
     methods:
@@ -197,43 +214,53 @@ functions:
       Follow:
         steps:
           - work: { handler: 1 }
-          # A document has 39 users who follow and 39 who are followed, on average, and comes back whole.
+          # On average a document lists 39 followers and 39 followees, and MongoDB returns all of it.
           - store: { to: mongodb, command: findAndModify, units: 78, reply: 3500B }
           - store: { to: mongodb, command: findAndModify, units: 78, reply: 3500B }
           - store: { to: social-graph-redis, command: pipeline, units: 2 }
           - branch:
-              { share: [0.001, graphCached], steps: [{ store: { to: social-graph-redis, command: add } }] }
+              share: [0.001, graphCached]
+              steps:
+                - store: { to: social-graph-redis, command: add }
       GetFollowers:
         output: 400B
         steps:
           - work: { handler: 1 }
           - store: { to: social-graph-redis, command: count }
-          # To redis, a list of 39 is as much as five short commands.
+          # A list of 39 followers costs Redis as much as five short commands.
           - store: { to: social-graph-redis, command: range, units: 5, reply: 600B }
           - work: { encode: 600 }
 requests:
   compose_post:
     input: [2, text]
     web:
+      # `shortPosts` is 0 or 1, so this branch is a switch.
       - branch:
           share: shortPosts
           steps:
-            [
-              {
-                sample:
-                  { mentions: { integer: [1, 3] }, urls: { integer: [1, 3] }, media: { integer: [1, 3] } },
-              },
-            ]
+            - sample:
+                mentions: { integer: [1, 3] }
+                urls: { integer: [1, 3] }
+                media: { integer: [1, 3] }
       - parallel:
           - [{ call: { to: Media.Upload, input: [40, media] } }]
           - [{ call: User.UploadCreator }]
           - [{ call: { to: Text.Upload, input: [2.2, text] } }]
           - [{ call: UniqueId.Upload }]
-  # The script takes a post out of its message field by field, and each of some hundred fields copies the rest of the message: 40 to 60 us of Lua
-  # in a loop, and two thirds more beside other programs, as was measured of decoding JSON.
-  read_user_timeline: { web: [{ call: UserTimeline.Read }, { work: { compute: 30 } }] }
-  read_home_timeline: { web: [{ call: HomeTimeline.Read }, { work: { compute: 30 } }] }
-  follow: { web: [{ call: SocialGraph.Follow }] }
+  # `compute` is the web server's Lua script decoding a post. Each of about a hundred fields copies the rest
+  # of the message. That takes 40 to 60 us of Lua in isolation, and we assume 67% more next to other programs,
+  # as measured for JSON decoding. The amount is in microseconds of C++, which are scaled for the language.
+  read_user_timeline:
+    web:
+      - call: UserTimeline.Read
+      - work: { compute: 30 }
+  read_home_timeline:
+    web:
+      - call: HomeTimeline.Read
+      - work: { compute: 30 }
+  follow:
+    web:
+      - call: SocialGraph.Follow
 mixes:
   write: { compose_post: 100% }
   mixed: { read_user_timeline: 40%, read_home_timeline: 25%, compose_post: 30%, follow: 5% }

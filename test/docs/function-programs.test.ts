@@ -1,11 +1,10 @@
-/** The example of docs/guides/functions.md runs as the page has it, and the page names all programs that ship. */
+/** Runs the theatre example of docs/guides/functions.md. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runReplication } from "../../experiments/run/replication.ts";
-import { LIBRARY } from "../../models/functions/library.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { loadSystems } from "../../scenarios/systems/load-systems.ts";
 
@@ -21,8 +20,8 @@ symlinkSync(resolve("."), join(folder, "node_modules", "bokisim"));
 writeFileSync(join(folder, "seats.mts"), program);
 writeFileSync(join(folder, "theatre.app.yaml"), application);
 
-describe("functions in TypeScript", () => {
-  test("sell a seat once, and do the same in checked mode", async () => {
+describe("the theatre example", () => {
+  test("charges for no more seats than exist, and has the same digest in checked mode", async () => {
     await loadSystems([join(folder, "seats.mts")]);
     const run = (text: string, mode: "fast" | "checked") =>
       runReplication({
@@ -40,13 +39,5 @@ describe("functions in TypeScript", () => {
     expect(violations).toEqual([]);
     const short = scenario.replace("2s", "50ms");
     expect(run(short, "checked").digest).toBe(run(short, "fast").digest);
-  });
-
-  test("of which those that ship are in a table", () => {
-    const rows = Object.entries(LIBRARY).map(([name, { description, arguments: given = {} }]) => {
-      const shown = Object.entries(given).map(([argument, value]) => `\`${argument}: ${value}\``);
-      return `| \`${name}\` | ${shown.join(", ")} | ${description} |`;
-    });
-    expect(page).toContain(rows.join("\n"));
   });
 });

@@ -1,4 +1,4 @@
-/** The example of docs/guides/objects.md runs as the page has it, and no money is lost or made. */
+/** Runs the bank example of docs/guides/objects.md. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,7 +20,7 @@ symlinkSync(resolve("."), join(folder, "node_modules", "bokisim"));
 writeFileSync(join(folder, "bank.mts"), program);
 writeFileSync(join(folder, "bank.app.yaml"), application);
 
-test("transactions of functions commit, and do the same in checked mode", async () => {
+test("transfers complete without violations, and have the same digest in checked mode", async () => {
   await loadSystems([join(folder, "bank.mts")]);
   const run = (duration: string, mode: "fast" | "checked") =>
     runReplication({
@@ -37,7 +37,7 @@ test("transactions of functions commit, and do the same in checked mode", async 
   expect(violations).toEqual([]);
   expect(countOf("request").count).toBeGreaterThan(70);
   expect(countOf("request").failed).toBe(0);
-  // A begin and a commit each, until those who owe too much give up.
+  // Each transfer appends a begin record, and a commit record unless the balance is too low.
   expect(countOf("append").count).toBeGreaterThan(countOf("request").count);
   expect(run("30ms", "checked").digest).toBe(run("30ms", "fast").digest);
 });

@@ -1,4 +1,4 @@
-/** The program of docs/guides/queues.md runs as the page has it. */
+/** Runs the producer and consumer of docs/guides/queues.md. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -31,7 +31,7 @@ workload:
   - { name: workers, arrival: { closedLoop: { clients: 4 } }, mix: workers }
 `;
 
-test("jobs are left in a queue and taken out of it", async () => {
+test("jobs are pushed to the queue and popped from it", async () => {
   writeFileSync(join(folder, "jobs.mts"), program.split("```")[0]!);
   await loadSystems([join(folder, "jobs.mts")]);
   const scenario = loadAny(SCENARIO, join(folder, "jobs.yaml"), {
@@ -42,6 +42,6 @@ test("jobs are left in a queue and taken out of it", async () => {
   const countOf = (name: string) => operations.find(({ operation }) => operation === name)!.count;
   const orders = countOf("request order");
   expect(orders).toBeGreaterThan(50);
-  // A record for each order, and at least one for each that was taken.
+  // Each push appends one record, and each pop at least one more.
   expect(countOf("append")).toBeGreaterThan(1.8 * orders);
 });

@@ -1,4 +1,4 @@
-/** The example of docs/guides/workflows.md runs as the page has it, on every library. */
+/** Runs the shop example of docs/guides/workflows.md on every workflow library. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +21,7 @@ symlinkSync(resolve("."), join(folder, "node_modules", "bokisim"));
 writeFileSync(join(folder, "shop.mts"), program);
 writeFileSync(join(folder, "shop.app.yaml"), application);
 
-test("orders are taken on every library, and the guarantee has its price", async () => {
+test("orders succeed on every library, and BokiFlow is slower than unsafe but faster than Beldi", async () => {
   await loadSystems([join(folder, "shop.mts")]);
   const medians = loadAny(scenario, join(folder, "shop.yaml"), { set: ["duration=1s"] }).variants.map(
     ({ scenario: variant }) => {
@@ -43,7 +43,7 @@ test("orders are taken on every library, and the guarantee has its price", async
   expect(bokiflow).toBeLessThan(beldi);
 });
 
-test("an auditor finds what crashes leave behind where there is no guarantee, and nothing on BokiFlow", async () => {
+test("after crashes, audits find inconsistent data without a guarantee, but not on BokiFlow", async () => {
   writeFileSync(join(folder, "audit.mts"), audit);
   writeFileSync(join(folder, "shop.app.yaml"), application.replace(/^requests: .*\n/m, audited));
   await loadSystems([join(folder, "shop.mts"), join(folder, "audit.mts")]);
@@ -54,8 +54,8 @@ test("an auditor finds what crashes leave behind where there is no guarantee, an
       const { operations, violations } = runReplication(run);
       expect(violations).toEqual([]);
       const names = operations.map(({ operation }) => operation);
-      return ["right", "wrong"].filter((each) => names.includes(each));
+      return ["consistent", "inconsistent"].filter((each) => names.includes(each));
     },
   );
-  expect(found).toEqual([["right"], ["wrong"]]);
+  expect(found).toEqual([["consistent"], ["inconsistent"]]);
 });
