@@ -1,19 +1,23 @@
 /**
- * Typed arrays, filled with zeros, of which the short ones share memory. A history may have thousands of objects with a few operations each, and an
- * array with memory of its own takes ten times as long to make as one in a piece that is there.
+ * Allocates zero-filled typed arrays. Short arrays are views into a shared buffer, which is ten times faster
+ * than allocating a buffer for each. That matters for histories with thousands of objects that have few
+ * operations each.
  *
  * Hot code, guarded by bench/linearizability.ts.
  */
 
 const PIECE_BYTES = 65_536;
-/** Longer ones take long to fill anyway. */
+/** For longer arrays, the cost of filling them outweighs the cost of allocation. */
 const SHARED_BYTES_MAX = 4_096;
 const ALIGNMENT = 8;
 
 let piece = new ArrayBuffer(PIECE_BYTES);
 let used = 0;
 
-/** Where there is room for so many bytes in `piece`. */
+/**
+ * Reserves `bytes` in the shared buffer and returns their offset. Starts a new buffer if the current one is
+ * full.
+ */
 function placeFor(bytes: number): number {
   if (used + bytes > PIECE_BYTES) {
     piece = new ArrayBuffer(PIECE_BYTES);

@@ -1,8 +1,12 @@
-/** JSON values as text that is the same exactly when the values are: members of objects are sorted by name. */
+/**
+ * Serialises a value as JSON with sorted object keys, so that two values are equal exactly if their texts
+ * are.
+ */
 export function canonical(value: unknown): string {
   if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";
   if (Array.isArray(value)) return `[${value.map(canonical).join(",")}]`;
-  // Programs have these as well. They have no members, so any two would be the same.
+  // Histories built by programs may contain maps, sets and dates. These have no enumerable properties, so
+  // they would otherwise all compare equal.
   if (value instanceof Map || value instanceof Set) {
     return `{"${value instanceof Map ? "Map" : "Set"}":[${[...value].map(canonical).sort().join(",")}]}`;
   }

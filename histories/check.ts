@@ -1,9 +1,9 @@
 /**
- * Whether a history is linearizable: whether its operations could have taken effect one after the other, each at some moment
- * between its invocation and its return, in a way that the model allows.
+ * Linearizability checking. A history is linearizable if each operation can be assigned an instant between
+ * its invocation and its return such that the model allows the resulting sequential order.
  *
- * Linearizability is local: a history is linearizable exactly when that of each object is (Herlihy and Wing 1990). Objects are told
- * apart by their keys and checked one by one.
+ * Linearizability is local: a history is linearizable exactly if the subhistory of each object is (Herlihy
+ * and Wing 1990). Each key is therefore checked separately.
  */
 
 import type { History, Operation } from "./history.ts";
@@ -12,20 +12,26 @@ import { HistoryError } from "./problems.ts";
 import { Search, type SearchResult, search } from "./search.ts";
 import { type Timeline, timelineOf } from "./timeline.ts";
 
-/** What objects begin with, and how long to search. */
+/** The initial state and the search limit of a linearizability check. */
 export interface CheckOptions {
-  /** What the state is at the beginning of every object; the model has a default. */
+  /** The initial state of every object. Each model has a default. */
   readonly initial?: unknown;
-  /** How many configurations may be visited per object before the verdict is `unknown`. Default: no limit. */
+  /**
+   * The maximum number of configurations to visit per object before the verdict is `unknown`. Default: no
+   * limit.
+   */
   readonly visitedMax?: number;
 }
 
-/** `unknown`: the search was given up, at `CheckOptions.visitedMax` or because another object had settled the verdict. */
+/**
+ * The verdict of a linearizability check. `unknown` means that the search stopped early, either at
+ * `CheckOptions.visitedMax` or because another object was found not to be linearizable.
+ */
 export type Verdict = "linearizable" | "violated" | "unknown";
 
-/** What became of one object of the history. */
+/** The result for one object (one key) of a history. */
 export interface ObjectResult {
-  /** Undefined for the one object of a history without keys. */
+  /** Undefined if the history has no keys. */
   readonly key: string | undefined;
   readonly verdict: Verdict;
   readonly operations: number;
@@ -33,19 +39,20 @@ export interface ObjectResult {
   readonly visited: number;
 }
 
-/** What became of the history, and of each of its objects. */
+/** The result of a linearizability check, overall and per object. */
 export interface CheckResult {
-  /** `violated` when one object is; else `unknown` when one is. */
+  /** `violated` if any object is violated, otherwise `unknown` if any object is unknown. */
   readonly verdict: Verdict;
   readonly operations: number;
   readonly visited: number;
-  /** In the order in which the history first has them. */
+  /** In order of first appearance in the history. */
   readonly objects: readonly ObjectResult[];
 }
 
 /**
- * Checks a history against a model, each of its objects by itself. Throws a `HistoryError` when `options.initial` is nothing that the model
- * can begin with. A search takes long where many operations overlap: give a `visitedMax` to histories that you do not know.
+ * Checks whether a history is linearizable with respect to a model, one object at a time. Throws a
+ * `HistoryError` if the model rejects `options.initial`. The search can take exponential time if many
+ * operations overlap, so set `visitedMax` for unfamiliar histories.
  *
  *     const { verdict } = check(parseHistory(text, MODELS.kv), MODELS.kv, { visitedMax: 1_000_000 });
  */
@@ -65,7 +72,7 @@ export function check<State>(history: History, model: Model<State>, options: Che
       results.set(key, { key, verdict, operations, visited });
       return verdict === "unknown";
     });
-    // An object that is not linearizable settles it for all.
+    // One non-linearizable object decides the whole history.
     const isSettled = [...results.values()].some(({ verdict }) => verdict === "violated");
     if (undecided.length === 0 || isSettled || limit === visitedMax) break;
     limit = undecided.length === 1 ? visitedMax : Math.min(limit * LIMIT_GROWTH, visitedMax);
@@ -79,11 +86,14 @@ export function check<State>(history: History, model: Model<State>, options: Che
     objects,
   };
 }
-/** Objects are searched for a short while first and for longer then, because one that is hard to decide may not have to be. */
+/**
+ * Objects are searched in rounds with a growing limit. A hard object need not be decided if an easy one shows
+ * a violation.
+ */
 const FIRST_LIMIT = 4_096;
 const LIMIT_GROWTH = 8;
 
-/** Decides an object in several runs, each of which may visit more configurations than the one before. */
+/** Checks one object in several rounds, each with a higher limit on visited configurations. */
 class Decision<State> {
   private readonly operations: readonly Operation[];
   private readonly model: Model<State>;
@@ -106,20 +116,21 @@ class Decision<State> {
       search = new Search(timeline, specificationOf(model, timeline, initial));
     }
     const result = search.run(limit);
-    // What it remembers must fit into memory beside that of the others. One that begins anew takes a seventh longer.
+    // The suspended searches of all objects must fit in memory together, so large ones are discarded.
+    // Restarting them costs about 14% more time.
     const isKept = result.verdict === "unknown" && limit <= operations.length;
     this.search = isKept ? search : undefined;
     return result;
   }
 }
 
-/** Throws when what an object is said to hold at the beginning is wrong. */
+/** Throws a `HistoryError` if the model rejects the initial state. */
 export function checkInitial<State>(model: Model<State>, { initial }: CheckOptions): void {
   const problem = initial === undefined ? undefined : model.initialProblem?.(initial);
   if (problem !== undefined) throw new HistoryError([{ field: "initial", message: problem }]);
 }
 
-/** Decides one object. */
+/** Checks one object for linearizability. */
 export function checkObject<State>(
   timeline: Timeline,
   model: Model<State>,
@@ -132,7 +143,8 @@ export function checkObject<State>(
 }
 
 /**
- * The operations by key, or by the parts of an object that its model knows. Without those that failed: they never had an effect, so they prove nothing.
+ * Groups the operations by key or, without keys, by the model's `partition`. Failed operations are dropped,
+ * because they had no effect.
  */
 export function objectsOf<State>(
   operations: readonly Operation[],

@@ -1,14 +1,14 @@
 /**
- * A checker judges a history as a whole, by rules of its own, where "linearizable" is not the question: sets that may lag behind,
- * transactions, logs with consumers. `bokisim check`, its JSON, its explanations and its diagrams treat all checkers alike and know of
- * them what stands here.
+ * The interface of checkers, which test a whole history for a property other than linearizability: eventually
+ * consistent sets, transactional isolation, logs with consumers. `bokisim check` and its reports use only
+ * this interface.
  *
- * To add one, write a `Checker` in a file of its own and name it in histories/checkers.ts. It is then recognised, chosen with
- * `--model`, and listed in the help.
+ * To add a checker, write a `Checker` in a new file and list it in histories/checkers.ts. It is then
+ * recognised automatically, accepted by `--model` and listed in the help.
  *
- * What a checker is given are the operations of one object in the order in which they were invoked, failed ones included, events of
- * the test itself (a nemesis) left out. Values are plain: a vector of EDN is an array, a keyword its text, a map an object, and
- * nothing is made of them on the way. `Operation.told` and `Operation.fields` have what completions say beyond an ok output.
+ * A checker receives the operations of one object in invocation order, including failed operations and
+ * excluding nemesis events. Values are plain data: an EDN vector is an array, a keyword is a string and a map
+ * is an object. `Operation.told` and `Operation.fields` hold any other data of the completion events.
  */
 
 import type { History, Operation } from "./history.ts";
@@ -17,52 +17,63 @@ import type { Sample } from "./sample.ts";
 
 export type { Sample } from "./sample.ts";
 
-/** Rules that a whole history has to keep (docs/guides/histories.md, "Custom checkers"). */
+/**
+ * Checks a whole history for a property other than linearizability (docs/guides/histories.md, "Custom
+ * checkers").
+ */
 export interface Checker {
-  /** As `--model` takes it: `set-full`. */
+  /** The name that `--model` accepts, such as `set-full`. */
   readonly name: string;
-  /** What it is for, in the list of models: "a set that grows; every read counts". */
+  /** A one-line description for the list of models. */
   readonly summary: string;
-  /** The operations that it judges; others are passed over. Without a list it looks at all. */
+  /** The names of the operations that it checks. Others are ignored. By default it checks all operations. */
   readonly operations?: readonly string[];
-  /** Whether a history looks like one of its own. The first in the list of histories/checkers.ts that says so is taken. */
+  /**
+   * Whether the history looks like this checker's workload. The first match in histories/checkers.ts is used.
+   */
   recognises(sample: Sample): boolean;
-  /** What a user may choose; each is an option of the command line. */
+  /** The checker's options. Each becomes a command-line flag. */
   readonly options?: readonly CheckerOption[];
-  /** `settings`: values of `options` by name, those that were given. */
+  /** Checks the history. `settings` holds the values of the `options` that the user set. */
   check(history: History, settings: Settings): Judgement;
-  /** For histories of millions of operations: somebody who keeps what these were asked and told in less room. */
+  /** Creates a `Packer`, which stores histories of millions of operations in less memory. */
   packer?(): Packer;
 }
 
-/** Is given the operations while they are read, in the order in which they ended. Then their values are forgotten. */
+/**
+ * Stores operations compactly while a file is being read. It receives them in completion order, and the
+ * reader then discards their values.
+ */
 export interface Packer {
-  /** Times are places in the history. */
+  /** Stores an operation. Its times are still event positions at this point. */
   pack(operation: Operation): void;
-  /** As `Checker.check`; the operations of the history have no `input`, `output` or `told`. */
+  /** Like `Checker.check`, but the history's operations have no `input`, `output` or `told`. */
   check(history: History, settings: Settings): Judgement;
 }
 
-/** What a user chose of the options of a checker, by their names. */
+/** The values of a checker's options, by option name. */
 export type Settings = Readonly<Record<string, unknown>>;
 
-/** Something that a user may choose, on the command line as well. */
+/** An option of a checker, which is also a flag of `bokisim check`. */
 export interface CheckerOption {
-  /** `consistencyModels`; on the command line it is `--consistency-models`. */
+  /** In camel case: `consistencyModels` becomes the flag `--consistency-models`. */
   readonly name: string;
-  /** What the help calls its value: `names`. Without one the option is a switch. */
+  /** The placeholder for the value in the help, such as `names`. Without it, the option is a boolean flag. */
   readonly value?: string;
   readonly about: string;
-  /** The value of a text of the command line; throws an error that says what is wanted. Without it the text is the value. */
+  /**
+   * Parses the command-line argument, or throws an error that says what is expected. By default the value is
+   * the argument itself.
+   */
   parse?(text: string): unknown;
 }
 
-/** What a checker has to say of a history. */
+/** The verdict of a checker and the anomalies that it found. */
 export interface Judgement {
   readonly verdict: "valid" | "invalid" | "unknown";
-  /** What was found, the worst first. */
+  /** The anomalies found, most severe first. */
   readonly anomalies: readonly Anomaly[];
-  /** Whole sentences: why the verdict is unknown, what was assumed, what a user may want to set. */
+  /** Complete sentences for the user: why the verdict is unknown, what was assumed, which option may help. */
   readonly notes?: readonly string[];
   /** Input that the checker did not use, counted next to the verdict. */
   readonly ignored?: Ignored;
@@ -74,32 +85,37 @@ export interface Judgement {
   readonly details?: Readonly<Record<string, unknown>>;
 }
 
-/** All that went wrong in the same way. */
+/** All occurrences of one kind of anomaly. */
 export interface Anomaly {
-  /** As the field calls it: `lost`, `G-single-item`. */
+  /** The name used by Jepsen or Elle, such as `lost` or `G-single-item`. */
   readonly name: string;
-  /** How often it was found. */
+  /** The number of occurrences. */
   readonly count: number;
-  /** Worth knowing, but not what makes a verdict `invalid`. */
+  /** The anomaly is reported, but does not make the verdict `invalid`. */
   readonly harmless?: boolean;
-  /** The worst few, or the first. */
+  /** A few examples: the most severe ones or the first ones. */
   readonly cases: readonly AnomalyCase[];
 }
 
-/** One thing that went wrong, told by operations. */
+/** One occurrence of an anomaly, with the operations that show it. */
 export interface AnomalyCase {
-  /** What happened and what would have been right, in a sentence for somebody who has read no paper about it. */
+  /**
+   * One sentence that says what happened and what was expected, without assuming knowledge of the literature.
+   */
   readonly message: string;
-  /** The operations that show it, in the order in which the story is told. */
+  /** The operations that show the anomaly, in display order. */
   readonly operations: readonly Operation[];
-  /** What `proof` and the diagram call them, in their order: `T1`. */
+  /** A label for each operation, such as `T1`, used in `proof` and in the diagram. */
   readonly labels?: readonly string[];
-  /** What they did, in their order, where name, input and output would read badly: `append x 1, read y []`. */
+  /**
+   * A description of each operation, such as `append x 1, read y []`, shown instead of its name, input and
+   * output.
+   */
   readonly texts?: readonly string[];
-  /** Why it cannot be, step by step, a line each. */
+  /** The argument that no valid execution exists, one step per line. */
   readonly proof?: readonly string[];
-  /** Arrows of the diagram, between places in `operations`. */
+  /** The arrows of the diagram. `from` and `to` are indices into `operations`. */
   readonly edges?: readonly { readonly from: number; readonly to: number; readonly name: string }[];
-  /** What it is about, for the JSON: the element that was lost. */
+  /** The value concerned, such as the lost element, for the JSON output. */
   readonly value?: unknown;
 }

@@ -1,4 +1,6 @@
-/** The checkers that ship. A history is given to the first that recognises it, so those with narrower marks come first. */
+/**
+ * The built-in checkers. The first that recognises a history is used, so the more specific ones come first.
+ */
 
 import type { Checker } from "./checker.ts";
 import { bank } from "./checkers/bank.ts";

@@ -1,6 +1,6 @@
 /**
- * The configurations a search has visited: a set of short rows of 32-bit numbers, with open addressing in one typed array.
- * Rows are compared as a whole, so a collision of hashes costs time and never correctness.
+ * The set of configurations that a search has visited: an open-addressing hash set of fixed-width rows of
+ * 32-bit integers. Whole rows are compared, so a hash collision costs time but cannot change the verdict.
  *
  * Hot code, guarded by bench/linearizability.ts.
  */
@@ -11,17 +11,17 @@ export class Configurations {
   size = 0;
   private readonly width: number;
   private capacity: number;
-  /** Rows end to end; the first number of an empty one is -1, which none in use begins with. */
+  /** All rows, stored contiguously. An empty slot starts with -1. */
   private rows: Int32Array;
 
-  /** Rows have `width` numbers, the first of which is not negative. */
+  /** Each row has `width` integers, and its first integer must not be negative. */
   constructor(width: number) {
     this.width = width;
     this.capacity = FIRST_CAPACITY;
     this.rows = int32Array(this.capacity * width).fill(EMPTY);
   }
 
-  /** Adds a row, of which a copy is kept; false if it was there. */
+  /** Adds a copy of the row. Returns false if the set already contains it. */
   add(row: Int32Array): boolean {
     const { width } = this;
     if (this.size * 2 >= this.capacity) this.grow();

@@ -29,7 +29,9 @@ const WRITES = new Set([
 const WITH_STEPS = new Set(["list-append", "rw-register", "multi-register", "long-fork", "kafka"]);
 const EMPTY = new Set(["null", "[]", "{}", '""', "0"]);
 
-/** Is given the operations of a history one by one, because long histories do not keep their values. */
+/**
+ * Accumulates operations one at a time, because the values of a long history are discarded while it is read.
+ */
 export class Evidence {
   private readonly judge: Judge;
   private readonly isBuiltIn: boolean;

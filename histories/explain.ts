@@ -1,4 +1,7 @@
-/** Says why a history is not linearizable: up to where it is, which operation breaks it, and a small part that shows it. */
+/**
+ * Explains a linearizability violation: the longest linearizable prefix, the operation that cannot be
+ * linearized, and a small counterexample.
+ */
 
 import { canonical } from "./canonical.ts";
 import { type CheckOptions, checkInitial, checkObject, objectsOf } from "./check.ts";
@@ -8,47 +11,47 @@ import { shrink } from "./shrink.ts";
 import { IMPOSSIBLE } from "./specification.ts";
 import { type Timeline, timelineOf } from "./timeline.ts";
 
-/** Why the operations of an object are not linearizable. */
+/** The explanation of why one object's operations are not linearizable. */
 export interface Explanation {
-  /** The operation with whose return the history stopped being linearizable. */
+  /** The operation whose return ends the shortest non-linearizable prefix of the history. */
   readonly operation: Operation;
-  /** How many operations had returned before it did. */
+  /** The number of operations that returned before `operation`. */
   readonly returnedBefore: number;
-  /** A linearization of the history until just before that return. */
+  /** A linearization of the history up to just before `operation` returned. */
   readonly linearization: readonly Operation[];
   /**
-   * A small part of the history until that return that is not linearizable either. As far as that return it is, when any one
-   * is left out with those that read what it wrote.
+   * A small non-linearizable subset of that prefix. It is minimal: removing any other operation, together
+   * with the operations that read its value, makes it linearizable.
    */
   readonly part: readonly Operation[];
-  /** The search for a smaller part was given up, because the history is hard to decide. */
+  /** Shrinking reached its search limit, so `part` may not be minimal. */
   readonly isPartLarge?: boolean;
   /**
-   * The states of `part` in which the operation could take effect, or where it is all of the part those of the history; undefined when there are
-   * too many.
+   * The states that `operation` could have observed in `part`, or in the whole prefix if `part` contains
+   * nothing else. Undefined if there are too many to enumerate.
    */
   readonly states: readonly PossibleState[] | undefined;
 }
 
-/** A state in which the operation could have taken effect, and what it would have had to return there. */
+/** A state that the violating operation could have observed, and the output expected in that state. */
 export interface PossibleState {
-  /** For a person. */
+  /** The state in human-readable form. */
   readonly state: string;
-  /** What the operation would have to return, for a person; undefined when the model does not say. */
+  /** The expected output in human-readable form. Undefined if the model has no `expected` function. */
   readonly expected: string | undefined;
-  /** The operation is possible in this state, but then others are not. */
+  /** The operation is legal in this state, but the remaining operations then cannot be linearized. */
   readonly possible: boolean;
 }
 
-/** Why an object is not linearizable, and which one it is. */
+/** An `Explanation` together with the key of the object that is not linearizable. */
 export interface Violation extends Explanation {
-  /** Undefined for the one object of a history without keys. */
+  /** Undefined if the history has no keys. */
   readonly key: string | undefined;
 }
 
 /**
- * Why a history is not linearizable: of the first of its objects that is not. Undefined when there is none, or none that was found within
- * `visitedMax`. Takes the time of a few dozen checks of that object.
+ * Explains the violation in the first non-linearizable object of a history. Returns undefined if no violation
+ * is found within `visitedMax`. Takes as long as a few dozen checks of that object.
  */
 export function explainHistory<State>(
   history: History,
@@ -63,7 +66,9 @@ export function explainHistory<State>(
   return undefined;
 }
 
-/** Explains an object's operations (failed ones left out) whose verdict is `violated`. */
+/**
+ * Explains the violation in one object. `operations` must be non-linearizable and exclude failed operations.
+ */
 export function explain<State>(
   operations: readonly Operation[],
   model: Model<State>,
@@ -72,7 +77,7 @@ export function explain<State>(
   const timeline = timelineOf(operations);
   const isViolated = (some: readonly Operation[]): boolean =>
     checkObject(timelineOf(some), model, options).verdict === "violated";
-  // What begins a linearizable history is linearizable, so the first return that breaks it is found by halving.
+  // Linearizability is prefix-closed, so a binary search finds the first return that violates it.
   let fits = 0;
   let breaks = timeline.byReturn.length;
   while (breaks - fits > 1) {
@@ -98,15 +103,18 @@ export function explain<State>(
     returnedBefore: fits,
     linearization: [...checkObject(before, model, options).order].map((number) => before.operations[number]!),
     part: part.map(({ index }) => operations.find((each) => each.index === index)!),
-    // Alone it would see nothing but the initial state, whatever others had written.
+    // In isolation the operation would see only the initial state, so use the whole prefix instead.
     states: possibleStates(part.length === 1 ? beginning : part, operation, model, options),
   };
 }
 
-/** Configurations that may be visited to make the part small: some seconds. */
+/** The search budget for shrinking, in visited configurations. It amounts to a few seconds. */
 const SHRINKING_VISITED_MAX = 2_000_000;
 
-/** The history until the return of that rank; operations still open need not have taken effect. */
+/**
+ * Returns the prefix of the history that ends with its first `returns` returns. Operations still pending then
+ * need not take effect.
+ */
 function until(timeline: Timeline, returns: number): Operation[] {
   if (returns === 0) return [];
   const { byReturn, returnedAt, invokedAt, operations } = timeline;
@@ -121,8 +129,8 @@ const OPERATIONS_MAX = 30;
 const CONFIGURATIONS_MAX = 20_000;
 
 /**
- * All states in which the operation could be placed in some order of the others. Goes through all configurations of the others
- * and keeps those from which the others can all take effect.
+ * Returns every state that the operation could observe in some linearization of the other operations.
+ * Enumerates their configurations and keeps those from which the linearization can be completed.
  */
 function possibleStates<State>(
   part: readonly Operation[],
@@ -132,7 +140,7 @@ function possibleStates<State>(
 ): PossibleState[] | undefined {
   if (part.length > OPERATIONS_MAX) return undefined;
   const timeline = timelineOf(part);
-  // What the operation itself says of the object is not known to the others.
+  // The initial state must not be inferred from the violating operation.
   const known = timeline.operations.filter((each) => each !== operation);
   const { specification, states } = numbered(model, timeline, options.initial, known);
   const { count, byReturn, invokedAt, returnedAt } = timeline;
@@ -165,13 +173,13 @@ function possibleStates<State>(
       if (all.size > CONFIGURATIONS_MAX) return undefined;
     }
   }
-  // Backwards from where all others that returned have taken effect.
+  // Walk backwards from the configurations in which all other completed operations are linearized.
   const completing = new Set([...all.values()].filter(({ done }) => (mustTake & ~done) === 0));
   for (const configuration of completing) for (const from of configuration.from) completing.add(from);
   const found = new Map<number, PossibleState>();
   for (const { done, state } of completing) {
     if ((predecessors[itself]! & ~done) !== 0 || found.has(state)) continue;
-    // What must come after it has not taken effect yet.
+    // Skip configurations that include an operation invoked after this one returned.
     if (others.some((other) => precedes(itself, other) && (done & (1 << other)) !== 0)) continue;
     const value = states[state]!;
     found.set(state, {

@@ -1,60 +1,68 @@
-/** A history: what clients asked of a shared object and what they were told, with times. */
+/** A history: the operations that clients ran against shared objects, with their results and times. */
 
 /**
- * How an operation ended. `failed`: it certainly had no effect. `unknown`: it may take effect at any time after it was
- * invoked, or never, because the client was never told (a time-out, a crash, the end of the recording).
+ * The outcome of an operation. `failed` means that it certainly had no effect. `unknown` (Jepsen's `:info`)
+ * means that the client got no response, because of a timeout, a crash or the end of the recording. Such an
+ * operation may take effect at any time after its invocation, or never.
  */
 export type Ending = "ok" | "failed" | "unknown";
 
 /** One operation of a client. */
 export interface Operation {
-  /** Its place in the history it came from, from 0: how messages name it. */
+  /** The zero-based position in the source history. Messages refer to the operation by this number. */
   readonly index: number;
   readonly process: string | number;
-  /** What is done: "read", "append". The model says which there are. */
+  /** The operation's name, such as "read" or "append". The model defines the valid names. */
   readonly name: string;
-  /** The object it is done to; objects with different keys have nothing to do with each other. */
+  /** Identifies the object. Objects with different keys are independent. */
   readonly key: string | undefined;
   readonly input: unknown;
-  /** What the client was told; undefined when there is nothing to tell or the outcome is not `ok`. */
+  /** The result. Undefined if the operation has no result or its outcome is not `ok`. */
   readonly output: unknown;
   readonly outcome: Ending;
-  /** When it was invoked, in nanoseconds or in places of an event list. */
+  /** The invocation time, in nanoseconds or as an event position (see `History.clock`). */
   readonly invoked: number;
   /**
-   * When it returned, in the same unit; infinite unless the outcome is `ok`. An operation that is `ok` and never returns need not
-   * take effect, but if it does, it is with this output: how a history is cut off at a moment (explain.ts).
+   * The return time, in the same unit. Infinite unless the outcome is `ok`. In a prefix of a history
+   * (explain.ts), an `ok` operation may also be pending: it need not take effect, but if it does, it must
+   * produce its output.
    */
   readonly returned: number;
-  /** What the event that ended it says, whatever the outcome: a poll that failed may have seen records. */
+  /**
+   * The value of the completion event, whatever the outcome. For example, a failed poll may have seen
+   * records.
+   */
   readonly told?: unknown;
-  /** Place of that event in the history it came from, as `index` is that of the invocation. */
+  /** The position of the completion event in the source history. */
   readonly endedAt?: number | undefined;
-  /** When the client was told that it failed, in the unit of `invoked`. */
+  /** The time at which the client learned that the operation failed, in the unit of `invoked`. */
   readonly ended?: number | undefined;
-  /** Further fields of its events, those of the last one first: `final?`, `rebalance-log`. Undefined when there are none. */
+  /**
+   * Other fields of the operation's events, such as `final?` or `rebalance-log`. The completion overrides the
+   * invocation. Undefined if there are none.
+   */
   readonly fields?: Readonly<Record<string, unknown>> | undefined;
 }
 
-/** Whether the operation must have taken effect by some moment. */
+/** Whether the operation has a return time, by which it must have taken effect. */
 export const hasReturned = ({ returned }: Operation): boolean => Number.isFinite(returned);
 
-/** How the unit of `invoked` and `returned` is shown. */
+/** The unit of `invoked` and `returned`: nanoseconds or event positions. */
 export type Clock = "nanos" | "events";
 
 /**
- * What a history was written as. Jepsen and Porcupine mean different things by the same events (histories/format/meaning.ts). `events`
- * and `operations` are bokisim's own.
+ * The source format of a history. It matters because Jepsen and Porcupine interpret the same events
+ * differently (histories/format/meaning.ts). `events` and `operations` are bokisim's own formats.
  */
 export type Format = "operations" | "events" | "jepsen" | "jepsen-log" | "porcupine-kv";
 
-/** What clients saw, read and checked: `parseHistory` and `historyOf` make one. */
+/** A parsed and validated history, as returned by `parseHistory` and `historyOf`. */
 export interface History {
   readonly operations: readonly Operation[];
   readonly clock: Clock;
-  /** Undefined for one that a program has put together. */
+  /** Undefined if a program constructed the history directly. */
   readonly format?: Format | undefined;
-  /** The file ends within an event or operation, which is left out. */
+  /** The file's last record was truncated and has been dropped. */
   readonly isCut?: true;
   /** The log has the layout of the etcd logs in Porcupine, whose conventions differ from Jepsen's. */
   readonly isEtcdLog?: true;

@@ -1,4 +1,4 @@
-/** Judges a history with a checker, the objects of different keys each by itself. */
+/** Runs a checker on each key of a history and merges the results. */
 
 import type { Anomaly, AnomalyCase, Checker, Judgement, Settings } from "./checker.ts";
 import { CHECKERS } from "./checkers.ts";
@@ -6,10 +6,10 @@ import type { History, Operation } from "./history.ts";
 import { totalIgnored } from "./ignored.ts";
 
 /**
- * Judges a history by the rules of a checker, which may be one of one's own or the name of one that ships. It is invalid if one of its objects is, else
- * unknown if one is.
+ * Runs a checker, given as an object or as the name of a built-in checker, on each key of a history. The
+ * verdict is `invalid` if any key is invalid, and otherwise `unknown` if any key is unknown.
  *
- *     const { verdict, anomalies } = judge(parseHistory(text), "bank", { totalAmount: 100 });
+ *     const { verdict, anomalies } = runChecker(parseHistory(text), "bank", { totalAmount: 100 });
  */
 export function judge(history: History, by: Checker | string, settings: Settings = {}): Judgement {
   const checker = typeof by === "string" ? checkerNamed(by) : by;
@@ -48,7 +48,7 @@ export function judge(history: History, by: Checker | string, settings: Settings
 function checkerNamed(name: string): Checker {
   const checker = CHECKERS.find((each) => each.name === name);
   if (checker !== undefined) return checker;
-  throw new Error(`there is no checker "${name}"; there are ${CHECKERS.map((each) => each.name).join(", ")}`);
+  throw new Error(`unknown checker "${name}"; choose from ${CHECKERS.map((each) => each.name).join(", ")}`);
 }
 
 const CASES_MAX = 10;

@@ -7,7 +7,8 @@ import { IMPOSSIBLE, type Specification } from "./specification.ts";
 import type { Timeline } from "./timeline.ts";
 
 /**
- * What an object is supposed to do: an initial state, and what each operation makes of a state. The rest saves time or makes explanations better.
+ * The sequential specification of a linearizable object: an initial state and a step function. The optional
+ * members speed up the search or improve explanations.
  *
  *     const counter: Model<number> = {
  *       name: "counter",
@@ -25,61 +26,73 @@ export interface Model<State> {
   readonly name: string;
   /** Names of its operations. */
   readonly operations: readonly string[];
-  /** Whether a history looks like one of such objects; by default, whether it has only these operations. */
+  /** Whether a history looks like this model's. By default it does if it has only the model's operations. */
   recognises?(sample: Sample): boolean;
-  /** What is wrong with the input or the output of an operation, or undefined. The others are given no operation that has a problem. */
+  /**
+   * Validates an operation's input and output, and returns undefined if they are valid. The other functions
+   * receive only valid operations.
+   */
   problem?(operation: Operation): OperationProblem | undefined;
-  /** What is wrong with what the user gave as the initial state, and what is allowed; undefined when nothing is. */
+  /**
+   * Validates the initial state given by the user. Returns a message that says what is allowed, or undefined
+   * if the state is valid.
+   */
   initialProblem?(given: unknown): string | undefined;
   /**
-   * The state at the beginning of the operations of one object, failed ones left out. `given` is what the user said it shall be,
-   * undefined when nothing.
+   * Returns the initial state of one object. `operations` are its operations, without the failed ones.
+   * `given` is the initial state that the user specified, if any.
    */
   initial(operations: readonly Operation[], given: unknown): State;
   /**
-   * The state after the operation took effect, or undefined when it cannot take effect in this state with the output it had.
-   * An operation whose outcome is `unknown` has no output and can have any. The state must not be changed, and there is one at the
-   * most: what a system is free to choose must be in the output, or be found by `initial`.
+   * Returns the state after the operation, or undefined if the operation cannot produce its output in this
+   * state. An operation with the outcome `unknown` has no output and matches any result.
+   *
+   * The step must be deterministic and must not mutate `state`. Any choice that the system makes must appear
+   * in the output or be inferred by `initial`.
    */
   step(state: State, operation: Operation): State | undefined;
   /** Whether the operation, given its output, leaves every state unchanged. This makes the search much faster. */
   isReadOnly?(operation: Operation): boolean;
-  /** The same for two states exactly when they are equal. */
+  /** Returns a value that is equal exactly for equal states. */
   identify(state: State): string | number;
-  /** A state, for a person. */
+  /** Formats a state for explanations. */
   describe?(state: State): string;
-  /** What the operation would have to return in this state, for a person: `3`, `nothing`. */
+  /** Formats the output that the operation should have in this state, such as `3` or `nothing`. */
   expected?(state: State, operation: Operation): string;
   /**
-   * For each operation of a key the name of a part of the object that has nothing to do with the other parts, so that each can be decided by itself.
-   * By default there are no parts.
+   * Assigns each operation of a history without keys to an independent partition, as in Porcupine. Each
+   * partition is checked separately. By default there is only one.
    */
   partition?(operations: readonly Operation[]): readonly (string | undefined)[];
-  /** What operations owe to each other, in their order; without it only read-only ones are left out of an explanation. */
+  /**
+   * Returns the data dependencies of each operation, in order. Without them, shrinking removes only read-only
+   * operations.
+   */
   traces?(operations: readonly Operation[], given: unknown): readonly Trace[];
-  /** Decides without a search, where there is a way. */
+  /** Decides linearizability without a search. Returns undefined if that is not possible for this history. */
   decide?(timeline: Timeline, given: unknown): SearchResult | undefined;
-  /** The same object in numbers, where that is faster. */
+  /** Returns a faster, integer-encoded specification for this history, or undefined to use `step`. */
   specify?(timeline: Timeline, given: unknown): Specification | undefined;
 }
 
-/** What is wrong with an operation, for whoever has the history. */
+/** A validation error in the input or output of an operation. */
 export interface OperationProblem {
   readonly field: "input" | "output" | `input.${string}` | `output.${string}`;
-  /** What was found and what is allowed. */
+  /** Says what was found and what is allowed. */
   readonly message: string;
 }
 
 /**
- * When an operation is left out of a history, so must all be that read what it wrote; what remains is then linearizable if the whole
- * is. Names are free.
+ * The values that an operation writes and reads, under arbitrary names. Shrinking removes an operation only
+ * together with all readers of its writes. The names must be chosen so that such a removal keeps a
+ * linearizable history linearizable.
  */
 export interface Trace {
   readonly writes: readonly string[];
   readonly reads: readonly string[];
 }
 
-/** The object in numbers: by the model's own way if it has one, else by giving a number to each state met. */
+/** Returns the model's own integer-encoded specification if it has one, and otherwise the generic one. */
 export function specificationOf<State>(
   model: Model<State>,
   timeline: Timeline,
@@ -88,7 +101,10 @@ export function specificationOf<State>(
   return model.specify?.(timeline, given) ?? numbered(model, timeline, given).specification;
 }
 
-/** Gives numbers to states as they are met. `known`: the operations that the initial state may know of, by default all. */
+/**
+ * Encodes a model by numbering its states as the search reaches them. `known` are the operations passed to
+ * `model.initial`.
+ */
 export function numbered<State>(
   model: Model<State>,
   { operations }: Timeline,

@@ -1,17 +1,17 @@
-/** What is wrong with a history file, for the person who has it. */
+/** One validation error in a history. */
 
 export interface HistoryProblem {
-  /** Line of the file, from 1, where lines are operations or events of their own. */
+  /** The line number, counted from 1, if the file has one record per line. */
   readonly line?: number;
-  /** Place of the operation or event in the history, from 0. */
+  /** The zero-based position of the operation or event in the history. */
   readonly operation?: number;
-  /** `input.seqnum`; empty for the whole. */
+  /** The path of the field, such as `input.seqnum`. Empty if the error concerns the whole record. */
   readonly field: string;
-  /** What was found and what is allowed; goes on after the field. */
+  /** Says what was found and what is allowed. It is printed after the field name. */
   readonly message: string;
 }
 
-/** The only error that reading a history throws. */
+/** Thrown for an invalid history. `problems` lists all validation errors. */
 export class HistoryError extends Error {
   override readonly name = "HistoryError";
   readonly problems: readonly HistoryProblem[];
@@ -24,7 +24,7 @@ export class HistoryError extends Error {
 
 const SHOWN_MAX = 20;
 
-/** A line for each problem: `history.json:3  operation 2, output: is missing; ...`. */
+/** Formats validation errors, one per line: `history.json:3 operation 2, output: is missing; ...`. */
 export function formatProblems(file: string, problems: readonly HistoryProblem[]): string {
   const lines = problems.slice(0, SHOWN_MAX).map(({ line, operation, field, message }) => {
     const place = line === undefined ? file : `${file}:${line}`;

@@ -1,36 +1,41 @@
 /**
- * How far a search has come: which operations have taken effect, in which order, and which may be next.
+ * The partial linearization of a search: which operations are linearized, in which order, and which may come
+ * next.
  *
- * Every operation that returned before the *frontier* has taken effect: the frontier is the first return, in real time, of an
- * operation that has not. An operation that has not taken effect may be next if it was invoked before the frontier. So what
- * has taken effect is described by the frontier and by one bit for each operation open at it, however long the history:
- * `row` holds that, and the bits are as many as operations are open at the same time.
+ * The *frontier* is the earliest return of an operation that is not linearized yet. Every operation that
+ * returned before the frontier is linearized, and only an operation invoked before it may come next. The set
+ * of linearized operations is therefore described by the frontier and one bit per operation pending at it.
+ * `row` holds that description, whose size depends on the concurrency of the history and not on its length.
  *
- * Hot code, guarded by bench/linearizability.ts. Steps are undone in the opposite order; the lists are relinked in place as
- * in Knuth's dancing links.
+ * Hot code, guarded by bench/linearizability.ts. Steps are undone in reverse order, and the lists are
+ * relinked in place as in Knuth's dancing links.
  */
 
 import { int32Array, uint8Array } from "./arrays.ts";
 import type { Timeline } from "./timeline.ts";
 
-/** Place of the frontier in `row`, of the state, which the search puts there, and of the first word of bits. */
+/** The layout of `row`: the frontier's rank, the model state (set by the search), then the bit set. */
 export const ROW_RANK = 0;
 export const ROW_STATE = 1;
 const ROW_BITS = 2;
 
 export class Progress {
-  /** Operations that have taken effect, in order. */
+  /** The linearized operations, in order. */
   readonly trail: Int32Array;
   trailLength = 0;
-  /** Rank among the returns of the frontier. All have taken effect when it is the number of returns. */
+  /**
+   * The frontier's index in `timeline.byReturn`. The linearization is complete when it equals the number of
+   * returns.
+   */
   rank = 0;
-  /** Place of the frontier among the events: an operation invoked later may not be next. */
+  /** The frontier's event position. An operation invoked after it cannot come next. */
   limit: number;
   readonly row: Int32Array;
   readonly done: Uint8Array;
   /**
-   * Operations that have not taken effect, in the order of invocation, from `next[RETURNED]` on for those that returned and
-   * from `next[NEVER]` on for those that never did. Both end with their own head.
+   * Two circular linked lists of the operations not yet linearized, in invocation order. The list at
+   * `headOfReturned` has the completed operations, and the list at `headOfNever` has those that never
+   * returned.
    */
   readonly next: Int32Array;
   readonly headOfReturned: number;
@@ -40,7 +45,7 @@ export class Progress {
   private readonly timeline: Timeline;
   private readonly returns: number;
 
-  /** `skipped`: operations that shall never take effect; they never returned. */
+  /** `skipped` marks operations that never returned and must not be linearized. */
   constructor(timeline: Timeline, skipped: Uint8Array) {
     const { count, byReturn, returnedAt, slotCount } = timeline;
     this.timeline = timeline;
@@ -71,7 +76,7 @@ export class Progress {
     return this.rank === this.returns;
   }
 
-  /** The operation takes effect. */
+  /** Appends the operation to the linearization. */
   take(operation: number): void {
     const { next, previous, done, row, timeline } = this;
     const before = previous[operation]!;
@@ -96,7 +101,7 @@ export class Progress {
     this.limit = this.limitAt(rank);
   }
 
-  /** Takes back the operation that took effect last, and returns it. */
+  /** Removes the last operation from the linearization and returns it. */
   takeBack(): number {
     const { next, previous, row, timeline } = this;
     const operation = this.trail[--this.trailLength]!;

@@ -1,4 +1,4 @@
-/** Which model a history wants. */
+/** Chooses the model or checker for a history from its operations. */
 
 import type { Checker } from "./checker.ts";
 import { CHECKERS } from "./checkers.ts";
@@ -7,16 +7,16 @@ import type { Model } from "./model.ts";
 import { MODELS } from "./models/models.ts";
 import { hasOnly, sampleOf } from "./sample.ts";
 
-/** What a history can be held against: an object that is to be linearizable, or rules of its own. */
+/** Anything that a history can be checked against: a linearizability model or a checker. */
 export type Judge = Model<unknown> | Checker;
 
-/** Whether it has rules of its own, and is for `judge`; a model is for `check`. */
+/** Distinguishes a checker, which is passed to `runChecker`, from a model, which is passed to `check`. */
 export const isChecker = (judge: Judge): judge is Checker => "check" in judge;
 
-/** All that ship, as `--model` takes them. */
+/** All built-in models and checkers. */
 export const JUDGES: readonly Judge[] = [...Object.values(MODELS), ...CHECKERS];
 
-/** Names that other tools have for the same. */
+/** The names that Knossos and Maelstrom use for the built-in models. */
 export const ALIASES: Readonly<Record<string, string>> = {
   "cas-register": "register",
   "lin-kv": "register",
@@ -24,15 +24,16 @@ export const ALIASES: Readonly<Record<string, string>> = {
 };
 
 /**
- * What a history looks like; undefined when it is nothing known, or empty. `own`: models and checkers of the user, which come first.
+ * Returns the model or checker that matches a history's operations, or undefined if none does or the history
+ * is empty. Custom models and checkers in `own` take precedence.
  *
  *     const found = recognise(history);
- *     if (found !== undefined) console.log(isChecker(found) ? judge(history, found) : check(history, found));
+ *     if (found !== undefined) console.log(isChecker(found) ? runChecker(history, found) : check(history, found));
  */
 export function recognise(history: History, own: readonly Judge[] = []): Judge | undefined {
   const sample = sampleOf(history);
   if (sample.names.size === 0) return undefined;
-  // Checkers have narrower marks.
+  // Checkers come before models, because their criteria are more specific.
   return [...own, ...CHECKERS, ...Object.values(MODELS)].find((judge) =>
     isChecker(judge) || judge.recognises !== undefined
       ? judge.recognises!(sample)

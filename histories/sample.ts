@@ -1,10 +1,10 @@
-/** What a history is recognised by: the names of its operations and the shapes of their values. */
+/** Helpers for recognising a history's model from its operation names and the shapes of its values. */
 
 import type { History, Operation } from "./history.ts";
 
-/** A history, and the names of its operations. */
+/** The input of `recognises`: a history's operations and the set of their names. */
 export interface Sample {
-  /** Names of all operations; "" where events have none. */
+  /** The distinct operation names. An operation without a name contributes "". */
   readonly names: ReadonlySet<string>;
   readonly operations: readonly Operation[];
 }
@@ -13,18 +13,20 @@ export function sampleOf({ operations }: Pick<History, "operations">): Sample {
   return { names: new Set(operations.map(({ name }) => name)), operations };
 }
 
-/** Whether a history has no other operations. */
+/** Whether all operation names are in `allowed`. */
 export const hasOnly = ({ names }: Sample, allowed: readonly string[]): boolean =>
   [...names].every((name) => allowed.includes(name));
 
-/** The first value, other than null, that an operation of that name returned; undefined when none did. */
+/**
+ * Returns the first non-null output of a successful operation with this name, or undefined if there is none.
+ */
 export function returnedBy({ operations }: Sample, name: string): unknown {
   const isTelling = (operation: Operation): boolean =>
     operation.name === name && operation.outcome === "ok" && (operation.output ?? null) !== null;
   return operations.find(isTelling)?.output;
 }
 
-/** Whether it is what EDN and JSON make of a map. */
+/** Whether the value is a parsed EDN map or JSON object. */
 export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 

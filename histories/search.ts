@@ -1,30 +1,32 @@
 /**
- * The search for a linearization: an order of the operations that respects real time and that the object allows.
+ * Searches for a linearization: an order of the operations that respects real time and that the model allows.
  *
- * It is the search of Wing and Gong (1993) with the memory of Lowe (2017): depth first over which operation takes effect next,
- * never twice from the same configuration. A configuration is the state and which operations have taken effect, which
- * `Progress` describes by a few words; so memory grows with the length of the history and not with its square. The search keeps
- * its own stack.
+ * The algorithm is that of Wing and Gong (1993) with the memoisation of Lowe (2017), known as WGL in Knossos.
+ * It is a depth-first search, with an explicit stack, over which operation to linearize next. It never
+ * expands a configuration (a state and a set of linearized operations) twice. `Progress` encodes a
+ * configuration in a few words, so memory is linear, not quadratic, in the length of the history.
  *
- * Shortcuts. Each leaves the verdict as it is; the tests hold the search with them against the one without and against the
- * enumeration of all orders.
+ * Shortcuts. None of them changes the verdict. The tests compare the search with a search without shortcuts
+ * and with brute-force enumeration.
  *
- * 1. An operation that never changes the state takes effect as soon as it can: in any linearization it can be moved to the front.
- *    So does one of which the specification says the same.
- * 2. An operation that never returned and would not change the state now is not tried now.
- * 3. Of operations alike that never returned, the one invoked first goes first.
+ * - 1: A read-only operation is linearized as soon as it is legal, because it can be moved to the front of
+ *   any linearization. The same applies to operations that the specification marks as eager.
+ * - 2: An operation that never returned is not tried while it would leave the state unchanged.
+ * - 3: Identical operations that never returned are tried in invocation order.
  *
- * Where the state is a single value (`Values`), and nothing depends on what the value is *not*:
+ * The other shortcuts apply if the state is a single value (`Values`). A value is *dead* if no remaining
+ * operation reads it. Shortcuts 5 to 7 also require that the history has no mismatched compare-and-set.
  *
- * 4. A value that is yet to be read and that nobody can make again is not overwritten (with or without that condition).
- * 5. A write of a value that nobody is yet to read takes effect at once when nobody is yet to read the present one either: in any
- *    linearization it can be moved to the front. One that never returned is left out.
- * 6. A state that nobody is yet to read is like any other such state.
- * 7. Let a search go from one such state to another by operations whose values nobody is yet to read afterwards. That block can
- *    be moved to the front of any linearization, so alternatives to it need not be tried.
+ * - 4: A value that must still be read is not overwritten unless a remaining operation can write it again.
+ * - 5: A write of a dead value is linearized immediately if the current value is dead too, because it can be
+ *   moved to the front of any linearization. If the write never returned, it is dropped.
+ * - 6: All dead values count as the same state.
+ * - 7: A block of operations that leads from one dead state to another, and writes only values that are dead
+ *   afterwards, can be moved to the front of any linearization. The search does not backtrack into it.
  *
- * With values written only once, 4 to 7 leave one alternative per cluster of a write and its reads to be tried, and none
- * after a cluster is complete: polynomial, where the problem in general is NP-complete (Gibbons and Korach 1997).
+ * If each value is written only once, shortcuts 4 to 7 leave one alternative per cluster of a write and its
+ * reads, and none once a cluster is complete. The search is then polynomial, although the general problem is
+ * NP-complete (Gibbons and Korach 1997).
  *
  * Hot code, guarded by bench/linearizability.ts.
  */
@@ -35,17 +37,20 @@ import { Progress, ROW_STATE } from "./progress.ts";
 import { ANY, IMPOSSIBLE, NONE, type Specification } from "./specification.ts";
 import { NO_TWIN, type Timeline } from "./timeline.ts";
 
-/** What a search for a linearization came to. */
+/** The result of a search for a linearization of one object. */
 export interface SearchResult {
   /** `unknown`: the limit was reached. */
   readonly verdict: "linearizable" | "violated" | "unknown";
   /** Configurations visited. */
   readonly visited: number;
-  /** A linearization, when there is one: operations of the timeline in order. Those left out never took effect. */
+  /**
+   * The linearization, if one was found, as operation numbers of the timeline. Operations not listed never
+   * took effect.
+   */
   readonly order: Int32Array;
 }
 
-/** Searches until `limit` configurations were visited. */
+/** Searches for a linearization, visiting at most `limit` configurations. */
 export function search(timeline: Timeline, specification: Specification, limit: number): SearchResult {
   return new Search(timeline, specification).run(limit);
 }
@@ -53,7 +58,7 @@ const NOTHING = int32Array(0);
 const UNREAD_STATE = -2;
 const USELESS_PASSES_MAX = 8;
 
-/** A choice that can be taken back. */
+/** The stack of choice points for backtracking. */
 class Choices {
   private capacity = 16;
   private numbers = int32Array(this.capacity * CHOICE_WIDTH);
@@ -82,14 +87,14 @@ class Choices {
   trailLength(choice: number): number {
     return this.numbers[choice * CHOICE_WIDTH + 2]!;
   }
-  /** Whether nobody was yet to read the state before the choice. */
+  /** Whether the state before the choice was dead. */
   unread(choice: number): boolean {
     return this.numbers[choice * CHOICE_WIDTH + 3] === 1;
   }
 }
 const CHOICE_WIDTH = 4;
 
-/** One that reached its limit goes on from there when it is run with a higher one. */
+/** A resumable search. After it reaches its limit, `run` can continue it with a higher limit. */
 export class Search {
   private readonly progress: Progress;
   private readonly visited: Configurations;
@@ -98,11 +103,14 @@ export class Search {
   private isBegun = false;
   private readonly timeline: Timeline;
   private readonly specification: Specification;
-  /** Operations that need no choice: read-only ones, and those that the specification names. */
+  /** Marks the operations that are linearized as soon as they are legal (shortcut 1). */
   private readonly eager: Uint8Array;
   private readonly needs: Int32Array | undefined;
   private readonly makes: Int32Array | undefined;
-  /** Operations yet to take effect that need a value, those of them that returned, and those that make it. */
+  /**
+   * Counts of the remaining operations per value. `needing` counts its readers, `waiting` those readers that
+   * returned, and `making` its writers.
+   */
   private readonly needing: Int32Array;
   private readonly waiting: Int32Array;
   private readonly making: Int32Array;
@@ -129,7 +137,7 @@ export class Search {
     }
   }
 
-  /** Until `limit` configurations were visited, in all runs together. */
+  /** Continues until the total number of visited configurations, including earlier calls, reaches `limit`. */
   run(limit: number): SearchResult {
     const verdict = this.decide(limit);
     const { progress, visited } = this;
@@ -181,7 +189,10 @@ export class Search {
     return cursor === this.progress.headOfReturned || this.returned(cursor);
   }
 
-  /** Lets the operation take effect, and then what can without a choice; false if it cannot. */
+  /**
+   * Linearizes the operation and then all operations that need no choice. Returns false if it is illegal or
+   * pruned.
+   */
   private choose(operation: number): boolean {
     const { progress, state, waiting, making } = this;
     const after = this.specification.step(state, operation);
@@ -215,7 +226,7 @@ export class Search {
     this.count(operation, -1);
   }
 
-  /** Takes back the last choice and all that followed; returns its operation. */
+  /** Backtracks to before the last choice, and returns the operation that was chosen. */
   private takeBackChoice(): number {
     const { progress, choices } = this;
     const choice = --choices.length;
@@ -225,7 +236,7 @@ export class Search {
     return choices.operation(choice);
   }
 
-  /** Shortcuts 1 and 5. */
+  /** Linearizes all operations that need no choice (shortcuts 1 and 5). */
   private settle(): void {
     const { progress, timeline, specification, eager, forgets, needs, makes, needing } = this;
     const { invokedAt } = timeline;
@@ -235,7 +246,8 @@ export class Search {
     let cursor = next[progress.headOfReturned]!;
     for (;;) {
       if (cursor === progress.headOfReturned || invokedAt[cursor]! > progress.limit) {
-        // Once more when the last reads of the state were found behind a write that can go now, or the state is another.
+        // Scan again if the state changed, or if it became dead after the scan had passed a write of a dead
+        // value.
         if (!changed && !(passedUnreadWrite && this.isUnread(this.state))) return;
         passedUnreadWrite = changed = false;
         cursor = next[progress.headOfReturned]!;
@@ -255,14 +267,14 @@ export class Search {
     }
   }
 
-  /** Adds the configuration to those visited; false if it was there. Shortcut 6. */
+  /** Marks the current configuration as visited (shortcut 6). Returns false if it had been visited before. */
   private remember(): boolean {
     const { row } = this.progress;
     row[ROW_STATE] = this.isUnread(this.state) ? UNREAD_STATE : this.state;
     return this.visited.add(row);
   }
 
-  /** Shortcut 7: forgets the choices since the last state that nobody was yet to read. */
+  /** Shortcut 7: discards the choice points since the last dead state. */
   private commit(): void {
     if (!this.isUnread(this.state)) return;
     const { choices, makes, needing } = this;
@@ -279,7 +291,7 @@ export class Search {
     return this.forgets && this.needing[state] === 0;
   }
 
-  /** Operations that never returned and that nobody could tell from such that never took effect. */
+  /** Marks the operations that never returned and whose effect no other operation could observe. */
   private uselessOperations(): Uint8Array {
     const { timeline, specification, needs, makes, needing } = this;
     const useless = uint8Array(timeline.count);
@@ -288,7 +300,8 @@ export class Search {
     for (let operation = 0; operation < timeline.count; operation++) {
       if (useless[operation] === 0 && needs![operation] !== ANY) needing[needs![operation]!]!++;
     }
-    // A chain of compare-and-sets is taken off link by link; what the passes leave costs time, not correctness.
+    // Each pass removes one link of a chain of compare-and-sets. Any links left over only slow the search
+    // down.
     for (let pass = 0; pass < USELESS_PASSES_MAX; pass++) {
       let found = false;
       for (const operation of timeline.neverReturned) {
@@ -303,7 +316,10 @@ export class Search {
     return useless;
   }
 
-  /** A value that is to be read can never be there. */
+  /**
+   * Whether a completed operation read a value that is neither the initial value nor written by any
+   * operation.
+   */
   private isDoomed(): boolean {
     const { waiting, making } = this;
     for (let value = 0; value < waiting.length; value++) {

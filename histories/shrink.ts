@@ -1,15 +1,15 @@
 /**
- * Makes a history that is not linearizable small, without making up a violation that was not there: an operation is left out only
- * together with all that read what it wrote (`Trace`), so what remains is linearizable if the whole is. A read of a value whose write
- * was left out would prove nothing.
+ * Shrinks a non-linearizable history without introducing a new violation. An operation is removed only
+ * together with all operations that read its writes (`Trace`), because a read whose write was removed would
+ * be a false counterexample.
  */
 
 import type { Operation } from "./history.ts";
 import type { Model, Trace } from "./model.ts";
 
 /**
- * Leaves out as much as it can while `isViolated` holds, in ever smaller pieces, until no single operation can go. `kept` stays.
- * What is asked about are sublists of `operations`, in its order.
+ * Removes chunks of decreasing size, as in delta debugging, for as long as `isViolated` holds. Stops when no
+ * single operation can be removed. Never removes `kept`, and preserves the order of `operations`.
  */
 export function shrink<State>(
   operations: readonly Operation[],
@@ -34,13 +34,13 @@ export function shrink<State>(
         start -= size;
         removedSome = true;
       }
-      // At the end, what could not go before may be able to go now that others have.
+      // Repeat the last pass, because one removal can make another possible.
     } while (removedSome && size === 1);
   }
   return left.map((number) => operations[number]!);
 }
 
-/** A name that no model gives, for what is not known to be removable. */
+/** A reserved trace name for operations that are not known to be safe to remove. */
 const FIXED = "\u0000fixed";
 
 function tracesOf<State>(
@@ -54,7 +54,7 @@ function tracesOf<State>(
   );
 }
 
-/** Which operations must be left out with which. */
+/** Tracks which operations must be removed together. */
 class Ties {
   private readonly traces: readonly Trace[];
   private readonly readers = new Map<string, number[]>();
@@ -70,11 +70,11 @@ class Ties {
     }
   }
 
-  /** The operations and all that must go with them; undefined when one may not go at all. */
+  /** Returns the operations and their transitive readers, or undefined if one of them cannot be removed. */
   closure(numbers: readonly number[]): ReadonlySet<number> | undefined {
     const found = new Set(numbers);
     const names = new Set<string>();
-    // A set is iterated to its end, with what is added on the way.
+    // Iterating a Set also visits the elements added during the loop.
     for (const number of found) {
       for (const name of this.traces[number]!.writes) {
         if (name === FIXED) return undefined;

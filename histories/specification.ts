@@ -1,36 +1,37 @@
 /**
- * What the search knows of an object: states and operations are numbers, a step is a function of the two. Built from a model
- * for the operations of one object (histories/model.ts).
+ * The search's view of a model, in which states and operations are integers. It is built from a `Model` for
+ * the operations of one object (histories/model.ts).
  */
 
-/** What a step returns when the operation cannot take effect in that state with the result it had. */
+/** Returned by `Specification.step` if the operation cannot produce its output in the given state. */
 export const IMPOSSIBLE = -1;
 
-/** An object in numbers, for `Model.specify`: states and operations are integers from 0 on. */
+/** An integer-encoded model, returned by `Model.specify`. States and operations are numbered from 0. */
 export interface Specification {
   readonly initial: number;
-  /** The state after the operation took effect, 0 or more, or `IMPOSSIBLE`. */
+  /** Returns the state after the operation, or `IMPOSSIBLE`. */
   step(state: number, operation: number): number;
-  /** 1 for an operation that leaves every state as it is. */
+  /** 1 for each operation that never changes the state. */
   readonly readOnly: Uint8Array;
   /**
-   * 1 for an operation that returned and that takes effect as soon as it can, because any linearization allows that. Read-only ones
-   * need not be named; by default there are no others.
+   * 1 for each completed operation that can safely be linearized as soon as it is legal. Read-only operations
+   * are always treated this way, and by default no others are.
    */
   readonly eager?: Uint8Array;
-  /** What allows shortcuts; see `Values`. */
+  /** Enables further pruning if the state is a single value. */
   readonly values?: Values;
 }
 
 /**
- * For objects whose state is a single value that operations replace as a whole. An operation needs a value or none, and makes one
- * or none; the state after it is the value it made. The search then knows what is yet to be read (search.ts, "Shortcuts").
+ * Describes an object whose state is a single value that operations overwrite. Each operation may require one
+ * value and may produce one. The search uses this to track which values must still be read (the shortcuts in
+ * search.ts).
  */
 export interface Values {
   readonly count: number;
-  /** The state in which alone the operation is possible, or `ANY`. */
+  /** For each operation, the only state in which it is legal, or `ANY`. */
   readonly needs: Int32Array;
-  /** The state after it, or `NONE` when it leaves the state. */
+  /** For each operation, the state that it produces, or `NONE` if it leaves the state unchanged. */
   readonly makes: Int32Array;
   /** Some operation is possible in all states but one (a compare-and-set that did not match). */
   readonly excluding: boolean;

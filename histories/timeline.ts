@@ -1,37 +1,49 @@
 /**
- * The real-time order of the operations of one object, in typed arrays for the search. Operations are numbered 0 .. count - 1 in
- * the order in which they were invoked.
+ * The real-time order of one object's operations, stored in typed arrays for the search. Operations are
+ * numbered from 0 in invocation order.
  *
- * An operation precedes another when it returned before the other was invoked. Two events at the same moment count as
- * concurrent: an invocation sorts before a return, because a clock that does not tell them apart proves no order.
+ * An operation precedes another if it returned before the other was invoked. Equal timestamps prove no order,
+ * so they count as concurrent: an invocation sorts before a return with the same time.
  */
 
 import { float64Array, int32Array } from "./arrays.ts";
 import { canonical } from "./canonical.ts";
 import type { Operation } from "./history.ts";
 
-/** The operations of one object in the order of their invocations, and their events in the order of time. */
+/**
+ * The operations of one object in invocation order, with the real-time order of their invocations and
+ * returns.
+ */
 export interface Timeline {
   readonly count: number;
   /** In the order of invocation. */
   readonly operations: readonly Operation[];
-  /** Place of the invocation and of the return among all events; a return that never comes has a place after all others. */
+  /**
+   * The position of each operation's invocation and return among all events. A missing return comes after all
+   * events.
+   */
   readonly invokedAt: Int32Array;
   readonly returnedAt: Int32Array;
   /** The operations that returned, in the order of their returns. */
   readonly byReturn: Int32Array;
-  /** The others, in the order of their invocations. */
+  /** The operations that never returned, in invocation order. */
   readonly neverReturned: Int32Array;
-  /** For one that never returned: the last one before it that never returned and has the same name, input, output and outcome, or `NO_TWIN`. */
+  /**
+   * For each operation that never returned, the previous such operation with the same name, input, output and
+   * outcome, or `NO_TWIN`.
+   */
   readonly earlierTwin: Int32Array;
-  /** A number that no two operations share that are open at the same moment, and as small as that allows. */
+  /**
+   * A small integer per operation that differs between concurrent operations. It is the operation's bit in
+   * `Progress.row`.
+   */
   readonly slots: Int32Array;
   readonly slotCount: number;
 }
 
 export const NO_TWIN = -1;
 
-/** Orders operations whose outcome is not `failed`. */
+/** Builds the timeline. The operations must not include failed ones. */
 export function timelineOf(unordered: readonly Operation[]): Timeline {
   const count = unordered.length;
   const invoked = float64Array(count);
@@ -75,7 +87,7 @@ export function timelineOf(unordered: readonly Operation[]): Timeline {
   return { count, operations, invokedAt, returnedAt, byReturn, neverReturned, earlierTwin, slots, slotCount };
 }
 
-/** Says whether they are in the order of their invocations. */
+/** Copies the operations' times into the arrays. Returns whether the operations are in invocation order. */
 function readTimes(operations: readonly Operation[], invoked: Float64Array, returned: Float64Array): boolean {
   let isOrdered = true;
   let last = Number.NEGATIVE_INFINITY;
@@ -95,7 +107,7 @@ function twins(operations: readonly Operation[], among: Int32Array): Int32Array 
   const last = new Map<string, number>();
   for (const number of among) {
     const { name, input, output, outcome } = operations[number]!;
-    // One that was told something is not like one that was not, even if it was told null.
+    // The outcome is part of the key, because an output of null differs from an unknown output.
     const kind = `${name} ${outcome} ${canonical(input)} ${canonical(output)}`;
     earlierTwin[number] = last.get(kind) ?? NO_TWIN;
     last.set(kind, number);
@@ -104,8 +116,8 @@ function twins(operations: readonly Operation[], among: Int32Array): Int32Array 
 }
 
 /**
- * Sorts operations by their times; equal ones stay in order. Histories are nearly in order, where insertion moves little; one that is not
- * is left to the general sort before the moves add up.
+ * Sorts operation numbers by time, stably and in place. Uses insertion sort, because histories are nearly
+ * sorted, and falls back to the built-in sort if that needs too many moves.
  */
 function inOrder(numbers: Int32Array, times: Float64Array): Int32Array {
   let moves = INSERTION_MOVES_PER_ITEM * numbers.length;

@@ -1,13 +1,13 @@
-/** Putting together what a checker found. */
+/** Helpers for building the anomalies of a checker's result. */
 
 import type { Anomaly, AnomalyCase } from "../checker.ts";
 import type { Operation } from "../history.ts";
 
-/** Nobody reads more of a kind. */
+/** The maximum number of examples reported per anomaly. */
 export const CASES_MAX = 10;
 const MEANWHILE_MAX = 5;
 
-/** A read and the changes that were under way meanwhile, of which it may have seen a part. */
+/** Returns a read and the last few updates that were concurrent with it, in invocation order. */
 export const withChanges = (read: Operation, changes: readonly Operation[]): readonly Operation[] =>
   [
     ...changes
@@ -16,7 +16,10 @@ export const withChanges = (read: Operation, changes: readonly Operation[]): rea
     read,
   ].sort((a, b) => a.invoked - b.invoked);
 
-/** All of a kind as one, or nothing when there are none; spread it into the list of a judgement. */
+/**
+ * Returns a list with one anomaly for all `cases`, or an empty list if there are none, for spreading into a
+ * result.
+ */
 export function anomaly(name: string, cases: readonly AnomalyCase[], isHarmless = false): readonly Anomaly[] {
   if (cases.length === 0) return [];
   return [

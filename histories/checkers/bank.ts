@@ -1,6 +1,7 @@
 /**
- * A bank: `transfer` moves money between accounts, `read` returns the balance of each. Money is neither made nor lost, so every read has the same total
- * (Jepsen's `bank`). A read that has not shows half of a transfer.
+ * Jepsen's `bank` checker. `transfer` moves money between accounts, and `read` returns all balances.
+ * Transfers conserve money, so every read must have the same total. A different total shows a partially
+ * applied transfer.
  */
 
 import { canonical } from "../canonical.ts";
@@ -10,7 +11,7 @@ import { hasOnly, isMap, returnedBy } from "../sample.ts";
 import { anomaly, CASES_MAX, withChanges } from "./anomalies.ts";
 import { unusableReads } from "./reads.ts";
 
-/** In the order in which a read is held against them; the first that holds is what is wrong with it. */
+/** In order of precedence: a read is reported under the first kind that applies. */
 const KINDS = ["unexpected-key", "nil-balance", "wrong-total", "negative-value"] as const;
 type Kind = (typeof KINDS)[number];
 
@@ -35,7 +36,7 @@ export const bank: Checker = {
       about: "accounts, separated by commas",
       parse: (text) => text.split(","),
     },
-    { name: "totalAmount", value: "number", about: "what all balances add up to", parse: parseAmount },
+    { name: "totalAmount", value: "number", about: "expected sum of all balances", parse: parseAmount },
     { name: "negativeBalances", about: "allow negative balances" },
   ],
 
@@ -93,7 +94,7 @@ function problemOf(
   }
   const unknown = balances.find(([, balance]) => typeof balance !== "number");
   if (unknown !== undefined) {
-    const message = `Account ${unknown[0]} has ${canonical(unknown[1])} where a balance belongs.`;
+    const message = `Account ${unknown[0]} has the balance ${canonical(unknown[1])}, which is not a number.`;
     return { kind: "nil-balance", message };
   }
   const sum = totalOf(read);

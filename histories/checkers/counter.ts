@@ -1,9 +1,11 @@
 /**
- * A counter: `add` of a number, `read` of the sum. Each read has to lie between the adds that were certainly done when it began and those that may
- * have been done when it returned (Jepsen's `counter`). This is less than linearizability: the counter may go backwards.
+ * Jepsen's `counter` checker. `add` adds a number, and `read` returns the sum. Each read must lie between the
+ * sum of the adds acknowledged before its invocation and the sum of the adds invoked before its return. This
+ * is weaker than linearizability, because successive reads may decrease.
  *
- * Maelstrom's tests read once more at the end, when all is quiet, and mark these reads with `final?`. Then only they count: each has to be the sum of
- * all adds that were ok and of some whose outcome is unknown.
+ * Maelstrom's tests end with reads marked `final?`, made after the system has settled. If there are any, only
+ * those are checked. Each must equal the sum of all successful adds plus any subset of the adds with an
+ * unknown outcome.
  */
 
 import type { AnomalyCase, Checker, Judgement } from "../checker.ts";
@@ -16,7 +18,7 @@ const OPERATIONS = ["add", "read"];
 
 export const counter: Checker = {
   name: "counter",
-  summary: "a counter; reads lie between what was certainly and what was possibly added",
+  summary: "a counter; every read lies between the acknowledged and the attempted sum",
   operations: OPERATIONS,
   recognises: (sample) =>
     hasOnly(sample, OPERATIONS) && typeof returnedBy(sample, "read") === "number" && sample.names.has("add"),
@@ -63,7 +65,7 @@ function judgeAll(reads: readonly Operation[], adds: readonly Operation[]): Judg
   const errors = reads.flatMap((read): AnomalyCase[] => {
     const possible = began(read.returned, true);
     const certain = ended(read.invoked, false);
-    // An add of less than nothing lowers the least as soon as it may have been done, and the most when it certainly was.
+    // A negative add lowers the lower bound once it is invoked, and the upper bound once it is acknowledged.
     const lower = certain.more + possible.less;
     const upper = possible.more + certain.less;
     const value = read.output as number;
@@ -81,7 +83,7 @@ interface Sums {
   readonly less: number;
 }
 
-/** Sums of what was added until a moment, that of positive amounts and that of negative ones. */
+/** Returns a function that gives the sums of the positive and of the negative amounts added up to a time. */
 function sums(
   adds: readonly Operation[],
   momentOf: (add: Operation) => number,
@@ -107,7 +109,7 @@ function sums(
   };
 }
 
-/** More sums than anybody's uncertain adds have, unless they are all different and large. */
+/** Limits the set of possible sums. Only many indeterminate adds of large, distinct amounts reach it. */
 const SUMS_MAX = 1_000_000;
 
 function judgeLast(reads: readonly Operation[], adds: readonly Operation[]): Judgement {
@@ -117,13 +119,13 @@ function judgeLast(reads: readonly Operation[], adds: readonly Operation[]): Jud
     if (add.outcome === "ok") continue;
     possible = new Set([...possible, ...[...possible].map((sum) => sum + amountOf(add))]);
     if (possible.size <= SUMS_MAX) continue;
-    const notes = ["Too many adds have an unknown outcome to know which sums are possible."];
+    const notes = ["Too many adds have an unknown outcome to enumerate the possible sums."];
     return { verdict: "unknown", anomalies: [], notes };
   }
   const errors = reads.flatMap((read): AnomalyCase[] => {
     const value = read.output as number;
     if (possible.has(value)) return [];
-    const others = possible.size === 1 ? "" : ", or that and some of the adds whose outcome is unknown";
+    const others = possible.size === 1 ? "" : ", plus any of the adds with an unknown outcome";
     const message = `A final read returned ${value}; the sum of all adds is ${certain}${others}.`;
     return [{ message, operations: [read], value }];
   });

@@ -1,4 +1,7 @@
-/** Sets that elements are added to, as Jepsen's tests and Maelstrom's have them: `add` or `broadcast` of one, `read` of all. */
+/**
+ * Helpers for the set workloads of Jepsen and Maelstrom: `add` or `broadcast` inserts an element, and `read`
+ * returns all elements.
+ */
 
 import { canonical } from "../canonical.ts";
 import { hasOnly, returnedBy, type Sample } from "../sample.ts";
@@ -7,11 +10,14 @@ const ADDS: readonly string[] = ["add", "broadcast"];
 export const SET_OPERATIONS = [...ADDS, "read"];
 export const isAdd = ({ name }: { readonly name: string }): boolean => ADDS.includes(name);
 
-/** The same for two elements exactly when they are equal. Numbers and texts, which most are, stay what they are. */
+/**
+ * Returns a map key that is equal exactly for equal elements. Numbers and strings, the common cases, are
+ * returned unchanged.
+ */
 export const elementKey = (element: unknown): unknown =>
   typeof element === "number" || typeof element === "string" ? element : `\u0000${canonical(element)}`;
 
-/** Whether it is a set and no counter, which has the same operations. */
+/** Distinguishes a set from a counter, which has the same operation names. */
 export function isSet(sample: Sample): boolean {
   if (!hasOnly(sample, SET_OPERATIONS)) return false;
   const read = returnedBy(sample, "read");

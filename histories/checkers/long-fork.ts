@@ -1,9 +1,10 @@
 /**
- * Long forks: two reads that saw two writes in opposite orders, which snapshot isolation forbids and weaker models allow. Each key is written once;
- * `write` has `[["w", key, 1]]`, `read` a group of keys, `[["r", key, null], ...]` (Jepsen's `long-fork`).
+ * Jepsen's `long-fork` checker. A long fork is a pair of reads that saw two writes in opposite orders, which
+ * snapshot isolation forbids and weaker models allow. Each key is written once. A `write` has the value
+ * `[["w", key, 1]]`, and a `read` covers a group of keys: `[["r", key, null], ...]`.
  *
- * If no two reads of a group are a fork, what one saw is part of what the other saw. So the reads of a group sorted by how much they saw form a
- * chain, and comparing neighbours is enough.
+ * Without a fork, the sets of writes seen by the reads of a group are ordered by inclusion. It is therefore
+ * enough to sort the reads by the number of writes seen and compare neighbours.
  */
 
 import type { AnomalyCase, Checker } from "../checker.ts";
@@ -38,7 +39,7 @@ export const longFork: Checker = {
         const other = writes.get(elementKey(key));
         if (other !== undefined) {
           const notes = [
-            `Key ${String(key)} is written by operation ${other.index} and by ${operation.index}; only keys that are written once tell of a fork.`,
+            `Key ${String(key)} was written by operations ${other.index} and ${operation.index}. A long fork can be detected only if each key is written once.`,
           ];
           return { verdict: "unknown", anomalies: [], notes };
         }
@@ -69,9 +70,9 @@ export const longFork: Checker = {
 
 interface Seen {
   readonly read: Operation;
-  /** The keys that it asked for, as text. */
+  /** The keys that the read requested, joined into one string. */
   readonly group: string;
-  /** Keys that had been written, by what tells them apart. */
+  /** The keys whose write the read saw, indexed by `elementKey`. */
   readonly seen: ReadonlyMap<unknown, unknown>;
 }
 
@@ -88,7 +89,7 @@ function forkOf(a: Seen, b: Seen, writes: ReadonlyMap<unknown, Operation>): Anom
   const [keyOfB, nameOfB] = onlyIn(b, a);
   const written = [writes.get(keyOfA), writes.get(keyOfB)].filter((write) => write !== undefined);
   return {
-    message: `One read saw the write of ${nameOfA} and not that of ${nameOfB}, another saw it the other way round: the two writes have no order.`,
+    message: `One read saw the write of ${nameOfA} but not the write of ${nameOfB}, and another read saw the opposite. No order of the two writes explains both reads.`,
     operations: [...written, a.read, b.read],
   };
 }

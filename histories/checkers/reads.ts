@@ -1,4 +1,4 @@
-/** Which reads a checker may rely on. */
+/** Selects the reads that a checker can rely on. */
 
 import type { Operation } from "../history.ts";
 import type { Ignored } from "../ignored.ts";

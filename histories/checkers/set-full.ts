@@ -1,11 +1,12 @@
 /**
- * A set that grows, judged by all of its reads (Jepsen's `set-full`). An element is *known* from the first moment at which somebody was told of it: its
- * add was ok, or a read had it. From then on reads may lack it for a while, where the system only promises to be right in the end, but not the
- * last of them.
+ * Jepsen's `set-full` checker: checks a grow-only set against all of its reads. An element is *known* once
+ * its add is acknowledged or a read returns it. In an eventually consistent system, later reads may miss a
+ * known element for a while (it is *stale*), but the last reads must contain it (or it is *lost*).
  *
- * For each element two reads decide: of those that returned after its add was invoked, the last invoked that has it and the last invoked that lacks
- * it. The former are found by going through the reads once. For the latter one goes through them backwards with the elements that no read has
- * lacked yet: each step costs what the read has, so all takes time linear in the length of the history.
+ * Two reads decide each element: among the reads that returned after its add was invoked, the last invoked
+ * that contains it and the last invoked that does not. A forward pass finds the former. A backward pass over
+ * the elements that no read has missed so far finds the latter. Each step is proportional to the size of a
+ * read, so the check is linear in the size of the history.
  */
 
 import { canonical } from "../canonical.ts";
@@ -18,15 +19,15 @@ import { lacksFinalRead, NO_FINAL_READ, unusableReads } from "./reads.ts";
 interface Element {
   readonly value: unknown;
   readonly add: Operation;
-  /** What first told somebody that it is there. */
+  /** The first operation to confirm the element: its add or a read. */
   known: Operation | undefined;
   present: Operation | undefined;
   absent: Operation | undefined;
-  /** The last read, by number, that was found to have it. */
+  /** The index of the read in which the element was most recently found. */
   seenIn: number;
 }
 
-/** Shorter lags are those of clocks and clients. */
+/** Shorter delays are attributed to clock and client latency. */
 const STALE_NANOS = 1_000_000;
 
 export const setFull: Checker = {
@@ -80,7 +81,7 @@ export const setFull: Checker = {
   },
 };
 
-/** Without a clock nobody knows how long it was, and an event in between counts. */
+/** Without timestamps the length of a delay is unknown, so any delay counts as stale. */
 const isStale = (lag: number, clock: Clock): boolean => clock === "events" || lag + 1 >= STALE_NANOS;
 
 function elementsOf(operations: readonly Operation[]): Map<unknown, Element> {
@@ -116,7 +117,7 @@ function findPresent(
         continue;
       }
       if (element.seenIn === number) {
-        duplicated.push({ message: `A read has ${canonical(value)} twice.`, operations: [read], value });
+        duplicated.push({ message: `A read returned ${canonical(value)} twice.`, operations: [read], value });
       }
       element.seenIn = number;
       if (read.returned < element.add.invoked) continue;
@@ -137,7 +138,7 @@ function findAbsent(reads: readonly Operation[], elements: readonly Element[]): 
       if (element !== undefined) element.seenIn = number;
     }
     left = left.filter((element) => {
-      // Reads that began before the add prove nothing, nor do those before them.
+      // Reads invoked before the add prove nothing, and all remaining reads are earlier still.
       if (read.invoked < element.add.invoked) return false;
       if (element.seenIn === number) return true;
       element.absent = read;
@@ -146,7 +147,9 @@ function findAbsent(reads: readonly Operation[], elements: readonly Element[]): 
   }
 }
 
-/** What shows an element: its add, what else told of it, and the read that lacks it. */
+/**
+ * Returns the evidence for an element: its add, the operation that confirmed it and the read that missed it.
+ */
 const storyOf = ({ add, known, absent }: Element): readonly Operation[] =>
   [...new Set([add, known!, absent!])].sort((a, b) => a.invoked - b.invoked);
 
@@ -155,7 +158,7 @@ function lostCase(element: Element): AnomalyCase {
   const text = canonical(value);
   const how = known === add ? "was added" : "had been read";
   return {
-    message: `${text} ${how}, and then the last reads do not have it.`,
+    message: `${text} ${how}, but is missing from the last reads.`,
     operations: storyOf(element),
     value,
   };
@@ -165,7 +168,7 @@ function staleCase(element: Element): AnomalyCase {
   const { value, add, known } = element;
   const how = known === add ? "was added" : "had been read";
   return {
-    message: `${canonical(value)} ${how}, and a later read does not have it yet.`,
+    message: `${canonical(value)} ${how}, but is missing from a later read.`,
     operations: storyOf(element),
     value,
   };

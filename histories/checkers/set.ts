@@ -1,6 +1,6 @@
 /**
- * A set that grows, judged by its last read alone: what was added has to be there, and nothing else (Jepsen's `set`). set-full.ts
- * judges by all reads.
+ * Jepsen's `set` checker: the last read of a grow-only set must contain every acknowledged element and no
+ * element that was never added. set-full.ts checks all reads.
  */
 
 import { canonical } from "../canonical.ts";
@@ -13,7 +13,7 @@ import { lacksFinalRead, NO_FINAL_READ } from "./reads.ts";
 export const set: Checker = {
   name: "set",
   summary: "a grow-only set; checks only the last read",
-  // Histories of sets are for set-full, which finds more.
+  // Never chosen automatically, because set-full finds more anomalies.
   operations: SET_OPERATIONS,
   recognises: () => false,
 
@@ -26,7 +26,7 @@ export const set: Checker = {
     for (const operation of operations) {
       if (!isAdd(operation)) continue;
       const element = elementKey(operation.input);
-      // Of several adds of an element, one that was ok says the most.
+      // If an element was added several times, keep a successful add, which proves the most.
       if (adds.get(element)?.outcome !== "ok") adds.set(element, operation);
     }
     const there = new Map(
@@ -46,18 +46,18 @@ export const set: Checker = {
       if (outcome === "ok" && !there.has(key) && (isStale || add.returned > read.invoked)) unchecked++;
       else if (outcome === "ok" && !there.has(key)) {
         lost.push({
-          message: `${canonical(value)} was added, and the last read does not have it.`,
+          message: `${canonical(value)} was added, but is missing from the last read.`,
           ...common,
         });
       } else if (outcome !== "ok" && there.has(key)) {
-        const ending = outcome === "failed" ? "was said to have failed" : "has an unknown outcome";
-        const message = `The add of ${canonical(value)} ${ending}, and the last read has it.`;
+        const ending = outcome === "failed" ? "was reported as failed" : "has an unknown outcome";
+        const message = `The add of ${canonical(value)} ${ending}, but the last read contains it.`;
         recovered.push({ message, ...common });
       }
     }
     const unexpected = [...there].flatMap(([key, value]): AnomalyCase[] => {
       if (adds.has(key)) return [];
-      const message = `${canonical(value)} is in the last read, and no client tried to add it.`;
+      const message = `${canonical(value)} is in the last read, but no client tried to add it.`;
       return [{ message, operations: [read], value }];
     });
     const reason = isStale ? NO_FINAL_READ : "The last successful read began before some adds had returned.";
@@ -73,7 +73,7 @@ export const set: Checker = {
   },
 };
 
-/** The last to return, of those that say anything. */
+/** Returns the last successful read that returned a set. */
 function lastRead(operations: readonly Operation[]): Operation | undefined {
   let last: Operation | undefined;
   for (const operation of operations) {

@@ -1,6 +1,6 @@
 /**
- * A queue that is emptied at the end, by `drain` or by as many dequeues: what went in has to have come out (Jepsen's `total-queue`). In which
- * order does not matter, and coming out twice is no error.
+ * Jepsen's `total-queue` checker. The test empties the queue at the end, with `drain` or with dequeues, and
+ * every enqueued value must have been dequeued. Order is ignored, and duplicates are allowed.
  */
 
 import { canonical } from "../canonical.ts";
@@ -11,7 +11,9 @@ import { anomaly } from "./anomalies.ts";
 
 interface Value {
   readonly value: unknown;
-  /** Enqueues that were ok, and others. */
+  /**
+   * `added` holds the successful enqueues of the value, `tried` its other enqueues, and `taken` its dequeues.
+   */
   readonly added: Operation[];
   readonly tried: Operation[];
   readonly taken: Operation[];
@@ -47,7 +49,7 @@ export const totalQueue: Checker = {
       } else if (taken.length > added.length + tried.length) {
         const put = added.length + tried.length === 1 ? "once" : `${added.length + tried.length} times`;
         duplicated.push({
-          message: `${text} was put in ${put} and came out ${times}.`,
+          message: `${text} was enqueued ${put} but dequeued ${times}.`,
           operations: all,
           value,
         });
@@ -58,8 +60,8 @@ export const totalQueue: Checker = {
       if (taken.length < added.length) {
         const message =
           taken.length === 0
-            ? `${text} was put in and never came out.`
-            : `${text} was put in ${added.length} times and came out ${times}.`;
+            ? `${text} was enqueued but never dequeued.`
+            : `${text} was enqueued ${added.length} times but dequeued ${times}.`;
         lost.push({ message, operations: all, value });
       }
     }

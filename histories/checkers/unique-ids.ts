@@ -1,4 +1,4 @@
-/** Generators of ids: no two operations that succeeded may have been given the same one. */
+/** Jepsen's `unique-ids` checker: no two successful `generate` operations may return the same id. */
 
 import { canonical } from "../canonical.ts";
 import type { AnomalyCase, Checker } from "../checker.ts";
@@ -8,7 +8,7 @@ const CASES_MAX = 10;
 
 export const uniqueIds: Checker = {
   name: "unique-ids",
-  summary: "`generate` returns an id, and no id twice",
+  summary: "an id generator; `generate` never returns the same id twice",
   operations: ["generate"],
   recognises: ({ names }) => names.has("generate"),
 
@@ -24,7 +24,7 @@ export const uniqueIds: Checker = {
     const twice = [...givenTo].filter(([, { length }]) => length > 1);
     const cases = twice.slice(0, CASES_MAX).map(
       ([id, some]): AnomalyCase => ({
-        message: `${id} was given ${some.length} times; every id is to be given once.`,
+        message: `The id ${id} was returned ${some.length} times, but ids must be unique.`,
         operations: some.slice(0, CASES_MAX),
         value: some[0]!.output,
       }),

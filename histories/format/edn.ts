@@ -13,11 +13,11 @@ import { Keywords } from "./keywords.ts";
 
 export interface EdnValue {
   readonly value: unknown;
-  /** Line where it begins, from 1. */
+  /** The line on which the value starts, counted from 1. */
   readonly line: number;
 }
 
-/** All values of a text, one after the other; when it is a single list or vector, its elements. */
+/** Yields the top-level values of a text or, if the text is a single list or vector, its elements. */
 export function* parseEdn(text: string, keywords: Keywords): Generator<EdnValue> {
   const reader = new EdnReader(text, 0, keywords);
   const opening = reader.peek();
@@ -32,7 +32,7 @@ export function* parseEdn(text: string, keywords: Keywords): Generator<EdnValue>
   }
   if (!isList) return;
   reader.at++;
-  if (reader.peek() !== END) reader.fail("has more after the end of its list", start);
+  if (reader.peek() !== END) reader.fail("has more text after the end of its list", start);
 }
 
 const END = -1;
@@ -56,7 +56,7 @@ const PARENTHESIS_END = codeOf(")");
 
 const SPACE = 1;
 const DELIMITER = 2;
-/** What ends a token, by character code; what is not in the table belongs to one. */
+/** Character classes by character code: whitespace, delimiter, or 0 for a character of a token. */
 const KINDS = new Uint8Array(65_536);
 for (const character of " \t\r\n\f\v,\u00a0\ufeff\u2028\u2029") KINDS[codeOf(character)] = SPACE;
 for (const character of '()[]{}";') KINDS[codeOf(character)] = DELIMITER;
@@ -71,15 +71,18 @@ const TOKENS_MASK = 255;
 const isDataField = (name: string): boolean =>
   name === "value" || name === "input" || name === "output" || name === "key";
 
-/** Reads value by value from a place in a text. */
+/** A recursive-descent parser that reads one EDN value at a time, starting at an offset in a text. */
 export class EdnReader {
   at: number;
   line = 1;
   private depth = 0;
-  /** Of the lists that have begun. A list that grows by itself would have room for 17 elements, and most have two or three. */
+  /**
+   * A shared stack for the elements of all open lists. V8 would reserve 17 slots for each growing array, and
+   * most lists have two or three elements.
+   */
   private readonly elements: unknown[] = [];
   private elementCount = 0;
-  /** The last token of each hash: the same few are read millions of times, and need not be made anew. */
+  /** A cache of the last token per hash, which avoids allocating the same few strings millions of times. */
   private readonly tokens: string[] = new Array(TOKENS_MASK + 1).fill("");
   private readonly text: string;
   private readonly keywords: Keywords;
@@ -96,7 +99,7 @@ export class EdnReader {
     throw new HistoryError([{ line, field: "", message: `is not valid EDN: it ${message}` }]);
   }
 
-  /** The code of the next character that means something, or -1 at the end. */
+  /** Skips whitespace and comments, and returns the code of the next character, or -1 at the end. */
   peek(): number {
     const { text } = this;
     const { length } = text;
@@ -249,7 +252,10 @@ export class EdnReader {
     return value;
   }
 
-  /** `#<ConnectException java.net.ConnectException: refused>`, as old versions of Clojure print objects; brackets may nest. */
+  /**
+   * Reads `#<ConnectException java.net.ConnectException: refused>`, the notation that old Clojure versions
+   * use for objects. The brackets may nest.
+   */
   private unreadable(): string {
     const start = this.at;
     let open = 0;
@@ -340,12 +346,12 @@ export class EdnReader {
   }
 }
 
-/** Anything that begins like a number: fractions, long integers, symbols such as `-` and ratios, which stay text. */
+/** Converts a token that starts with a digit or a sign. Symbols such as `-`, and ratios, remain strings. */
 function numberOf(token: string): unknown {
   if (!/^[+-]?\d/.test(token)) return token;
   const digits = token.replace(/[NM]$/, "");
   const value = Number(digits);
   if (Number.isNaN(value)) return token;
-  // An integer that a double does not hold stays text, so that two of them stay two.
+  // An integer beyond double precision remains a string, so that distinct values stay distinct.
   return Number.isInteger(value) && !Number.isSafeInteger(value) ? digits : value;
 }

@@ -24,10 +24,10 @@ const FIELDS = [
 ];
 /** In order of precedence. */
 const TIME_FIELDS = ["timeNanos", "time", "timestamp", "ts"];
-/** Fields that are not for the operation: those above, and the place in the list. */
+/** Fields that the format defines. All others are copied to `Operation.fields`. */
 const OWN_FIELDS: ReadonlySet<string> = new Set([...FIELDS, "index"]);
 
-/** What an event says of its operation; an invocation says nothing yet. */
+/** Maps the `type` of an event to the outcome that it reports, or to "invoke". */
 const ENDINGS: Readonly<Record<string, Ending | "invoke">> = Object.assign(Object.create(null), {
   invoke: "invoke",
   call: "invoke",
@@ -39,19 +39,21 @@ const ENDINGS: Readonly<Record<string, Ending | "invoke">> = Object.assign(Objec
   unknown: "unknown",
 });
 
-/** Keywords that became text may have kept their colon. */
+/** A keyword that was converted to a string may have kept its colon. */
 const withoutColon = (name: unknown): string => String(name).replace(/^:/, "");
 
-/** The process whose events are about the test and not about the system. */
+/** Jepsen's fault-injection process. Its events are not client operations. */
 const NEMESIS = "nemesis";
 
-/** An invocation and its place in the history. */
+/** An invocation event and its position in the history. */
 interface Begun {
   readonly item: Item;
   readonly place: number;
 }
 
-/** An operation whose times are still places in the list, and whose values may still be packed. */
+/**
+ * An operation under construction. Its times are still event positions, and packing may remove its values.
+ */
 type Draft = Omit<Operation, "invoked" | "returned" | "ended" | "input" | "output" | "told"> & {
   input: unknown;
   output: unknown;
@@ -61,28 +63,31 @@ type Draft = Omit<Operation, "invoked" | "returned" | "ended" | "input" | "outpu
   ended: number | undefined;
 };
 
-/** Says who packs a history that begins with these operations; undefined: nobody can. */
+/** Chooses a packer from the first operations of a history. Returns undefined if none applies. */
 export type PackerFor = (operations: readonly Operation[]) => Packer | undefined;
 
-/** So many operations tell what a history is. Shorter ones need no packing. */
+/** The number of operations used to recognise a history's model. Shorter histories need no packing. */
 const SAMPLE_LENGTH = 1_000;
 
 export class EventReader {
   readonly places = new Places("event");
   private readonly complaints = new Complaints();
   private readonly operations: Draft[] = [];
-  /** Invocations without a completion, by the number of their operation, and by process. */
+  /** Pending invocations, indexed by operation number or by process. */
   private readonly openByNumber = new Map<number, Begun>();
   private readonly openByProcess = new Map<string | number, Begun>();
-  /** By place, as the file has them; NaN for an event that counts and has none. */
+  /** The timestamp of each event, by position. NaN for a client event without a timestamp. */
   private readonly times: number[] = [];
-  /** The list is in the order in which things happened, and times are beside the point. */
+  /** The order of the events in the file is the real-time order, and overrides their timestamps. */
   private readonly inOrder: boolean;
-  /** Fields that are not known are other people's, unless one looks like one that was meant. */
+  /** Whether to reject unknown fields that look like misspellings or that report a failure. */
   private readonly isStrict: boolean;
   private timeField = "time";
   private count = 0;
-  /** Lists of transactions may have their ends alone. Each began when the one before it of its process had ended, or later. */
+  /**
+   * Whether the history has only completions, as transaction histories may. Each transaction is then assumed
+   * to start when the previous one of its process ended.
+   */
   private endsOnly: boolean | undefined;
   private readonly lastEnds = new Map<unknown, number>();
   /** Whether the first event has no process. Each invocation is then paired with the next completion. */
@@ -91,7 +96,7 @@ export class EventReader {
   private packer: Packer | undefined;
   private readonly packerFor: PackerFor | undefined;
 
-  /** `isJepsens`: written by Jepsen, or as it writes. */
+  /** `isJepsens`: the file is in one of Jepsen's formats. */
   constructor(first: Item, isJepsens: boolean, packerFor?: PackerFor) {
     this.packerFor = packerFor;
     this.inOrder = isJepsens || first.fields.index === 0;
@@ -152,7 +157,7 @@ export class EventReader {
       }
       this.add(begun, ending, item, place);
     } else if (ending !== "unknown") {
-      this.wrong(item, place, "process", `it has no open operation that could be ${type}`);
+      this.wrong(item, place, "process", `this process has no pending operation for the ${type} event to complete`);
     } else {
       this.skipped.unpaired++;
       return;
@@ -190,7 +195,7 @@ export class EventReader {
       process: fields.process as string | number,
       name: nameOf(fields),
       key: key === undefined || key === null ? undefined : String(key),
-      // What a transaction was asked is part of what it answered, and half of the memory for a file of them.
+      // A transaction's output repeats its input, so sharing the array halves the memory needed.
       input: isOk && isSteps(asked) && isSteps(told) && asked.length === told.length ? told : asked,
       output: isOk ? told : undefined,
       outcome,
@@ -214,7 +219,7 @@ export class EventReader {
     operation.input = operation.output = operation.told = undefined;
   }
 
-  /** Puts times in the place of places, if every event has one. */
+  /** Replaces event positions with timestamps if every event has one. Returns the unit in use. */
   private clock(): Clock {
     const { times, operations } = this;
     const isPartial = times.some(Number.isNaN);
@@ -280,7 +285,7 @@ export class EventReader {
   }
 }
 
-/** What a transaction does, one after the other: `[["r", "x", null], ["append", "y", 1]]`. */
+/** Whether the value is a list of micro-operations, such as `[["r", "x", null], ["append", "y", 1]]`. */
 const isSteps = (value: unknown): value is readonly unknown[] =>
   Array.isArray(value) && Array.isArray(value[0]);
 
@@ -289,13 +294,13 @@ const withProcess = ({ fields, line }: Item, process: number): Item => ({
   line,
 });
 
-/** The next moment that a number can tell apart. */
+/** Returns `time + 1`, or the next larger double if adding 1 is lost to rounding. */
 function justAfter(time: number): number {
   const next = time + 1;
   return next > time ? next : time + 2 ** (Math.floor(Math.log2(Math.abs(time))) - 52);
 }
 
-/** What the events have besides what becomes a field of the operation. */
+/** Collects the fields of both events that the format does not define. */
 function furtherFields(begun: Item["fields"], end: Item["fields"] | undefined): Item["fields"] | undefined {
   let found: Record<string, unknown> | undefined;
   for (const name in begun) if (!OWN_FIELDS.has(name)) (found ??= {})[name] = begun[name];

@@ -1,23 +1,23 @@
-/** The operations or events of a history file, before they are read, and what is wrong with them. */
+/** The raw records of a history file (operations or events), and helpers for validating them. */
 
 import { closest, distance } from "fastest-levenshtein";
 import type { Ignored } from "../ignored.ts";
 import type { Model } from "../model.ts";
 import { HistoryError, type HistoryProblem } from "../problems.ts";
 
-/** An operation or event as it stands in the file, and its line where it has one of its own. */
+/** One record of the file, with its line number if the format has one record per line. */
 export interface Item {
   readonly fields: Readonly<Record<string, unknown>>;
   readonly line: number | undefined;
 }
 
-/** What reading needs of a model. */
+/** The parts of a model that are needed to validate a history. */
 export type Vocabulary = Pick<Model<never>, "name" | "operations" | "problem">;
 
-/** Collects what is wrong with items. */
+/** Collects validation errors, so that all of them can be reported together. */
 export class Complaints {
   readonly problems: HistoryProblem[] = [];
-  /** By the name of a field: the one it looks like. */
+  /** Maps each field name seen so far to the known field that it may be a misspelling of. */
   private readonly meant = new Map<string, string>();
 
   add({ line }: Pick<Item, "line">, operation: number, field: string, message: string): void {
@@ -43,7 +43,10 @@ export class Complaints {
     }
   }
 
-  /** Returns the number of unknown field names that `checkNames` has seen, with the first few in the kind. */
+  /**
+   * Returns the number of unknown field names that `checkNames` has seen, under a label that lists the first
+   * few.
+   */
   unknownFields(known: readonly string[]): Ignored {
     const names = [...this.meant.keys()].filter((name) => !known.includes(name) && !FOREIGN.includes(name));
     const listed = `${names.slice(0, 5).join(", ")}${names.length > 5 ? ", ..." : ""}`;
@@ -95,10 +98,13 @@ function meantBy(name: string, known: readonly string[]): string {
   return distance(name, nearest) > 2 ? NOTHING : nearest;
 }
 
-/** Whoever looks at a value calls itself for what is in it, and calls nest a few thousand deep. No history needs as much. */
+/**
+ * The maximum nesting depth of a value. Values are processed recursively, and the stack holds only a few
+ * thousand calls.
+ */
 export const DEPTH_MAX = 500;
 
-/** Also true of a value that contains itself. */
+/** Whether the value is nested more than `left` levels deep. This includes cyclic values. */
 export function isTooDeep(value: unknown, left = DEPTH_MAX): boolean {
   if (typeof value !== "object" || value === null) return false;
   if (left === 0) return true;
@@ -106,7 +112,7 @@ export function isTooDeep(value: unknown, left = DEPTH_MAX): boolean {
   return false;
 }
 
-/** Shows a value as it may stand in a message. */
+/** Formats a value for an error message, truncated to 60 characters. */
 export function shown(value: unknown): string {
   const text = value === undefined ? "missing" : (JSON.stringify(value) ?? String(value));
   return text.length > 60 ? `${text.slice(0, 57)}...` : text;

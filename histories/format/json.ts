@@ -1,10 +1,16 @@
 /** Reads JSON without rounding its integers. */
 
-/** What may be an integer that a double does not hold. Times, which every line of a history has, may lose digits and are no reason to look closer. */
+/**
+ * Matches an integer that may exceed double precision. Timestamps are exempt: every line has one, and
+ * rounding them is harmless.
+ */
 const LONG_INTEGER = /(?<!\d|(?:Nanos|time)"\s*:\s*)\d{16}/;
 const TEXT_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
-/** As `JSON.parse`, but an integer that a double does not hold becomes text, as in EDN, so that two of them stay two. */
+/**
+ * Like `JSON.parse`, but an integer beyond double precision becomes a string, so that distinct values stay
+ * distinct. The EDN reader does the same.
+ */
 export function parseJson(text: string): unknown {
   if (!hasLongNumber(text) || !LONG_INTEGER.test(text)) return JSON.parse(text);
   const exact = text.replaceAll(TEXT_OR_NUMBER, (token) =>
@@ -15,7 +21,10 @@ export function parseJson(text: string): unknown {
 
 const LONG_DIGITS = 16;
 
-/** Whether there are 16 digits in a row. One of them is at every 16th place, so that the rest need not be looked at. */
+/**
+ * Whether the text has 16 consecutive digits. Such a run covers a multiple of 16, so only every 16th
+ * character is probed.
+ */
 function hasLongNumber(text: string): boolean {
   for (let at = LONG_DIGITS - 1; at < text.length; at += LONG_DIGITS) {
     if (!isDigit(text, at)) continue;

@@ -52,7 +52,10 @@ const WITH_UNKNOWN_READS = ["register", "multi-register"];
 
 const isNilRead = (step: unknown): boolean => Array.isArray(step) && step[0] === "read" && step[2] === null;
 
-/** A cas that failed with any other error, such as "not the leader", only did not happen. */
+/**
+ * Whether a failed cas shows that the value differed. Other errors, such as "not the leader", show only that
+ * the cas had no effect.
+ */
 function isMismatch({ name, outcome, told, fields }: Operation): boolean {
   if (name !== "cas" || outcome !== "failed") return false;
   // A keyword such as :timed-out may stand in place of the value.

@@ -1,4 +1,4 @@
-/** Histories as lists of whole operations (docs/reference/history-formats.md, "Operations"). */
+/** Reads histories with one record per operation (docs/reference/history-formats.md, "Operations"). */
 
 import type { Clock, Ending, Operation } from "../history.ts";
 import type { Ignored } from "../ignored.ts";
@@ -31,7 +31,7 @@ export class OperationReader {
     this.places.add(index, item);
     this.complaints.checkNames(item, index, FIELDS);
     const { process, input, output } = fields;
-    // Other languages write what is not there as null.
+    // Many languages serialise an absent field as null.
     const key = fields.key ?? undefined;
     const invokedNanos = timeIn(fields.invokedNanos);
     const returnedNanos = timeIn(fields.returnedNanos);
@@ -42,7 +42,7 @@ export class OperationReader {
     const outcome = (fields.outcome ?? (hasReturn ? "ok" : "unknown")) as Ending;
     if (!OUTCOMES.includes(outcome)) wrong("outcome", `expected one of ${OUTCOMES.join(", ")}`);
     else if (outcome === "ok" && !isTime(returnedNanos)) {
-      wrong("returnedNanos", "an operation that is ok has the time of its return in nanoseconds");
+      wrong("returnedNanos", "expected the return time in nanoseconds, because the outcome is ok");
     } else if (outcome === "ok" && (returnedNanos as number) < (invokedNanos as number)) {
       wrong("returnedNanos", `expected a time not before invokedNanos (${invokedNanos})`);
     }

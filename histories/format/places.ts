@@ -1,4 +1,7 @@
-/** Where the operations of a history stand in their file, and how it names their fields: for messages. */
+/**
+ * Records the line of each record and the field names that the file uses, so that error messages can refer to
+ * them.
+ */
 
 import type { Operation } from "../history.ts";
 import type { Complaints, Item, Vocabulary } from "./items.ts";
@@ -6,7 +9,7 @@ import type { Complaints, Item, Vocabulary } from "./items.ts";
 const NAME_FIELDS = ["f", "name", "operation"];
 
 export class Places {
-  /** Of events or of whole operations, by their place. */
+  /** The line of each event or operation, by its position in the history. */
   private readonly lines: (number | undefined)[] = [];
   private readonly of: "event" | "operation";
   private nameField: string | undefined;
@@ -28,14 +31,14 @@ export class Places {
     return { line: this.lines[place] };
   }
 
-  /** Says what a model has against the operations. */
+  /** Validates the operations against a model, and adds the errors to `complaints`. */
   check(operations: readonly Operation[], model: Vocabulary, complaints: Complaints): void {
     const names = new Set(model.operations);
     for (const operation of operations) {
       const { index, endedAt, name } = operation;
       if (!names.has(name)) {
         const found = name === "" ? "missing" : JSON.stringify(name);
-        const message = `is ${found}; a ${model.name} has ${model.operations.join(", ")}`;
+        const message = `is ${found}; the operations of the ${model.name} model are ${model.operations.join(", ")}`;
         complaints.add(this.lineOf(index), index, this.nameField ?? "f", message);
         continue;
       }

@@ -1,6 +1,6 @@
 /**
- * Porcupine's logs of key-value stores: a line of EDN for each event, with a text as `:key`. The texts are not escaped, so one ends at the last
- * quote of its field. A key that was never put reads as "".
+ * Parses Porcupine's key-value logs, which have one EDN event per line with a string as `:key`. Strings are
+ * not escaped, so each ends at the last quote of its field. A key that was never written reads as "".
  */
 
 import { HistoryError } from "../problems.ts";
@@ -13,7 +13,7 @@ const EVENT =
 
 export const isPorcupineLog = (text: string): boolean => EVENT.test(text.trimStart().split("\n", 1)[0]!);
 
-/** The event of a line; undefined when it is none of this kind. */
+/** Parses one line. Returns undefined if it does not have Porcupine's layout. */
 function eventIn(line: string): Item["fields"] | undefined {
   const event = EVENT.exec(line);
   if (event === null) return undefined;

@@ -47,7 +47,7 @@ export function historyOf(values: readonly object[], model?: Vocabulary): Histor
   return forModel(reader.finish(), model, {});
 }
 
-/** A history as it was written, and where its operations stand. */
+/** A history before normalisation, with the source locations of its operations. */
 export interface Recording {
   readonly history: History;
   readonly places: Places;
@@ -61,14 +61,14 @@ function forModel({ history, places }: Recording, model: Vocabulary | undefined,
   return meant(whole, model.name, meaning).history;
 }
 
-/** Throws when a model does not have the operations of a history, or others than they are. */
+/** Throws a `HistoryError` if the model does not know an operation, or rejects its input or output. */
 export function checkOperations({ history, places }: Omit<Recording, "ignored">, model: Vocabulary): void {
   const complaints = new Complaints();
   places.check(history.operations, model, complaints);
   complaints.throwIfAny();
 }
 
-/** Takes records of either kind; the first one says of which. */
+/** Reads either events or operations. The first record determines which. */
 class RecordReader {
   format: Format | undefined;
   isEtcdLog = false;
@@ -113,7 +113,10 @@ class RecordReader {
   }
 }
 
-/** `packerFor`: asked once whether the values of a history of events can be packed while it is read. */
+/**
+ * Parses a history. `packerFor` is called at most once, to choose a packer for the values of a long event
+ * history.
+ */
 export function readText(text: string | Iterable<string>, packerFor?: PackerFor): Recording {
   const reader = new RecordReader(packerFor);
   let linesBefore = 0;
@@ -136,14 +139,17 @@ export function readText(text: string | Iterable<string>, packerFor?: PackerFor)
   return reader.finish();
 }
 
-/** A map whose first key is a keyword, perhaps in a list, after comments. */
+/** Matches a map whose first key is a keyword, optionally inside a list or after comments. */
 const EDN_BEGINNING = /^(?:\s|;[^\n]*\n|[[(]|#_)*(?:#[\w./-]+\s*)?\{\s*:/;
 
 /** The escape sequences that colour a log which was captured from a terminal. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the escape character is what it looks for.
 const COLOUR = /\x1b\[[\d;]*[mK]/g;
 
-/** The records of a text, and what it is written in for the reader to know. `before`: how many there were in earlier parts. */
+/**
+ * Detects the format of a text, stores it in `reader` and returns the records. `before` is the number of
+ * records in earlier parts.
+ */
 function itemsOf(given: string, reader: RecordReader, before: number): Iterable<Item> {
   // Node keeps the byte-order mark of a file that a program reads as UTF-8.
   const plain = (given.includes("\x1b") ? given.replaceAll(COLOUR, "") : given).replace(/^\ufeff/, "");
@@ -184,7 +190,10 @@ function itemsOf(given: string, reader: RecordReader, before: number): Iterable<
   return listIn(document).map((value, place) => itemOf(value, undefined, place));
 }
 
-/** Where the records of a text end that has one in each line. A test that is killed leaves a part of one behind them. */
+/**
+ * Returns the length of the text without a truncated last record, which a killed test may leave in a file
+ * with one record per line.
+ */
 function endOfWhole(text: string): number {
   const start = text.lastIndexOf("\n") + 1;
   const last = text.slice(start);
@@ -239,10 +248,10 @@ function* itemsOfLines(text: string, before: number): Generator<Item> {
     yield itemOf(value, line, place++, content.length < SHALLOW_LENGTH);
   }
 }
-/** Shorter texts have no room for the brackets of values that are nested too deep. */
+/** A shorter line cannot contain enough brackets to exceed `DEPTH_MAX`. */
 const SHALLOW_LENGTH = 2 * DEPTH_MAX;
 
-/** `isShallow`: whoever read the value knows that it is not nested too deep. */
+/** Validates a record. `isShallow` skips the depth check if the caller has already ruled out deep nesting. */
 function itemOf(value: unknown, line: number | undefined, place: number, isShallow = false): Item {
   const refuse = (message: string): never => {
     const problem = { operation: place, field: "", message };

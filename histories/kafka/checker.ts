@@ -1,6 +1,6 @@
 /**
- * Logs with consumers, as Kafka and its like have them: what Jepsen's and Maelstrom's workloads of that name record. Messages must stay where they are, none
- * may get lost, and each client is to see them in their order.
+ * The checker for the `kafka` workloads of Jepsen and Maelstrom, in which clients send to logs and poll them.
+ * Each message must keep its offset, no message may be lost, and each client must see messages in log order.
  */
 
 import type { Checker, Judgement, Settings } from "../checker.ts";
@@ -14,12 +14,12 @@ import { checkOrder } from "./order-checks.ts";
 
 export const kafka: Checker = {
   name: "kafka",
-  summary: "logs that clients send to and poll; messages lost, doubled or out of order",
+  summary: "Kafka-style logs; finds lost, duplicated and reordered messages",
   recognises: ({ operations }) => operations.some(({ input }) => isSteps(input)),
   options: [
     {
       name: "wwDeps",
-      about: "let the order of messages count as an order of the transactions that sent them",
+      about: "infer write-write dependencies between transactions from the order of their messages",
     },
   ],
   check,
@@ -33,10 +33,11 @@ function check({ operations }: History, { wwDeps = false }: Settings): Judgement
   checkCycles(logs, exchanges, wwDeps === true, errors);
   const subscribes = operations.some(({ name, outcome }) => name === "subscribe" && outcome !== "failed");
   const isHarmless = (name: ErrorName): boolean =>
-    // Transactions of others may send in between.
+    // Concurrent transactions may interleave their sends.
     name === "int-send-skip" ||
     name.startsWith("G0") ||
-    // Who subscribes is given other keys at any time, and goes on where somebody else was.
+    // A rebalance can reassign a subscriber's keys at any time, and it then resumes from another consumer's
+    // offset.
     (subscribes && (name === "poll-skip" || name === "nonmonotonic-poll")) ||
     (wwDeps === true && name.startsWith("G1c"));
   const anomalies = errors.anomalies(isHarmless);
@@ -48,7 +49,7 @@ function check({ operations }: History, { wwDeps = false }: Settings): Judgement
     return {
       verdict: "unknown",
       anomalies,
-      notes: ["No operation that succeeded sent or polled a message."],
+      notes: ["No successful operation sent or polled a message."],
     };
   }
   const bad = anomalies.filter(({ harmless }) => harmless !== true).map(({ name }) => name);

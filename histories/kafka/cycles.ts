@@ -1,4 +1,7 @@
-/** Operations that would each have to come before the others, such as a poll that was done before its message was sent. */
+/**
+ * Finds dependency cycles (G0 and G1c) among operations, such as a poll that returned before its message was
+ * sent.
+ */
 
 import type { AnomalyCase } from "../checker.ts";
 import { findCycles } from "../transactions/cycles.ts";
@@ -10,7 +13,9 @@ import { addRealtimeOrder } from "../transactions/time.ts";
 import type { ErrorName, Errors } from "./errors.ts";
 import type { Exchange, Logs, Message } from "./logs.ts";
 
-/** `inOrder`: whether an operation also comes before those that sent what follows in the log. */
+/**
+ * Reports the cycles to `errors`. With `inOrder`, the senders of consecutive messages in a log get a ww edge.
+ */
 export function checkCycles(
   logs: Logs,
   exchanges: readonly Exchange[],
@@ -44,7 +49,7 @@ export function checkCycles(
       const labels = transactions.map((_, place) => `T${place + 1}`);
       return { operations: transactions.map((number) => alive[number]!.operation), labels, ...rest };
     };
-    // Shorter ones say more.
+    // Prefer short cycles, which are easier to understand.
     errors.add(`${cycle.base}${cycle.time}` as ErrorName, describe, -cycle.transactions.length);
   });
 }
@@ -74,7 +79,7 @@ const reasonsOf =
         (send) => send.message.key === message.key && send.message.place === message.place + 1,
       );
       if (next === undefined) continue;
-      return `in log ${message.key} its ${word(message.value)} is right before the ${word(next.message.value)} of ${second}`;
+      return `in log ${message.key}, ${first}'s ${word(message.value)} directly precedes ${second}'s ${word(next.message.value)}`;
     }
-    return "what it sent is first in the log";
+    return "its message comes first in the log";
   };

@@ -1,4 +1,4 @@
-/** The names of what can be wrong with a log, those of Jepsen's checker of Kafka, and the cases that are shown of each. */
+/** Collects the anomalies of a Kafka history, under the names that Jepsen's Kafka checker uses. */
 
 import type { Anomaly, AnomalyCase } from "../checker.ts";
 
@@ -18,7 +18,7 @@ export type ErrorName =
   | "int-send-skip"
   | `G${"0" | "1c"}${"" | "-realtime"}`;
 
-/** The worst first. */
+/** Most severe first. */
 const SEVERITY: readonly ErrorName[] = [
   "lost-write",
   "inconsistent-offsets",
@@ -49,7 +49,7 @@ interface Case {
 export class Errors {
   private readonly found = new Map<ErrorName, { count: number; cases: Case[] }>();
 
-  /** Only the worst few of a name are described. */
+  /** Counts an anomaly. Only the cases with the highest `badness` are kept and described. */
   add(name: ErrorName, describe: () => AnomalyCase, badness = 0): void {
     let those = this.found.get(name);
     if (those === undefined) this.found.set(name, (those = { count: 0, cases: [] }));
@@ -67,7 +67,10 @@ export class Errors {
     return this.found.has(name);
   }
 
-  /** `isHarmless`: whether a name is no reason to call a history invalid. */
+  /**
+   * Returns the anomalies, most severe first. `isHarmless` selects those that do not make the history
+   * invalid.
+   */
   anomalies(isHarmless: (name: ErrorName) => boolean): Anomaly[] {
     return SEVERITY.filter((name) => this.found.has(name)).map((name) => {
       const { count, cases } = this.found.get(name)!;

@@ -1,4 +1,4 @@
-/** What is wrong with the logs themselves: messages that are lost, twice there, or not those that were sent. */
+/** Checks the contents of the logs for lost, duplicated and aborted messages and for inconsistent offsets. */
 
 import type { Operation } from "../history.ts";
 import { word } from "../transactions/findings.ts";
@@ -24,7 +24,7 @@ export function checkLogs(logs: Logs, exchanges: readonly Exchange[], errors: Er
   }
 }
 
-/** The operations that saw messages at offsets, one for each. */
+/** Returns, for each pair of a message and an offset, an operation that observed it. */
 function witnesses(
   exchanges: readonly Exchange[],
   seen: readonly (readonly [message: Message, offset: number])[],
@@ -65,7 +65,7 @@ function checkMessage(message: Message, exchanges: readonly Exchange[], errors: 
       () => {
         const ascending = offsets.toSorted((a, b) => a - b);
         return {
-          message: `${word(value)} was sent to log ${key} once, and is there at offsets ${ascending.join(" and ")}.`,
+          message: `${word(value)} was sent to log ${key} once, but appears at offsets ${ascending.join(" and ")}.`,
           operations: witnesses(
             exchanges,
             ascending.map((offset) => [message, offset]),
@@ -85,7 +85,9 @@ function checkMessage(message: Message, exchanges: readonly Exchange[], errors: 
   }
 }
 
-/** The message furthest in the log that was polled, by the first place of each. */
+/**
+ * Returns the polled message with the highest position. A duplicated message counts at its first position.
+ */
 function lastPolledOf({ messages }: Log): Message | undefined {
   let last: Message | undefined;
   for (const message of messages.values()) {
@@ -94,7 +96,7 @@ function lastPolledOf({ messages }: Log): Message | undefined {
   return last;
 }
 
-/** A message that is in the log, and that nobody polled. */
+/** Reports a message that was sent but never polled. It is a lost write if a later message was polled. */
 function checkMissing(
   { key, value, place }: Message,
   sender: Operation,
@@ -105,7 +107,7 @@ function checkMissing(
     errors.add(
       "lost-write",
       () => ({
-        message: `${word(value)} was sent to log ${key} and never polled, though ${word(last.value)} was, which is ${place === last.firstPlace ? "at the same offset" : "behind it"}.`,
+        message: `${word(value)} was sent to log ${key} and never polled, although ${word(last.value)} was polled at ${place === last.firstPlace ? "the same" : "a later"} offset.`,
         operations: [sender, last.poller!],
         value: { key, value },
       }),
@@ -114,7 +116,7 @@ function checkMissing(
   }
   if (sender.outcome !== "ok") return;
   errors.add("unseen", () => ({
-    message: `${word(value)} was sent to log ${key}, and nobody had polled it when the history ended.`,
+    message: `${word(value)} was sent to log ${key}, but no client had polled it when the history ended.`,
     operations: [sender],
     value: { key, value },
   }));
@@ -122,7 +124,7 @@ function checkMissing(
 
 function addOwn(operation: Operation, { key, value }: Message, errors: Errors): void {
   errors.add("precommitted-read", () => ({
-    message: `An operation polled ${word(value)} from log ${key}, which it had sent itself. Nobody is to see a message before its sender is done.`,
+    message: `An operation polled its own message ${word(value)} from log ${key}. A message must not be visible before its transaction commits.`,
     operations: [operation],
     value: { key, value },
   }));

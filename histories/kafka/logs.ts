@@ -1,6 +1,6 @@
 /**
- * What the log of each key held, as all clients together saw it. Offsets may have gaps, so messages also have places: 0, 1, 2 and so on, in the order of
- * their offsets.
+ * Reconstructs each key's log from the observations of all clients. Offsets may have gaps, so each message
+ * also gets a dense position (0, 1, 2, ...) in offset order.
  */
 
 import { canonical } from "../canonical.ts";
@@ -10,18 +10,18 @@ import { type Step, stepsOf } from "./operations.ts";
 export interface Message {
   readonly key: string;
   readonly value: unknown;
-  /** The operation that sent it; undefined: nobody did. */
+  /** The operation that sent the message, if any. */
   sender: Operation | undefined;
-  /** The first that polled it and is ok. */
+  /** The first successful operation that polled the message. */
   poller: Operation | undefined;
   /** All offsets at which it was seen. */
   readonly offsets: number[];
-  /** The places of its first and its last offset; -1: not known. */
+  /** The positions of its lowest and highest offsets, or -1 if unknown. */
   firstPlace: number;
   place: number;
 }
 
-/** A message that an operation sent or polled, and the offset that it was told. */
+/** A message that an operation sent or polled, and the offset that the system reported. */
 export interface Sighting {
   readonly message: Message;
   readonly offset: number | undefined;
@@ -36,7 +36,7 @@ export interface Exchange {
 export class Log {
   readonly key: string;
   readonly messages = new Map<unknown, Message>();
-  /** At each place what was seen there: one message, unless something is wrong. */
+  /** The messages seen at each position. More than one is an anomaly. */
   places: (readonly Message[])[] = [];
   private readonly offsets = new Map<number, Message[]>();
 
@@ -64,7 +64,7 @@ export class Log {
     message.offsets.push(offset);
   }
 
-  /** Once everything was seen. */
+  /** Assigns the positions. Call it after all calls of `see`. */
   complete(): void {
     const offsets = [...this.offsets.keys()].sort((a, b) => a - b);
     this.places = offsets.map((offset) => this.offsets.get(offset)!);
@@ -79,7 +79,10 @@ export class Log {
 
 export type Logs = ReadonlyMap<string, Log>;
 
-/** All logs, from what was polled, even by operations that failed, and from what certainly was sent. */
+/**
+ * Builds the logs from all polls, including those of failed operations, and from the sends known to have
+ * committed.
+ */
 export function readLogs(operations: readonly Operation[]): { logs: Logs; exchanges: readonly Exchange[] } {
   const logs = new Map<string, Log>();
   const sightingOf = ({ key, value, offset }: Step): Sighting => {
@@ -105,7 +108,10 @@ export function readLogs(operations: readonly Operation[]): { logs: Logs; exchan
   return { logs, exchanges };
 }
 
-/** Whether what an operation sent is in the logs: it is ok, or somebody polled a part of it. */
+/**
+ * Whether an operation's sends committed: it succeeded, or its outcome is unknown and one of its messages was
+ * polled.
+ */
 export function isCertain({ operation, sends }: Exchange): boolean {
   if (operation.outcome !== "unknown") return operation.outcome === "ok";
   return sends.some(({ message }) => message.poller !== undefined);

@@ -1,14 +1,14 @@
-/** What clients of a log asked and were told: messages sent to keys, and polled from them at offsets. */
+/** Extracts the sends, polls and key assignments from the operations of a Kafka history. */
 
 import { canonical } from "../canonical.ts";
 import type { Operation } from "../history.ts";
 
 /** A message that an operation sent or polled. */
 export interface Step {
-  /** Each key is a log of its own. */
+  /** Identifies the log (a topic partition). */
   readonly key: string;
   readonly value: unknown;
-  /** Where in the log it is; undefined: nobody said. */
+  /** Undefined if the system did not report an offset. */
   readonly offset: number | undefined;
 }
 
@@ -19,10 +19,13 @@ export interface Steps {
 
 const NOTHING: Steps = { sends: [], polls: [] };
 
-/** Maps have texts for keys, whatever they were; so a key is its text everywhere. */
+/** Converts a key to a string, because the keys of a poll's result map are always parsed as strings. */
 export const keyText = (key: unknown): string => (typeof key === "string" ? key : canonical(key));
 
-/** What an operation sent and polled, in its order. What it was told says more than what it asked. */
+/**
+ * Returns an operation's sends and polls in order. Prefers the completion to the invocation, which lacks the
+ * results.
+ */
 export function stepsOf({ input, output, told }: Operation): Steps {
   const value = [output, told, input].find(isSteps);
   if (value === undefined) return NOTHING;
@@ -40,7 +43,7 @@ export function stepsOf({ input, output, told }: Operation): Steps {
   return { sends, polls };
 }
 
-/** `[["send", key, ...], ["poll", ...], ...]` */
+/** Whether the value has the form `[["send", key, ...], ["poll", ...], ...]`. */
 export function isSteps(value: unknown): value is readonly (readonly unknown[])[] {
   return (
     Array.isArray(value) &&
@@ -52,7 +55,7 @@ export function isSteps(value: unknown): value is readonly (readonly unknown[])[
 export const isPoll = ({ input, output }: Operation): boolean =>
   [output, input].find(isSteps)?.some(([kind]) => kind === "poll") ?? false;
 
-/** A message is `[offset, value]`, or its value alone where nobody said the offset. */
+/** A message is `[offset, value]`, or only the value if the offset is unknown. */
 function stepOf(key: string, message: unknown): Step {
   if (
     Array.isArray(message) &&
@@ -64,16 +67,16 @@ function stepOf(key: string, message: unknown): Step {
   return { key, value: message, offset: undefined };
 }
 
-/** Whether an operation says what the process polls from now on. */
+/** Whether the operation changes the set of keys that its process polls. */
 export const isChange = ({ name }: Operation): boolean => name === "assign" || name === "subscribe";
 
-/** The keys that a process goes on with where it was; the others begin anew. */
+/** Returns the keys for which the process keeps its position after an `assign` or `subscribe`. */
 export function keptKeys({ input, fields }: Operation): readonly string[] {
   if (fields?.["seek-to-beginning?"] === true || !Array.isArray(input)) return [];
   return input.map(keyText);
 }
 
-/** Keys that came to the process or went from it while it polled. */
+/** Returns the keys that a rebalance assigned to the process or revoked from it during the operation. */
 export function rebalancedKeys({ fields }: Operation): readonly string[] {
   const log = fields?.["rebalance-log"];
   if (!Array.isArray(log)) return [];

@@ -1,6 +1,6 @@
 /**
- * Whether clients went through the logs in order: what a process polls or sends of a key comes after what it polled or sent before, and polls leave
- * nothing out. A message whose place is not known proves nothing.
+ * Checks that each process moves through each log in order: its polls and its sends have increasing
+ * positions, and its polls skip no message. Messages with an unknown position are ignored.
  */
 
 import type { Operation } from "../history.ts";
@@ -9,7 +9,7 @@ import type { ErrorName, Errors } from "./errors.ts";
 import type { Exchange, Logs, Message, Sighting } from "./logs.ts";
 import { isChange, keptKeys, rebalancedKeys } from "./operations.ts";
 
-/** What a process polled or sent last, of each key. */
+/** The last message that a process polled or sent, by key. */
 type Last = Map<string, { readonly message: Message; readonly operation: Operation }>;
 
 export function checkOrder(logs: Logs, exchanges: readonly Exchange[], errors: Errors): void {
@@ -44,7 +44,7 @@ interface Rules {
   readonly did: string;
   readonly skipWithin: ErrorName;
   readonly backWithin: ErrorName;
-  /** Others may send between two operations of a process, so there nothing is left out. */
+  /** Undefined for sends, because other processes may send between two operations of a process. */
   readonly skip: ErrorName | undefined;
   readonly back: ErrorName;
 }
@@ -120,7 +120,7 @@ function checkNext(
   checkStep(logs, [before.message, messages[0]!], [before.operation, operation], who, [skip, back], errors);
 }
 
-/** Whether one message comes right after another. */
+/** Reports an anomaly unless `to` directly follows `from` in the log. */
 function checkStep(
   logs: Logs,
   [from, to]: readonly [Message, Message],
@@ -142,7 +142,7 @@ function checkStep(
           .places.slice(from.place + 1, to.place)
           .flat();
         return {
-          message: `${who} ${word(from.value)} and then ${word(to.value)} of log ${key}, and left out ${shownMessages(between)} between them.`,
+          message: `${who} ${word(from.value)} and then ${word(to.value)} in log ${key}, skipping ${shownMessages(between)}.`,
           operations,
           value: { key, values, skipped: between.map(({ value }) => value) },
         };
@@ -155,8 +155,8 @@ function checkStep(
       () => ({
         message:
           from === to
-            ? `${who} ${word(from.value)} of log ${key}, and then the same again.`
-            : `${who} ${word(from.value)} and then ${word(to.value)} of log ${key}, though ${word(to.value)} ${step === 0 ? "is at the same offset" : "comes first"}.`,
+            ? `${who} ${word(from.value)} twice in a row in log ${key}.`
+            : `${who} ${word(from.value)} and then ${word(to.value)} in log ${key}, although ${word(to.value)} ${step === 0 ? "is at the same offset" : "comes first"}.`,
         operations,
         value: { key, values },
       }),

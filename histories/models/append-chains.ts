@@ -1,32 +1,32 @@
 /**
- * Which writes made the values that were read from a cell with appends, where the values themselves tell: each value read has one
- * decomposition into a value written as a whole and texts appended to it, and no two appends have the same text. Texts with a
- * number or a name of their own are like that, as are lists of elements that are all different.
+ * Recovers which writes produced each value read from a cell with appends. This works if no two appends have
+ * the same text, and each value read has a unique decomposition into a base value (written as a whole) and
+ * appended texts. Strings with a unique id qualify, as do lists of distinct elements.
  *
- * An append that is part of a value read must then have taken effect on the value before it in that decomposition, and one that is
- * part of none leaves a value that nobody read.
+ * An append that occurs in a decomposition must have been applied to the prefix before it. An append that
+ * occurs in none produced a value that was never read.
  */
 
 import { int32Array, uint8Array } from "../arrays.ts";
 import { canonical } from "../canonical.ts";
 
-/** How a value that was read came about. */
+/** The decomposition of a value that was read. */
 export interface Chain {
-  /** What was written as a whole, as text; null for a cell without a value. */
+  /** The base value as text, or null for an empty cell. */
   readonly base: string | null;
-  /** The appends after it, as numbers of `appends`. */
+  /** The indices of the appends that follow the base value. */
   readonly appends: readonly number[];
 }
 
-/** Stands for a value that nobody can have written. */
+/** Marks a value that no sequence of writes can produce. */
 export const UNWRITTEN = "unwritten";
 
-/** No state is known for a place. */
+/** Marks an offset whose state has not been computed. */
 const NO_STATE = -1;
 
-/** Decomposes values: by the values written as a whole (null: the cell can be without) and by what was appended. */
+/** Decomposes values into a base value and appends, by dynamic programming over their prefixes. */
 export class Chains {
-  /** The values written as a whole that are different, and for each that was written which of them it is. */
+  /** The number of distinct base values. `baseOf` maps each written value to the number of its base. */
   readonly baseCount: number;
   readonly baseOf: Int32Array;
   private readonly bases: ReadonlyMap<string | null, number>;
@@ -34,13 +34,19 @@ export class Chains {
   private readonly appends: ReadonlyMap<string, number>;
   private readonly appendLengths: ReadonlySet<number>;
   private readonly textOf: (value: unknown) => string | undefined;
-  /** A letter that ends all these texts and is nowhere else in them: only behind it can one follow another. Empty when there is none. */
+  /**
+   * A terminator: a character that ends every base and append, and occurs nowhere else in them. Values can
+   * then be split at it. Empty if there is none.
+   */
   private readonly ending: string;
-  /** By place in the last text: how many decompositions end there, 2 for more, and the last part of one: an append, or a base. */
+  /**
+   * For each prefix of the previous text: the number of decompositions (capped at 2), and the last part of
+   * one of them (an append or `BASE`) with its length.
+   */
   private ways = uint8Array(FIRST_LENGTH);
   private last = int32Array(FIRST_LENGTH);
   private lengths = int32Array(FIRST_LENGTH);
-  /** By place, what `stateOf` found. */
+  /** Caches the result of `stateOf` for each prefix. */
   private states = int32Array(FIRST_LENGTH).fill(NO_STATE);
   private before = "";
 
@@ -62,7 +68,7 @@ export class Chains {
     this.last[0] = BASE;
   }
 
-  /** Undefined when values are of another kind than what is appended, or two appends are the same. */
+  /** Returns undefined if the written and appended values differ in type, or if two appends are equal. */
   static of(written: readonly unknown[], appended: readonly unknown[]): Chains | undefined {
     const textOf = appended.every((value) => typeof value === "string") ? textOfText : textOfList;
     const appends = new Map<string, number>();
@@ -86,7 +92,10 @@ export class Chains {
     return new Chains(textOf, bases, baseOf, appends);
   }
 
-  /** The one decomposition of a value, `UNWRITTEN` when it has none, undefined when it has several. */
+  /**
+   * Returns the unique decomposition of a value, `UNWRITTEN` if there is none, or undefined if there are
+   * several.
+   */
   decompose(value: unknown): Chain | typeof UNWRITTEN | undefined {
     const { last, lengths } = this;
     const text = value === null ? null : this.textOf(value);
@@ -100,8 +109,9 @@ export class Chains {
   }
 
   /**
-   * The state that the one decomposition of a value leads to: the number of its base (`baseOf`), from which `after` tells the state after an
-   * append. `UNWRITTEN` and undefined as above. What a value shares with the one before is not gone through again.
+   * Returns the state that a value's decomposition leads to, by starting from the number of its base and
+   * calling `after` for each append. Returns `UNWRITTEN` or undefined as `decompose` does. The prefix shared
+   * with the previous value is not processed again.
    */
   stateOf(
     value: unknown,
@@ -116,7 +126,7 @@ export class Chains {
 
   private stateUntil(text: string, end: number, after: (state: number, append: number) => number): number {
     const { states, last, lengths } = this;
-    // Forwards from the last place with a state: values grow to any length, so no call for each append.
+    // Iterate from the longest prefix with a cached state. Recursion would overflow the stack on long values.
     let known = end;
     let steps = 0;
     while (states[known] === NO_STATE && last[known] !== BASE) {
@@ -136,17 +146,17 @@ export class Chains {
     return at === 0 && !this.bases.has("") ? null : text.slice(0, at);
   }
 
-  /** How many decompositions a value has, 2 for more. */
+  /** Returns the number of decompositions of a value, capped at 2. */
   private waysOf(text: string | null | undefined): number {
     if (text === undefined) return 0;
-    // Nothing appended leaves no value, which is not the empty one.
+    // Null and the empty string are different values, and neither can contain an append.
     if (text === null || text === "") return this.bases.has(text) ? 1 : 0;
     if (!text.endsWith(this.ending)) return 0;
     this.extend(text);
     return this.ways[text.length]!;
   }
 
-  /** Finds decompositions of all beginnings of a text. What the text before had in common with it is known. */
+  /** Decomposes all prefixes of a text, reusing the results for the prefix shared with the previous text. */
   private extend(text: string): void {
     const common = commonLength(this.before, text);
     if (common === text.length) return;
@@ -228,10 +238,10 @@ function lengthsOf(texts: ReadonlyMap<string | null, number>): Set<number> {
   return lengths;
 }
 
-/** How long the beginning is that two texts share. */
+/** Returns the length of the common prefix of two strings. */
 function commonLength(a: string, b: string): number {
   let length = Math.min(a.length, b.length);
-  // Values mostly grow, and a comparison of all is one step.
+  // Fast path: usually one value extends the other.
   if (a.length <= b.length && b.startsWith(a)) return length;
   if (b.length < a.length && a.startsWith(b)) return length;
   let from = 0;

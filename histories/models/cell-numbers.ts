@@ -1,4 +1,7 @@
-/** A cell in numbers: each value that matters is a state (histories/specification.ts, `Values`). */
+/**
+ * The integer-encoded specification of a cell, with one state per distinct value (`Values` in
+ * histories/specification.ts).
+ */
 
 import { int32Array, uint8Array } from "../arrays.ts";
 import { canonical } from "../canonical.ts";
@@ -10,11 +13,11 @@ import { type CellOperation, expectationOf, isReadOnly, matched } from "./cell-o
 
 type KindOf = (operation: Operation) => CellOperation;
 
-/** Needs, effects and exceptions of the operations, filled in by number of operation. */
+/** The state that each operation requires, produces or excludes, indexed by operation number. */
 class Numbers {
   readonly needs: Int32Array;
   readonly makes: Int32Array;
-  /** The state in which alone an operation is impossible. */
+  /** The one state in which the operation is impossible, for a compare-and-set that did not match. */
   readonly excludes: Int32Array;
   count = 0;
   excluding = false;
@@ -41,12 +44,12 @@ class Numbers {
   }
 }
 
-/** A cell that nobody appends to. */
+/** Returns the specification of a cell without appends. */
 export function wholeCell(timeline: Timeline, given: unknown, kindOf: KindOf): Specification {
   const numbers = new Numbers(timeline.count);
   const values = new Map<unknown, number>();
   const numberOf = (value: unknown): number => {
-    // Numbers are their own key; text is marked, so that it is not taken for the canonical text of another value.
+    // Strings get a prefix, so that they cannot collide with the canonical text of another value.
     const identity =
       typeof value === "number" ? value : typeof value === "string" ? `"${value}` : canonical(value);
     let number = values.get(identity);
@@ -77,20 +80,22 @@ export function wholeCell(timeline: Timeline, given: unknown, kindOf: KindOf): S
   return numbers.specification(initial, readOnly);
 }
 
-/** What the operations of a cell wrote and saw, by places in the list of operations, and how values come apart. */
+/**
+ * A cell's operations grouped by kind, as indices into the operation list, and the decomposer for its values.
+ */
 interface Decomposition {
   readonly chains: Chains;
   readonly appends: readonly number[];
-  /** Operations that write a value as a whole; `Chains.baseOf` has these values behind the one that was given. */
+  /** Operations that overwrite the value. In `Chains.baseOf`, their values follow the initial value. */
   readonly writes: readonly number[];
   readonly reads: readonly number[];
-  /** What these saw. */
+  /** The value that each of `reads` observed. */
   readonly seen: readonly unknown[];
-  /** Those of the reads and writes that are both. */
+  /** The operations that are in both `reads` and `writes`. */
   readonly compareAndSets: readonly number[];
 }
 
-/** Decomposes the values of a cell, where they tell enough. */
+/** Prepares to decompose a cell's values. Returns undefined if they cannot identify their appends. */
 export function decomposed(
   operations: readonly Operation[],
   given: unknown,
@@ -128,7 +133,10 @@ export function decomposed(
   return chains && { chains, appends, writes, reads, seen, compareAndSets };
 }
 
-/** Gives texts that were appended several times, and that nobody saw, others that nobody saw: which is which does not matter then. */
+/**
+ * Replaces duplicate appends that were never read with unique placeholders. No read can distinguish them, so
+ * the verdict is unchanged.
+ */
 function toldApart(appended: readonly unknown[], seen: readonly unknown[]): readonly unknown[] {
   const isUnseen = new Map<unknown, boolean>();
   const isAgain = new Set<unknown>();
@@ -143,9 +151,10 @@ function toldApart(appended: readonly unknown[], seen: readonly unknown[]): read
 }
 
 /**
- * A cell with appends whose values tell which appends made them (append-chains.ts); undefined when they do not. An append that was
- * read is a compare-and-set from the value before it; one that was not is a write of a value nobody reads. Compare-and-sets that
- * did not match, or may not have, are left to the search.
+ * Returns the specification of a cell whose values identify their appends (append-chains.ts), or undefined if
+ * they do not. An append that was read becomes a compare-and-set from the preceding value. Any other append
+ * becomes a write of a value that is never read. A history with a mismatched or pending compare-and-set falls
+ * back to the generic search.
  */
 export function appendedCell(timeline: Timeline, given: unknown, kindOf: KindOf): Specification | undefined {
   const { operations, count, returnedAt } = timeline;
@@ -161,7 +170,7 @@ export function appendedCell(timeline: Timeline, given: unknown, kindOf: KindOf)
       needs[number] = state;
       makes[number] = numbers.count++;
     }
-    // An append takes effect once: not on this value and on another.
+    // An append takes effect only once, so it cannot extend two different values.
     return needs[number] === state ? makes[number]! : TWICE;
   };
   const readOnly = uint8Array(count);
@@ -176,11 +185,11 @@ export function appendedCell(timeline: Timeline, given: unknown, kindOf: KindOf)
     if (returnedAt[number] === 2 * count) continue;
     const state = chains.stateOf(seen[place], after);
     if (state === undefined) return undefined;
-    // A value that nobody can have written gets a number that nothing makes.
+    // An impossible value gets a state that no operation produces.
     needs[number] = state === UNWRITTEN || state === TWICE ? numbers.count++ : state;
   }
   for (const number of appends) if (makes[number] === NONE) makes[number] = numbers.count++;
   return numbers.specification(chains.baseOf[0]!, readOnly);
 }
-/** Stands for a state that would need an append to have taken effect twice. */
+/** Marks a state that would require an append to take effect twice. */
 const TWICE = -3;

@@ -1,6 +1,6 @@
 /**
- * What a register and a key of a map have in common: one value that is read, written, compared and set, appended to, deleted.
- * `null` is the value of a cell that has none.
+ * A cell is a single value with read, write, compare-and-set, append and delete. It is the basis of the
+ * `register` and `kv` models. An empty cell has the value `null`.
  */
 
 import { canonical } from "../canonical.ts";
@@ -10,7 +10,7 @@ import { UNWRITTEN } from "./append-chains.ts";
 import { appendedCell, decomposed, wholeCell } from "./cell-numbers.ts";
 import { type CellOperation, expectationOf, isReadOnly, matched } from "./cell-operations.ts";
 
-/** A cell whose operations have the names that `names` gives them. */
+/** Creates a cell model. `names` maps the model's operation names to cell operations. */
 export function cellModel(name: string, names: Readonly<Record<string, CellOperation>>): Model<unknown> {
   const kindOf = (operation: Operation): CellOperation => names[operation.name]!;
   return {
@@ -41,16 +41,16 @@ function problemOf(kind: CellOperation, operation: Operation): OperationProblem 
       if (outcome !== "ok" || output !== undefined) return undefined;
       return {
         field: "output",
-        message: `is missing; an ok ${name} has the value it returned, null when there was none`,
+        message: `is missing; a successful ${name} needs the value that it returned, or null if there was none`,
       };
     case "write":
       if (input !== undefined) return undefined;
-      return { field: "input", message: `is missing; a ${name} has the value it writes` };
+      return { field: "input", message: `is missing; a ${name} needs the value that it writes` };
     case "append":
       if (typeof input === "string" || Array.isArray(input)) return undefined;
       return {
         field: "input",
-        message: `is ${canonical(input)}; an ${name} has the text or the list that it adds to the end`,
+        message: `is ${canonical(input)}; expected the string or list to ${name}`,
       };
     case "cas": {
       const pair = Array.isArray(input)
@@ -62,15 +62,15 @@ function problemOf(kind: CellOperation, operation: Operation): OperationProblem 
         const found = input === undefined ? "missing" : canonical(input);
         return {
           field: "input",
-          message: `is ${found}; a ${name} has {"from": old, "to": new} or [old, new]`,
+          message: `is ${found}; a ${name} needs {"from": old, "to": new} or [old, new]`,
         };
       }
       if ((output ?? null) === null || typeof output === "boolean") return undefined;
-      // Jepsen's clients complete an operation with what they were given.
+      // Jepsen's clients repeat the input in the completion.
       if (canonical(output) === canonical(input)) return undefined;
       return {
         field: "output",
-        message: `is ${canonical(output)}; a ${name} returns true, or false when the value was another`,
+        message: `is ${canonical(output)}; a ${name} returns true, or false if the value did not match`,
       };
     }
     case "delete":
@@ -99,7 +99,10 @@ function stepOf(kind: CellOperation, state: unknown, operation: Operation): unkn
   }
 }
 
-/** Text is added to text and a list to a list; a cell without a value counts as empty. */
+/**
+ * Appends a string to a string or a list to a list. `null` counts as empty. Returns undefined if the types
+ * differ.
+ */
 function appended(state: unknown, tail: string | readonly unknown[]): unknown {
   if (typeof tail === "string") {
     return state === null ? tail : typeof state === "string" ? state + tail : undefined;
@@ -107,7 +110,7 @@ function appended(state: unknown, tail: string | readonly unknown[]): unknown {
   return state === null ? tail : Array.isArray(state) ? [...state, ...tail] : undefined;
 }
 
-/** What operations do to a value with this name; it stands for any value. */
+/** A trace name that every update writes. An operation that reads it depends on all updates. */
 const EVERY = "*";
 
 function tracesOf(
@@ -138,7 +141,7 @@ function tracesOf(
   return operations.map(traceOf);
 }
 
-/** Names for what a value is made of: the value written as a whole first, then the appends by their number. */
+/** Returns a function that lists the trace names of a value's parts: its base value, then its appends. */
 function namesOf(
   operations: readonly Operation[],
   given: unknown,

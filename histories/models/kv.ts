@@ -8,7 +8,7 @@ const names = { get: "read", put: "write", append: "append", delete: "delete", c
 
 export const kv: Model<unknown> = {
   ...cellModel("kv", names),
-  // A log has appends too, of records with data.
+  // The log model also has `append`, but its input is an object.
   recognises: (sample) =>
     hasOnly(sample, Object.keys(names)) &&
     sample.operations.every(({ name, input }) => name !== "append" || isAppendable(input)),

@@ -1,34 +1,45 @@
-/** All records that a history of a log knows of, in the order of their seqnums. */
+/** Reconstructs the records of a log from its history. A record's *rank* is its index in seqnum order. */
 
 import { canonical } from "../canonical.ts";
 import { hasReturned, type Operation } from "../history.ts";
 
-/** A seqnum: a number where that is exact. Numbers and bigints compare with each other. */
+/**
+ * A seqnum: a number if it is a safe integer, otherwise a bigint. The two types compare correctly with each
+ * other.
+ */
 export type Position = number | bigint;
 
 export interface Book {
   readonly seqnums: readonly Position[];
   readonly data: readonly unknown[];
-  /** How many records there are at the beginning. */
+  /** The number of records in the initial state. */
   readonly given: number;
-  /** Rank of the record that an append wrote; none for an append that nobody can have seen, or whose record is not certain. */
+  /**
+   * The rank of each append's record. Omits appends that were never observed or whose record is ambiguous.
+   */
   readonly rankOf: ReadonlyMap<Operation, number>;
-  /** By rank, the appends that may have written a record, where it is not certain which did. */
+  /** For each rank whose writer is ambiguous, the appends that may have written it. */
   readonly candidates: ReadonlyMap<number, readonly Operation[]>;
-  /** Ranks of the records that have a tag or may have it, ascending; all without one. */
+  /**
+   * Returns, in ascending order, the ranks of the records that may have the tag. Without a tag, returns all
+   * ranks.
+   */
   ranksOf(tag: unknown): readonly number[];
   /** Rank of a record that was read, or `UNREADABLE`. */
   rankOfAnswer(record: unknown): number;
-  /** How many of these records have a seqnum below the given one, or not above it. */
+  /** Counts the `ranks` whose seqnum is less than `seqnum`, or also equal to it if `orEqual` is set. */
   countBelow(ranks: readonly number[], seqnum: Position, orEqual: boolean): number;
 }
 
-/** Stands for a record that nobody wrote. */
+/** Marks a record that no append wrote. */
 export const UNREADABLE = -2;
 
 export const tagName = (tag: unknown): string => (tag === undefined || tag === null ? "" : String(tag));
 
-/** The tags of an append, each once; undefined when it is no list of numbers and texts. */
+/**
+ * Returns the distinct tags as strings, or undefined unless `tags` is a list of numbers and non-empty
+ * strings.
+ */
 export function tagsOf(tags: unknown): string[] | undefined {
   if (tags === undefined) return [];
   if (!Array.isArray(tags)) return undefined;
@@ -37,7 +48,7 @@ export function tagsOf(tags: unknown): string[] | undefined {
   return [...new Set(tags.map(String))];
 }
 
-/** Reads a seqnum; undefined when it is none. */
+/** Parses a seqnum. Returns undefined if it is invalid. */
 export function positionOf(value: unknown): Position | undefined {
   if (typeof value === "number") return Number.isSafeInteger(value) && value >= 0 ? value : undefined;
   if (typeof value !== "string" || !/^(\d+|0x[\da-fA-F]+)$/.test(value)) return undefined;
@@ -64,7 +75,7 @@ function recordOf(output: unknown): AnsweredRecord {
   return { seqnum: positionOf(seqnum)!, data };
 }
 
-/** Collects the records; `given` is those that are there at the beginning. */
+/** Collects the records of a log. `given` lists the records of the initial state. */
 export function bookOf(operations: readonly Operation[], given: unknown): Book {
   const initial = (given ?? []) as readonly { seqnum: unknown; data: unknown; tags?: unknown }[];
   const entries = new Map<Position, Entry>();
@@ -75,7 +86,7 @@ export function bookOf(operations: readonly Operation[], given: unknown): Book {
   for (const operation of operations) {
     if (operation.name !== "append" || !hasReturned(operation)) continue;
     const { seqnum } = recordOf(operation.output);
-    // Of two appends that returned the same seqnum the second can never take effect.
+    // If two appends returned the same seqnum, the second gets no record and so cannot be linearized.
     if (!entries.has(seqnum)) entries.set(seqnum, entryOf(seqnum, operation));
   }
   for (const entry of attributed(operations, entries)) entries.set(entry.seqnum, entry);
@@ -136,7 +147,7 @@ function bound(entries: readonly Entry[], given: number): Book {
   };
 }
 
-/** What readers know of a record whose append never returned. */
+/** The data and tags that reads observed for a record whose append never returned. */
 interface Seen {
   readonly seqnum: Position;
   readonly data: Set<string>;
@@ -144,8 +155,8 @@ interface Seen {
 }
 
 /**
- * Records that were read and whose append never returned. Where all appends that may have written a record are alike, they get
- * their records in the order of their invocation; where they are not, the search has to try.
+ * Attributes records that were read to appends that never returned. If the candidates for each record are
+ * interchangeable, they are assigned in invocation order. Otherwise the search tries each candidate.
  */
 function attributed(operations: readonly Operation[], known: ReadonlyMap<Position, Entry>): Entry[] {
   const appends = operations
@@ -190,7 +201,7 @@ function seenRecords(operations: readonly Operation[], known: ReadonlyMap<Positi
   return [...records.values()];
 }
 
-/** Whether the append can have written a record that readers saw like this. */
+/** Whether the append is consistent with what reads observed of the record. */
 function canBe(append: Operation, { seqnum, data, tags }: Seen): boolean {
   if (append.outcome === "ok" && recordOf(append.output).seqnum !== seqnum) return false;
   const itsData = canonical((append.input as { data: unknown }).data);
@@ -198,9 +209,9 @@ function canBe(append: Operation, { seqnum, data, tags }: Seen): boolean {
   return [...data].every((each) => each === itsData) && [...tags].every((tag) => itsTags.includes(tag));
 }
 
-/** The tags of an append, each once. */
+/** Returns the distinct tags of an append. */
 export const tagsOfAppend = ({ input }: Operation): string[] => tagsOf((input as { tags?: unknown }).tags)!;
 
-/** Appends are alike when they have the same data and tags, and what they would return is equally known. */
+/** Returns a key that is equal for interchangeable appends: those with the same data, tags and output. */
 export const kindOf = (append: Operation): string =>
   canonical([(append.input as { data: unknown }).data, tagsOfAppend(append).sort(), append.output]);

@@ -1,14 +1,14 @@
 /**
- * A shared log: `append` returns the seqnum of the record, `read`, `readNext`, `readPrev` and `checkTail` return a record or
- * `null`, `trim` drops records below a seqnum.
+ * A shared log. `append` returns the record's seqnum. `read`, `readNext`, `readPrev` and `checkTail` return a
+ * record or `null`. `trim` drops the records below a seqnum.
  *
- * The log chooses seqnums: each is above all before, and there may be gaps. Hence the order in which appends take effect is known, it
- * is that of their seqnums, and a state is how many records there are and where the log is trimmed.
+ * The log assigns increasing seqnums, possibly with gaps. Appends therefore linearize in seqnum order, and a
+ * state consists of the number of records and the trim points.
  *
- * An append whose outcome is unknown took effect if somebody read its record: a record that was read, and that no append returned
- * the seqnum of, is one with the same data and tags. Appends that are alike get such seqnums in the order of their invocation,
- * which is as good as any other order, as none of them has to take effect before any moment. One whose record nobody read may
- * as well never have taken effect.
+ * An append with an unknown outcome took effect if its record was read. A record whose seqnum no append
+ * returned is attributed to such an append with the same data and tags. Interchangeable appends get these
+ * seqnums in invocation order, which is safe because none of them has a return time to meet. An append whose
+ * record was never read is treated as not having taken effect.
  */
 
 import { canonical } from "../canonical.ts";
@@ -29,14 +29,14 @@ import {
   UNREADABLE,
 } from "./log-book.ts";
 
-/** The log after some of its records were appended. */
+/** The state of a log: a prefix of its records, and its trim points. */
 export interface LogState {
   readonly book: Book;
-  /** The first so many records of the book. */
+  /** The number of records appended so far. */
   readonly length: number;
-  /** By tag, `""` for all: records with seqnums below are gone. */
+  /** The trim point of each tag, with `""` for the whole log. Records with lower seqnums are trimmed. */
   readonly bounds: ReadonlyMap<string, Position>;
-  /** By rank, the append that wrote a record which several may have written. */
+  /** For each rank with an ambiguous writer, the append that the search chose. */
   readonly chosen: ReadonlyMap<number, Operation>;
 }
 
@@ -107,14 +107,14 @@ export const log: Model<LogState> = {
 
 const NOTHING = -1;
 
-/** Rank of the record that a read finds. */
+/** Returns the rank of the record that a read should return in this state, or `NOTHING`. */
 function found(state: LogState, { name, input }: Operation): number {
   const { book, length, bounds, chosen } = state;
   const { seqnum, tag } = (input ?? {}) as { seqnum?: unknown; tag?: unknown };
   const ranks = book.ranksOf(tag);
   const bound = boundFor(bounds, tagName(tag));
   const isThere = (rank: number): boolean => rank < length && book.seqnums[rank]! >= bound;
-  // A record that several appends may have written has the tags of the one that did.
+  // A record with an ambiguous writer has the tags of the append that the search chose.
   const isTagged = (rank: number): boolean => {
     const append = chosen.get(rank);
     return tagName(tag) === "" || append === undefined || tagsOfAppend(append).includes(tagName(tag));
@@ -135,7 +135,7 @@ function found(state: LogState, { name, input }: Operation): number {
   return rank === undefined || !isThere(rank) ? NOTHING : rank;
 }
 
-/** Records with seqnums below are gone for readers of the tag. */
+/** Returns the trim point that applies to reads of the tag. */
 function boundFor(bounds: ReadonlyMap<string, Position>, tag: string): Position {
   const all = bounds.get("") ?? 0;
   const tagged = bounds.get(tag) ?? 0;
@@ -143,7 +143,7 @@ function boundFor(bounds: ReadonlyMap<string, Position>, tag: string): Position 
   return all;
 }
 
-/** Rank of the record that a read returned; `UNREADABLE` when there cannot be such a record. */
+/** Returns the rank of the record that a read returned, or `UNREADABLE` if no append wrote it. */
 function answerOf(book: Book, { output }: Operation): number {
   return output === null ? NOTHING : book.rankOfAnswer(output);
 }
@@ -160,8 +160,8 @@ function countBelowRank(ranks: readonly number[], limit: number): number {
 }
 
 /**
- * Without trims the log only grows, so a read is possible in an interval of lengths: from where its record is appended to
- * where one is appended that it would have returned instead.
+ * Without trims the log only grows, so each read is legal for an interval of log lengths. The interval starts
+ * when the read's record is appended, and ends when a record is appended that the read would return instead.
  */
 function specify({ operations, count }: Timeline, given: unknown): Specification | undefined {
   if (operations.some(({ name }) => name === "trim")) return undefined;
@@ -216,7 +216,10 @@ function specify({ operations, count }: Timeline, given: unknown): Specification
 }
 const ALWAYS = 0x7fffffff;
 
-/** What a read returned is what an append wrote; whether it would have returned something older but for a trim depends on all trims. */
+/**
+ * A read depends on the append of the record that it returned. If it may have skipped a record, it also
+ * depends on every trim.
+ */
 function traces(operations: readonly Operation[], given: unknown): Trace[] {
   const book = bookOf(operations, given);
   return operations.map((operation) => {
@@ -242,7 +245,7 @@ function traces(operations: readonly Operation[], given: unknown): Trace[] {
 const seqnumOf = (record: unknown): Position | undefined =>
   positionOf(typeof record === "object" && record !== null ? (record as { seqnum: unknown }).seqnum : record);
 
-const SEQNUM = "a whole number from 0 on, or one as text when it is above 2^53";
+const SEQNUM = "a non-negative integer, written as a string if it exceeds 2^53";
 
 function initialProblem(given: unknown): string | undefined {
   const records = (Array.isArray(given) ? given : [undefined]) as (
@@ -259,19 +262,19 @@ function initialProblem(given: unknown): string | undefined {
   );
   return right
     ? undefined
-    : 'a list of {"seqnum": ..., "data": any, "tags": [...]} with ascending seqnums is wanted';
+    : 'expected a list of {"seqnum": ..., "data": any, "tags": [...]} with ascending seqnums';
 }
 
 function problemOf({ name, input, output, outcome }: Operation): OperationProblem | undefined {
   const given = (input ?? {}) as { data?: unknown; tags?: unknown; seqnum?: unknown; tag?: unknown };
   if (name === "append") {
     if (typeof given !== "object" || given.data === undefined) {
-      return { field: "input.data", message: 'is missing; an append has {"data": any, "tags": [...]}' };
+      return { field: "input.data", message: 'is missing; an append needs {"data": any, "tags": [...]}' };
     }
     if (given.tags !== undefined && tagsOf(given.tags) === undefined) {
       return {
         field: "input.tags",
-        message: `is ${canonical(given.tags)}; it is a list of numbers or texts`,
+        message: `is ${canonical(given.tags)}; expected a list of numbers or strings`,
       };
     }
     if (outcome === "ok" && seqnumOf(output) === undefined) return notSeqnum("output", output);
@@ -283,7 +286,7 @@ function problemOf({ name, input, output, outcome }: Operation): OperationProble
   if (seqnumOf(output) !== undefined) return undefined;
   return {
     field: "output",
-    message: `is ${output === undefined ? "missing" : canonical(output)}; an ok ${name} has {"seqnum": ${SEQNUM}, "data": any}, or null when there was no record`,
+    message: `is ${output === undefined ? "missing" : canonical(output)}; a successful ${name} returns {"seqnum": ..., "data": any}, or null if there was no record. A seqnum is ${SEQNUM}`,
   };
 }
 

@@ -1,4 +1,4 @@
-/** The models that ship, by name. */
+/** The built-in linearizability models. */
 
 import type { Model } from "../model.ts";
 import { kv } from "./kv.ts";
@@ -9,10 +9,12 @@ import { queue } from "./queue.ts";
 import { register } from "./register.ts";
 import { unorderedQueue } from "./unordered-queue.ts";
 
-/** Their names. */
+/** The name of a built-in linearizability model. */
 export type ModelName = "register" | "kv" | "log" | "queue" | "unordered-queue" | "mutex" | "multi-register";
 
-/** The models that ship (docs/reference/history-formats.md, "Linearizability models"). */
+/**
+ * The built-in linearizability models, by name (docs/reference/history-formats.md, "Linearizability models").
+ */
 export const MODELS: Readonly<Record<ModelName, Model<unknown>>> = {
   register,
   kv,

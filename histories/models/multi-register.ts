@@ -1,8 +1,9 @@
 /**
- * Several registers that a transaction reads and writes at one moment: `txn` of `["read", key, value]` and `["write", key, value]`, done in their
- * order. A register that was never written has the value `null`.
+ * Registers that are read and written by atomic transactions. A `txn` is a list of `["read", key, value]` and
+ * `["write", key, value]` steps, applied in order. A register that was never written has the value `null`.
  *
- * Linearizability is not local to a register here, but to registers that no transaction connects.
+ * A transaction can span registers, so the history is partitioned into groups of registers that share
+ * transactions, not into single registers.
  */
 
 import { canonical } from "../canonical.ts";
@@ -11,7 +12,7 @@ import type { Model, OperationProblem } from "../model.ts";
 import { hasOnly, isMap } from "../sample.ts";
 
 type Step = readonly [kind: "read" | "write", register: unknown, value: unknown];
-/** Canonical texts of values by register; those that are null are not in it. */
+/** The canonical value of each register. Registers with the value null are omitted. */
 type Registers = ReadonlyMap<string, string>;
 
 const KINDS = ["read", "write"];
@@ -19,7 +20,7 @@ const KINDS = ["read", "write"];
 const isStep = (value: unknown): value is Step =>
   Array.isArray(value) && value.length === 3 && KINDS.includes(value[0]);
 
-/** What it did, with what it read where that is known. */
+/** Returns a transaction's steps, preferring the output, which has the values that were read. */
 const stepsOf = ({ input, output }: Operation): readonly Step[] =>
   (Array.isArray(output) ? output : input) as readonly Step[];
 
@@ -33,7 +34,7 @@ export const multiRegister: Model<Registers> = {
     hasOnly(sample, ["txn"]) &&
     sample.operations.every(({ input }) => Array.isArray(input) && input.every(isStep)),
   problem({ input, output, outcome }): OperationProblem | undefined {
-    const wanted = 'a list of ["read", register, value] and ["write", register, value] is wanted';
+    const wanted = 'expected a list of ["read", register, value] and ["write", register, value]';
     if (!Array.isArray(input) || !input.every(isStep)) {
       return { field: "input", message: `is ${canonical(input)}; ${wanted}` };
     }
@@ -49,7 +50,7 @@ export const multiRegister: Model<Registers> = {
     if (Array.isArray(output) && output.every(isStep)) return undefined;
     return { field: "output", message: `is ${canonical(output)}; ${wanted}` };
   },
-  initialProblem: (given) => (isMap(given) ? undefined : "an object is wanted, with values by register"),
+  initialProblem: (given) => (isMap(given) ? undefined : "expected an object that maps registers to values"),
   initial(_operations, given) {
     const values = Object.entries((given ?? {}) as object).filter(([, value]) => value !== null);
     return new Map(values.map(([register, value]) => [register, canonical(value)]));
@@ -94,7 +95,7 @@ export const multiRegister: Model<Registers> = {
   partition: connected,
 };
 
-/** For each operation the registers that transactions connect with its own, as one name. */
+/** Groups registers that share a transaction (union-find), and returns the name of each operation's group. */
 function connected(operations: readonly Operation[]): readonly (string | undefined)[] {
   const parents = new Map<string, string>();
   const rootOf = (register: string): string => {

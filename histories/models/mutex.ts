@@ -1,15 +1,16 @@
-/** A lock: `acquire` needs it free, `release` needs it held. It has no owner, so anybody may release it. */
+/**
+ * A lock: `acquire` requires it to be free, and `release` requires it to be held. Any process may release it.
+ */
 
 import type { Model } from "../model.ts";
 
-/** Whether somebody holds it. */
 type Held = boolean;
 
 export const mutex: Model<Held> = {
   name: "mutex",
   operations: ["acquire", "release"],
   initialProblem: (given) =>
-    typeof given === "boolean" ? undefined : "true is wanted for held, or false for free",
+    typeof given === "boolean" ? undefined : "expected true (held) or false (free)",
   initial: (_operations, given) => given === true,
   step: (isHeld, { name }) => (isHeld === (name === "acquire") ? undefined : !isHeld),
   isReadOnly: () => false,

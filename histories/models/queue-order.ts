@@ -1,21 +1,25 @@
 /**
- * Decides a queue in n log n where every value that is taken out was put in once and is taken out once. Nothing is searched: at every point one can
- * say what may take effect next.
+ * Decides linearizability of a FIFO queue in O(n log n) time, provided that each dequeued value is enqueued
+ * once and dequeued once. The algorithm is greedy and needs no search:
  *
- * - A dequeue of the oldest value takes effect as soon as it can. Until it does nothing else can be taken, and the queue is not
- *   empty, so in any linearization it can be moved to the front. A dequeue that found nothing changes nothing, likewise.
- * - Values leave in the order in which they came. So when the dequeue of z returned before that of y was invoked, z goes in before
- *   y; and so does each that is taken out before one that never is.
- * - An enqueue takes effect when the frontier is its own return or that of the dequeue of its value: until then the queue may
- *   be empty for longer, and nothing is lost. Which of the enqueues that may go first does go first is all the same: any
- *   order of values that respects the enqueues and the dequeues in real time can be completed.
+ * - A dequeue of the oldest value is linearized as early as possible. Until then no other value can be
+ *   dequeued and the queue is not empty, so it can be moved to the front of any linearization. The same holds
+ *   for a dequeue that found the queue empty, because it changes nothing.
+ * - Values are dequeued in enqueue order. If the dequeue of z returned before the dequeue of y was invoked, z
+ *   is enqueued before y. Likewise, a value that is dequeued is enqueued before one that never is.
+ * - An enqueue is linearized as late as possible: when the frontier (progress.ts) reaches its return or the
+ *   return of its value's dequeue. Delaying it only keeps the queue empty for longer. The choice among
+ *   eligible enqueues does not matter, because any order of values that respects the real-time order of
+ *   enqueues and of dequeues can be completed.
  *
- * A dequeue of unknown outcome may have taken a value that nobody else took, and at any time since it was invoked. It is assumed to have taken
- * none until something is impossible without: a value goes in before one that comes out, or was there before the queue was empty. Such a value must have been
- * taken, so all begins anew with one more that is; the dequeue invoked first takes the one that went in first. There are as many beginnings as such
- * dequeues.
+ * A dequeue with an unknown outcome may have removed any value that no other dequeue returned, at any time
+ * after its invocation. It is assumed to have removed nothing until a value blocks progress, by being ahead
+ * of a value that is dequeued or by being present when the queue was found empty. That value is then marked
+ * as missing and the algorithm restarts. Missing values are assigned to such dequeues in invocation order.
+ * There is at most one restart per such dequeue.
  *
- * The properties in test/histories hold it against the search and against trying all orders.
+ * The property tests in test/histories compare this algorithm with the search and with brute-force
+ * enumeration.
  */
 
 import { canonical } from "../canonical.ts";
@@ -25,20 +29,26 @@ import type { SearchResult } from "../search.ts";
 import type { Timeline } from "../timeline.ts";
 
 interface Values {
-  /** By value: the operation that puts it in and the one that takes it out, or `NO_OPERATION`. */
+  /** The enqueue and the dequeue of each value, or `NO_OPERATION`. */
   readonly enqueues: Int32Array;
   readonly dequeues: Int32Array;
-  /** By operation: its value, or `NO_VALUE` for a dequeue that found nothing and for one whose outcome is unknown. */
+  /**
+   * The value of each operation. `NO_VALUE` for a dequeue that found the queue empty or has an unknown
+   * outcome.
+   */
   readonly valueBy: Int32Array;
-  /** Dequeues that may have taken any value, in the order of their invocations. */
+  /** The dequeues with an unknown outcome, in invocation order. */
   readonly open: readonly number[];
 }
 const NO_OPERATION = -1;
 const NO_VALUE = -1;
-/** Nothing is in the way. */
+/** Means that no value blocks progress. */
 const NOTHING = -2;
 
-/** Undefined when the queue is not of this kind, unless more of a value comes out than goes in. */
+/**
+ * Returns undefined if the values are not unique, unless a value is dequeued more often than it is enqueued,
+ * which is always a violation.
+ */
 export function decideQueue(timeline: Timeline): SearchResult | undefined {
   if (isOverdrawn(timeline)) return VIOLATED;
   const values = uniqueValues(timeline);
@@ -54,7 +64,7 @@ export function decideQueue(timeline: Timeline): SearchResult | undefined {
 }
 const VIOLATED: SearchResult = { verdict: "violated", visited: 0, order: new Int32Array(0) };
 
-/** Some value comes out more often than it goes in. */
+/** Whether some value is dequeued more often than it is enqueued. */
 function isOverdrawn({ operations }: Timeline): boolean {
   const there = new Map<string, number>();
   const change = (value: unknown, by: number): void => {
@@ -83,14 +93,14 @@ function uniqueValues({ count, operations, neverReturned }: Timeline): Values | 
     const isEnqueue = name === "enqueue";
     if (!isEnqueue && (outcome === "unknown" || output === null)) continue;
     const whole = canonical(isEnqueue ? input : output);
-    // What nobody takes out need not be told from others like it.
+    // Duplicates that are never dequeued can be treated as distinct values.
     const text = taken.has(whole) ? whole : `${whole} ${number}`;
     let value = numbers.get(text);
     if (value === undefined) numbers.set(text, (value = numbers.size));
     const by = isEnqueue ? enqueues : dequeues;
     const other = by[value]!;
     if (other !== NO_OPERATION) {
-      // Of two dequeues of a value that is there once, one that never returned has not taken effect.
+      // If two dequeues claim a value that was enqueued once, the pending one did not take effect.
       const twice = isEnqueue || (hasReturned(operations[other]!) && hasReturned(operations[number]!));
       if (twice) return undefined;
       if (!hasReturned(operations[number]!)) continue;
@@ -114,14 +124,20 @@ class QueueOrder {
   private readonly timeline: Timeline;
   private readonly values: Values;
   private readonly progress: Progress;
-  /** Values in the order in which they went in, and how many have left. */
+  /** The values in enqueue order. `left` counts those that have been dequeued. */
   private readonly entered: Int32Array;
   private enteredCount = 0;
   private left = 0;
-  /** Values that are taken out, by the return of that; those before the place have all gone in. */
+  /**
+   * The dequeued values, ordered by the return of their dequeue. All before index `soonest` have been
+   * enqueued.
+   */
   private readonly byDequeue: Int32Array;
   private soonest = 0;
-  /** Values that dequeues of unknown outcome take, how many have gone in, and how many of these dequeues have taken effect. */
+  /**
+   * The values removed by dequeues with an unknown outcome. The counters track how many have been enqueued
+   * and dequeued.
+   */
   private readonly missing: ReadonlySet<number>;
   private missingEntered = 0;
   private openTaken = 0;
@@ -134,7 +150,8 @@ class QueueOrder {
     const skipped = new Uint8Array(timeline.count);
     for (const number of timeline.neverReturned) {
       const value = valueBy[number]!;
-      // A dequeue that took nothing or what another took, or an enqueue of what nobody took, may as well never have been.
+      // Skip pending operations that need not take effect: dequeues without a value and enqueues of values
+      // that are never dequeued.
       if (value === NO_VALUE || (dequeues[value] === NO_OPERATION && !missing.has(value)))
         skipped[number] = 1;
     }
@@ -146,7 +163,7 @@ class QueueOrder {
       .map((number) => valueBy[number]!);
   }
 
-  /** The verdict, or a value that must be missing as well. */
+  /** Returns the verdict, or another value to mark as missing. */
   run(): SearchResult | number {
     const { progress } = this;
     for (;;) {
@@ -164,7 +181,7 @@ class QueueOrder {
     }
   }
 
-  /** Takes out what can be taken out, and lets those find nothing that can. */
+  /** Linearizes every dequeue that is possible now, including those that found the queue empty. */
   private settle(): void {
     const { progress, timeline, values } = this;
     for (;;) {
@@ -188,7 +205,10 @@ class QueueOrder {
     }
   }
 
-  /** Lets an enqueue take effect that must before the frontier is passed. When nothing helps: the value that is in the way, or `NO_VALUE`. */
+  /**
+   * Linearizes an enqueue that must precede the frontier, and returns `NOTHING`. If none is possible, returns
+   * the blocking value, or `NO_VALUE` for a violation.
+   */
   private enqueueForFrontier(): number {
     const { progress, timeline, values, byDequeue } = this;
     const { enqueues, dequeues, valueBy } = values;
@@ -212,13 +232,13 @@ class QueueOrder {
     return NOTHING;
   }
 
-  /** What takes the value out; `place`: the how manyth it is of those that are missing. */
+  /** Returns the dequeue of a value. For a missing value, `place` is its index among the missing values. */
   private dequeueOf(value: number, place: number): number {
     const { dequeues, open } = this.values;
     return this.missing.has(value) ? open[place]! : dequeues[value]!;
   }
 
-  /** The first value in the queue that nobody takes out. */
+  /** Returns the first value in the queue that is never dequeued. */
   private staying(): number {
     for (let place = this.left; place < this.enteredCount; place++) {
       const value = this.entered[place]!;

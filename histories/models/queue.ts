@@ -7,7 +7,7 @@ import type { Specification } from "../specification.ts";
 import type { Timeline } from "../timeline.ts";
 import { decideQueue } from "./queue-order.ts";
 
-/** Canonical texts of what is in the queue, the oldest first, each followed by the end of a line. */
+/** The queued values as canonical JSON, oldest first, each followed by a line break. */
 type QueueState = string;
 
 /** What a dequeue would return, as canonical text. */
@@ -21,19 +21,19 @@ export const queue: Model<QueueState> = {
       if (input !== undefined && input !== null) return undefined;
       return {
         field: "input",
-        message: "is missing; an enqueue has the value it puts in, which is not null",
+        message: "is missing; an enqueue needs a value other than null",
       };
     }
     if (outcome !== "ok" || output !== undefined) return undefined;
     return {
       field: "output",
-      message: "is missing; an ok dequeue has the value it took, or null when there was none",
+      message: "is missing; a successful dequeue needs the value that it returned, or null if the queue was empty",
     };
   },
   initialProblem: (given) =>
     Array.isArray(given) && given.every((value) => value !== null)
       ? undefined
-      : "a list of values is wanted, the oldest first and none of them null",
+      : "expected a list of non-null values, oldest first",
   initial: (_operations, given) =>
     ((given ?? []) as readonly unknown[])
       .map(
@@ -56,8 +56,8 @@ export const queue: Model<QueueState> = {
 };
 
 /**
- * The only dequeue of a value takes effect as soon as the value is the oldest: if another could have taken it, that was one of unknown
- * outcome, and the two can change places.
+ * Marks the only dequeue of a value as eager, so that it is linearized as soon as the value is at the head.
+ * Only a dequeue with an unknown outcome could take the value instead, and the two can be swapped.
  */
 function specify(timeline: Timeline, given: unknown): Specification {
   const dequeues = new Map<string, number>();
@@ -74,7 +74,7 @@ function specify(timeline: Timeline, given: unknown): Specification {
   return { ...numbered(queue, timeline, given).specification, eager };
 }
 
-/** A value that is taken out leaves with the operation that put it in. */
+/** Shrinking removes the enqueue and the dequeue of a value together. */
 function traces(operations: readonly Operation[]): Trace[] {
   return operations.map(({ name, input, output, outcome }) => {
     if (name === "enqueue") return { writes: [canonical(input)], reads: [canonical(input)] };

@@ -1,4 +1,4 @@
-/** A register: `read`, `write`, `cas`. Keys, where operations have one, are registers of their own. */
+/** A compare-and-set register with `read`, `write` and `cas`. Each key is a separate register. */
 
 import type { Model } from "../model.ts";
 import { hasOnly, isStructuredRead } from "../sample.ts";

@@ -1,12 +1,13 @@
 /**
- * A queue without an order: `enqueue` of a value, `dequeue` takes any, or returns `null` when there is none; `drain` returns a list of all that it
- * took.
+ * An unordered queue (a multiset). `enqueue` adds a value. `dequeue` removes any value, or returns `null` if
+ * the queue is empty. `drain` returns a list of the values that it removed.
  *
- * Where no dequeue found the queue empty, nothing has to be searched. Values have nothing to do with each other, so let every enqueue take effect as
- * soon as it is invoked and every dequeue when it returns: if a value is then taken before it is there, no order can help.
+ * No search is needed unless a dequeue found the queue empty. Values are independent, so each enqueue can be
+ * linearized at its invocation and each dequeue at its return. If a value is dequeued before it is enqueued
+ * in that order, no other order is valid either.
  *
- * Nobody knows what a dequeue of unknown outcome took. It never returned, so it can have taken effect as late as one likes, and what it took is
- * chosen when that matters: when another finds the queue empty.
+ * A dequeue with an unknown outcome removed an unknown value, arbitrarily late. The choice of that value is
+ * deferred until another dequeue finds the queue empty.
  */
 
 import { canonical } from "../canonical.ts";
@@ -17,15 +18,15 @@ import type { Timeline } from "../timeline.ts";
 import { queue } from "./queue.ts";
 
 interface Bag {
-  /** How many there are of each value, by its canonical text. */
+  /** The multiplicity of each value, keyed by its canonical JSON. */
   readonly counts: ReadonlyMap<string, number>;
   readonly size: number;
-  /** So many of them were taken by dequeues of unknown outcome. */
+  /** How many of these values were removed by dequeues with an unknown outcome. */
   readonly missing: number;
 }
 const EMPTY: Bag = { counts: new Map(), size: 0, missing: 0 };
 
-/** Canonical texts of what is known to have been taken by an operation. */
+/** Returns the values that an operation is known to have removed, as canonical JSON. */
 function takenBy({ name, output, outcome }: Operation): readonly string[] {
   if (name === "enqueue" || outcome !== "ok") return [];
   if (name === "drain") return (output as readonly unknown[]).map(canonical);
@@ -38,13 +39,13 @@ const foundNothing = ({ name, output, outcome }: Operation): boolean =>
 export const unorderedQueue: Model<Bag> = {
   name: "unordered-queue",
   operations: ["enqueue", "dequeue", "drain"],
-  // Most queues have an order, and those with drains are for the checker of total-queue.
+  // Never chosen automatically: most queues are FIFO, and total-queue checks histories with drains.
   recognises: () => false,
   problem(operation) {
     const { name, output, outcome } = operation;
     if (name !== "drain") return queue.problem!(operation);
     if (outcome !== "ok" || Array.isArray(output)) return undefined;
-    return { field: "output", message: `is ${canonical(output)}; a drain returns the list of what it took` };
+    return { field: "output", message: `is ${canonical(output)}; a drain returns the list of values that it removed` };
   },
   initialProblem: (given) => queue.initialProblem!(given),
   initial: (_operations, given) => joined(EMPTY, ((given ?? []) as readonly unknown[]).map(canonical)),
@@ -55,7 +56,7 @@ export const unorderedQueue: Model<Bag> = {
     if (outcome !== "unknown") return without(state, takenBy(operation));
     return state.missing < state.size ? { ...state, missing: state.missing + 1 } : state;
   },
-  // One that found nothing settles what others took.
+  // Even an empty dequeue changes the state, because it determines which values the unknown dequeues removed.
   isReadOnly: () => false,
   identify: ({ counts, missing }) =>
     [missing, ...[...counts].map(([value, count]) => `${count} ${value}`).sort()].join("\n"),
@@ -70,7 +71,8 @@ export const unorderedQueue: Model<Bag> = {
   traces: (operations) =>
     operations.map((operation): Trace => {
       if (operation.name === "enqueue") return { writes: [canonical(operation.input)], reads: [] };
-      // What is left in the queue by leaving out a dequeue may be what another did not find.
+      // Removing a dequeue leaves its value in the queue, which would invalidate dequeues that found the
+      // queue empty.
       const emptied = operations.some(foundNothing) ? ["nothing"] : [];
       return { writes: emptied, reads: foundNothing(operation) ? emptied : takenBy(operation) };
     }),

@@ -30,38 +30,41 @@ import { addRealtimeOrder, forEachSessionEdge } from "./time.ts";
 import type { Transaction } from "./transaction.ts";
 import { type VersionOrder, versionOrderOf } from "./version-order.ts";
 
-/** What transactions are held against. */
+/** The isolation levels to check, and assumptions about the database. */
 export interface TransactionOptions {
-  /** The isolation levels that the system promises, such as `snapshot-isolation`. Default: `strict-serializable`. */
+  /**
+   * The isolation levels that the system guarantees, such as `snapshot-isolation`. Default:
+   * `strict-serializable`.
+   */
   readonly consistencyModels?: readonly string[];
-  /** What is known of the order in which registers got their values. Lists tell it by themselves. */
+  /** The version orders to assume for registers. Lists need none, because their reads reveal the order. */
   readonly versionOrders?: readonly VersionOrder[];
 }
 
-/** All that went wrong in the same way. */
+/** All occurrences of one kind of transactional anomaly. */
 export interface TransactionAnomaly<Shown> {
   readonly name: AnomalyName;
-  /** No expected model forbids it. */
+  /** All of the expected isolation levels allow this anomaly. */
   readonly harmless: boolean;
   readonly count: number;
-  /** Some of the first, the simplest before the others. */
+  /** The first few occurrences, smallest first. */
   readonly cases: readonly TransactionCase<Shown>[];
 }
 
-/** Transactions that show an anomaly, and how. */
+/** One occurrence of a transactional anomaly, with the transactions involved and a proof. */
 export interface TransactionCase<Shown> extends Omit<Finding, "transactions"> {
-  /** Texts call them T1, T2 and so on. */
+  /** The message and the proof refer to these as T1, T2 and so on. */
   readonly transactions: readonly Shown[];
 }
 
-/** What a history of transactions shows. */
+/** The result of `checkTransactions`: a verdict, the anomalies and the isolation levels. */
 export interface TransactionResult<Shown = Transaction> extends Levels {
   /**
    * `invalid`: an expected level is violated. `valid`: no anomaly was found that an expected level forbids.
-   * `unknown`: the history says too little, and `notes` gives the reason.
+   * `unknown`: the history has too little information, and `notes` gives the reason.
    */
   readonly verdict: "valid" | "invalid" | "unknown";
-  /** The worst first, also those that no expected model forbids. */
+  /** Most severe first, including anomalies that the expected levels allow. */
   readonly anomalies: readonly TransactionAnomaly<Shown>[];
   readonly notes: readonly string[];
   /** The strongest levels that the history is proven to satisfy. */
@@ -69,7 +72,8 @@ export interface TransactionResult<Shown = Transaction> extends Levels {
 }
 
 /**
- * Checks transactions on registers or on lists against isolation levels. Throws a `HistoryError` for steps that are none.
+ * Checks transactions on registers or lists against isolation levels. Throws a `HistoryError` if a
+ * micro-operation is malformed.
  *
  *     const { verdict, anomalies } = checkTransactions(transactions, { consistencyModels: ["snapshot-isolation"] });
  */
@@ -86,14 +90,17 @@ function writeOf(transactions: readonly Transaction[]): "w" | "append" {
   const has = (kind: string): boolean =>
     transactions.some(({ operations }) => operations.some((operation) => operation[0] === kind));
   if (has("append")) return "append";
-  // Where nobody writes, what was read says whether it is a list.
+  // In a history without writes, the values read show whether the keys are lists.
   const readsLists = transactions.some(({ operations }) =>
     operations.some(([, , value]) => Array.isArray(value)),
   );
   return !has("w") && readsLists ? "append" : "w";
 }
 
-/** The same of a table. `shown`: what a result has for a transaction, given its number. */
+/**
+ * Like `checkTransactions`, for a table. `shown` converts a transaction number to the value that represents
+ * it in the result.
+ */
 export function judgeTable<Shown>(
   table: TransactionTable,
   options: TransactionOptions,
@@ -125,7 +132,7 @@ export function judgeTable<Shown>(
     name,
     harmless: !models.some((model) => isForbidden(name, model)),
     count: findings.counts.get(name)!,
-    // The fewer transactions, the easier to follow.
+    // Smaller cases are easier to understand.
     cases: findings.described
       .get(name)!
       .toSorted((a, b) => a.transactions.length - b.transactions.length)

@@ -1,4 +1,4 @@
-/** Transactions for `bokisim check`, as Jepsen's workloads list-append and rw-register record them. */
+/** The checkers for Elle's list-append and rw-register workloads. */
 
 import type { Checker, CheckerOption, Judgement, Packer, Sample, Settings } from "../checker.ts";
 import { shown } from "../format/items.ts";
@@ -26,7 +26,7 @@ const VERSION_ORDERS: CheckerOption = {
 
 export const listAppend: Checker = {
   name: "list-append",
-  summary: "transactions that read lists and append to them; which isolation levels hold",
+  summary: "transactions that read and append to lists; checks isolation levels",
   recognises: (sample) => hasSteps(sample, "append"),
   options: [CONSISTENCY_MODELS],
   check: (history, settings) => check(history, "append", settings),
@@ -35,14 +35,16 @@ export const listAppend: Checker = {
 
 export const rwRegister: Checker = {
   name: "rw-register",
-  summary: "transactions that read and write registers; which isolation levels hold",
+  summary: "transactions that read and write registers; checks isolation levels",
   recognises: (sample) => hasSteps(sample, "w"),
   options: [CONSISTENCY_MODELS, VERSION_ORDERS],
   check: (history, settings) => check(history, "w", settings),
   packer: () => new TransactionPacker("w"),
 };
 
-/** Whether all that was asked are lists of reads and of writes of this kind. */
+/**
+ * Whether every input is a list of reads and `write` micro-operations, and at least one input has a write.
+ */
 function hasSteps({ operations }: Sample, write: "w" | "append"): boolean {
   const isStep = (step: unknown): boolean =>
     Array.isArray(step) && ["r", write].includes(kindOf(step[0]) as string);
@@ -58,7 +60,7 @@ function check(history: History, write: "w" | "append", settings: Settings): Jud
   return packer.check(history, settings);
 }
 
-/** Keeps the steps of transactions in a table, where they take a tenth of the room. */
+/** Stores transactions in a `TransactionTable`, which needs about 10% of the memory of the parsed objects. */
 class TransactionPacker implements Packer {
   private readonly table: TransactionTable;
   /** The first committed transaction that reads but has no output. Its input may hold the results instead. */
@@ -138,7 +140,7 @@ class TransactionPacker implements Packer {
   }
 }
 
-/** The operation with an index; they are in the order of these. */
+/** Binary search for the operation with the given index. `operations` must be sorted by index. */
 function operationAt(operations: readonly Operation[], index: number): Operation {
   let low = 0;
   for (let high = operations.length - 1; low < high; ) {

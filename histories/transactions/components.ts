@@ -1,23 +1,23 @@
-/** Strongly connected components: vertices that can all reach each other. Only there are cycles. */
+/** The strongly connected components of a graph. Every cycle lies within one component. */
 
 import { type Graph, vertexCount } from "./graph.ts";
 
 export interface Components {
-  /** The component of each vertex. Edges never lead to a higher number. */
+  /** The component of each vertex, in reverse topological order: no edge leads to a higher number. */
   readonly numbers: Int32Array;
   readonly count: number;
 }
 
 /**
- * The components of a graph that has only the edges of some kinds, by Tarjan's algorithm (1972) with a stack of its own. Linear in vertices and
- * edges.
+ * Finds the components of the subgraph with the edge kinds in `kinds`. Uses Tarjan's algorithm (1972) with an
+ * explicit stack, in linear time.
  */
 export function componentsOf(graph: Graph, kinds: number): Components {
   const { starts, targets, kinds: kindOf } = graph;
   const vertices = vertexCount(graph);
   const numbers = new Int32Array(vertices).fill(-1);
   let count = 0;
-  /** When a vertex was reached, from 1; then the earliest that it leads to among those without a component. */
+  /** Tarjan's lowlink of each vertex. `reached` holds its discovery index, counted from 1. */
   const earliest = new Int32Array(vertices);
   const reached = new Int32Array(vertices);
   const nextEdge = starts.slice(0, vertices);
@@ -64,7 +64,9 @@ export function componentsOf(graph: Graph, kinds: number): Components {
   return { numbers, count };
 }
 
-/** The vertices of each component; one after the other where `starts` says. */
+/**
+ * Groups the vertices by component. Component c consists of `members` from `starts[c]` up to `starts[c + 1]`.
+ */
 export function membersOf({ numbers, count }: Components): { starts: Int32Array; members: Int32Array } {
   const starts = new Int32Array(count + 1);
   for (const number of numbers) starts[number + 1]!++;

@@ -1,14 +1,15 @@
 /**
- * Isolation levels, which of them imply which, and what each forbids.
+ * The isolation levels, their implications and the anomalies that each forbids.
  *
- * Names and order are those of Adya (1999), Bailis et al. (2013), Cerone et al. (2015) and Daudjee and Salem (2004), as Jepsen uses them.
+ * The names and the hierarchy follow Adya (1999), Bailis et al. (2013), Cerone et al. (2015) and Daudjee and
+ * Salem (2004), as used by Jepsen.
  */
 
 import { ownOf } from "../../sim/structures/own-property.ts";
 import type { AnomalyName } from "./anomalies.ts";
 import { word } from "./findings.ts";
 
-/** What a model implies directly. */
+/** The weaker models that each model directly implies. */
 const IMPLIED = {
   "strict-serializable": ["strong-session-serializable", "strong-snapshot-isolation"],
   "strong-session-serializable": ["serializable", "strong-session-snapshot-isolation"],
@@ -44,7 +45,7 @@ const IMPLIED = {
   "read-uncommitted": [],
 } as const;
 
-/** An isolation level: `snapshot-isolation`. */
+/** The name of an isolation level, such as `snapshot-isolation`. */
 export type ConsistencyModel = keyof typeof IMPLIED;
 export const CONSISTENCY_MODELS = Object.keys(IMPLIED) as readonly ConsistencyModel[];
 
@@ -60,14 +61,14 @@ const ALIASES: Readonly<Record<string, ConsistencyModel>> = {
   "conflict-serializable": "serializable",
 };
 
-/** The model with a name, Adya's included. Throws an error when there is none. */
+/** Looks up a model by its name or by an alias such as Adya's `PL-2`. Throws if the name is unknown. */
 export function consistencyModelOf(name: string): ConsistencyModel {
   const model = Object.hasOwn(IMPLIED, name) ? (name as ConsistencyModel) : ownOf(ALIASES, name);
   if (model !== undefined) return model;
   throw new Error(`${word(name)} is not an isolation level. Choose from ${CONSISTENCY_MODELS.join(", ")}`);
 }
 
-/** The weakest models that forbid an anomaly; the stronger ones do as well. */
+/** The weakest models that forbid each anomaly. All stronger models forbid it too. */
 const FORBIDDEN_BY: Readonly<Record<AnomalyName, readonly ConsistencyModel[]>> = {
   G0: ["read-uncommitted"],
   "duplicate-elements": ["read-uncommitted"],
@@ -107,15 +108,15 @@ const FORBIDDEN_BY: Readonly<Record<AnomalyName, readonly ConsistencyModel[]>> =
   "no-serial-order-realtime": ["strict-serializable"],
 };
 
-/** All anomalies, the worst first. */
+/** All anomalies, most severe first. */
 export const SEVERITY = Object.keys(FORBIDDEN_BY) as readonly AnomalyName[];
 
-/** Whether a model says anything about what was done before what. */
+/** Whether the model constrains session order or real-time order. */
 export const needsTime = (model: ConsistencyModel): boolean => /^str(ong|ict)-/.test(model);
 
 const IMPLIED_BY_ALL = new Map(CONSISTENCY_MODELS.map((model) => [model, impliedBy(model)]));
 
-/** A model and all weaker ones. */
+/** Returns the model and all weaker models. */
 function impliedBy(model: ConsistencyModel): ReadonlySet<ConsistencyModel> {
   return new Set([model, ...IMPLIED[model].flatMap((weaker) => [...impliedBy(weaker)])]);
 }
@@ -156,7 +157,7 @@ export function levelsWith(
   };
 }
 
-/** Those that databases offer. */
+/** The levels that databases commonly offer. */
 const USUAL: readonly ConsistencyModel[] = [
   "read-uncommitted",
   "read-committed",

@@ -1,9 +1,11 @@
 /**
- * Finds transactions that would each have to come before the others. What a cycle proves depends on what it is made of: the fewer reads of old
- * versions (rw) it needs, the weaker the isolation level that forbids it.
+ * Finds cycles in the dependency graph and classifies them as Adya and Elle do. The fewer anti-dependency
+ * (rw) edges a cycle has, the weaker the isolation level that forbids it.
  *
- * Cycles are only within strongly connected components, and most histories have none. In each, one cycle of every kind that no other one implies
- * is looked for. Whether there is one takes linear time; only the shortest of a large component is not always found.
+ * Every cycle lies within a strongly connected component, and most histories have no non-trivial component.
+ * In each component, the search looks for one cycle of each class, skipping classes implied by a cycle
+ * already found. Detection takes linear time, but in a large component the reported cycle may not be the
+ * shortest.
  */
 
 import type { CycleName } from "./anomalies.ts";
@@ -13,21 +15,24 @@ import { cycleOfWalk, withoutPairs } from "./nonadjacent.ts";
 import { PathFinder } from "./paths.ts";
 import { singleWay } from "./single.ts";
 
-/** Transactions of which each comes before the next, and the last before the first. */
+/** A dependency cycle: each transaction precedes the next, and the last precedes the first. */
 export interface Cycle {
   readonly base: CycleName;
   readonly time: "" | "-process" | "-realtime";
   readonly transactions: readonly number[];
-  /** Why each comes before the next. */
+  /** The kind of the edge from each transaction to the next. */
   readonly kinds: readonly number[];
 }
 
-/** What joins two transactions, the plainest first. That one had returned before the other began says more than that it read an old version. */
+/**
+ * Edge kinds in order of preference, for transactions joined by several edges. A real-time edge is more
+ * informative than an rw edge.
+ */
 const KINDS = [WW, WR, PROCESS, REALTIME, RW];
 const ALL = WW | WR | RW | PROCESS | REALTIME;
 const TIMES = [0, PROCESS, PROCESS | REALTIME];
 
-/** How many edges are looked at for a shorter cycle than the first. */
+/** The maximum number of edges to visit while looking for a shorter cycle than the first one found. */
 const LOOKED_MAX = 2_000_000;
 
 export function findCycles(graph: Graph, found: (cycle: Cycle) => void): void {
@@ -44,7 +49,9 @@ export function findCycles(graph: Graph, found: (cycle: Cycle) => void): void {
   }
 }
 
-/** From the worst to the least: what comes first implies the rest. */
+/**
+ * Two families of cycles, without and with rw edges. Within a family, each anomaly implies the later ones.
+ */
 const FLOWS = ["G0", "G1c"] as const;
 const SKEWS = ["G-single-item", "G-nonadjacent-item", "G2-item"] as const;
 
@@ -61,7 +68,10 @@ function cyclesIn(part: Graph): Cycle[] {
   return found;
 }
 
-/** Adds the first of these that there is. Returns those before it: with more edges there may still be one. */
+/**
+ * Adds a cycle of the first class in `names` that occurs. Returns the more severe classes, which may still
+ * occur once more edge kinds are included.
+ */
 function addFirst(
   part: Graph,
   time: number,
@@ -92,7 +102,7 @@ const WAYS: Readonly<Record<CycleName, (part: Graph, time: number) => Way>> = {
   "G2-item": (part, time) => shortestThrough(part, WW | WR | RW | time, RW),
 };
 
-/** A short cycle over edges of some kinds, through one that says `wanted`. */
+/** Returns a short cycle that uses only edges in `kinds` and has at least one edge of kind `wanted`. */
 function shortestThrough(graph: Graph, kinds: number, wanted: number): Way {
   const { numbers, count } = componentsOf(graph, kinds);
   if (count === vertexCount(graph)) return undefined;
@@ -109,7 +119,10 @@ function shortestThrough(graph: Graph, kinds: number, wanted: number): Way {
   return best;
 }
 
-/** Names a cycle by its plainest edges of the permitted kinds, starting at its earliest transaction. */
+/**
+ * Classifies a cycle by the preferred edge of the permitted kinds at each step, and rotates it to start at
+ * its earliest transaction.
+ */
 function cycleOf(part: Graph, permitted: number, way: readonly number[]): Cycle {
   const first = way.indexOf(way.reduce((least, each) => Math.min(least, each)));
   const transactions = [...way.slice(first), ...way.slice(0, first)];

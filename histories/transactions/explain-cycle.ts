@@ -1,4 +1,4 @@
-/** Says of a cycle why each of its transactions has to come before the next, with the key and the values that prove it. */
+/** Explains each edge of a dependency cycle with the key and the values that prove it. */
 
 import { MEANINGS, TIME_MEANINGS } from "./anomalies.ts";
 import type { Cycle } from "./cycles.ts";
@@ -14,7 +14,9 @@ const KIND_NAMES = new Map([
   [REALTIME, "realtime"],
 ]);
 
-/** Why one transaction of a history comes before another; `names` are what to call them. */
+/**
+ * Returns the reason why one transaction precedes another. `names` are the labels of the two transactions.
+ */
 export type Reasons = (from: number, to: number, kind: number, names: readonly [string, string]) => string;
 
 export function explainCycle({ base, time, transactions, kinds }: Cycle, reasons: Reasons): Finding {
@@ -35,7 +37,10 @@ export function explainCycle({ base, time, transactions, kinds }: Cycle, reasons
   return { transactions, message: `${MEANINGS[base]}${TIME_MEANINGS[time]}`, proof, edges };
 }
 
-/** `places`: the place of each append in its list; registers have none. */
+/**
+ * Creates the `Reasons` for a table. `places` has the list position of each append, and is undefined for
+ * registers.
+ */
 export const reasonsOf =
   (table: TransactionTable, places: Int32Array | undefined): Reasons =>
   (from, to, kind, names) =>
@@ -71,7 +76,10 @@ class Reason {
     for (let step = starts[transaction]!; step < starts[transaction + 1]!; step++) yield step;
   }
 
-  /** Why the step `a` of the first transaction comes before `b` of the second; the smaller the distance, the closer they are. */
+  /**
+   * Explains why step `a` of the first transaction precedes step `b` of the second. The caller prefers the
+   * explanation with the smallest distance between versions.
+   */
   private ofList(a: number, b: number, kind: number): { distance: number; text: string } | undefined {
     const { writes, values, keyNames, keys } = this.table;
     const [first, second] = this.names;

@@ -1,18 +1,20 @@
-/** What is wrong with a history: each anomaly with the transactions that show it. */
+/** Collects the anomalies of a transaction history, with the transactions that show each. */
 
 import { canonical } from "../canonical.ts";
 
-/** How many anomalies of a name are described. All are counted. */
+/** The maximum number of cases described per anomaly. All cases are counted. */
 const DESCRIBED_MAX = 10;
 
 export interface Finding {
-  /** Numbers of the transactions that show it; texts call them T1, T2 and so on. */
+  /**
+   * The numbers of the transactions involved. The message and the proof refer to them as T1, T2 and so on.
+   */
   readonly transactions: readonly number[];
-  /** What happened, in a sentence for somebody who has read no paper about it. */
+  /** One sentence that describes the anomaly without assuming knowledge of the literature. */
   readonly message: string;
-  /** Why it cannot be, a sentence a line. */
+  /** The evidence for the anomaly, one sentence per line. */
   readonly proof: readonly string[];
-  /** What makes one come before another, by their places in `transactions`. */
+  /** The dependency edges. `from` and `to` are indices into `transactions`. */
   readonly edges?: readonly { readonly from: number; readonly to: number; readonly name: string }[];
 }
 
@@ -20,7 +22,7 @@ export class Findings<Name extends string> {
   readonly counts = new Map<Name, number>();
   readonly described = new Map<Name, Finding[]>();
 
-  /** `describe` is called only for the first few of a name. */
+  /** Counts an anomaly. `describe` is called only for the first few cases of each name. */
   add(name: Name, describe: () => Finding): void {
     const count = this.counts.get(name) ?? 0;
     this.counts.set(name, count + 1);
@@ -29,14 +31,14 @@ export class Findings<Name extends string> {
   }
 }
 
-/** Keys and values for a sentence: keywords and other plain words without quotes. */
+/** Formats a key or a value for a message. Keywords and other plain words are not quoted. */
 export function word(value: unknown): string {
   return typeof value === "string" && /^[\w./:-]+$/.test(value) ? value : canonical(value);
 }
 
 const ELEMENTS_SHOWN_MAX = 12;
 
-/** The end of a long list is what tells. */
+/** Formats a list. A long list is cut to its last elements, which are the most informative. */
 export function shownList(elements: readonly unknown[]): string {
   const shown = elements.slice(-ELEMENTS_SHOWN_MAX).map(word).join(" ");
   return elements.length > ELEMENTS_SHOWN_MAX ? `[... ${shown}]` : `[${shown}]`;

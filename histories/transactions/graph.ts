@@ -1,23 +1,29 @@
 /**
- * Who has to come before whom, as a graph in flat arrays. The first vertices are the transactions. Others stand between them where many come
- * before many: a path through them is one step between two transactions.
+ * The dependency graph (Adya's direct serialization graph), stored as adjacency arrays. The first vertices
+ * are the transactions. The others are *auxiliary vertices*, which encode many-to-many dependencies with a
+ * linear number of edges. A path through auxiliary vertices counts as one edge between two transactions.
  */
 
 import { resized } from "./table.ts";
 
-/** What an edge says; a set of them is their sum. The names are Adya's. */
+/**
+ * Edge kinds, as bit flags: Adya's write, read and anti-dependencies, then session order and real-time order.
+ */
 export const WW = 1;
 export const WR = 2;
 export const RW = 4;
 export const PROCESS = 8;
 export const REALTIME = 16;
-/** On the way from a vertex that stands between transactions: what it says was said on the way in. */
+/**
+ * The kind of an edge that leaves an auxiliary vertex. It matches ww and rw, because the edge into the vertex
+ * has the actual kind.
+ */
 export const VERSION = WW | RW;
 
 export interface Graph {
-  /** How many of the vertices are transactions. */
+  /** The number of vertices that are transactions. */
   readonly transactions: number;
-  /** Where the edges of each vertex begin; one more than there are vertices. */
+  /** The index of each vertex's first edge, followed by the total number of edges. */
   readonly starts: Int32Array;
   readonly targets: Int32Array;
   readonly kinds: Uint8Array;
@@ -25,7 +31,7 @@ export interface Graph {
 
 export const vertexCount = ({ starts }: Graph): number => starts.length - 1;
 
-/** Edges as they are found. */
+/** A growable edge list from which a `Graph` is built. */
 export class Edges {
   length = 0;
   vertices: number;
@@ -34,7 +40,7 @@ export class Edges {
   private kinds: Uint8Array;
   private readonly transactions: number;
 
-  /** `length`: about how many edges there will be. */
+  /** `length` is the initial capacity in edges. */
   constructor(transactions: number, length = 16) {
     this.from = new Int32Array(length);
     this.to = new Int32Array(length);
@@ -43,12 +49,12 @@ export class Edges {
     this.vertices = transactions;
   }
 
-  /** A vertex that stands between transactions. */
+  /** Creates an auxiliary vertex. */
   between(): number {
     return this.vertices++;
   }
 
-  /** An edge from a vertex to itself says nothing. */
+  /** Adds an edge. Self-loops are ignored. */
   add(from: number, to: number, kind: number): void {
     if (from === to) return;
     if (this.length === this.from.length) {
@@ -62,8 +68,9 @@ export class Edges {
   }
 
   /**
-   * Edges from each source to each target but itself, and not many more than there are of both: where they are many, each target hangs on
-   * two chains, and a source that is a target as well goes to the part of the chains before and behind it.
+   * Connects every source to every target other than itself, with a linear number of edges. For large sets,
+   * the targets are attached to an ascending and a descending chain of auxiliary vertices. A source that is
+   * also a target enters the chains on either side of its own position.
    */
   addAll(sources: readonly number[], kinds: readonly number[], targets: readonly number[]): void {
     if (sources.length * targets.length <= 4 * (sources.length + targets.length)) {
@@ -106,10 +113,12 @@ export class Edges {
 }
 
 /**
- * The part of a graph between some vertices, in ascending order: there the first is 0, the next 1. `numbers` is -1 everywhere, before and after.
+ * Returns the subgraph induced by `vertices`, which must be ascending, renumbered from 0. `numbers` is
+ * scratch space that is filled with -1 before and after the call.
  *
- * Each transaction of a process leads to the next one only. Here it leads to all later ones in one step, over a chain of vertices in between, or the
- * shortest cycle would go through everything that a process did.
+ * In the full graph, a process edge leads only to the process's next transaction. In the subgraph, a chain of
+ * auxiliary vertices reaches all its later transactions in one step. Otherwise the shortest cycle would list
+ * every transaction in between.
  */
 export function partOf(graph: Graph, vertices: Int32Array, numbers: Int32Array): Graph {
   vertices.forEach((vertex, number) => {

@@ -11,7 +11,7 @@ export class KeyedSteps {
   readonly table: TransactionTable;
   /** The transaction of each step. */
   readonly owners: Int32Array;
-  /** Of each write, whether its transaction wrote the key again later. */
+  /** For each write, whether its transaction later wrote the same key again (an intermediate write). */
   readonly replaced: Uint8Array;
   /** For each read, the transaction whose version it returned, `INITIAL` or `UNRESOLVED`. */
   readonly sources: Int32Array;
@@ -20,7 +20,7 @@ export class KeyedSteps {
    * identify its writer, so the key contributes no dependencies.
    */
   readonly ambiguous = new Map<number, number>();
-  /** Steps of one transaction stay together, in their order. */
+  /** All steps, sorted by key. Within a key, the steps of a transaction are adjacent and in program order. */
   private readonly steps: Int32Array;
   private readonly starts: Int32Array;
 

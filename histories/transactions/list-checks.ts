@@ -1,4 +1,4 @@
-/** What is wrong with the reads of a list by themselves, without a look at the order of transactions. */
+/** Finds the anomalies of one list that need no dependency graph, such as aborted and intermediate reads. */
 
 import { type AnomalyName, MEANINGS, type ReadName } from "./anomalies.ts";
 import { type Findings, shownList, word } from "./findings.ts";
@@ -9,7 +9,7 @@ export class ListChecks {
   private readonly key: ListKey;
   private readonly places: Int32Array;
   private readonly findings: Findings<AnomalyName>;
-  /** For each version, a transaction that read it and then appended; -1: none. */
+  /** For each version, a transaction that read it and then appended, or -1. A second one is a lost update. */
   private readonly updaters: Int32Array;
 
   constructor(key: ListKey, places: Int32Array, findings: Findings<AnomalyName>) {
@@ -22,7 +22,7 @@ export class ListChecks {
     this.checkProgramOrder();
   }
 
-  /** What a transaction that is ok did with the list, in its order. */
+  /** Checks the steps that one committed transaction ran on the list, given in program order. */
   check(owner: number, steps: Int32Array): void {
     const { writes } = this.key.keyed.table;
     for (let at = 0; at < steps.length; at++) {
@@ -60,7 +60,7 @@ export class ListChecks {
     if (length > repeated) {
       this.find("duplicate-elements", [owner], () => [
         `${this.saw("T1", list, length)}.`,
-        `${word(elements[repeated])} was appended once and is there twice.`,
+        `${word(elements[repeated])} was appended once but appears twice.`,
       ]);
     }
     if (length > unwritten) {
@@ -76,7 +76,7 @@ export class ListChecks {
     if (appender === owner) return;
     this.find("G1b", [appender, owner], () => [
       `${this.saw("T2", list, length)}.`,
-      `T1 appended ${word(elements[length - 1])} and then more to ${key.name}, but T2 saw only the first part of what T1 did.`,
+      `T1 appended ${word(elements[length - 1])} and then further elements to ${key.name}, but T2 saw only some of those appends.`,
     ]);
   }
 
@@ -93,11 +93,11 @@ export class ListChecks {
     this.find("incompatible-order", [owner, key.keyed.owners[other]!], () => [
       `${this.saw("T1", list, length)}.`,
       `${this.saw("T2", key.listOf(other), key.lengthOf(other))}.`,
-      "A list only grows at its end, so one of the two has to begin with the other.",
+      "A list is append-only, so one of the two reads must be a prefix of the other.",
     ]);
   }
 
-  /** Whether the last of these steps read what the ones before it say. */
+  /** Checks that the last step, a read, is consistent with the transaction's earlier steps. */
   private checkInternal(owner: number, steps: Int32Array): void {
     const { key } = this;
     const { writes, values } = key.keyed.table;
@@ -168,7 +168,7 @@ export class ListChecks {
     }
   }
 
-  /** A committed element on top of one that failed. */
+  /** Reports a committed append that follows an aborted one. */
   private checkDirtyUpdate(): void {
     const { key } = this;
     const { outcomes } = key.keyed.table;
@@ -180,8 +180,8 @@ export class ListChecks {
       else if (outcomes[appender] === OK && failed !== undefined) {
         const below = failed;
         this.find("dirty-update", [key.appenderOf(below), appender], () => [
-          `${key.name} has ${word(below)} of T1 before ${word(element)} of T2.`,
-          "T1 failed, so T2 may not build on what it wrote.",
+          `In ${key.name}, T1's ${word(below)} precedes T2's ${word(element)}.`,
+          "T1 aborted, so T2 appended to a version that never committed.",
         ]);
         return;
       }

@@ -1,13 +1,16 @@
-/** One list of a database: who appended what, and what was read. */
+/** The appends and reads of one key in a list-append history. */
 
 import { word } from "./findings.ts";
 import type { KeyedSteps } from "./keys.ts";
 import { commonLength, FAILED } from "./table.ts";
 
-/** A list that was read, and the places where something is wrong with it for the first time; its length where nothing is. */
+/**
+ * A list that was read. `failed`, `repeated` and `unwritten` are the indices of its first aborted, duplicated
+ * and never-appended element, or its length if it has none.
+ */
 export interface ReadList {
   readonly elements: readonly unknown[];
-  /** How much of it the longest list begins with. */
+  /** The length of the prefix that it shares with the longest list read. */
   readonly agreed: number;
   readonly failed: number;
   readonly repeated: number;
@@ -22,15 +25,17 @@ export class ListKey {
   readonly steps: Int32Array;
   /** An element was appended twice, so only checks that need no appender apply. */
   readonly isAmbiguous: boolean;
-  /** Which step appended an element. */
+  /** Maps each element to the step that appended it. */
   readonly appends: Map<unknown, number>;
-  /** The longest list that was read is the order of the versions. */
+  /** The longest list that was read, which defines the version order. */
   readonly longest: readonly unknown[];
-  /** The transaction that appended each of its elements; -1: nobody did, or one that failed. */
+  /** The transaction that appended each element of `longest`, or -1 if there is none or it aborted. */
   readonly appenders: Int32Array;
   private readonly lists = new Map<number, ReadList>();
 
-  /** `places`: where the place of each append in its list is written; -1 at first, and for ever where nobody saw it. */
+  /**
+   * Writes the list position of each append into `places`. Appends that no read observed keep the initial -1.
+   */
   constructor(keyed: KeyedSteps, key: number, places: Int32Array) {
     const { table, owners } = keyed;
     this.keyed = keyed;
@@ -58,7 +63,7 @@ export class ListKey {
     return this.keyed.table.outcomes[transaction] === FAILED;
   }
 
-  /** The list whose beginning a step read, and how much of it. */
+  /** Returns the stored list of which the step read a prefix. `lengthOf` gives the length of that prefix. */
   listOf(step: number): ReadList {
     return this.lists.get(this.keyed.table.lists[step]!) ?? EMPTY;
   }

@@ -1,8 +1,8 @@
 /**
- * Transactions on lists: what was read tells the order in which elements were appended, since a list only grows. So the longest read of a key
- * is the order of its versions, and what nobody saw came after it.
+ * Infers dependencies between transactions on append-only lists, as Elle does. The longest read of a key
+ * gives its version order, and appends that no read observed come after it.
  *
- * Each key is gone through once; the time is linear in the appends and reads.
+ * Each key is processed once, in time linear in its appends and reads.
  */
 
 import type { AnomalyName } from "./anomalies.ts";
@@ -13,7 +13,10 @@ import { ListChecks } from "./list-checks.ts";
 import { ListKey } from "./list-key.ts";
 import { OK } from "./table.ts";
 
-/** Adds what lists prove to `edges`; returns the place of each append in its list, -1 where nobody saw it. */
+/**
+ * Adds the ww, wr and rw edges to `edges`. Returns the list position of each append, or -1 if no read
+ * observed it.
+ */
 export function addListOrder(keyed: KeyedSteps, edges: Edges, findings: Findings<AnomalyName>): Int32Array {
   const { table } = keyed;
   const places = new Int32Array(keyed.owners.length).fill(-1);
@@ -36,7 +39,7 @@ export function addListOrder(keyed: KeyedSteps, edges: Edges, findings: Findings
   return places;
 }
 
-/** Transactions that wrote or read the last version that anybody saw: before all that append what nobody saw. */
+/** The transactions that wrote or read the last observed version. They precede all unobserved appends. */
 interface Last {
   readonly transactions: number[];
   readonly kinds: number[];

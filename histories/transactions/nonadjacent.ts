@@ -1,13 +1,14 @@
 /**
- * Cycles in which no two rw edges follow each other, which snapshot isolation forbids. Each vertex is there twice, by whether the last edge was rw;
- * from where it was, no rw edge leads on. So a walk of the doubled graph that comes back has no such pair.
+ * Finds G-nonadjacent cycles, in which no two rw edges are adjacent. Snapshot isolation forbids them. The
+ * search uses a doubled graph with two copies of each vertex: one reached by an rw edge, and one reached
+ * otherwise. No rw edge leaves the former, so a closed walk has no adjacent rw edges.
  */
 
 import { Edges, type Graph, RW, vertexCount } from "./graph.ts";
 
 const doubled = (vertex: number, afterRw: boolean): number => 2 * vertex + Number(afterRw);
 
-/** The doubled graph, of the edges of some kinds and of rw. */
+/** Builds the doubled graph from the rw edges and the edges in `kinds`. */
 export function withoutPairs(graph: Graph, kinds: number): Graph {
   const edges = new Edges(2 * graph.transactions, 2 * graph.targets.length);
   edges.vertices = 2 * vertexCount(graph);
@@ -19,7 +20,7 @@ export function withoutPairs(graph: Graph, kinds: number): Graph {
       if (kind === RW) edges.add(doubled(from, false), doubled(to, true), kind);
       else if ((kind & kinds) !== 0) {
         edges.add(doubled(from, false), doubled(to, false), kind);
-        // Between transactions the edge on the way in still counts.
+        // An auxiliary vertex passes on whether the incoming edge was rw.
         edges.add(doubled(from, true), doubled(to, isBetween), kind);
       }
     }
@@ -28,8 +29,9 @@ export function withoutPairs(graph: Graph, kinds: number): Graph {
 }
 
 /**
- * A cycle from a closed walk of the doubled graph, which may meet a transaction twice: once after an rw edge and once not. Of the two ways round from there,
- * one has no pair either: the one that ends after an edge that is not rw, or that goes on with one.
+ * Reduces a closed walk of the doubled graph to a simple cycle. The walk may visit both copies of a
+ * transaction, which splits it into two loops. The loop that returns to the transaction by a non-rw edge and
+ * leaves it from the rw copy has no adjacent rw edges either, so that loop is kept.
  */
 export function cycleOfWalk(walk: readonly number[]): readonly number[] {
   const places = new Map<number, number>();

@@ -38,7 +38,9 @@ export interface Event {
   readonly locks: readonly number[];
   readonly commits: boolean;
   readonly successors: number[];
-  /** Running it as soon as possible never rules out an order, so the search need not try alternatives. */
+  /**
+   * Running the event as early as possible never rules out an order, so the search need not try alternatives.
+   */
   isEager: boolean;
 }
 

@@ -1,18 +1,23 @@
-/** Shortest ways through a graph, counted in transactions: vertices between them cost nothing. */
+/**
+ * Finds shortest paths by breadth-first search. Length is counted in transactions, so auxiliary vertices are
+ * free.
+ */
 
 import { type Graph, vertexCount } from "./graph.ts";
 
 export class PathFinder {
-  /** Edges looked at so far, for whoever has to stop at some point. */
+  /** The number of edges visited so far, so that callers can enforce a budget. */
   looked = 0;
   private readonly graph: Graph;
   private readonly kinds: number;
-  /** In which search a vertex was reached, and from where. */
+  /**
+   * The number of the last search that reached each vertex. `cameFrom` holds its predecessor in that search.
+   */
   private readonly reachedIn: Int32Array;
   private readonly cameFrom: Int32Array;
   private search = 0;
 
-  /** Ways over edges of some kinds only. */
+  /** Paths use only the edge kinds in `kinds`. */
   constructor(graph: Graph, kinds: number) {
     this.graph = graph;
     this.kinds = kinds;
@@ -21,8 +26,8 @@ export class PathFinder {
   }
 
   /**
-   * The transactions on a shortest way, both ends included; undefined when there is none of fewer than `lengthMax` transactions. `from` may stand
-   * between transactions.
+   * Returns the transactions on a shortest path, including both ends, or undefined if no path has fewer than
+   * `lengthMax` transactions. `from` may be an auxiliary vertex.
    */
   shortest(from: number, to: number, lengthMax = Number.POSITIVE_INFINITY): number[] | undefined {
     const { transactions } = this.graph;
@@ -32,7 +37,7 @@ export class PathFinder {
     let layer = [from];
     for (let length = from < transactions ? 2 : 1; layer.length > 0 && length < lengthMax; length++) {
       const next: number[] = [];
-      // What stands between transactions joins the layer that it was reached from.
+      // Auxiliary vertices are appended to the current layer, because they add no length.
       for (let at = 0; at < layer.length; at++) {
         if (this.expand(layer[at]!, to, layer, next)) return this.wayTo(to);
       }

@@ -1,4 +1,6 @@
-/** What is wrong with the reads of a register by themselves, without a look at the order of transactions. */
+/**
+ * Finds the anomalies of one register that need no dependency graph, such as aborted and intermediate reads.
+ */
 
 import { type AnomalyName, MEANINGS, type ReadName } from "./anomalies.ts";
 import { type Findings, word } from "./findings.ts";
@@ -7,9 +9,9 @@ import { FAILED } from "./table.ts";
 import type { Access, VersionOrder } from "./version-order.ts";
 
 const ASSUMPTIONS: Readonly<Record<VersionOrder, string>> = {
-  "wfr-keys": "what a transaction read comes before what it then wrote",
-  "sequential-keys": "versions follow the order in which each process met them",
-  "linearizable-keys": "versions follow the order in time in which they were met",
+  "wfr-keys": "the version that a transaction read precedes the version that it wrote",
+  "sequential-keys": "versions follow the order in which each process accessed them",
+  "linearizable-keys": "versions follow the real-time order in which they were accessed",
 };
 
 export class RegisterChecks {
@@ -20,7 +22,7 @@ export class RegisterChecks {
   private readonly writers: ReadonlyMap<unknown, number>;
   private readonly initial: unknown;
   private readonly findings: Findings<AnomalyName>;
-  /** Of each version, a transaction that read it and then wrote the key. */
+  /** For each version, a transaction that read it and then wrote the key. A second one is a lost update. */
   private readonly updaters = new Map<number, number>();
 
   constructor(
@@ -38,7 +40,7 @@ export class RegisterChecks {
     this.findings = findings;
   }
 
-  /** What a transaction that is ok did with the register, in its order. */
+  /** Checks the steps that one committed transaction ran on the register, given in program order. */
   check({ transaction, read, write }: Access, steps: Int32Array): void {
     const { writes, values } = this.keyed.table;
     for (let at = 0; at < steps.length; at++) {
@@ -65,7 +67,7 @@ export class RegisterChecks {
     const written = versions.filter((version) => version >= 0);
     this.find("cyclic-versions", [...new Set(written.map((version) => owners[version]!))], () => [
       `${this.name} had the values ${written.map((version) => word(table.values[version])).join(", ")}.`,
-      `If ${ASSUMPTIONS[order]}, each would come before the others.`,
+      `If ${ASSUMPTIONS[order]}, these versions form a cycle.`,
     ]);
   }
 
@@ -94,7 +96,7 @@ export class RegisterChecks {
     if (this.isAmbiguous) return;
     const writer = owners[write]!;
     if (writer === transaction) {
-      if (write < read) return; // Its own, from before.
+      if (write < read) return; // The transaction read its own earlier write.
       this.find("future-read", [transaction], () => [
         `T1 read ${this.name} as ${value}, and wrote that only afterwards.`,
       ]);

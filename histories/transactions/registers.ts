@@ -59,7 +59,7 @@ function addVersion(
   edges.addAll([...writers, ...readers], [...writers.map(() => WW), ...readers.map(() => RW)], following);
 }
 
-/** What a register held at first: `null`, or the one value that was read and that nobody wrote. */
+/** Infers a register's initial value: the only value that was read but never written, or else `null`. */
 function initialOf(keyed: KeyedSteps, key: number, writers: ReadonlyMap<unknown, number>): unknown {
   const { writes, values } = keyed.table;
   let initial: unknown;
@@ -72,7 +72,9 @@ function initialOf(keyed: KeyedSteps, key: number, writers: ReadonlyMap<unknown,
   return initial ?? null;
 }
 
-/** What each transaction that did not fail did with a key, as others see it. */
+/**
+ * Returns the external read and the final write of each transaction that accessed the key and did not abort.
+ */
 function accessesOf(
   keyed: KeyedSteps,
   key: number,

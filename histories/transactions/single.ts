@@ -1,6 +1,7 @@
 /**
- * Cycles with exactly one read of an old version (rw). Whether the end of an rw edge leads back to its start is asked for 32 edges at a time, with a bit
- * for each, going once through what is between them.
+ * Finds G-single cycles, which have exactly one rw edge. Such a cycle exists if the target of an rw edge
+ * reaches its source without rw edges. One pass over the component graph tests 32 edges, using one bit for
+ * each.
  */
 
 import { componentsOf, membersOf } from "./components.ts";
@@ -8,10 +9,13 @@ import { type Graph, RW } from "./graph.ts";
 import { PathFinder } from "./paths.ts";
 
 const BITS = 32;
-/** Edges looked at before it is given up. Then the cycle is found as one of several rw, which says less only where that matters little. */
+/**
+ * The maximum number of edges to visit. Beyond it, the cycle may be reported as one with several rw edges,
+ * which is a weaker anomaly.
+ */
 const LOOKED_MAX = 1_000_000_000;
 
-/** A short cycle of one rw edge and else only edges of `kinds`, as the transactions on it. */
+/** Returns the transactions of a short cycle with one rw edge whose other edges are in `kinds`. */
 export function singleWay(graph: Graph, kinds: number): readonly number[] | undefined {
   const components = componentsOf(graph, kinds);
   const { numbers } = components;
@@ -19,7 +23,7 @@ export function singleWay(graph: Graph, kinds: number): readonly number[] | unde
   for (let from = 0; from < graph.transactions; from++) {
     for (let edge = graph.starts[from]!; edge < graph.starts[from + 1]!; edge++) {
       const to = graph.targets[edge]!;
-      // Edges never lead to a higher number, so from anywhere else there is no way back.
+      // No edge leads to a higher component number, so a target with a lower number cannot reach the source.
       if (graph.kinds[edge] === RW && numbers[to]! >= numbers[from]!) candidates.push([from, to]);
     }
   }

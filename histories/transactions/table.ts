@@ -1,9 +1,10 @@
 /**
- * All transactions of a history in flat arrays, with a number for each key: a million transactions take some hundred megabytes and no
- * time of the garbage collector. bench/transactions.ts guards how fast this is.
+ * Stores all transactions of a history in columnar typed arrays, with keys as integers. A million
+ * transactions take a few hundred megabytes and add little garbage collection. Hot code, guarded by
+ * bench/transactions.ts.
  *
- * A list that was read is kept once for all reads that saw a beginning of it, so memory grows with what was appended, not with what
- * was read.
+ * Reads of a list that are prefixes of one another share one stored list, so memory grows with the number of
+ * appends and not with the size of the reads.
  */
 
 import { canonical } from "../canonical.ts";
@@ -15,22 +16,24 @@ export const UNKNOWN = 1;
 export const FAILED = 2;
 export const OUTCOMES = { ok: OK, unknown: UNKNOWN, failed: FAILED } as const;
 
-/** How many of the lists read of a key are compared with a new one that does not go on from the longest. */
+/**
+ * The maximum number of a key's stored lists that a new read is compared with before it is stored separately.
+ */
 const LISTS_COMPARED_MAX = 8;
 
-/** For how many transactions and steps there is room at first. */
+/** The initial capacity, in transactions and in steps. */
 const ROOM = 1024;
 
-/** What `lists` has for a step that read no list, and for one that read an empty one. */
+/** Values of `lists` for a step that is not a list read, and for a read of an empty list. */
 const NO_LIST = -1;
 const EMPTY_LIST = -2;
 
-/** A list that was read, and all reads that saw a beginning of it. */
+/** A stored list, shared by all reads that returned a prefix of it. */
 interface ReadList {
   elements: readonly unknown[];
 }
 
-/** When operations were under way, and how they ended. */
+/** The invocation times, return times and outcomes of operations. */
 export interface Spans {
   readonly count: number;
   readonly outcomes: Uint8Array;
@@ -39,7 +42,7 @@ export interface Spans {
 }
 
 export class TransactionTable implements Spans {
-  /** How the transactions write: registers, or lists. */
+  /** The kind of write in this history: "w" for registers or "append" for lists. */
   readonly write: "w" | "append";
   count = 0;
   indices = new Int32Array(ROOM);
@@ -47,21 +50,24 @@ export class TransactionTable implements Spans {
   outcomes = new Uint8Array(ROOM);
   invoked = new Float64Array(ROOM);
   returned = new Float64Array(ROOM);
-  /** Where the steps of each transaction begin; one more than there are transactions. */
+  /** The index of each transaction's first step, followed by the total number of steps. */
   starts = new Int32Array(ROOM + 1);
 
   stepCount = 0;
-  /** Of each step: whether it writes, its key, and its value. */
+  /** 1 for each step that writes. `keys` and `values` are also indexed by step. */
   writes = new Uint8Array(ROOM);
   keys = new Int32Array(ROOM);
-  /** What was written, or read of a register. Of a read of a list its length, and in `lists` the number of a list that begins with it. */
+  /**
+   * The value written, or read from a register. For a list read it is the length, and `lists` identifies a
+   * stored list with that prefix.
+   */
   readonly values: unknown[] = [];
   lists = new Int32Array(ROOM);
 
   readonly keyNames: unknown[] = [];
   private readonly keyNumbers = new Map<unknown, number>();
   readonly readLists: ReadList[] = [];
-  /** The numbers of the lists read of each key. */
+  /** For each key, the indices of its lists in `readLists`. */
   readonly listsOfKeys: number[][] = [];
 
   constructor(write: "w" | "append") {
@@ -80,7 +86,7 @@ export class TransactionTable implements Spans {
     this.starts[++this.count] = this.stepCount;
   }
 
-  /** Once all are there: the arrays end where the transactions do. */
+  /** Trims the arrays to their used length. Call it after the last `add`. */
   finish(): void {
     this.makeRoom(this.count);
     this.makeRoomForSteps(this.stepCount);
@@ -100,7 +106,7 @@ export class TransactionTable implements Spans {
     this.lists = resized(this.lists, new Int32Array(length));
   }
 
-  /** The steps of a transaction as they were given, but for what nobody was told. */
+  /** Reconstructs a transaction's micro-operations. Reads are omitted unless its outcome is `ok`. */
   operationsOf(transaction: number): readonly MicroOperation[] {
     const operations: MicroOperation[] = [];
     for (let step = this.starts[transaction]!; step < this.starts[transaction + 1]!; step++) {
@@ -111,7 +117,7 @@ export class TransactionTable implements Spans {
     return operations;
   }
 
-  /** What a step read of a list. */
+  /** Returns the list that a step read. */
   listRead(step: number): readonly unknown[] {
     return this.lists[step]! < 0
       ? []
@@ -122,7 +128,7 @@ export class TransactionTable implements Spans {
     const kind = kindOf(given);
     if (kind !== "r" && kind !== this.write)
       this.refuse(`is ${canonical(kind)}; expected "r" or "${this.write}"`);
-    if (kind === "r" && !isOk) return; // Nobody was told what it read.
+    if (kind === "r" && !isOk) return; // The result of the read is unknown.
     if (this.stepCount === this.writes.length) this.makeRoomForSteps(2 * this.stepCount);
     const step = this.stepCount++;
     const key = this.keyNumber(name);
@@ -171,7 +177,7 @@ export class TransactionTable implements Spans {
   }
 }
 
-/** How many elements two lists begin with in common. */
+/** Returns the length of the common prefix of two lists. */
 export function commonLength(a: readonly unknown[], b: readonly unknown[]): number {
   const length = Math.min(a.length, b.length);
   let at = 0;
@@ -179,11 +185,11 @@ export function commonLength(a: readonly unknown[], b: readonly unknown[]): numb
   return at;
 }
 
-/** Where keywords were written as text, they may have kept their colon. */
+/** Strips the colon that a keyword may have kept when it was converted to a string. */
 export const kindOf = (kind: unknown): unknown =>
   typeof kind === "string" && kind.startsWith(":") ? kind.slice(1) : kind;
 
-/** Copies as much as there is room for. */
+/** Copies as many elements as fit into `to`, and returns `to`. */
 export function resized<Numbers extends Int32Array | Uint8Array | Float64Array>(
   from: Numbers,
   to: Numbers,
@@ -194,7 +200,7 @@ export function resized<Numbers extends Int32Array | Uint8Array | Float64Array>(
 
 const isCompound = (value: unknown): boolean => typeof value === "object" && value !== null;
 
-/** The same exactly for equal values. */
+/** Returns a primitive that is equal exactly for equal values. */
 function identity(value: unknown): unknown {
   if (value === undefined) return null;
   return isCompound(value) ? canonical(value) : value;

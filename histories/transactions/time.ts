@@ -45,8 +45,9 @@ function inSessionOrder({ processes, invoked }: Sessions): Iterable<number> {
 }
 
 /**
- * Each transaction that is ok, to all that were invoked after it returned: over a chain of the moments at which something returned, three
- * edges a transaction. Returns whether any came after another.
+ * Adds a real-time path from each committed transaction to all transactions invoked after it returned. A
+ * chain of auxiliary vertices, one per return, keeps this to three edges per transaction. Returns whether any
+ * two transactions are ordered.
  */
 export function addRealtimeOrder({ count, outcomes, invoked, returned }: Spans, edges: Edges): boolean {
   const moments = returned.filter((_, transaction) => outcomes[transaction] === OK).sort();
@@ -69,7 +70,7 @@ export function addRealtimeOrder({ count, outcomes, invoked, returned }: Spans, 
   return hasOrder;
 }
 
-/** How many moments are before a time. It is looked for near `guess` first, since histories are mostly in their order. */
+/** Counts the moments before `time` by galloping search from `guess`, because histories are nearly sorted. */
 function placeBelow(moments: Float64Array, time: number, guess: number): number {
   let step = 1;
   let low = guess;
@@ -93,7 +94,7 @@ function placeBelow(moments: Float64Array, time: number, guess: number): number 
   return low;
 }
 
-/** Numbers of transactions in the order of their invocations. */
+/** Returns the transaction numbers in invocation order. */
 export function byInvocation(invoked: Float64Array): Int32Array {
   const order = Int32Array.from(invoked, (_, transaction) => transaction);
   for (let at = 1; at < order.length; at++) {

@@ -1,27 +1,34 @@
-/** Transactions as plain data: what a client asked of a database in one go, and what it was told. */
+/** Transactions as plain data, in the format of Elle. */
 
 import type { Ending } from "../history.ts";
 
 /**
- * One step of a transaction: what is done, the key, and the value.
+ * One step of a transaction, as a kind, a key and a value.
  *
- * - `["r", key, value]`: read. Of a list the value is an array; `null` is the initial state, which for a list is the empty one.
- * - `["w", key, value]`: write a register.
- * - `["append", key, value]`: add an element to the end of a list.
+ * - `["r", key, value]` reads a key. For a list, the value is an array. `null` is the initial state, which is
+ *   the empty list for a list.
+ * - `["w", key, value]` writes a register.
+ * - `["append", key, value]` appends an element to a list.
  *
- * Every write of a key needs a value of its own, or nobody can tell who wrote what was read.
+ * Each write to a key must have a unique value, so that a read identifies its writer.
  */
 export type MicroOperation = readonly [kind: "r" | "w" | "append", key: unknown, value: unknown];
 
-/** A transaction and how it ended. */
+/** A transaction with its outcome and its times. */
 export interface Transaction {
-  /** What messages call it; by default its place among the transactions, from 0. */
+  /** The number that identifies it in messages. Default: its zero-based position among the transactions. */
   readonly index?: number;
-  /** Which client: what one client does, one thing after the other, has an order. */
+  /** The client session. The transactions of one process are ordered. */
   readonly process: string | number;
-  /** `ok`: committed. `failed`: aborted. `unknown`: nobody was told; what it read does not count then. */
+  /**
+   * `ok`: committed. `failed`: aborted. `unknown`: the client got no response, and the transaction's reads
+   * are ignored.
+   */
   readonly outcome: Ending;
-  /** When it was invoked and when it returned, in any unit: only the order counts. Events at the same time are concurrent. */
+  /**
+   * The invocation and return times, in any unit. Only their order matters, and equal times count as
+   * concurrent.
+   */
   readonly invoked: number;
   readonly returned: number;
   readonly operations: readonly MicroOperation[];

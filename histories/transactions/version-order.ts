@@ -1,6 +1,6 @@
 /**
- * What can be assumed about the order of a register's versions, beyond that all come after the initial state. Each is true of some systems only, so
- * whoever has the history must say so.
+ * Optional assumptions about the version order of a register, named as in Elle. Each holds only for some
+ * systems, so the user must enable it.
  */
 
 import { componentsOf, membersOf } from "./components.ts";
@@ -11,26 +11,31 @@ import { OK, type TransactionTable } from "./table.ts";
 import { byInvocation } from "./time.ts";
 
 /**
- * In which order the versions of a register came, as far as a system vouches for it:
+ * A guarantee about the order of a register's versions:
  *
- * - `wfr-keys` (writes follow reads): a transaction that read a version and then wrote the key replaced that version or a later one.
- * - `sequential-keys`: what a process did with a key one after the other is the order of the versions.
- * - `linearizable-keys`: so is what anybody did after others were done.
+ * - `wfr-keys` (writes follow reads): a transaction's write follows the version of the key that it read.
+ * - `sequential-keys`: the versions of a key follow the order in which each process accessed them.
+ * - `linearizable-keys`: the versions of a key follow the real-time order of all accesses.
  */
 export type VersionOrder = "wfr-keys" | "sequential-keys" | "linearizable-keys";
 
-/** The order with a name. Throws an error when there is none. */
+/** Validates the name of a version order. Throws if it is unknown. */
 export function versionOrderOf(name: string): VersionOrder {
   if (Object.hasOwn(SUCCESSIONS, name)) return name as VersionOrder;
   throw new Error(`${word(name)} is not a version order. Choose from ${Object.keys(SUCCESSIONS).join(", ")}`);
 }
 
-/** What one transaction did with a register, as others see it: its first read, if it had not written before, and its last write. */
+/**
+ * One transaction's externally visible access to a register: its first read, unless it wrote before that, and
+ * its last write.
+ */
 export interface Access {
   readonly transaction: number;
-  /** The version that it read; undefined: none, or one that nobody wrote. */
+  /**
+   * The version that it read. Undefined if it made no external read, or read a value that was never written.
+   */
   readonly read: number | undefined;
-  /** The version that it left. */
+  /** The version that it installed. */
   readonly write: number | undefined;
 }
 
@@ -45,7 +50,10 @@ const SUCCESSIONS: Readonly<
   "linearizable-keys": byTime,
 };
 
-/** The successions that hold under what is assumed. Where one assumption makes an order circular, `circular` is called and it is left out. */
+/**
+ * Returns the version order implied by the assumptions. If an assumption would create a cycle, calls
+ * `circular` and skips that assumption.
+ */
 export function successions(
   accesses: readonly Access[],
   table: TransactionTable,
@@ -106,9 +114,9 @@ function byTime(
     if (outcomes[transaction] !== OK) return [begins];
     return [begins, { access, isReturn: true, time: returned[transaction]! }];
   });
-  // At the same moment nothing has returned yet before the others were invoked.
+  // At equal times, invocations sort before returns, so that the transactions count as concurrent.
   events.sort((a, b) => a.time - b.time || Number(a.isReturn) - Number(b.isReturn));
-  /** What is done, without what was followed by something that is done as well. */
+  /** The frontier of completed accesses: those that no other completed access follows in real time. */
   let done = new Set<Access>();
   const before = new Map<Access, ReadonlySet<Access>>();
   for (const { access, isReturn } of events) {
@@ -124,7 +132,10 @@ function byTime(
   return found;
 }
 
-/** Versions of which each comes before the next, and the last before the first. Nothing comes before the initial one. */
+/**
+ * Returns versions that form a cycle, if there are any. A version that precedes the initial one counts as a
+ * cycle.
+ */
 function circleIn(all: readonly Succession[]): readonly number[] | undefined {
   const backToInitial = all.find(([, after]) => after === INITIAL);
   if (backToInitial !== undefined) return backToInitial;

@@ -1,4 +1,4 @@
-/** What `bokisim check` found as files: the data, a page that opens offline, and the diagram of what is wrong. */
+/** Writes the result of `bokisim check` as JSON, as a self-contained HTML page and as a diagram. */
 
 import { join } from "node:path";
 import type { Clock } from "../../histories/history.ts";
@@ -13,17 +13,20 @@ import { operationsTable } from "./text.ts";
 
 export interface HistoryReport {
   readonly file: string;
-  /** The verdict with its facts, in a line. */
+  /** The one-line verdict. */
   readonly verdict: string;
   readonly clock: Clock;
-  /** What is wrong, the worst first; or the whole history, if it is short and right. */
+  /** The violations, most severe first. For a short valid history, the whole history. */
   readonly stories: readonly Story[];
   readonly notes: readonly string[];
-  /** The result as data. */
+  /** The content of `check.json`. */
   readonly json: string;
 }
 
-/** Writes `check.json`, `check.html` and, if there is anything to draw, `check.svg`; returns where the page is. */
+/**
+ * Writes `check.json`, `check.html` and, if there is a diagram, `check.svg`. Returns the path of the HTML
+ * page.
+ */
 export async function writeHistoryReport(
   report: HistoryReport,
   directory: string,

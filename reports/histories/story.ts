@@ -1,4 +1,7 @@
-/** What is wrong with a history, told by some of its operations: the same for a model and for a checker, so that both are drawn alike. */
+/**
+ * A counterexample prepared for display. Linearizability violations and checker anomalies share this form, so
+ * that one diagram serves both.
+ */
 
 import type { Anomaly } from "../../histories/checker.ts";
 import type { Explanation } from "../../histories/explain.ts";
@@ -6,18 +9,18 @@ import type { History, Operation } from "../../histories/history.ts";
 import { callText } from "./text.ts";
 
 export interface Story {
-  /** `lost`, `not linearizable`. */
+  /** For example `lost` or `not linearizable`. */
   readonly title: string;
   readonly message: string;
-  /** Those that show it. */
+  /** The operations that show the violation. */
   readonly operations: readonly Operation[];
-  /** The one that cannot be explained, where it is a single one. */
+  /** The operation to highlight, if a single one is at fault. */
   readonly culprit?: Operation | undefined;
   readonly labels?: readonly string[] | undefined;
   readonly texts?: readonly string[] | undefined;
   readonly proof: readonly string[];
   readonly edges: readonly { readonly from: number; readonly to: number; readonly name: string }[];
-  /** Others that happened meanwhile. */
+  /** Concurrent operations, shown for context. */
   readonly around: readonly Operation[];
 }
 
@@ -30,7 +33,7 @@ export function violationStory(history: History, { operation, part, states }: Ex
     expected.length === 0 ? "" : ` It should return ${expected.slice(0, STATES_MAX).join(" or ")}${more}.`;
   return {
     title: "not linearizable",
-    message: `${callText(operation)} (operation ${operation.index}) fits into no order of the others.${right}`,
+    message: `${callText(operation)} (operation ${operation.index}) has no valid place in any order of the other operations.${right}`,
     operations: part,
     culprit: operation,
     proof: [],
@@ -39,19 +42,19 @@ export function violationStory(history: History, { operation, part, states }: Ex
   };
 }
 
-/** The first case of an anomaly; undefined when it has none. */
+/** Returns the first case of an anomaly, or undefined if it has no case with operations. */
 export function anomalyStory(history: History, { name, count, cases }: Anomaly): Story | undefined {
   const [first] = cases;
   if (first === undefined || first.operations.length === 0) return undefined;
   const { message, operations, labels, texts, proof = [], edges = [] } = first;
-  // The one that returned last says what is wrong.
+  // The last successful read usually reveals the anomaly.
   const last =
     operations.findLast(({ name, outcome }) => outcome === "ok" && /^read/.test(name)) ?? operations.at(-1)!;
   return {
     title: count > 1 ? `${name}, one of ${count}` : name,
     message,
     operations,
-    // Where operations have names, each is as much to blame as the others.
+    // Labelled operations are transactions that form the anomaly together, so none is highlighted.
     culprit: labels === undefined ? last : undefined,
     labels,
     texts,
@@ -61,17 +64,19 @@ export function anomalyStory(history: History, { name, count, cases }: Anomaly):
   };
 }
 
-/** A history without an error, if it is short enough to be seen. */
+/** Returns a whole valid history for display, or undefined if it is empty or too long to draw. */
 export function wholeStory({ operations }: History, title: string): Story | undefined {
   const shown = operations.filter(({ outcome }) => outcome !== "failed");
   if (shown.length === 0 || shown.length > SHOWN_MAX) return undefined;
   return { title, message: "All operations.", operations: shown, proof: [], edges: [], around: [] };
 }
 
-/** More than these are no picture. */
+/** The maximum number of operations in a legible diagram. */
 const SHOWN_MAX = 40;
 
-/** What happened on the same object while the story went on, the nearest to where it ends. */
+/**
+ * Returns the other operations on the same object that overlap the counterexample, nearest to `last` first.
+ */
 function aroundOf(
   { operations }: History,
   told: readonly Operation[],

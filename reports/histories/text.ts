@@ -1,4 +1,4 @@
-/** Operations of a history as text: what was called, and when, with bars. */
+/** Formats the operations of a history as text, with an ASCII timeline. */
 
 import { canonical } from "../../histories/canonical.ts";
 import type { Clock, Operation } from "../../histories/history.ts";
@@ -15,13 +15,19 @@ export const LINES_MAX = 30;
 export const more = (lines: readonly string[]): string[] =>
   lines.length > LINES_MAX ? [`  ... and ${formatCount(lines.length - LINES_MAX)} more`] : [];
 
-/** How operations are called in a table, by their places; by default by their index, and with what was called. */
+/**
+ * Optional labels and descriptions for the rows of a table. The defaults are the operation's index and
+ * `callText`.
+ */
 export interface Names {
   readonly labels?: readonly string[] | undefined;
   readonly texts?: readonly string[] | undefined;
 }
 
-/** A line for each operation with its time as a bar: events in their order, equally far apart. */
+/**
+ * Returns a table with one row per operation and a bar from its invocation to its return. Events are evenly
+ * spaced, not drawn to scale.
+ */
 export function operationsTable(
   operations: readonly Operation[],
   clock: Clock,
@@ -60,7 +66,7 @@ export function operationsTable(
     ...rows.map((row) => row.map(oneLine)),
   ]);
   return before > 0
-    ? [...table.slice(0, 1), `  (${formatCount(before)} before these)`, ...table.slice(1)]
+    ? [...table.slice(0, 1), `  (${formatCount(before)} earlier operations omitted)`, ...table.slice(1)]
     : table;
 }
 
@@ -76,19 +82,23 @@ function aligned(rows: readonly (readonly string[])[]): string[] {
   });
 }
 
-/** `write 3`, `read -> 3`, `r x [1], append y 2`; of an outcome that is unknown the table says that the operation is open. */
+/**
+ * Formats an operation: `write 3`, `read -> 3` or `r x [1], append y 2`. An unknown outcome is not mentioned.
+ */
 export function callText({ name, input, output, outcome }: Operation): string {
-  // What a transaction did is said whole by what it returned.
+  // A transaction's output repeats its steps and adds the values read.
   const steps = outcome === "ok" && isSteps(output) ? output : input;
   if (isSteps(steps)) return steps.map((step) => step.map(wordOf).join(" ")).join(", ");
   const call = input === undefined || input === null ? name : `${name} ${canonical(input)}`;
   return tells({ name, input, output, outcome }) ? `${call} -> ${canonical(output)}` : call;
 }
 
-/** What returns a value, and null when there is none. Elsewhere null is nothing. */
+/**
+ * Operations for which null is a meaningful result. For other operations, null means that there is no output.
+ */
 const READING = /^(read|get|check|dequeue|drain|poll|generate)/;
 
-/** Whether the client was told anything: some repeat what they were given. */
+/** Whether the operation has an output worth showing. Some clients only echo the input. */
 export function tells({
   name,
   input,
@@ -99,7 +109,7 @@ export function tells({
   return output === null ? READING.test(name) : canonical(output) !== canonical(input);
 }
 
-/** Steps of a transaction: lists that begin with what is done. */
+/** Whether the value is a list of micro-operations, each starting with the name of its kind. */
 const isSteps = (value: unknown): value is readonly (readonly unknown[])[] =>
   Array.isArray(value) &&
   value.length > 0 &&
@@ -119,7 +129,7 @@ function timeOfDay(moment: number): string {
   return `${time}${String(micros % 1e3).padStart(3, "0")}`;
 }
 
-/** All times of an explanation in one unit, with the digits to tell them apart. */
+/** Returns a formatter that prints all times of the operations in one unit, chosen from their time span. */
 export function timeFormat(operations: readonly Operation[], clock: Clock): (moment: number) => string {
   if (clock === "events") return (moment) => `event ${moment}`;
   const moments = operations.flatMap(({ invoked, returned }) => [invoked, returned]).filter(Number.isFinite);

@@ -130,7 +130,7 @@ async function checkFiles(files: readonly string[], options: Options): Promise<n
   return statusOf(checked);
 }
 
-/** A line for each, and at the end how many there were of each kind. */
+/** Prints one line per history and then the number of histories with each outcome. */
 async function checkMany(
   files: readonly string[],
   settings: CheckSettings,
@@ -155,7 +155,7 @@ async function checkMany(
   return said[0]![0];
 }
 
-/** The worst first. */
+/** In order of precedence for the exit status. */
 const OUTCOMES: readonly (readonly [status: number, words: string])[] = [
   [EXIT_FAILED, "failed"],
   [EXIT_INVALID_INPUT, "unreadable"],
@@ -182,7 +182,7 @@ function judgeNamed(name: string, judges: readonly Judge[]): Judge {
   const found = judges.find((judge) => judge.name === (ALIASES[name] ?? name));
   if (found !== undefined) return found;
   const names = judges.map((judge) => judge.name).join(", ");
-  throw new InputError(`--model: there is no "${name}". Allowed choices are ${names}.`);
+  throw new InputError(`--model: unknown model "${name}". Allowed choices are ${names}.`);
 }
 
 function checkInitial(judge: Judge, initial: unknown): void {

@@ -34,7 +34,7 @@ export interface CheckSettings {
 export interface Checked {
   readonly file: string;
   readonly model: string;
-  /** The model was not named but recognised. */
+  /** The model was recognised from the operations instead of being given with `--model`. */
   readonly isRecognised: boolean;
   readonly history: History;
   /** Set if nothing was tested: no violation was found, and no operation of this kind succeeded. */
@@ -204,7 +204,7 @@ function decide(
   return { result, violation: { key: violated.key, explanation: explain(operations, model, settings) } };
 }
 
-/** Far above what a history takes that can be decided at all, and within memory. */
+/** Far more configurations than a tractable history needs, but few enough to fit in memory. */
 const defaultLimit = ({ operations }: History): number => 1_000_000 + 10 * operations.length;
 
 const CUT_NOTE =
@@ -219,7 +219,9 @@ const MISMATCH_NOTE =
 const MAELSTROM_NOTE =
   "This is a Maelstrom run, so --version-orders wfr-keys was assumed, as Maelstrom does.";
 
-/** Reads alone fit any model, and a verdict on the wrong one would mislead. */
+/**
+ * Rejects a read-only history that looks like a checker's. It fits any model, so the verdict would mislead.
+ */
 function refuseOther(file: string, history: History, { own, initial }: CheckSettings): void {
   if (initial !== undefined || !hasOnly(sampleOf(history), ["read"])) return;
   const other = recognise(history, own);
@@ -229,7 +231,10 @@ function refuseOther(file: string, history: History, { own, initial }: CheckSett
   );
 }
 
-/** If a checker skipped all writes, every read would look wrong. */
+/**
+ * Rejects a history whose writes the checker does not know. If it skipped them, every read would look
+ * invalid.
+ */
 function refuseForeign(file: string, history: History, { name, operations }: Checker): void {
   const { names } = sampleOf(history);
   if (operations === undefined || [...names].every((each) => operations.includes(each))) return;

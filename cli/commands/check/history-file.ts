@@ -1,4 +1,7 @@
-/** The file of `bokisim run --history`: looked at before the run, so that a wrong path costs no time, and written after it. */
+/**
+ * The output file of `bokisim run --history`. The path is validated before the run, so that a bad path fails
+ * early, and the file is written after the run.
+ */
 
 import { open, realpath } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
@@ -8,11 +11,14 @@ import { overwritesAny, tryWriting } from "../../output.ts";
 
 export interface HistoryFile {
   readonly take: (lines: readonly string[]) => void;
-  /** Writes what was taken; nothing, if the run came to no end. */
+  /** Writes the lines passed to `take`. Writes nothing if the run did not finish. */
   readonly close: () => Promise<void>;
 }
 
-/** So many lines are written at a time: a history of millions is longer than a string can be. */
+/**
+ * The file is written in batches, because a history of millions of operations exceeds the maximum string
+ * length.
+ */
 const LINES_AT_A_TIME = 10_000;
 
 const REASONS: Readonly<Record<string, string>> = {
@@ -20,16 +26,16 @@ const REASONS: Readonly<Record<string, string>> = {
   EISDIR: "it is a directory",
 };
 
-/** What `bokisim run` writes to the directory of its report. */
+/** The files that `bokisim run` writes to its report directory. */
 const OF_REPORT = /^(result\.json|report\.html|operations\.(csv|parquet)|trace\.\w+\.json)$/;
 const PICTURE = /\.(svg|png)$/;
 
-/** The files of the run itself, which a slip in the command line would replace, or be replaced by. */
+/** The run's other input and output files. The history must not overwrite them, or be overwritten by them. */
 export interface OtherFiles {
   readonly scenario?: string | undefined;
-  /** Applications and programs. */
+  /** Application files and modules that the scenario loads. */
   readonly reads?: readonly string[] | undefined;
-  /** The directory of the report, where one is written. */
+  /** The report directory, if a report is written. */
   readonly report?: string | undefined;
 }
 
@@ -42,13 +48,13 @@ export async function openHistory(
   };
   const target = await targetOf(file).catch(refuse);
   const refuseOther = (what: string): never => {
-    throw new InputError(`--history: ${file} is ${what}; name another file`);
+    throw new InputError(`--history: ${file} is ${what}; choose another file`);
   };
   if (scenario !== undefined && (await overwritesAny([scenario], target))) refuseOther("the scenario itself");
-  if (await overwritesAny(reads, target)) refuseOther("what the scenario runs");
+  if (await overwritesAny(reads, target)) refuseOther("a file that the scenario loads");
   if (report !== undefined && target.isReplaced && (await isOfReport(target.file, report)))
-    refuseOther("a file of the report");
-  if (target.isReplaced && (await isOtherData(target.file))) refuseOther("what another command has written");
+    refuseOther("part of the run's report");
+  if (target.isReplaced && (await isOtherData(target.file))) refuseOther("the output of another bokisim command");
   if (target.isReplaced) await tryWriting(dirname(target.file)).catch(refuse);
   let taken: readonly string[] | undefined;
   return {
@@ -61,7 +67,10 @@ export async function openHistory(
   };
 }
 
-/** A result, or the journal of a sweep, which may be the work of days. They say at their beginning what they are. */
+/**
+ * Whether the file is a result or a sweep journal, which may hold days of work. Both start with a `format`
+ * field.
+ */
 async function isOtherData(file: string): Promise<boolean> {
   const handle = await open(file).catch(() => undefined);
   if (handle === undefined) return false;

@@ -1,4 +1,4 @@
-/** Histories that are longer than a text can be, in parts. */
+/** Reads a history file in parts, so that it may be larger than the maximum string length. */
 
 import { once } from "node:events";
 import { closeSync, createReadStream, openSync, readSync } from "node:fs";
@@ -8,7 +8,9 @@ import { constants, createGunzip } from "node:zlib";
 import { decodeText } from "../../../scenarios/format/files/text-file.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 
-/** V8 has no text of more than half a gigabyte; a part is far from that, and long enough that parts cost nothing. */
+/**
+ * Well below V8's string limit of about 512 MB, and large enough that the overhead per part is negligible.
+ */
 const PART_BYTES = 64 * 1_048_576;
 const TEXT_BYTES_MAX = 500 * 1_048_576;
 const LINE_END = 0x0a;
@@ -20,7 +22,10 @@ const HASH = 0x23;
 const SEMICOLON = 0x3b;
 const SPACE = 0x20;
 
-/** The text of a history, which may be gzip'd. A long one comes in parts that begin with a record, which only one with a line for each can be cut into. */
+/**
+ * Returns the text of a history, decompressing gzip. A long history is returned in parts that each start with
+ * a record, which requires one record per line.
+ */
 export async function readHistory(
   file: string,
   partBytes: number = PART_BYTES,
@@ -36,7 +41,7 @@ export async function readHistory(
   return blocks.length > 1 ? partsOf(taking(blocks), partBytes, name) : lastText(blocks[0]!, name);
 }
 
-/** Fills a part of a buffer from its beginning, and says how many bytes there were; 0: no more. */
+/** Fills a buffer from its start and returns the number of bytes read, which is 0 at the end of the input. */
 type Source = (into: Buffer) => number;
 
 function* partsOfFile(file: string, partBytes: number): Generator<string> {
@@ -48,13 +53,14 @@ function* partsOfFile(file: string, partBytes: number): Generator<string> {
   }
 }
 
-/** By what it begins with, as standard input has no name. */
+/** Detects gzip by its magic number, because standard input has no file name. */
 async function unzipped(input: Readable): Promise<Readable> {
   await once(input, "readable");
   const first = input.read() as Buffer | null;
   if (first === null) return input;
   input.unshift(first);
-  // Whoever was killed while it wrote has left a part, whose last line is cut off as in any other file.
+  // A writer that was killed leaves a truncated stream. Treat it like any other file with a truncated last
+  // line.
   const lenient = { finishFlush: constants.Z_SYNC_FLUSH };
   return first[0] === 0x1f && first[1] === 0x8b ? input.pipe(createGunzip(lenient)) : input;
 }
@@ -71,7 +77,7 @@ async function blocksOfStream(input: Readable, blockBytes: number, file: string)
     const block = Buffer.concat(chunks);
     isInLines ||= cutterFor(firstLetter(blocks[0] ?? block))(block) > 0;
     blocks.push(block);
-    // Before it takes all memory: there may be no end to it.
+    // Fail before memory runs out, because the stream may be endless.
     if (!isInLines && blocks.length * blockBytes > TEXT_BYTES_MAX) throw notInLines(file);
     chunks = [];
     length = 0;
@@ -79,7 +85,7 @@ async function blocksOfStream(input: Readable, blockBytes: number, file: string)
   return length > 0 || blocks.length === 0 ? [...blocks, Buffer.concat(chunks)] : blocks;
 }
 
-/** Each block leaves the list, so that its memory is free once it was read. */
+/** Removes each block from the list once it has been read, so that its memory can be freed. */
 function taking(blocks: Buffer[]): Source {
   return (into) => {
     const [block] = blocks;
@@ -91,7 +97,7 @@ function taking(blocks: Buffer[]): Source {
   };
 }
 
-/** All parts go through one buffer: fresh memory for each costs more than reading it. */
+/** Reuses one buffer for all parts, because allocating a buffer costs more than filling it. */
 function* partsOf(fill: Source, partBytes: number, file: string): Generator<string> {
   let buffer = Buffer.allocUnsafe(partBytes);
   let filled = 0;
@@ -114,14 +120,20 @@ function* partsOf(fill: Source, partBytes: number, file: string): Generator<stri
 const firstLetter = (bytes: Buffer): number | undefined =>
   bytes.subarray(0, 1_000).find((byte) => byte > SPACE && byte < 0x80);
 
-/** Where a text can be cut, by its first letter; -1: nowhere. A list has commas between its records, and each line of a log is one. */
+/**
+ * Returns a function that finds the last position at which the text can be split (-1 if none), chosen by the
+ * text's first character. A list cannot be split. A log can be split at any line break.
+ */
 function cutterFor(first: number | undefined): (bytes: Buffer) => number {
   if (first === OPEN_BRACKET || first === OPEN_PARENTHESIS) return () => -1;
   if (first === OPEN_BRACE || first === HASH || first === SEMICOLON) return lastRecord;
   return (bytes) => bytes.lastIndexOf(LINE_END) + 1;
 }
 
-/** Where the last record begins that has a line of its own and follows another. Those of EDN may begin with a tag. */
+/**
+ * Returns the offset of the last record that starts a line and follows another record. An EDN record may
+ * start with a tag.
+ */
 function lastRecord(bytes: Buffer): number {
   for (let end = bytes.length; end > 0; ) {
     end = bytes.lastIndexOf(LINE_END, end - 1);
@@ -138,7 +150,10 @@ function lastLetter(bytes: Buffer, before: number): number | undefined {
   return bytes[at];
 }
 
-/** Text up to the end of a file. Whoever was killed while writing may have left a part of a letter, which belongs to the line that is cut off. */
+/**
+ * Decodes the end of a file. Drops an incomplete UTF-8 sequence, which a killed writer may leave in the
+ * truncated last line.
+ */
 function lastText(bytes: Buffer, file: string): string {
   const start = bytes.findLastIndex((byte) => byte < 0x80 || byte >= 0xc0);
   const lead = bytes[start] ?? 0;
@@ -148,5 +163,5 @@ function lastText(bytes: Buffer, file: string): string {
 
 const notInLines = (file: string): InputError =>
   new InputError(
-    `${file} is one long document; a history of this size needs a line for each operation (JSON Lines)`,
+    `${file} is too large to read as a single document; write one operation per line (JSON Lines)`,
   );

@@ -1,12 +1,12 @@
-/** Where the history is in what a user names: Jepsen and Maelstrom keep one in a folder for each run. */
+/** Finds the history file in a path given by the user. Jepsen and Maelstrom store one folder per run. */
 
 import { stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 
-/** The best source first: `history.txt` lacks fields, and a log has all else that was logged. */
+/** In order of preference: `history.txt` lacks some fields, and the log mixes events with other messages. */
 const FILES = ["history.edn", "history.txt", "jepsen.log"];
-/** Links to the last run, in the folder of a test or of all tests. */
+/** Symbolic links to the latest run, found in the folder of one test or of all tests. */
 const RUNS = ["latest", "current"];
 
 export async function historyIn(path: string): Promise<string> {
@@ -18,11 +18,11 @@ export async function historyIn(path: string): Promise<string> {
     }
   }
   throw new InputError(
-    `${path}: there is no ${FILES.join(", ")} in this folder, nor in ${RUNS.join(" or ")} below it`,
+    `${path}: no history found; looked for ${FILES.join(", ")} in this folder and in its subfolders ${RUNS.join(" and ")}`,
   );
 }
 
-/** Whether the history is in a run of Maelstrom, which keeps a journal of its simulated network next to it. */
+/** Whether the history belongs to a Maelstrom run, recognised by the `net-journal` folder next to it. */
 export const isInMaelstromRun = async (file: string): Promise<boolean> =>
   file !== "-" && (await isDirectory(join(dirname(file), "net-journal")));
 

@@ -4,7 +4,7 @@ import type { AnomalyCase, Judgement } from "../../../histories/checker.ts";
 import type { Operation } from "../../../histories/history.ts";
 import { type Checked, type Decided, isJudged } from "./file.ts";
 
-/** For all verdicts: Jepsen's `:valid?`. */
+/** Maps each verdict to Jepsen's `:valid?`. */
 const VALID = {
   linearizable: true,
   valid: true,
@@ -13,7 +13,7 @@ const VALID = {
   unknown: "unknown",
 } as const;
 
-/** `isLine`: without line ends within, as one of many. */
+/** Formats the result as JSON. With `isLine`, it is a single line, for JSON Lines output. */
 export function checkJson(checked: Checked, isLine = false): string {
   const { file, model, history, missing, ignored, notes, found } = checked;
   const { clock, format } = history;
@@ -70,7 +70,7 @@ function judgementJson({ anomalies, isIncomplete = false, details }: Judgement) 
   };
 }
 
-/** As in a history file, and with the place in the history it comes from. */
+/** Converts an operation to the format of a history file, and adds its index. */
 function operationJson({ index, process, name, key, input, output, outcome, invoked, returned }: Operation) {
   return {
     index,

@@ -1,4 +1,6 @@
-/** Models and checkers of one's own, for `bokisim check --load` (docs/guides/histories.md, "Custom models"). */
+/**
+ * Loads custom models and checkers for `bokisim check --load` (docs/guides/histories.md, "Custom models").
+ */
 
 import type { Checker } from "../../../histories/checker.ts";
 import type { Model } from "../../../histories/model.ts";
@@ -22,7 +24,7 @@ export async function loadModels(files: readonly string[]): Promise<readonly Jud
   return loaded;
 }
 
-/** What types would have said, for programs that nobody has checked them in. */
+/** Validates the shape of an export at run time, because the user's module may not have been type-checked. */
 function problemOf(given: unknown): string | undefined {
   if (typeof given !== "object" || given === null)
     return `its default export is not a model; it needs ${FORM}`;
@@ -31,8 +33,8 @@ function problemOf(given: unknown): string | undefined {
   >;
   if (typeof name !== "string" || name === "") return "a model needs a name";
   if (check !== undefined)
-    return typeof check === "function" ? undefined : `${name}: the check of a checker is a function`;
-  if (!Array.isArray(operations)) return `${name}: the operations of a model are a list of names`;
+    return typeof check === "function" ? undefined : `${name}: "check" must be a function`;
+  if (!Array.isArray(operations)) return `${name}: "operations" must be a list of operation names`;
   const functions = { initial, step, identify, ...(isReadOnly !== undefined && { isReadOnly }) };
   const missing = Object.entries(functions).filter(([, each]) => typeof each !== "function");
   if (missing.length === 0) return undefined;

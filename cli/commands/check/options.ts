@@ -6,7 +6,7 @@ import { CHECKERS } from "../../../histories/checkers.ts";
 import type { Judge } from "../../../histories/recognise.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 
-/** Checkers may share one. */
+/** Several checkers may declare the same option. */
 const byName = (): Map<string, CheckerOption> =>
   new Map(CHECKERS.flatMap(({ options = [] }) => options.map((option) => [option.name, option])));
 

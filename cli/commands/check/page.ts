@@ -1,4 +1,4 @@
-/** `bokisim check --out`: what was found as a page with a diagram. */
+/** `bokisim check --out`: writes the result as an HTML page with a diagram. */
 
 import { writeHistoryReport } from "../../../reports/histories/page.ts";
 import { anomalyStory, type Story, violationStory, wholeStory } from "../../../reports/histories/story.ts";

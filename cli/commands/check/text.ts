@@ -1,4 +1,4 @@
-/** The result of `bokisim check` for a person. */
+/** Formats the result of `bokisim check` for the terminal. */
 
 import { canonical } from "../../../histories/canonical.ts";
 import type { Explanation, PossibleState } from "../../../histories/explain.ts";
@@ -82,7 +82,7 @@ function sizeText({ operations }: History, found: Decided | Judged): string {
     : size;
 }
 
-/** All that there is to say about one history. */
+/** Returns the full report for one history: verdict, explanation and notes. */
 export function checkText(checked: Checked): string {
   const { missing, isRecognised, model, notes, found } = checked;
   const summary = `${summaryLine(checked)}\n`;
@@ -106,7 +106,7 @@ function violationText({ model, history }: Checked, { result, violation }: Decid
   const undecided = objects.filter((object) => object.verdict === "unknown");
   const which = isKeyed ? `Undecided: ${keysText(undecided.map(({ key }) => key))}. ` : "";
   const isSettled = objects.some(({ verdict }) => verdict === "violated");
-  const advice = isSettled ? "It would not change the verdict." : ADVICE;
+  const advice = isSettled ? "Deciding them would not change the verdict." : ADVICE;
   const unknown = undecided.length === 0 ? "" : `${which}${advice}\n`;
   if (violation === undefined) return unknown;
   const violated = objects.filter((object) => object.verdict === "violated");
@@ -163,7 +163,7 @@ function whyText(
   if (states === undefined)
     return [
       isAlone
-        ? `${returned}Nothing that the other operations did accounts for that.`
+        ? `${returned}No other operation explains that result.`
         : "It could have seen too many states to list.",
     ];
   if (states.length === 0) {
