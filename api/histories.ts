@@ -26,7 +26,7 @@ export {
 export type { Meaning } from "../histories/format/meaning.ts";
 export { historyOf, parseHistory } from "../histories/format/read.ts";
 export type { Clock, Ending, Format, History, Operation } from "../histories/history.ts";
-export { judge } from "../histories/judge.ts";
+export { judge } from "../histories/run-checker.ts";
 export type { Model, OperationProblem, Trace } from "../histories/model.ts";
 export { MODELS, type ModelName } from "../histories/models/models.ts";
 export { formatProblems, HistoryError, type HistoryProblem } from "../histories/problems.ts";

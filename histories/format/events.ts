@@ -7,7 +7,7 @@ import type { Packer } from "../checker.ts";
 import type { Clock, Ending, Operation } from "../history.ts";
 import type { Ignored } from "../ignored.ts";
 import { Complaints, type Item, isIdentity, isTime, shown, timeIn } from "./items.ts";
-import { Places } from "./places.ts";
+import { Places } from "./source-locations.ts";
 
 const FIELDS = [
   "process",

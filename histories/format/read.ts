@@ -11,7 +11,7 @@ import { parseJson } from "./json.ts";
 import { Keywords } from "./keywords.ts";
 import { type Meaning, meant, normalized } from "./meaning.ts";
 import { OperationReader } from "./operations.ts";
-import type { Places } from "./places.ts";
+import type { Places } from "./source-locations.ts";
 import { isPorcupineLog, parsePorcupineLog } from "./porcupine.ts";
 
 /**

@@ -11,9 +11,9 @@
 import type { CycleName } from "./anomalies.ts";
 import { componentsOf, membersOf } from "./components.ts";
 import { type Graph, PROCESS, partOf, REALTIME, RW, vertexCount, WR, WW } from "./graph.ts";
-import { cycleOfWalk, withoutPairs } from "./nonadjacent.ts";
+import { cycleOfWalk, withoutPairs } from "./g-nonadjacent.ts";
 import { PathFinder } from "./paths.ts";
-import { singleWay } from "./single.ts";
+import { singleWay } from "./g-single.ts";
 
 /** A dependency cycle: each transaction precedes the next, and the last precedes the first. */
 export interface Cycle {

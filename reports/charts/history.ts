@@ -3,7 +3,7 @@
  */
 
 import type { Clock, Operation } from "../../histories/history.ts";
-import type { Story } from "../histories/story.ts";
+import type { Story } from "../histories/counterexample.ts";
 import { callText, timeFormat } from "../histories/text.ts";
 import { textWidthPixels } from "../render/font.ts";
 import type { Chart, Row } from "./common/chart.ts";

@@ -8,7 +8,7 @@ import { historyChart } from "../charts/history.ts";
 import { escaped } from "../render/html-text.ts";
 import { figures, renderPage } from "../render/page.ts";
 import { type PictureOptions, picture, removePicture } from "../render/pictures.ts";
-import type { Story } from "./story.ts";
+import type { Story } from "./counterexample.ts";
 import { operationsTable } from "./text.ts";
 
 export interface HistoryReport {

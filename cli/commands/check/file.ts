@@ -9,14 +9,14 @@ import { checkOperations, type Recording, readText } from "../../../histories/fo
 import type { History, Operation } from "../../../histories/history.ts";
 import { type Ignored, totalIgnored } from "../../../histories/ignored.ts";
 import { initialValueHint } from "../../../histories/initial-value-hint.ts";
-import { judge } from "../../../histories/judge.ts";
+import { judge } from "../../../histories/run-checker.ts";
 import type { Model } from "../../../histories/model.ts";
 import { formatProblems, HistoryError } from "../../../histories/problems.ts";
 import { isChecker, type Judge, recognise } from "../../../histories/recognise.ts";
 import { hasOnly, isStructuredRead, sampleOf } from "../../../histories/sample.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import { readHistory } from "./history-parts.ts";
-import { historyIn, isInMaelstromRun } from "./history-place.ts";
+import { historyIn, isInMaelstromRun } from "./find-history.ts";
 import { flagOf } from "./options.ts";
 
 export interface CheckSettings {
@@ -79,8 +79,8 @@ export async function checkFile(
     const chosen = packed?.checker ?? settings.judge ?? recognise(history, settings.own);
     if (chosen === undefined) throw new InputError(`${file}: ${unknownKind(history)}`);
     const result = isChecker(chosen)
-      ? runChecker(file, history, chosen, settings.settings, isMaelstrom, packed?.packer)
-      : runModel(file, { ...recording, history }, chosen, settings, isExplained);
+      ? applyChecker(file, history, chosen, settings.settings, isMaelstrom, packed?.packer)
+      : applyModel(file, { ...recording, history }, chosen, settings, isExplained);
     const evidence =
       packed?.evidence ?? new Evidence(chosen, isChecker(chosen) ? undefined : settings.initial);
     if (packed === undefined) for (const operation of result.history.operations) evidence.add(operation);
@@ -138,7 +138,7 @@ function packingFor({ judge: chosen, own, meaning }: CheckSettings) {
 
 type Result = Pick<Checked, "history" | "found" | "notes" | "ignored">;
 
-function runChecker(
+function applyChecker(
   file: string,
   history: History,
   checker: Checker,
@@ -160,7 +160,7 @@ function runChecker(
   };
 }
 
-function runModel(
+function applyModel(
   file: string,
   recording: Recording,
   model: Model<unknown>,

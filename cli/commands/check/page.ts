@@ -1,7 +1,7 @@
 /** `bokisim check --out`: writes the result as an HTML page with a diagram. */
 
 import { writeHistoryReport } from "../../../reports/histories/page.ts";
-import { anomalyStory, type Story, violationStory, wholeStory } from "../../../reports/histories/story.ts";
+import { anomalyStory, type Story, violationStory, wholeStory } from "../../../reports/histories/counterexample.ts";
 import type { PictureOptions } from "../../../reports/render/pictures.ts";
 import { type Checked, isJudged } from "./file.ts";
 import { checkJson } from "./json.ts";

@@ -2,7 +2,7 @@
 
 import type { Checker, Settings } from "../../../histories/checker.ts";
 import { historyOf } from "../../../histories/format/read.ts";
-import { judge } from "../../../histories/judge.ts";
+import { judge } from "../../../histories/run-checker.ts";
 
 export type Ended = "ok" | "fail" | "info";
 /** One operation after the other, by as many processes: name, input, how it ended, output. */

@@ -8,7 +8,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { check } from "../../../../histories/check.ts";
 import { CHECKERS } from "../../../../histories/checkers.ts";
 import { parseHistory } from "../../../../histories/format/read.ts";
-import { judge as judgeHistory } from "../../../../histories/judge.ts";
+import { judge as judgeHistory } from "../../../../histories/run-checker.ts";
 import { MODELS } from "../../../../histories/models/models.ts";
 import { isChecker, JUDGES, recognise } from "../../../../histories/recognise.ts";
 import { builtCommand } from "../../../package/built.ts";
